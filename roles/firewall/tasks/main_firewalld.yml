@@ -15,29 +15,10 @@
 
 # With `auto`, firewalld runs already, and its package and service stay as they are.
 - name: Firewalld | Install and start it
-  when: firewall_provider == 'firewalld'
-  block:
-    # No policy_rc_d here, so that D-Bus reloads and learns of polkit. Otherwise firewalld, which asks polkit while it starts, would hang
-    # for minutes with no rule loaded.
-    - name: Firewalld | Install the package
-      ansible.builtin.package:
-        name: firewalld
-      module_defaults:
-        ansible.builtin.apt:
-          install_recommends: false
-          lock_timeout: 300
-        ansible.builtin.dnf:
-          install_weak_deps: false
-          lock_timeout: 300
-      register: __firewall_package
-
-    - name: Firewalld | Start the service
-      ansible.builtin.systemd_service:
-        name: firewalld.service
-        enabled: true
-        state: started
-      register: __firewall_service
-      when: not (ansible_check_mode and __firewall_package is changed)
+  ansible.builtin.include_tasks: main_firewalld_install.yml
+  when:
+    - firewall_provider == 'firewalld'
+    - not __firewall_has_firewalld
 
 - name: Firewalld | Check the configuration
   ansible.builtin.command:
@@ -45,7 +26,7 @@
   changed_when: false
   when:
     - __firewall_files is changed
-    - not (ansible_check_mode and __firewall_package is changed)
+    - not (ansible_check_mode and __firewall_package | default({}) is changed)
 
 # Runs each time: an earlier run may have written the files and then failed. Check mode cannot ask a firewalld that it did not install.
 - name: Firewalld | Load the policies that are not in force
@@ -54,4 +35,4 @@
       cloudvip-peers: "{{ lookup('ansible.builtin.template', 'cloudvip-peers.xml.j2') }}"
       cloudvip-forward: "{{ lookup('ansible.builtin.template', 'cloudvip-forward.xml.j2') }}"
     interfaces: "{{ __firewall_interfaces if firewall_model.router else [] }}"
-  when: not (ansible_check_mode and (__firewall_package is changed or __firewall_service is changed))
+  when: not (ansible_check_mode and (__firewall_package | default({}) is changed or __firewall_service | default({}) is changed))

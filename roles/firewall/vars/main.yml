@@ -23,5 +23,9 @@ __firewall_interfaces: >-
 
 # The firewall that the inventory names, or that the node uses.
 __firewall_provider: "{{ __firewall_filter.provider | default(firewall_provider) }}"
+# Whether firewalld is installed, enabled and running. Only the role `node` can have found that out.
+__firewall_has_firewalld: >-
+  {{ node_found.packages is defined and 'firewalld' in node_found.packages and 'firewalld.service' in node_found.started
+     and __firewall_running.stdout_lines | last == 'active' }}
 # SSH_CONNECTION holds the client's address and port, then the server's address and port.
 __firewall_ssh_port: "{{ __firewall_ssh.stdout.split() | last | default(22, true) }}"

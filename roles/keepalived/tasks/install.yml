@@ -12,6 +12,7 @@
       install_weak_deps: false
       lock_timeout: 300
   register: __keepalived_installed
+  when: "'keepalived' not in node_found.packages | default([])"
 
 # The health checks need no privileges. This user owns no file, because only root may change what keepalived runs.
 - name: Install | Create the user that runs the health checks

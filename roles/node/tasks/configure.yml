@@ -16,4 +16,5 @@
     state: started
   when:
     - node_time_sync | bool
-    - not (ansible_check_mode and __node_packages is changed)
+    - __node_time_service not in node_found.started
+    - not (ansible_check_mode and __node_packages | default({}) is changed)

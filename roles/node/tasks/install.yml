@@ -1,12 +1,5 @@
 ---
 # A fresh image has no package lists, but apt judges their age by the date of the empty directory.
-- name: Install | Look for package lists
-  ansible.builtin.find:
-    paths: /var/lib/apt/lists
-    patterns: "*_Packages*"
-  register: __node_lists
-  when: ansible_facts['pkg_mgr'] == 'apt'
-
 # Check mode needs the lists too, to know which packages exist.
 - name: Install | Fetch package lists
   ansible.builtin.apt:
@@ -16,7 +9,7 @@
   changed_when: false
   when:
     - ansible_facts['pkg_mgr'] == 'apt'
-    - __node_lists.matched == 0
+    - node_found.lists_age is none
 
 - name: Install | Install the base packages
   ansible.builtin.package:
@@ -25,7 +18,7 @@
     ansible.builtin.apt:
       update_cache: true
       update_cache_retries: 2
-      cache_valid_time: 86400
+      cache_valid_time: "{{ __node_lists_valid }}"
       install_recommends: false
       lock_timeout: 300
     ansible.builtin.dnf:

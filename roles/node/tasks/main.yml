@@ -2,8 +2,16 @@
 - name: Load the platform's names for packages and services
   ansible.builtin.import_tasks: platform.yml
 
+# The other roles read the answer too.
+- name: Find out which packages and units need no change
+  cloudvip.ha.node_info:
+    package_manager: "{{ ansible_facts['pkg_mgr'] }}"
+    units: "{{ __node_units }}"
+  register: node_found
+
 - name: Install packages
-  ansible.builtin.import_tasks: install.yml
+  ansible.builtin.include_tasks: install.yml
+  when: __node_wanted_packages is not subset(node_found.packages) or __node_needs_lists
 
 - name: Configure automatic updates and the time
   ansible.builtin.import_tasks: configure.yml

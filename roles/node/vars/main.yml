@@ -16,6 +16,19 @@ __node_time_service: chrony.service
 __node_wanted_packages: "{{ node_packages + (['chrony'] if node_time_sync | bool else []) }}"
 __node_lists_are_old: "{{ 'Failed to update apt cache' in __node_packages.msg | default('') }}"
 
+# The other roles install from apt's lists too, so a run fetches them if they are older than so many seconds.
+__node_lists_valid: 86400
+__node_needs_lists: "{{ ansible_facts['pkg_mgr'] == 'apt' and (node_found.lists_age is none or node_found.lists_age > __node_lists_valid) }}"
+
+# The units that this role and others look for in `node_found`.
+__node_units:
+  - "{{ __node_time_service }}"
+  - cloudvip-history.path
+  - cloudvip-interfaces.timer
+  - cloudvip-token.timer
+  - firewalld.service
+  - pacemaker.service
+
 # The last file wins. Hardened nodes often have one that forbids forwarding, so this name sorts after it.
 __node_forwarding: /etc/sysctl.d/zz-cloudvip.conf
 __node_forwarding_settings: "{{ lookup('ansible.builtin.template', 'zz-cloudvip.conf.j2') }}"

@@ -14,10 +14,6 @@
       lock_timeout: 300
   register: __pacemaker_installed
 
-- name: Install | Enable the repositories of the packages for good
-  ansible.builtin.include_tasks: repositories.yml
-  when: __pacemaker_repositories | length > 0
-
 # pcsd opens a port that only a system user's password protects. Whoever needs it can enable it later: the role stops it only after an installation.
 - name: Install | Stop the daemon of pcs
   ansible.builtin.systemd_service:
@@ -64,3 +60,7 @@
     enabled: true
     state: started
   when: not (ansible_check_mode and __pacemaker_installed is changed)
+
+- name: Install | Let the nodes of a new cluster ask the quorum device
+  ansible.builtin.include_tasks: quorum_daemon.yml
+  when: __pacemaker_asks_device and __pacemaker_state.services['corosync'].state != 'active'

@@ -31,11 +31,12 @@
   when: __pacemaker_present_nodes | difference(ansible_play_hosts) | length > 0
 
 - name: Install and start the cluster
-  ansible.builtin.import_tasks: install.yml
+  ansible.builtin.include_tasks: install.yml
+  when: not __pacemaker_is_in_charge
 
-- name: Let the nodes of a new cluster ask the quorum device
-  ansible.builtin.include_tasks: quorum_daemon.yml
-  when: __pacemaker_asks_device and __pacemaker_state.services['corosync'].state != 'active'
+- name: Enable the repositories of the packages for good
+  ansible.builtin.include_tasks: repositories.yml
+  when: __pacemaker_repositories | length > 0
 
 - name: Stop if another node of the cluster has failed
   ansible.builtin.meta: end_host

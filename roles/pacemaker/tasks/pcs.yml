@@ -26,7 +26,7 @@
     name: pcsd.service
     enabled: true
     state: started
-  when: not (ansible_check_mode and __pacemaker_installed is changed)
+  when: not (ansible_check_mode and __pacemaker_installed | default({}) is changed)
 
 - name: Pcs | Ask whether the node may command the others
   ansible.builtin.command:

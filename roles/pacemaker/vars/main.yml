@@ -48,6 +48,12 @@ __pacemaker_membership: >-
   {{ __pacemaker_states
      | cloudvip.ha.pacemaker_membership(model=pacemaker_model, mark=__pacemaker_mark, leaving=pacemaker_leaving_node | default('')) }}
 
+# Whether the node is a running member with all packages and without keepalived. Only the role `node` can have found that out.
+__pacemaker_is_in_charge: >-
+  {{ node_found.packages is defined and (__pacemaker_packages + [pacemaker_shell]) is subset(node_found.packages)
+     and 'pacemaker.service' in node_found.started and __pacemaker_state.services['pacemaker'].state == 'active'
+     and __pacemaker_state.key != '' and __pacemaker_written is not changed and not __pacemaker_state.services['cloudvip-vrrp'].installed }}
+
 # The members are the nodes that have the cluster's key. The keeper gives it to the others.
 __pacemaker_members: >-
   {{ __pacemaker_present_nodes | map('extract', hostvars) | rejectattr('__pacemaker_state.key', 'eq', '') | map(attribute='inventory_hostname')

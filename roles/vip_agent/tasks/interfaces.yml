@@ -7,6 +7,7 @@
   notify:
     - Vip_agent | Reload NetworkManager
     - Vip_agent | Restart systemd-networkd
+  when: not __vip_agent_managers_are_configured | default(false)
 
 - name: Interfaces | Reload the network managers if their files have changed
   ansible.builtin.meta: flush_handlers
@@ -21,13 +22,3 @@
   when:
     - not ansible_check_mode
     - __vip_agent_config.interfaces | length > 0 or __vip_agent_retired_macs | length > 0 or __vip_agent_configured | default({}) is changed
-
-- name: Interfaces | Repeat it at each boot and every 30 s
-  ansible.builtin.systemd_service:
-    name: cloudvip-interfaces.timer
-    enabled: "{{ __vip_agent_routed | length > 0 }}"
-    state: "{{ 'started' if __vip_agent_routed else 'stopped' }}"
-  vars:
-    __vip_agent_routed: "{{ __vip_agent_config.interfaces + __vip_agent_config.shared_interfaces }}"
-  # In check mode, a new node does not have the unit yet.
-  when: not (ansible_check_mode and __vip_agent_program | default({}) is changed)

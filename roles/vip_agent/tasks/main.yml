@@ -30,19 +30,12 @@
 - name: Configure the interfaces
   ansible.builtin.import_tasks: interfaces.yml
 
-# In other clouds, no takeover needs a token.
-- name: Renew the cloud's token regularly
+- name: Keep the interfaces configured
+  ansible.builtin.import_tasks: timer.yml
+
+- name: Renew the cloud's token and keep a history
   ansible.builtin.import_tasks: service.yml
-  when: __vip_agent_cloud == 'oci'
 
 - name: Begin or stop to write metrics
   ansible.builtin.include_tasks: metrics.yml
   when: vip_agent_metrics | bool or __vip_agent_metrics_link in __vip_agent_program.files
-
-- name: Keep a history of what moves
-  ansible.builtin.systemd_service:
-    name: cloudvip-history.path
-    enabled: true
-    state: started
-  # In check mode, a new node does not have the unit yet.
-  when: not (ansible_check_mode and __vip_agent_program is changed)

@@ -19,6 +19,7 @@
       ansible.builtin.include_tasks: interfaces.yml
       vars:
         __vip_agent_unmanaged: "{{ __vip_agent_config.interfaces | map(attribute='mac') | sort }}"
+        __vip_agent_managers_are_configured: "{{ __vip_agent_retired_macs | length == 0 }}"
       when: __vip_agent_configured | default({}) is changed or __vip_agent_retired_macs | length > 0 or vip_agent_model.absent | length > 0
 
 - name: Verify | Compare the answers of all nodes

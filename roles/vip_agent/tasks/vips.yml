@@ -8,3 +8,6 @@
 
 - name: Configure the interfaces
   ansible.builtin.import_tasks: interfaces.yml
+
+- name: Keep the interfaces configured
+  ansible.builtin.import_tasks: timer.yml

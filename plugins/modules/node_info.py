@@ -1,0 +1,134 @@
+#!/usr/bin/python
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Module node_info; see DOCUMENTATION."""
+
+DOCUMENTATION = r"""
+module: node_info
+short_description: Find out in one call which packages and units need no change
+version_added: "0.2.0"
+author: The cloudvip authors
+description:
+  - M(ansible.builtin.package) and M(ansible.builtin.systemd_service) take long to find that they have nothing to do.
+    With this module's answer, a role calls them only where they may have work.
+  - Lists only what is certain. If a program of the node is missing or fails, its list is empty.
+extends_documentation_fragment: cloudvip.ha.attributes.info
+options:
+  package_manager:
+    description: The fact C(pkg_mgr). With V(apt), the module asks dpkg, and otherwise rpm.
+    type: str
+    required: true
+  units:
+    description: The units of systemd to look at, by their full names.
+    type: list
+    elements: str
+    default: []
+"""
+
+EXAMPLES = r"""
+- name: See what the node has
+  cloudvip.ha.node_info:
+    package_manager: "{{ ansible_facts['pkg_mgr'] }}"
+  register: found
+
+- name: Install chrony
+  ansible.builtin.package:
+    name: chrony
+  when: "'chrony' not in found.packages"
+"""
+
+RETURN = r"""
+packages:
+  description: The packages that are completely installed, without those that C(apt autoremove) may remove one day.
+  returned: success
+  type: list
+  elements: str
+lists_age:
+  description: Seconds since apt has fetched its package lists. Null if the node has none.
+  returned: success
+  type: int
+started:
+  description: The units that run and are enabled.
+  returned: success
+  type: list
+  elements: str
+stopped:
+  description: The units that do not run and are disabled.
+  returned: success
+  type: list
+  elements: str
+"""
+
+import time
+from pathlib import Path
+from typing import Dict, List, Optional, Sequence
+
+from ansible.module_utils.basic import AnsibleModule
+
+APT = Path("/var/lib/apt")
+
+
+def paragraphs(text: str, separator: str) -> List[Dict[str, str]]:
+    """Return the fields of each paragraph, as apt and systemctl write them."""
+    return [
+        dict(line.split(separator, 1) for line in paragraph.splitlines() if separator in line)
+        for paragraph in text.strip().split("\n\n")
+    ]
+
+
+def debian_packages(listed: str, apt: Path) -> List[str]:
+    """Return the packages in dpkg's list that the module apt would neither install nor mark as wanted."""
+    file = apt / "extended_states"
+    marks = paragraphs(file.read_text(encoding="utf-8", errors="replace") if file.exists() else "", ": ")
+    automatic = {mark.get("Package") for mark in marks if mark.get("Auto-Installed") == "1"}
+    installed = {line.split()[0] for line in listed.splitlines() if line.endswith(" ok installed")}
+    return sorted(installed - automatic)
+
+
+def lists_age(apt: Path, now: float) -> Optional[int]:
+    """Return the age of the package lists, by the same files as the module apt."""
+    if not any(apt.glob("lists/*_Packages*")):
+        return None
+    stamp = apt / "periodic/update-success-stamp"
+    return int(now - (stamp if stamp.exists() else apt / "lists").stat().st_mtime)
+
+
+def units_in(state: Dict[str, str], units: Sequence[str], shown: str) -> List[str]:
+    """Return the units for which ``systemctl show`` has printed this state."""
+    return [unit for unit, found in zip(units, paragraphs(shown, "=")) if found == state]
+
+
+def main() -> None:
+    """Run the module."""
+    module = AnsibleModule(
+        argument_spec={
+            "package_manager": {"type": "str", "required": True},
+            "units": {"type": "list", "elements": "str", "default": []},
+        },
+        supports_check_mode=True,
+    )
+
+    def ask(program: str, *arguments: str) -> str:
+        path = module.get_bin_path(program)
+        if path is None:
+            return ""
+        code, output, _ = module.run_command([path, *arguments], expand_user_and_vars=False)
+        return "" if code else str(output)
+
+    if module.params["package_manager"] == "apt":
+        packages = debian_packages(ask("dpkg-query", "--show", "--showformat=${Package} ${Status}\n"), APT)
+    else:
+        packages = ask("rpm", "--query", "--all", "--nodigest", "--nosignature", "--queryformat=%{NAME}\n").split()
+    units = module.params["units"]
+    shown = ask("systemctl", "show", "--property=ActiveState,UnitFileState", "--", *units)
+    module.exit_json(
+        changed=False,
+        packages=packages,
+        lists_age=lists_age(APT, time.time()),
+        started=units_in({"ActiveState": "active", "UnitFileState": "enabled"}, units, shown),
+        stopped=units_in({"ActiveState": "inactive", "UnitFileState": "disabled"}, units, shown),
+    )
+
+
+if __name__ == "__main__":
+    main()
