@@ -1,7 +1,7 @@
 ---
 # Build or extend every cluster of the inventory. A second run changes nothing, and no run moves a VIP.
 # If a cluster fails, the others go on. Only mistakes in the inventory stop all of them.
-# Only the first entry point of each role validates the role's inputs (`rolespec_validate`): each validation takes seconds.
+# The first play checks the inputs of all roles, so most entry points need not do it again (`rolespec_validate`).
 
 - name: Validate the inventory and learn the nodes' interfaces
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
@@ -62,6 +62,7 @@
       ansible.builtin.import_role:
         name: cloudvip.ha.vip_agent
         tasks_from: examine
+        rolespec_validate: false
 
     - name: Report what is wrong
       ansible.builtin.include_tasks: tasks/report.yml
@@ -111,6 +112,7 @@
       ansible.builtin.import_role:
         name: cloudvip.ha.vip_agent
         tasks_from: verify
+        rolespec_validate: false
 
     - name: Go on with clusters that serve their VIPs
       ansible.builtin.import_tasks: tasks/whole.yml

@@ -6,6 +6,12 @@
   ansible.builtin.meta: end_host
   when: inventory_hostname not in cloudvip_nodes
 
+# Ansible would search the groups of the inventory again whenever a task reads one of these.
+- name: Keep the cluster of each node
+  ansible.builtin.set_fact:
+    cloudvip_cluster: "{{ cloudvip_cluster }}"
+    cloudvip_nodes: "{{ cloudvip_nodes }}"
+
 - name: Check the input
   ansible.builtin.import_role:
     name: cloudvip.ha.node

@@ -33,6 +33,7 @@
   ansible.builtin.import_role:
     name: cloudvip.ha.pacemaker
     tasks_from: preflight
+    rolespec_validate: false
 
 - name: Try new health checks where VIPs are served
   ansible.builtin.include_role:

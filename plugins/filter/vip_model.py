@@ -8,7 +8,6 @@ that need slow modules import them.
 
 from __future__ import annotations
 
-import importlib
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
@@ -64,14 +63,13 @@ def cluster_hosts(
     groups: Mapping[str, Sequence[str]], root: str = "cloudvip", sources: Sequence[str] | None = None
 ) -> str:
     """Return the hosts for a first play. Without clusters, it is a host that can report the problem."""
-    from ..module_utils import _inventory
+    from ..module_utils import _forks, _inventory
 
     # Ansible reads the variables of hosts next, and would fail without the name of the file.
     if unreadable := _inventory.unreadable_variables(sources or [], groups):
         raise AnsibleFilterError("; ".join(unreadable))
-    # Ansible evaluates `hosts` before it forks a process for each task and host, so these need not load the module
-    # again.
-    importlib.import_module("..module_utils._model", __package__)
+    # Ansible evaluates `hosts` in its main process, before the first task.
+    _forks.prepare()
     return root if groups.get(root) else "localhost"
 
 

@@ -1,28 +1,10 @@
 ---
-# The other clusters compare their virtual routers with these.
-- name: Fit | List the cluster's virtual routers
-  ansible.builtin.set_fact:
-    __node_virtual_routers: >-
-      {{ node_vips | cloudvip.ha.virtual_routers(
-           cluster=node_cluster, vnics=__node_vnics, pods=node_pods, virtual_router_ids=node_virtual_router_ids) }}
-  when:
-    - inventory_hostname == __node_present_nodes | first
-    - node_engine | trim | lower == 'keepalived'
-
-- name: Fit | Refuse a cluster of which a node does not answer
-  ansible.builtin.fail:
-    msg: "{{ (['Nothing was touched in cluster ' ~ node_cluster ~ '.'] + __node_problems) | join('\n- ') }}"
-  vars:
-    __node_problems: "{{ __node_present_nodes | cloudvip.ha.silent_nodes(hostvars) }}"
+# Most runs have none of it, and Ansible needs time for each task that it skips.
+- name: Fit | Look at virtual routers, and at nodes that are silent or gone
+  ansible.builtin.include_tasks: fit_rare.yml
   when:
     - inventory_hostname == __node_present_nodes | select('in', ansible_play_hosts) | first
-    - __node_problems | length > 0
-
-- name: Fit | Refuse to forget a node that still runs keepalived
-  ansible.builtin.include_tasks: former.yml
-  when:
-    - inventory_hostname == __node_present_nodes | first
-    - __node_former | length > 0
+    - node_engine | trim | lower == 'keepalived' or __node_silent | length > 0 or __node_former | length > 0
 
 - name: Fit | Leave that cluster alone
   ansible.builtin.meta: end_host

@@ -2,6 +2,9 @@
 # The nodes that the run has.
 __node_present_nodes: "{{ node_nodes | reject('in', node_absent_nodes) | list }}"
 
+# Which of them did not answer, and what to do.
+__node_silent: "{{ __node_present_nodes | cloudvip.ha.silent_nodes(hostvars) }}"
+
 # What the present nodes remember of the absent ones.
 __node_recalled: >-
   {{ node_nodes | cloudvip.ha.absent_nodes(
