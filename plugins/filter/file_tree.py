@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filter ``file_tree``. Its documentation is in the file beside this one."""
+"""Filters for the input of the module `files`. Their documentation is in the files beside this one."""
 
 from __future__ import annotations
 
+import hashlib
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -89,9 +90,18 @@ def file_tree(directory: str, to: str, comments: bool = True) -> list[dict[str, 
     ]
 
 
+def is_written(files: Iterable[Mapping[str, Any]], found: Mapping[str, Any], absent: Iterable[str] = ()) -> bool:
+    """Tell whether the module `node_info` has found the files as the module `files` would leave them."""
+    wanted = dict.fromkeys(absent, "")
+    for file in files:
+        checksum = hashlib.sha256(str(file["content"]).encode()).hexdigest()
+        wanted[file["path"]] = f"{file.get('mode', '0644')} {checksum}"
+    return all(found.get("files", {}).get(path) == fingerprint for path, fingerprint in wanted.items())
+
+
 class FilterModule:
     """The class that Ansible looks for in a filter file."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters of this file by name."""
-        return {"file_tree": file_tree}
+        return {"file_tree": file_tree, "is_written": is_written}

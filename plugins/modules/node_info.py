@@ -5,12 +5,12 @@
 
 DOCUMENTATION = r"""
 module: node_info
-short_description: Find out in one call which packages and units need no change
+short_description: Find out in one call what on a node needs no change
 version_added: "0.2.0"
 author: The cloudvip authors
 description:
-  - M(ansible.builtin.package) and M(ansible.builtin.systemd_service) take long to find that they have nothing to do.
-    With this module's answer, a role calls them only where they may have work.
+  - Each module takes time to find that it has nothing to do, M(ansible.builtin.package) most of all. With this module's
+    answer, a role calls the others only where they may have work.
   - Lists only what is certain. If a program of the node is missing or fails, its list is empty.
 extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
@@ -20,6 +20,16 @@ options:
     required: true
   units:
     description: The units of systemd to look at, by their full names.
+    type: list
+    elements: str
+    default: []
+  files:
+    description: The files to look at.
+    type: list
+    elements: path
+    default: []
+  settings:
+    description: Settings of the kernel to look at, each as C(NAME = VALUE).
     type: list
     elements: str
     default: []
@@ -57,8 +67,21 @@ stopped:
   returned: success
   type: list
   elements: str
+files:
+  description:
+    - For P(cloudvip.ha.is_written#filter), the mode and the SHA-256 of each file by its path.
+    - Empty for a file that does not exist. Links, directories and unreadable files are left out.
+  returned: success
+  type: dict
+settings:
+  description: The settings that are in force.
+  returned: success
+  type: list
+  elements: str
 """
 
+import hashlib
+import stat
 import time
 from pathlib import Path
 from typing import Dict, List, Optional, Sequence
@@ -98,12 +121,30 @@ def units_in(state: Dict[str, str], units: Sequence[str], shown: str) -> List[st
     return [unit for unit, found in zip(units, paragraphs(shown, "=")) if found == state]
 
 
+def fingerprints(paths: Sequence[str]) -> Dict[str, str]:
+    """Return the mode and the checksum of regular files, and an empty text for missing ones."""
+    found = {}
+    for path in map(Path, paths):
+        try:
+            mode = path.lstat().st_mode
+            if stat.S_ISREG(mode):
+                found[str(path)] = f"{stat.S_IMODE(mode):04o} {hashlib.sha256(path.read_bytes()).hexdigest()}"
+        except FileNotFoundError:
+            found[str(path)] = ""
+        except OSError:
+            # The module that writes the file says what is wrong with it.
+            continue
+    return found
+
+
 def main() -> None:
     """Run the module."""
     module = AnsibleModule(
         argument_spec={
             "package_manager": {"type": "str", "required": True},
             "units": {"type": "list", "elements": "str", "default": []},
+            "files": {"type": "list", "elements": "path", "default": []},
+            "settings": {"type": "list", "elements": "str", "default": []},
         },
         supports_check_mode=True,
     )
@@ -121,12 +162,16 @@ def main() -> None:
         packages = ask("rpm", "--query", "--all", "--nodigest", "--nosignature", "--queryformat=%{NAME}\n").split()
     units = module.params["units"]
     shown = ask("systemctl", "show", "--property=ActiveState,UnitFileState", "--", *units)
+    settings = module.params["settings"]
+    in_force = ask("sysctl", "--ignore", "--", *(setting.partition("=")[0].strip() for setting in settings))
     module.exit_json(
         changed=False,
         packages=packages,
         lists_age=lists_age(APT, time.time()),
         started=units_in({"ActiveState": "active", "UnitFileState": "enabled"}, units, shown),
         stopped=units_in({"ActiveState": "inactive", "UnitFileState": "disabled"}, units, shown),
+        files=fingerprints(module.params["files"]),
+        settings=[setting for setting in settings if setting in in_force.splitlines()],
     )
 
 

@@ -6,12 +6,10 @@
 # Installing the package starts firewalld. With the policies there already, it never blocks the cluster's nodes.
 - name: Firewalld | Write the policies
   cloudvip.ha.files:
-    files:
-      - path: /etc/firewalld/policies/cloudvip-peers.xml
-        content: "{{ lookup('ansible.builtin.template', 'cloudvip-peers.xml.j2') }}"
-      - path: /etc/firewalld/policies/cloudvip-forward.xml
-        content: "{{ lookup('ansible.builtin.template', 'cloudvip-forward.xml.j2') }}"
+    files: "{{ __firewall_policy_files }}"
   register: __firewall_files
+  # When `close` comes here, this task has changed what the role `node` found.
+  when: __firewall_files is defined or not __firewall_policy_files | cloudvip.ha.is_written(node_found | default({}))
 
 # With `auto`, firewalld runs already, and its package and service stay as they are.
 - name: Firewalld | Install and start it

@@ -21,6 +21,12 @@ __firewall_interfaces: >-
   {{ firewall_model.groups | map(attribute='vips') | flatten | map(attribute='bindings') | map('dict2items') | flatten
      | selectattr('key', 'eq', inventory_hostname) | map(attribute='value.interface') | unique | list }}
 
+__firewall_policy_files:
+  - path: /etc/firewalld/policies/cloudvip-peers.xml
+    content: "{{ lookup('ansible.builtin.template', 'cloudvip-peers.xml.j2') }}"
+  - path: /etc/firewalld/policies/cloudvip-forward.xml
+    content: "{{ lookup('ansible.builtin.template', 'cloudvip-forward.xml.j2') }}"
+
 # The firewall that the inventory names, or that the node uses.
 __firewall_provider: "{{ __firewall_filter.provider | default(firewall_provider) }}"
 # Whether firewalld is installed, enabled and running. Only the role `node` can have found that out.

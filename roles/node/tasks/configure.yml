@@ -2,12 +2,10 @@
 # needrestart would restart the engines on all nodes at once after a library's update, and unattended-upgrades would by updating them.
 - name: Configure | Keep automatic updates from restarting the engines
   cloudvip.ha.files:
-    files:
-      - path: /etc/needrestart/conf.d/cloudvip.conf
-        content: "{{ lookup('ansible.builtin.template', 'needrestart.conf.j2') }}"
-      - path: /etc/apt/apt.conf.d/52cloudvip-updates
-        content: "{{ lookup('ansible.builtin.template', 'apt.conf.j2') }}"
-  when: ansible_facts['pkg_mgr'] == 'apt'
+    files: "{{ __node_update_files }}"
+  when:
+    - ansible_facts['pkg_mgr'] == 'apt'
+    - not __node_update_files | cloudvip.ha.is_written(node_found)
 
 - name: Configure | Start time synchronisation
   ansible.builtin.systemd_service:

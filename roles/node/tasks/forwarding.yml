@@ -1,9 +1,7 @@
 ---
 - name: Forwarding | Write the kernel settings
   cloudvip.ha.files:
-    files:
-      - path: "{{ __node_forwarding }}"
-        content: "{{ __node_forwarding_settings }}"
+    files: "{{ __node_forwarding_files }}"
 
 # An earlier run may have written the file and failed before loading it, so ask the kernel. sysctl skips interfaces that do not exist; these
 # get their settings when they appear.

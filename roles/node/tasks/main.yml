@@ -3,10 +3,12 @@
   ansible.builtin.import_tasks: platform.yml
 
 # The other roles read the answer too.
-- name: Find out which packages and units need no change
+- name: Find out what needs no change
   cloudvip.ha.node_info:
     package_manager: "{{ ansible_facts['pkg_mgr'] }}"
     units: "{{ __node_units }}"
+    files: "{{ __node_files }}"
+    settings: "{{ __node_kernel_settings }}"
   register: node_found
 
 - name: Install packages
@@ -17,4 +19,5 @@
   ansible.builtin.import_tasks: configure.yml
 
 - name: Configure forwarding
-  ansible.builtin.import_tasks: forwarding.yml
+  ansible.builtin.include_tasks: forwarding.yml
+  when: not __node_forwarding_files | cloudvip.ha.is_written(node_found) or node_found.settings != __node_kernel_settings

@@ -23,7 +23,13 @@ __node_lists_are_old: "{{ 'Failed to update apt cache' in __node_packages.msg | 
 __node_lists_valid: 86400
 __node_needs_lists: "{{ ansible_facts['pkg_mgr'] == 'apt' and (node_found.lists_age is none or node_found.lists_age > __node_lists_valid) }}"
 
-# The units that this role and others look for in `node_found`.
+__node_update_files:
+  - path: /etc/needrestart/conf.d/cloudvip.conf
+    content: "{{ lookup('ansible.builtin.template', 'needrestart.conf.j2') }}"
+  - path: /etc/apt/apt.conf.d/52cloudvip-updates
+    content: "{{ lookup('ansible.builtin.template', 'apt.conf.j2') }}"
+
+# What this role and others look for in `node_found`. A unit or a file that is missing here only costs time.
 __node_units:
   - "{{ __node_time_service }}"
   - cloudvip-history.path
@@ -31,10 +37,22 @@ __node_units:
   - cloudvip-token.timer
   - firewalld.service
   - pacemaker.service
+__node_files:
+  - "{{ __node_forwarding }}"
+  - /etc/NetworkManager/conf.d/90-cloudvip.conf
+  - /etc/apt/apt.conf.d/52cloudvip-updates
+  - /etc/firewalld/policies/cloudvip-forward.xml
+  - /etc/firewalld/policies/cloudvip-peers.xml
+  - /etc/needrestart/conf.d/cloudvip.conf
+  - /etc/systemd/network/05-cloudvip.network
+  - /etc/systemd/system/corosync.service.d/cloudvip.conf
 
 # The last file wins. Hardened nodes often have one that forbids forwarding, so this name sorts after it.
 __node_forwarding: /etc/sysctl.d/zz-cloudvip.conf
 __node_forwarding_settings: "{{ lookup('ansible.builtin.template', 'zz-cloudvip.conf.j2') }}"
+__node_forwarding_files:
+  - path: "{{ __node_forwarding }}"
+    content: "{{ __node_forwarding_settings }}"
 # The lines of that file, in the form in which sysctl prints settings.
 __node_kernel_settings: "{{ __node_forwarding_settings.splitlines() | select('match', 'net[.]') | list }}"
 

@@ -32,10 +32,13 @@
 # If the node has no address yet, the distributions' unit fails for good, and so does Pacemaker. With this file, systemd tries again.
 - name: Configure | Restart corosync until the node has its address
   cloudvip.ha.files:
-    files:
+    files: "{{ __pacemaker_unit_files }}"
+  notify: Pacemaker | Reload systemd
+  vars:
+    __pacemaker_unit_files:
       - path: /etc/systemd/system/corosync.service.d/cloudvip.conf
         content: "{{ lookup('ansible.builtin.template', 'corosync.service.conf.j2') }}"
-  notify: Pacemaker | Reload systemd
+  when: not __pacemaker_unit_files | cloudvip.ha.is_written(node_found | default({}))
 
 # Tell the running members about a new node before it starts.
 - name: Configure | Reload corosync if its configuration has changed

@@ -2,12 +2,22 @@
 # Do this first: a network manager that configures one of these interfaces removes its VIPs.
 - name: Interfaces | Keep network managers from removing VIPs
   cloudvip.ha.files:
-    files: "{{ __vip_agent_keep_off_files + __vip_agent_keep_files }}"
-    absent: "{{ __vip_agent_keep_off.values() | map(attribute='path') | difference(__vip_agent_keep_off_files | map(attribute='path')) }}"
+    files: "{{ __vip_agent_manager_files }}"
+    absent: "{{ __vip_agent_old_manager_files }}"
   notify:
     - Vip_agent | Reload NetworkManager
     - Vip_agent | Restart systemd-networkd
-  when: not __vip_agent_managers_are_configured | default(false)
+  register: __vip_agent_managers
+  vars:
+    __vip_agent_manager_files: "{{ __vip_agent_keep_off_files + __vip_agent_keep_files }}"
+    __vip_agent_old_manager_files: >-
+      {{ __vip_agent_keep_off.values() | map(attribute='path') | difference(__vip_agent_keep_off_files | map(attribute='path')) }}
+  when:
+    - not __vip_agent_managers_are_configured | default(false)
+    # When `verify` comes here, this task may have changed what the role `node` found.
+    - >-
+      __vip_agent_managers is defined
+      or not __vip_agent_manager_files | cloudvip.ha.is_written(node_found | default({}), __vip_agent_old_manager_files)
 
 - name: Interfaces | Reload the network managers if their files have changed
   ansible.builtin.meta: flush_handlers
