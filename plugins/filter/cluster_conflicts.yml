@@ -5,12 +5,12 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List conflicts between the clusters of an inventory
   description:
-    - Compares a cluster with those before it in the inventory. Two clusters may not share a machine, the address of a VIP in the
+    - Compares each cluster with those before it in the inventory. Two clusters may not share a machine, the address of a VIP in the
       same subnet, the name of a public IP, or a route rule.
   positional: _input, hostvars, groups, hosts
   options:
     _input:
-      description: The cluster's nodes by inventory name.
+      description: The nodes of one or more clusters, by inventory name.
       type: list
       elements: str
       required: true

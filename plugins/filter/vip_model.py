@@ -130,7 +130,7 @@ def cluster_conflicts(
     groups: Mapping[str, Sequence[str]],
     hosts: Sequence[str],
 ) -> list[str]:
-    """Return the conflicts of a cluster with the clusters before it in the inventory."""
+    """Return the conflicts of the nodes' clusters with the clusters before them in the inventory."""
     from ..module_utils import _rivals
 
     return _rivals.conflicts(nodes, hostvars, groups, hosts)

@@ -42,10 +42,11 @@ def conflicts(
     groups: Mapping[str, Sequence[str]],
     hosts: Sequence[str],
 ) -> list[str]:
-    """Compare a cluster with those before it, so that each pair is compared once: see `rivals`.
+    """Compare each cluster of the nodes with those before it, so that each pair is compared once: see `rivals`.
 
     :param hosts: the hosts of all clusters, in a fixed order
     """
+    problems: list[str] = []
     earlier: list[Cluster] = []
     seen: set[str] = set()
     for host in hosts:
@@ -54,10 +55,10 @@ def conflicts(
         name, members = nodes_of(host, hostvars, groups)
         seen.update([host, *members])
         cluster = Cluster.of(name, members, hostvars)
-        if host in nodes:
-            return rivals(cluster, earlier)
+        if any(member in nodes for member in (host, *members)):
+            problems += rivals(cluster, earlier)
         earlier.append(cluster)
-    return []
+    return problems
 
 
 def rivals(own: Cluster, earlier: Sequence[Cluster]) -> list[str]:

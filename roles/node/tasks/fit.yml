@@ -25,8 +25,10 @@
   ansible.builtin.fail:
     msg: "{{ __node_refusal }}"
   vars:
+    # The first cluster compares all of them: that takes the variables of every host.
     __node_problems: >-
-      {{ node_nodes | cloudvip.ha.cluster_conflicts(hostvars, groups, ansible_play_hosts_all)
+      {{ (ansible_play_hosts | cloudvip.ha.cluster_conflicts(hostvars, groups, ansible_play_hosts_all)
+          if ansible_play_hosts | first in node_nodes else [])
          + __node_review.problems
          + (__node_virtual_routers | cloudvip.ha.virtual_router_conflicts(
               ansible_play_hosts_all | map('extract', hostvars) | selectattr('__node_virtual_routers', 'defined')

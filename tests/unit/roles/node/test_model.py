@@ -188,3 +188,14 @@ def test_more_than_vips_is_refused_before_pods_get_interfaces(tmp_path: Path) ->
     for node in ("a1", "a2"):
         assert f"\n- cloudvip_profile = 'balanced': on {node}, the cluster runs with 'fast'\n" in refused.output
     assert allowed.good, allowed.output
+
+
+def test_a_conflict_between_later_clusters_stops_all_of_them(tmp_path: Path) -> None:
+    clusters = [cluster(name, "pacemaker", first, {}) for name, first in (("a", 1), ("b", 8), ("c", 17))]
+    clusters[2]["hosts"]["c2"]["test_vnic"]["instance_id"] = "ocid1.instance.b1"
+
+    played = play_role(tmp_path, *clusters, any_errors_fatal=False)
+
+    assert not played.good
+    assert played.output.count("it is the same instance as b1") == 1
+    assert "Model |" not in played.output
