@@ -130,3 +130,16 @@ def test_where_a_message_says_the_cluster_of_nodes_in_several_groups_is_named(tm
 
     assert "groups below 'cloudvip'" not in output
     assert "cloudvip_vips = []: expected at least one VIP" in output
+
+
+@pytest.mark.parametrize(
+    ("arguments", "playbook"), [((), "site"), (("--tags", "vips"), "vips"), (("--tags", "all,vips"), "site")]
+)
+def test_the_tag_vips_chooses_the_playbook_of_that_name(
+    tmp_path: Path, arguments: tuple[str, ...], playbook: str
+) -> None:
+    def tasks(file: str, *more: str) -> list[str]:
+        listed = play(tmp_path, ROOT / file, inventory(tmp_path), "--list-tasks", *more)
+        return re.findall(r"^ +(.+)\tTAGS", listed.output, re.MULTILINE)
+
+    assert tasks("site.yml", *arguments) == tasks(f"playbooks/{playbook}.yml") != []
