@@ -14,6 +14,7 @@ from typing import Any, Protocol
 from ansible.module_utils.basic import AnsibleModule, env_fallback, missing_required_lib
 
 from .._cloud_errors import reported as reported
+from .._garbage import collect_rarely
 from .._retry import Patience
 from .compute import Compute, OciCompute, VirtualNetwork
 from .errors import ModuleError
@@ -22,6 +23,7 @@ from .network import Network, OciNetwork
 from .routing import OciRouting, Routing
 from .security import OciSecurity, Security
 
+collect_rarely()
 try:
     import oci
 except ImportError:

@@ -15,9 +15,11 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
 from .._cloud_errors import ModuleError
+from .._garbage import collect_rarely
 from .._retry import Patience
 from .neutron import Neutron
 
+collect_rarely()
 try:
     from openstack.config import OpenStackConfig
     from openstack.connection import Connection

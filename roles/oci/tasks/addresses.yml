@@ -4,7 +4,8 @@
     cluster: "{{ oci_model.cluster }}"
     private_ips: "{{ oci_model | cloudvip.ha.oci_private_ip_requests('present') }}"
   register: __oci_reserved
-  when: __oci_planned.diff.before != __oci_planned.diff.after
+  # The plan also has the addresses that `absent` deletes, and only in `before`.
+  when: __oci_planned.diff.after | dict2items | reject('in', __oci_planned.diff.before | dict2items) | list | length > 0
 
 - name: Addresses | Complete the model with the private IPs
   ansible.builtin.set_fact:
