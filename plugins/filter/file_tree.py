@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import re
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
@@ -92,11 +91,10 @@ def file_tree(directory: str, to: str, comments: bool = True) -> list[dict[str, 
 
 def is_written(files: Iterable[Mapping[str, Any]], found: Mapping[str, Any], absent: Iterable[str] = ()) -> bool:
     """Tell whether the module `node_info` has found the files as the module `files` would leave them."""
-    wanted = dict.fromkeys(absent, "")
-    for file in files:
-        checksum = hashlib.sha256(str(file["content"]).encode()).hexdigest()
-        wanted[file["path"]] = f"{file.get('mode', '0644')} {checksum}"
-    return all(found.get("files", {}).get(path) == fingerprint for path, fingerprint in wanted.items())
+    texts = found.get("files", {})
+    return all(path in texts and texts[path] is None for path in absent) and all(
+        file.get("mode", "0644") == "0644" and texts.get(file["path"]) == file["content"] for file in files
+    )
 
 
 class FilterModule:

@@ -10,7 +10,7 @@ DOCUMENTATION:
   positional: _input
   options:
     _input:
-      description: The files, each with C(path), C(content) and, unless it is C(0644), C(mode).
+      description: The files, each with C(path) and C(content). One with another C(mode) than 0644 counts as different.
       type: list
       elements: dict
       required: true

@@ -69,8 +69,8 @@ stopped:
   elements: str
 files:
   description:
-    - For P(cloudvip.ha.is_written#filter), the mode and the SHA-256 of each file by its path.
-    - Empty for a file that does not exist. Links, directories and unreadable files are left out.
+    - For P(cloudvip.ha.is_written#filter), the text of each file by its path, or null if it does not exist.
+    - Only regular files with the mode 0644, which hold no secrets.
   returned: success
   type: dict
 settings:
@@ -80,7 +80,6 @@ settings:
   elements: str
 """
 
-import hashlib
 import stat
 import time
 from pathlib import Path
@@ -121,16 +120,15 @@ def units_in(state: Dict[str, str], units: Sequence[str], shown: str) -> List[st
     return [unit for unit, found in zip(units, paragraphs(shown, "=")) if found == state]
 
 
-def fingerprints(paths: Sequence[str]) -> Dict[str, str]:
-    """Return the mode and the checksum of regular files, and an empty text for missing ones."""
-    found = {}
+def texts(paths: Sequence[str]) -> Dict[str, Optional[str]]:
+    """Return the text of regular files with the mode 0644, and None for missing ones."""
+    found: Dict[str, Optional[str]] = {}
     for path in map(Path, paths):
         try:
-            mode = path.lstat().st_mode
-            if stat.S_ISREG(mode):
-                found[str(path)] = f"{stat.S_IMODE(mode):04o} {hashlib.sha256(path.read_bytes()).hexdigest()}"
+            if path.lstat().st_mode == stat.S_IFREG | 0o644:
+                found[str(path)] = path.read_text(encoding="utf-8", errors="replace")
         except FileNotFoundError:
-            found[str(path)] = ""
+            found[str(path)] = None
         except OSError:
             # The module that writes the file says what is wrong with it.
             continue
@@ -170,7 +168,7 @@ def main() -> None:
         lists_age=lists_age(APT, time.time()),
         started=units_in({"ActiveState": "active", "UnitFileState": "enabled"}, units, shown),
         stopped=units_in({"ActiveState": "inactive", "UnitFileState": "disabled"}, units, shown),
-        files=fingerprints(module.params["files"]),
+        files=texts(module.params["files"]),
         settings=[setting for setting in settings if setting in in_force.splitlines()],
     )
 

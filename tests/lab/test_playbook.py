@@ -71,6 +71,25 @@ class TestConverged:
         play = lab.converge(INVENTORY)
         assert play.changed == {"vr1": 0, "vr2": 0, "vr3": 0}, play.output
 
+    def test_a_run_repairs_what_somebody_has_changed_on_a_node(self, lab: Lab) -> None:
+        one, other = sorted({"vr1", "vr2", "vr3"} - set(lab.holders().values()))
+        units = "pacemaker firewalld cloudvip-token.timer cloudvip-interfaces.timer cloudvip-history.path"
+        files = (
+            "/etc/sysctl.d/zz-cloudvip.conf /etc/apt/apt.conf.d/52cloudvip-updates "
+            "/etc/firewalld/policies/cloudvip-peers.xml /etc/systemd/system/corosync.service.d/cloudvip.conf"
+        )
+        look = (
+            f"systemctl show -p Id,ActiveState,UnitFileState {units}; cat {files}; "
+            "sysctl net.ipv4.ip_forward; apt-mark showmanual"
+        )
+        before = {node: lab.sh(node, look) for node in (one, other)}
+        lab.sh(one, f"systemctl disable {units} && echo | tee --append {files}")
+        lab.sh(other, "systemctl stop 'cloudvip-*.timer' && sysctl net.ipv4.ip_forward=0 && apt-mark auto pcs procps")
+
+        lab.converge(INVENTORY)
+
+        assert {node: lab.sh(node, look) for node in before} == before
+
     def test_check_mode_on_a_converged_cluster_predicts_nothing(self, lab: Lab) -> None:
         play = lab.converge(INVENTORY, "--check", "--diff")
         assert play.changed == {"vr1": 0, "vr2": 0, "vr3": 0}, play.output

@@ -77,13 +77,15 @@ def templates(value: Any, key: str = "") -> Iterator[str]:
 
 
 def published(role: str) -> set[str]:
-    """The facts that the role sets for whoever comes after it."""
+    """The facts and results that the role sets for whoever comes after it."""
 
     def facts(value: Any) -> Iterator[str]:
         for item in value if isinstance(value, list) else value.values() if isinstance(value, dict) else ():
             yield from facts(item)
         if isinstance(value, dict):
             yield from value.get("ansible.builtin.set_fact", {})
+            if "register" in value:
+                yield value["register"]
 
     return {name for path in (ROOT / "roles" / role / "tasks").iterdir() for name in facts(load(path))}
 

@@ -282,7 +282,7 @@ def platform(role: str, major: int) -> dict[str, Any]:
     return {
         name: [environment.from_string(item).render(ansible_facts=facts) for item in value]
         for name, value in values.items()
-        if isinstance(value, list)
+        if isinstance(value, list) and all(isinstance(item, str) for item in value)
     } | {name: value for name, value in values.items() if isinstance(value, str)}
 
 

@@ -25,7 +25,7 @@ def test_all_files_but_compiled_ones(tmp_path: Path) -> None:
         {"path": "/opt/x/a.py", "content": "a.py"},
         {"path": "/opt/x/sub/b.py", "content": "sub/b.py"},
     ]
-    assert list(FilterModule().filters()) == ["file_tree"]
+    assert list(FilterModule().filters()) == ["file_tree", "is_written"]
 
 
 def test_no_directory(tmp_path: Path) -> None:

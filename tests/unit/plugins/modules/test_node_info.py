@@ -1,0 +1,123 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A role does not repair what the module node_info lists, so the module may list only what is right."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.filter.file_tree import is_written
+from ansible_collections.cloudvip.ha.plugins.modules import files, node_info
+
+from tests.unit.plugins.modules.conftest import Run
+
+
+@pytest.fixture(autouse=True)
+def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The node has its programs and apt's files in the test's directory."""
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+    monkeypatch.setattr(node_info, "APT", tmp_path)
+    for name in ("systemctl", "rpm"):
+        program(tmp_path / name, "")
+
+
+def program(path: Path, output: str, status: int = 0) -> None:
+    path.write_text(f"#!/bin/sh\necho '{output}'\nexit {status}\n")
+    path.chmod(0o755)
+
+
+def test_packages_count_if_they_are_whole_and_stay(tmp_path: Path, run: Run) -> None:
+    states = {
+        "corosync": "install ok installed",
+        "pacemaker": "hold ok installed",
+        "pcs": "deinstall ok config-files",
+        "chrony": "install ok half-installed",
+        "procps": "install reinstreq installed",
+        "openssl": "install ok installed",
+    }
+    program(tmp_path / "dpkg-query", "\n".join(map(" ".join, states.items())))
+    marks = "Package: openssl\nAuto-Installed: 1\n\nPackage: corosync\nAuto-Installed: 0\n\n"
+    (tmp_path / "extended_states").write_text(marks)
+
+    assert run(node_info.main, package_manager="apt")["packages"] == ["corosync", "pacemaker"]
+
+
+@pytest.mark.parametrize(("status", "packages"), [(0, ["corosync", "pcs"]), (1, [])])
+def test_rpm_is_believed_unless_it_fails(tmp_path: Path, run: Run, status: int, packages: list[str]) -> None:
+    program(tmp_path / "rpm", "corosync\npcs", status)
+
+    assert run(node_info.main, package_manager="dnf")["packages"] == packages
+
+
+def test_an_empty_directory_is_no_package_list(tmp_path: Path) -> None:
+    (tmp_path / "lists").mkdir()
+    assert node_info.lists_age(tmp_path, 1000) is None
+
+    (tmp_path / "lists/example_Packages.lz4").touch()
+    os.utime(tmp_path / "lists", (400, 400))
+    assert node_info.lists_age(tmp_path, 1000) == 600
+
+
+def test_units_count_if_a_reboot_would_leave_them_as_they_are(tmp_path: Path, run: Run) -> None:
+    states = {
+        "missing": ("inactive", ""),
+        "on": ("active", "enabled"),
+        "off": ("inactive", "disabled"),
+        "by-hand": ("active", "disabled"),
+        "until-boot": ("active", "enabled-runtime"),
+        "failed": ("failed", "enabled"),
+    }
+    program(tmp_path / "systemctl", "\n\n".join(f"ActiveState={a}\nUnitFileState={b}" for a, b in states.values()))
+
+    found = run(node_info.main, package_manager="apt", units=list(states))
+
+    assert (found["started"], found["stopped"]) == (["on"], ["off"])
+
+
+def test_settings_count_if_the_kernel_has_them(run: Run) -> None:
+    settings = ["kernel.ostype = Linux", "kernel.osrelease = 0", "net.ipv4.conf.missing.send_redirects = 0"]
+
+    assert run(node_info.main, package_manager="apt", settings=settings)["settings"] == settings[:1]
+
+
+@pytest.mark.parametrize(
+    "harm",
+    [
+        lambda path: path.write_text("other"),
+        lambda path: path.chmod(0o666),
+        lambda path: path.unlink(),
+        lambda path: path.symlink_to(path.rename(path.with_name("moved"))),
+        lambda path: path.with_name("old").touch(),
+        lambda path: path.with_name("old").symlink_to("nowhere"),
+    ],
+    ids=["content", "mode", "deleted", "link", "unwanted file", "unwanted link"],
+)
+def test_files_count_until_there_is_something_to_repair(
+    tmp_path: Path, run: Run, harm: Callable[[Path], object]
+) -> None:
+    path, old = tmp_path / "conf", str(tmp_path / "old")
+    wanted = [{"path": str(path), "content": "größer\n"}]
+
+    def written() -> bool:
+        return is_written(wanted, run(node_info.main, package_manager="dnf", files=[str(path), old]), [old])
+
+    run(files.main, files=wanted)
+    assert written()
+
+    harm(path)
+    assert not written()
+    assert run(files.main, files=wanted, absent=[old])["changed"]
+    assert written()
+
+
+def test_a_file_that_nobody_has_looked_at_does_not_count() -> None:
+    assert not is_written([{"path": "/etc/example", "content": ""}], {})
+    assert not is_written([], {"files": {}}, ["/etc/example"])
+
+
+def test_a_file_that_only_root_may_read_is_not_shown(tmp_path: Path, run: Run) -> None:
+    (tmp_path / "key").touch(0o600)
+
+    assert run(node_info.main, package_manager="dnf", files=[str(tmp_path / "key")])["files"] == {}
