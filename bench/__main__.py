@@ -15,7 +15,7 @@ from typing import Annotated, TypeVar
 import typer
 from rich.console import Console
 
-from bench import answers, certainty, clusters, failover, measures, plain, provisioning, report
+from bench import answers, certainty, clusters, decision, failover, measures, plain, provisioning, report
 from bench.rig import CACHE, ROOT, BenchError, Rig, host
 from bench.stats import Measure
 from lab.control import LabError
@@ -52,6 +52,7 @@ class Results:
     plain: list[Measure] = field(default_factory=list)
     certainty: list[Measure] = field(default_factory=list)
     provisioning: list[Measure] = field(default_factory=list)
+    decision: list[Measure] = field(default_factory=list)
     clusters: list[Measure] = field(default_factory=list)
     versions: dict[str, str] = field(default_factory=dict)
 
@@ -102,7 +103,7 @@ def _measure_certainty(results: Results, cuts: int) -> None:
     results.certainty = _step("power cuts", lambda: certainty.failovers(pairs, cuts))
 
 
-def _measure_provisioning(results: Results, runs: int) -> None:
+def _measure_provisioning(results: Results, runs: int, cuts: int) -> None:
     host("lab", "down")
     before = provisioning.Site([], _step("released version", provisioning.released))
     now = provisioning.Site(["--name", "now"], ROOT)
@@ -110,6 +111,7 @@ def _measure_provisioning(results: Results, runs: int) -> None:
         _step("cluster of the released version", before.build)
         _step("cluster of this version", now.build)
         results.provisioning = _step("runs", lambda: provisioning.provisioning(before, now, runs))
+        results.decision = _step("power cuts", lambda: decision.failovers(before, now, cuts))
     finally:
         host("lab", "--name", "now", "down")
 
@@ -144,14 +146,15 @@ def main(
         if only in (None, Part.CERTAINTY):
             _measure_certainty(results, failovers)
         if only in (None, Part.PROVISIONING):
-            _measure_provisioning(results, runs)
+            _measure_provisioning(results, runs, failovers)
         if only is Part.CLUSTERS:
             _measure_clusters(results, many)
     except (BenchError, LabError) as error:
         _progress.print(f"[red]bench:[/red] {error}", markup=True)
         raise typer.Exit(1) from error
     outages = failover.measures(results.failovers) if results.failovers else []
-    found = [*results.mover, *outages, *results.plain, *results.certainty, *results.provisioning, *results.clusters]
+    found = [*results.mover, *outages, *results.plain, *results.certainty]
+    found += [*results.provisioning, *results.decision, *results.clusters]
     data = report.to_json(found, results.curve, results.failovers, repetitions, results.versions)
     output.write_text(json.dumps(data, indent=2) + "\n", encoding="utf-8")
     out = Console()
@@ -170,6 +173,7 @@ def main(
         out.print(report.measures_table(results.certainty, failovers))
     if results.provisioning:
         out.print(report.measures_table(results.provisioning, runs))
+        out.print(report.measures_table(results.decision, failovers))
     if results.clusters:
         out.print(report.measures_table(results.clusters, 1))
     _progress.print(f"{output}; the lab is still up, make down removes it", soft_wrap=True)

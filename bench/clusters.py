@@ -8,6 +8,7 @@ import json
 import os
 import shutil
 import subprocess
+import time
 from collections.abc import Iterable
 from typing import NamedTuple
 
@@ -28,8 +29,9 @@ class Job(enum.Enum):
 
 
 class Took(NamedTuple):
-    """Seconds of the controller's processors, and the MB of its largest process."""
+    """Seconds of wall-clock time and of the controller's processors, and the MB of its largest process."""
 
+    wall: float
     cpu: float
     memory: float
 
@@ -64,6 +66,7 @@ def _play(clusters: int, job: Job, mode: str) -> Took:
     argv = ["ansible-playbook", playbook, "--inventory", str(_INVENTORY)]
     if mode == "record":
         argv = ["lab", "run", "--", *argv]
+    began = time.monotonic()
     with _LOG.open("wb") as log:
         process = subprocess.Popen(
             argv, cwd=ROOT, env={**os.environ, **environment}, stdout=log, stderr=subprocess.STDOUT
@@ -71,7 +74,7 @@ def _play(clusters: int, job: Job, mode: str) -> Took:
         _, status, after = os.wait4(process.pid, 0)
     if status:
         raise BenchError(f"{' '.join(argv)}: status {os.waitstatus_to_exitcode(status)}; see {_LOG}")
-    return Took(after.ru_utime + after.ru_stime, after.ru_maxrss / 1000)
+    return Took(time.monotonic() - began, after.ru_utime + after.ru_stime, after.ru_maxrss / 1000)
 
 
 def record() -> None:
@@ -97,6 +100,7 @@ def replay(clusters: int) -> list[Measure]:
         measures += [
             Measure(f"{title}: controller's CPU for the first cluster", "", Series((one.cpu,), "s"), None, 60),
             Measure(f"for each of {clusters - 1} others", "", Series((each,), "s"), None, 10),
+            Measure(f"wall-clock time for all {clusters}", "", Series((all_of_them.wall,), "s"), None, None),
             Measure("memory of the largest process", "", Series((all_of_them.memory,), "MB"), None, 500),
         ]
     return measures

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import re
 import resource
 import shutil
 import subprocess
@@ -24,6 +25,14 @@ _VIPS = [
     {"name": "pod2", "address": "10.0.0.36", "prefix": 28},
 ]
 _NEW = {"name": "another", "address": "10.0.0.12", "prefix": 28}
+_LOG = CACHE / "playbook.log"
+# What a person types on a node to add an address, and to remove it. The cloud learns nothing of it.
+_PCS_ADD = (
+    "pcs resource create by-hand ocf:heartbeat:IPaddr2 ip=10.0.0.13 cidr_netmask=28 --disabled",
+    "pcs constraint colocation add by-hand with cloudvip-main",
+    "pcs resource enable by-hand --wait=60",
+)
+_PCS_REMOVE = ("pcs resource delete by-hand",)
 
 
 class Took(NamedTuple):
@@ -52,10 +61,25 @@ class Site:
         """Run a playbook. Raises BenchError."""
         argv = [*self._lab, "run", "--", "ansible-playbook", playbook, "-i", _INVENTORY, *options]
         began, before = time.monotonic(), resource.getrusage(resource.RUSAGE_CHILDREN)
-        host(*argv, cwd=self._checkout, log=CACHE / "playbook.log")
+        host(*argv, cwd=self._checkout, log=_LOG)
         after = resource.getrusage(resource.RUSAGE_CHILDREN)
         cpu = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
         return Took(time.monotonic() - began, cpu)
+
+    def idle(self) -> Took:
+        """Run the site playbook with nothing to do. Raises BenchError."""
+        took = self.play()
+        if re.search(r" changed=[1-9]", _LOG.read_text(encoding="utf-8")):
+            raise BenchError(f"A run with nothing to do has changed something; see {_LOG}")
+        return took
+
+    def lab(self, *arguments: str) -> str:
+        """Return the output of a command of the lab. Raises BenchError."""
+        return host(*self._lab, *arguments)
+
+    def run(self, command: str) -> str:
+        """Return the output of a command on a node. Raises BenchError."""
+        return self.lab("exec", "vr1", "--", "sh", "-c", command).strip()
 
 
 def released() -> Path:
@@ -79,14 +103,27 @@ def provisioning(before: Site, now: Site, repetitions: int) -> list[Measure]:
     """Runs with nothing to do and runs that add or remove a VIP, in turns."""
     theirs: list[Took] = []
     idle: list[Took] = []
+    their_daily: list[Took] = []
     daily: list[Took] = []
+    by_hand: list[float] = []
 
-    def change() -> None:
-        # One run adds the VIP, the next one removes it.
-        last = [{**_NEW, "state": "absent"}] if len(daily) % 2 else [_NEW]
-        daily.append(now.play("playbooks/vips.yml", "--extra-vars", json.dumps({"cloudvip_vips": [*_VIPS, *last]})))
+    def change(site: Site, playbook: str, runs: list[Took]) -> None:
+        last = {**_NEW, "state": "absent"} if len(runs) % 2 else _NEW
+        runs.append(site.play(playbook, "--extra-vars", json.dumps({"cloudvip_vips": [*_VIPS, last]})))
 
-    turns(repetitions, lambda: theirs.append(before.play()), lambda: idle.append(now.play()), change)
+    def pcs() -> None:
+        began = time.monotonic()
+        before.run(" && ".join(_PCS_REMOVE if len(by_hand) % 2 else _PCS_ADD))
+        by_hand.append(time.monotonic() - began)
+
+    turns(repetitions, lambda: theirs.append(before.idle()), lambda: idle.append(now.idle()))
+    # One turn adds the VIP, the next one removes it.
+    turns(
+        repetitions + repetitions % 2,
+        lambda: change(before, "site.yml", their_daily),
+        lambda: change(now, "playbooks/vips.yml", daily),
+        pcs,
+    )
 
     def wall(runs: Sequence[Took]) -> Series:
         return Series(tuple(run.wall for run in runs), "s")
@@ -98,4 +135,6 @@ def provisioning(before: Site, now: Site, repetitions: int) -> list[Measure]:
         Measure("run with nothing to do, controller's CPU", "the released version", cpu(idle), cpu(theirs), 0.5),
         Measure("the same, wall-clock time", "the released version", wall(idle), wall(theirs), 0.5),
         Measure("a VIP added or removed by vips.yml", "the whole run, nothing to do", wall(daily), wall(idle), 1 / 3),
+        Measure("the same", "the released version's run for it", wall(daily), wall(their_daily), 1 / 3),
+        Measure("the same", "pcs on a node, without the cloud", wall(daily), Series(tuple(by_hand), "s"), None),
     ]

@@ -23,6 +23,13 @@ def _figures(series: Series) -> str:
     return f"{series.median:.{digits}f} / {series.p95:.{digits}f} {series.unit}"
 
 
+def _budget(measure: Measure) -> tuple[str, str]:
+    if measure.limit is None:
+        return "", ""
+    limit = fraction(measure.limit) if measure.theirs else f"{measure.limit:g} {measure.ours.unit}"
+    return f"≤ {limit}", "[green]ok[/green]" if measure.ok else "[red]missed[/red]"
+
+
 def measures_table(measures: Sequence[Measure], repetitions: int) -> Table:
     """Every measure with its baseline and its budget."""
     title = f"median / p95 of {repetitions} runs each, taken in turns" if repetitions > 1 else None
@@ -33,11 +40,9 @@ def measures_table(measures: Sequence[Measure], repetitions: int) -> Table:
     table.add_column("")
     for each in measures:
         ratio = fraction(each.value) if each.theirs else ""
-        limit = fraction(each.limit) if each.theirs else f"{each.limit:g} {each.ours.unit}"
         table.add_row(
             f"{each.name}\n[dim]against {each.baseline}[/dim]" if each.baseline else each.name,
-            _figures(each.ours), _figures(each.theirs) if each.theirs else "", ratio, f"≤ {limit}",
-            "[green]ok[/green]" if each.ok else "[red]missed[/red]",
+            _figures(each.ours), _figures(each.theirs) if each.theirs else "", ratio, *_budget(each),
         )  # fmt: skip
     return table
 

@@ -37,14 +37,14 @@ class Series:
 class Measure:
     """What was measured and what it may be: `ours` against `theirs` if there is a baseline, else for itself.
 
-    `limit` bounds the quotient of the medians, or without a baseline the median.
+    `limit` bounds the quotient of the medians, or without a baseline the median. None: there is no budget.
     """
 
     name: str
     baseline: str
     ours: Series
     theirs: Series | None
-    limit: float
+    limit: float | None
 
     @property
     def value(self) -> float:
@@ -52,7 +52,7 @@ class Measure:
 
     @property
     def ok(self) -> bool:
-        return self.value <= self.limit
+        return self.limit is None or self.value <= self.limit
 
     def to_json(self) -> dict[str, Any]:
         return {
@@ -61,7 +61,7 @@ class Measure:
             "ours": self.ours.to_json(),
             "theirs": self.theirs.to_json() if self.theirs else None,
             "value": round(self.value, 4),
-            "limit": round(self.limit, 4),
+            "limit": None if self.limit is None else round(self.limit, 4),
             "ok": self.ok,
         }
 
