@@ -3,6 +3,8 @@ export PATH := $(CURDIR)/.venv/bin:$(PATH)
 export ANSIBLE_CONFIG := $(CURDIR)/ansible.cfg
 # A collection may have them elsewhere, which molecule would rather have.
 export MOLECULE_GLOB := molecule/*/molecule.yml
+# Many container images set it. Every process would compile the lab and the plugins again, and distort the benchmarks.
+unexport PYTHONDONTWRITEBYTECODE
 SHELL := /bin/sh
 
 .PHONY: help setup demo down test test-all lint unit lab-test molecule bench campaign reference format ee matrix
