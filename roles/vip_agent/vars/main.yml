@@ -14,12 +14,13 @@ __vip_agent_built_config: >-
        predicted=ansible_check_mode,
        oci=__vip_agent_oci if __vip_agent_cloud == 'oci' else none) }}
 __vip_agent_cloud: "{{ vip_agent_model.cloud | default('oci') }}"
-__vip_agent_oci:
+# Before ansible-core 2.19, null only stays null inside of a dictionary that a template returns.
+__vip_agent_oci: "{{ __vip_agent_oci_texts | combine({'ca_bundle': vip_agent_oci_ca_bundle or none}) }}"
+__vip_agent_oci_texts:
   tenancy_id: "{{ vip_agent_vnic.tenancy_id }}"
   instance_id: "{{ vip_agent_vnic.instance_id }}"
   endpoint: "{{ vip_agent_oci_endpoint }}"
   federation_endpoint: "{{ vip_agent_oci_federation_endpoint }}"
-  ca_bundle: "{{ vip_agent_oci_ca_bundle or none }}"
   metadata_url: "{{ vip_agent_oci_metadata_url }}"
 
 __vip_agent_config_file:

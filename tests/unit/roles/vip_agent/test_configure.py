@@ -54,3 +54,15 @@ def test_the_last_check_goes_with_its_file(tmp_path: Path, model: dict[str, Any]
 
     assert list(modes(tmp_path / "etc")) == ["etc", "config.json"]
     assert configure(tmp_path, model) == 0
+
+
+def test_without_an_authority_of_its_own_a_node_gets_null(tmp_path: Path) -> None:
+    """The node refuses an empty text, which ansible-core before 2.19 makes of a template that is null."""
+    vnic = dict.fromkeys(("tenancy_id", "instance_id", "region", "realm_domain"), "x")
+    files = [str(ROLE / "defaults/main.yml"), str(ROLE / "vars/main.yml")]
+    tasks = [{"assert": {"that": "__vip_agent_oci.ca_bundle is none"}}]
+    playbook = [{"hosts": "all", "gather_facts": False, "vars_files": files, "tasks": tasks}]
+
+    played = play(tmp_path, playbook, "vr1,", vip_agent_vnic=vnic)
+
+    assert played.good, played.output
