@@ -199,3 +199,17 @@ def test_a_conflict_between_later_clusters_stops_all_of_them(tmp_path: Path) -> 
     assert not played.good
     assert played.output.count("it is the same instance as b1") == 1
     assert "Model |" not in played.output
+
+
+@pytest.mark.parametrize("engine", ["pacemaker", "keepalived"])
+@pytest.mark.parametrize("silent", ["a1", "a2"])
+def test_a_silent_node_stops_its_own_cluster_with_the_way_out(tmp_path: Path, engine: str, silent: str) -> None:
+    broken = cluster("a", engine, 1, {})
+    broken["hosts"][silent] = {"test_vnic": {}, "__node_asked": {"unreachable": True, "msg": "No route to host"}}
+
+    played = play_role(tmp_path, broken, cluster("c", engine, 17, {}), any_errors_fatal=False)
+
+    assert f"-e cloudvip_absent_nodes={silent}" in played.output
+    stored = played.output.partition("Model | Store the model")[2]
+    assert "ok: [c1]" in stored
+    assert "ok: [a" not in stored
