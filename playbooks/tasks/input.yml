@@ -2,6 +2,16 @@
 - name: Check the inventory as a whole
   ansible.builtin.import_tasks: inventory.yml
 
+# Ansible would skip every task but the roles' validations, which then fail for lack of facts.
+- name: Refuse tags that choose nothing
+  ansible.builtin.fail:
+    msg: >-
+      --tags = {{ ansible_run_tags | join(',') }}: expected none, or vips for the site.yml at the top of a clone. The playbook cloudvip.ha.vips
+      changes only VIPs without a tag. Nothing was touched.
+  when: inventory_checked is undefined
+  run_once: true
+  tags: [always]
+
 - name: Leave out a node that the run removes
   ansible.builtin.meta: end_host
   when: inventory_hostname not in cloudvip_nodes

@@ -6,5 +6,6 @@
   vars:
     inventory_found: "{{ ansible_inventory_sources | cloudvip.ha.inventory_problems(groups, hostvars) }}"
   when: inventory_found | length > 0
+  register: inventory_checked
   run_once: true
   become: false

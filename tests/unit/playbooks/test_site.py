@@ -143,3 +143,11 @@ def test_the_tag_vips_chooses_the_playbook_of_that_name(
         return re.findall(r"^ +(.+)\tTAGS", listed.output, re.MULTILINE)
 
     assert tasks("site.yml", *arguments) == tasks(f"playbooks/{playbook}.yml") != []
+
+
+@pytest.mark.parametrize(("playbook", "tag"), [("site.yml", "vip"), ("playbooks/site.yml", "vips")])
+def test_a_tag_that_chooses_nothing_is_refused(tmp_path: Path, playbook: str, tag: str) -> None:
+    played = play(tmp_path, ROOT / playbook, inventory(tmp_path), "--tags", tag)
+
+    assert played.returncode == 2
+    assert f"--tags = {tag}: expected" in played.output
