@@ -7,17 +7,21 @@ from __future__ import annotations
 
 import gc
 import importlib
+import os
 
 from ansible.plugins.loader import filter_loader, lookup_loader, test_loader
+
+from ._garbage import collect_rarely
 
 
 def prepare() -> None:
     """Do once in Ansible's main process what each of the others would do again."""
     importlib.import_module("._model", __package__)
     lookup_loader.get("ansible.builtin.template", class_only=True)
-    # To find one filter or test, Ansible loads them all.
-    filter_loader.get("ansible.builtin.bool")
-    test_loader.get("ansible.builtin.changed")
+    # Before it takes one of Jinja's own filters or tests, Ansible loads all that it has itself.
+    filter_loader.get("length")
+    test_loader.get("in")
     # The garbage collector writes to each object that it visits, and the kernel then has to copy its page.
     # See https://docs.python.org/3/library/gc.html#gc.freeze
-    gc.freeze()
+    os.register_at_fork(after_in_child=gc.freeze)
+    os.register_at_fork(after_in_child=collect_rarely)

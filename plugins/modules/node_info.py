@@ -73,11 +73,10 @@ files:
     - Only regular files with the mode 0644, which hold no secrets.
   returned: success
   type: dict
-settings:
-  description: The settings that are in force.
+in_force:
+  description: Whether the kernel has all of O(settings).
   returned: success
-  type: list
-  elements: str
+  type: bool
 """
 
 import stat
@@ -169,7 +168,7 @@ def main() -> None:
         started=units_in({"ActiveState": "active", "UnitFileState": "enabled"}, units, shown),
         stopped=units_in({"ActiveState": "inactive", "UnitFileState": "disabled"}, units, shown),
         files=texts(module.params["files"]),
-        settings=[setting for setting in settings if setting in in_force.splitlines()],
+        in_force=set(settings) <= set(in_force.splitlines()),
     )
 
 

@@ -3,9 +3,7 @@
 - name: Configure | Keep automatic updates from restarting the engines
   cloudvip.ha.files:
     files: "{{ __node_update_files }}"
-  when:
-    - ansible_facts['pkg_mgr'] == 'apt'
-    - not __node_update_files | cloudvip.ha.is_written(node_found)
+  when: ansible_facts['pkg_mgr'] == 'apt'
 
 - name: Configure | Start time synchronisation
   ansible.builtin.systemd_service:
@@ -14,5 +12,4 @@
     state: started
   when:
     - node_time_sync | bool
-    - __node_time_service not in node_found.started
     - not (ansible_check_mode and __node_packages | default({}) is changed)

@@ -112,7 +112,7 @@ __vip_agent_keep_paths: >-
      | map('basename') | map('regex_replace', '^(.+)$', '/etc/systemd/network/\1.d/90-cloudvip.conf') }}
 __vip_agent_keep_files: >-
   {{ dict(__vip_agent_keep_paths | product([lookup('ansible.builtin.template', 'keep.conf.j2')]))
-     | dict2items(key_name='path', value_name='content') }}
+     | dict2items(key_name='path', value_name='content') if __vip_agent_keep_paths else [] }}
 
 # Pacemaker looks for fence agents only in this directory.
 __vip_agent_fence_file:

@@ -76,10 +76,11 @@ def test_units_count_if_a_reboot_would_leave_them_as_they_are(tmp_path: Path, ru
     assert (found["started"], found["stopped"]) == (["on"], ["off"])
 
 
-def test_settings_count_if_the_kernel_has_them(run: Run) -> None:
-    settings = ["kernel.ostype = Linux", "kernel.osrelease = 0", "net.ipv4.conf.missing.send_redirects = 0"]
+@pytest.mark.parametrize("wrong", [[], ["kernel.osrelease = 0"], ["net.ipv4.conf.missing.send_redirects = 0"]])
+def test_settings_count_if_the_kernel_has_them_all(run: Run, wrong: list[str]) -> None:
+    found = run(node_info.main, package_manager="apt", settings=["kernel.ostype = Linux", *wrong])
 
-    assert run(node_info.main, package_manager="apt", settings=settings)["settings"] == settings[:1]
+    assert found["in_force"] == (not wrong)
 
 
 @pytest.mark.parametrize(
