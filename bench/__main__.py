@@ -146,7 +146,7 @@ def main(
         if only in (None, Part.CERTAINTY):
             _measure_certainty(results, failovers)
         if only in (None, Part.PROVISIONING):
-            _measure_provisioning(results, runs, failovers)
+            _measure_provisioning(results, runs, repetitions)
         if only is Part.CLUSTERS:
             _measure_clusters(results, many)
     except (BenchError, LabError) as error:
@@ -173,7 +173,7 @@ def main(
         out.print(report.measures_table(results.certainty, failovers))
     if results.provisioning:
         out.print(report.measures_table(results.provisioning, runs))
-        out.print(report.measures_table(results.decision, failovers))
+        out.print(report.measures_table(results.decision, repetitions))
     if results.clusters:
         out.print(report.measures_table(results.clusters, 1))
     _progress.print(f"{output}; the lab is still up, make down removes it", soft_wrap=True)
