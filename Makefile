@@ -24,7 +24,7 @@ help:
 	@echo 'make test      lint, unit tests, and the end-to-end tests in the lab'
 	@echo 'make molecule  the scenarios of the roles; SCENARIOS=--help for options'
 	@echo 'make test-all  these, the known failures one by one, and every scenario on every release (two hours)'
-	@echo 'make bench     against the OCI CLI, ocivip and a tutorial, in the lab (15 minutes; BENCH=--help for options)'
+	@echo 'make bench     against the OCI CLI, ocivip and a tutorial, in the lab (most of an hour; BENCH=--help for options)'
 	@echo 'make campaign  the long tests, many flaps and freezes, then random faults (hours; COUNT=50: so many, SEED=7: the same again)'
 	@echo 'make down      remove the lab'
 	@echo 'also: setup lint unit lab-test matrix ee reference format'
