@@ -128,7 +128,7 @@ def former(present: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], kn
 
     :param known: nodes that are missing for a known reason
     """
-    # A node that did not answer has none.
+    # A node that did not answer has no facts.
     facts = [fact for node in present if (fact := _fact(hostvars[node]))]
     current = {fact["vnics"][0]["private_ip"] for fact in facts}
     known = set(known)

@@ -18,7 +18,7 @@ def prepare() -> None:
     """Do once in Ansible's main process what each of the others would do again."""
     importlib.import_module("._model", __package__)
     lookup_loader.get("ansible.builtin.template", class_only=True)
-    # Before it takes one of Jinja's own filters or tests, Ansible loads all that it has itself.
+    # Asking for one of Jinja's filters or tests makes Ansible load all of its own.
     filter_loader.get("length")
     test_loader.get("in")
     # The garbage collector writes to each object that it visits, and the kernel then has to copy its page.
