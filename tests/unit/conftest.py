@@ -3,8 +3,9 @@
 
 from __future__ import annotations
 
+import time
 import typing
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from pathlib import Path
 
 import pytest
@@ -16,6 +17,14 @@ from tests.unit.interpreter import UNPROVED
 if typing.TYPE_CHECKING:
     from lab.openstack.plane import Plane
     from tests.unit.hypervisor import Hypervisor
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_call() -> Generator[None]:
+    """Emulated clouds run in threads of this process. One that reads a test's clock may sleep for hours."""
+    real = (time.monotonic, time.sleep)
+    yield
+    assert (time.monotonic, time.sleep) == real, "replace the name `time` in the module under test instead"
 
 
 @pytest.fixture(scope="session")

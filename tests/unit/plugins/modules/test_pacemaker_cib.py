@@ -8,6 +8,7 @@ import sys
 import time
 import xml.etree.ElementTree as ET
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -211,7 +212,7 @@ def test_the_wait_goes_on_until_the_cluster_is_ready(
         pauses.append(seconds)
         cluster.status.write_text(good)
 
-    monkeypatch.setattr(time, "sleep", sleep)
+    monkeypatch.setattr(pacemaker_cib, "time", SimpleNamespace(sleep=sleep, monotonic=time.monotonic))
 
     assert push(run, wait_timeout=60)["changed"] is True
     assert pauses == [pacemaker_cib.PAUSE]

@@ -5,8 +5,8 @@ from __future__ import annotations
 
 import os
 import socket
-import time
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.modules import probe
@@ -104,7 +104,7 @@ def test_it_measures_once_they_were_seen(
 @pytest.mark.usefixtures("wires")
 def test_it_is_well_when_the_last_second_was_answered(monkeypatch: pytest.MonkeyPatch) -> None:
     prober = probe.Prober([VIP], TOKEN.encode())
-    monkeypatch.setattr(time, "monotonic", lambda: 10.0)
+    monkeypatch.setattr(probe, "time", SimpleNamespace(monotonic=lambda: 10.0))
     prober.sent = [[8.0 + n / 100 for n in range(200)]]
     prober.answered = [dict.fromkeys(range(181), 10.0)]
     assert prober.is_well()
