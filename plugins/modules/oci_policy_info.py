@@ -90,64 +90,17 @@ missing_permissions:
   sample: [VNIC_UNASSIGN]
 """
 
-from collections.abc import Callable, Collection, Mapping
-from typing import Any
+from collections.abc import Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._oci import session
-from ..module_utils._oci.dynamic_group import DEFAULT_DOMAIN, is_default
-from ..module_utils._oci.errors import PlanError
-from ..module_utils._oci.identity import Identity
-from ..module_utils._oci.named import read
-from ..module_utils._oci.permissions import PERMISSIONS, missing_permissions
-
-
-def names_of(group: str | None) -> Collection[str]:
-    """Return the names by which statements may refer to a dynamic group, besides its OCID."""
-    if group is None:
-        return ()
-    domain, _, name = group.rpartition("/")
-    return (name, f"{DEFAULT_DOMAIN}/{name}") if is_default(domain or None) else (group,)
-
-
-def missing(identity: Identity, params: Mapping[str, Any]) -> list[str]:
-    """Return the permissions that no policy of the compartment or those above it grants. Raises CloudError."""
-    lineage = identity.lineage(params["compartment_id"])
-    statements = [s for c in lineage for p in identity.policies(c.id).all() for s in p.statements]
-    names: dict[str, Collection[str]] = {c.id: (c.name,) for c in lineage}
-    names[params["dynamic_group_id"]] = names_of(params["dynamic_group_name"])
-    return missing_permissions(
-        statements, params["dynamic_group_id"], names, params["compartment_id"], params["needed_permissions"]
-    )
+from ..module_utils._oci import session, work
+from ..module_utils._oci.work.policy_info import WORK
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
     """Run the module."""
-    module = AnsibleModule(
-        argument_spec=session.argument_spec(
-            compartment_id={"type": "str", "required": True},
-            name={"type": "str"},
-            needed_permissions={"type": "list", "elements": "str"},
-            dynamic_group_id={"type": "str"},
-            dynamic_group_name={"type": "str"},
-        ),
-        required_together=[("needed_permissions", "dynamic_group_id")],
-        required_by={"dynamic_group_name": ["dynamic_group_id"]},
-        supports_check_mode=True,
-    )
-    params = module.params
-    with session.reported(module):
-        unknown = [p for p in params["needed_permissions"] or () if p not in PERMISSIONS]
-        if unknown:
-            known = ", ".join(sorted(PERMISSIONS))
-            raise PlanError([f"needed_permissions: {p!r}: expected one of {known}" for p in unknown])
-        identity = connect(module).identity
-        found = read(identity.policies(params["compartment_id"]), params["name"])
-        answer: dict[str, Any] = {"policies": [{"id": p.id, "name": p.name, **p.fields} for p in found]}
-        if params["needed_permissions"] is not None:
-            answer["missing_permissions"] = missing(identity, params)
-        module.exit_json(changed=False, **answer)
+    work.main(WORK, connect)
 
 
 if __name__ == "__main__":

@@ -16,7 +16,8 @@ options:
   modules:
     description:
       - The options of each module, by its name. The modules are M(cloudvip.ha.oci_dynamic_group),
-        M(cloudvip.ha.oci_vnic), M(cloudvip.ha.oci_private_ip) and M(cloudvip.ha.oci_network_security_group).
+        M(cloudvip.ha.oci_vnic), M(cloudvip.ha.oci_private_ip), M(cloudvip.ha.oci_network_security_group),
+        M(cloudvip.ha.oci_policy_info) and M(cloudvip.ha.oci_private_ip_info).
       - The options for the connection are those of this module.
     type: dict
     required: true
@@ -59,13 +60,23 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from ..module_utils._oci import session
 from ..module_utils._oci.errors import PlanError
-from ..module_utils._oci.work import Task, dynamic_group, network_security_group, private_ip, vnic
+from ..module_utils._oci.work import (
+    Task,
+    dynamic_group,
+    network_security_group,
+    policy_info,
+    private_ip,
+    private_ip_info,
+    vnic,
+)
 
 WORK = {
     "oci_dynamic_group": dynamic_group.WORK,
     "oci_vnic": vnic.WORK,
     "oci_private_ip": private_ip.WORK,
     "oci_network_security_group": network_security_group.WORK,
+    "oci_policy_info": policy_info.WORK,
+    "oci_private_ip_info": private_ip_info.WORK,
 }
 
 

@@ -112,50 +112,16 @@ private_ips:
 """
 
 from collections.abc import Callable
-from dataclasses import asdict
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._oci import session
-from ..module_utils._oci.network import in_subnets, references
-from ..module_utils._oci.private_ip import PER_VNIC, canonical, family, result
+from ..module_utils._oci import session, work
+from ..module_utils._oci.work.private_ip_info import WORK
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
     """Run the module."""
-    module = AnsibleModule(
-        argument_spec=session.argument_spec(
-            subnet_id={"type": "str"},
-            vnic_ids={"type": "list", "elements": "str"},
-            unassigned={"type": "bool", "default": False},
-            addresses={"type": "list", "elements": "str"},
-            references={"type": "bool", "default": False},
-        ),
-        mutually_exclusive=[("subnet_id", "vnic_ids")],
-        required_one_of=[("subnet_id", "vnic_ids")],
-        supports_check_mode=True,
-    )
-    params = module.params
-    with session.reported(module):
-        wanted = None if params["addresses"] is None else canonical("addresses", params["addresses"])
-        network = connect(module).network
-        families = PER_VNIC if wanted is None else dict.fromkeys(family(address) for address in wanted)
-        vnic_ids = params["vnic_ids"] or []
-        if params["unassigned"]:
-            subnet_ids = dict.fromkeys(network.vnic(vnic_id).subnet_id for vnic_id in vnic_ids)
-            listed = in_subnets(network, subnet_ids, families, wanted or [])
-            found = [p for p in listed if p.vnic_id in (None, *vnic_ids)]
-        elif params["subnet_id"] is None:
-            found = [p for kind in families for v in vnic_ids for p in network.private_ips_of_vnic(v, kind)]
-        else:
-            found = in_subnets(network, [params["subnet_id"]], families, wanted or [])
-        found = [p for p in found if wanted is None or p.address in wanted]
-        shown = {p.address: result(p) for p in found}
-        if params["references"]:
-            users = references(network, found)
-            for private_ip in found:
-                shown[private_ip.address]["references"] = [asdict(r) for r in users.get(private_ip.id, [])]
-        module.exit_json(changed=False, private_ips=shown)
+    work.main(WORK, connect)
 
 
 if __name__ == "__main__":

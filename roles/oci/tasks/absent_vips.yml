@@ -15,7 +15,7 @@
   block:
     - name: Absent_vips | Find the private IPs of absent VIPs
       cloudvip.ha.oci_private_ip_info:
-        vnic_ids: "{{ oci_model.absent | map(attribute='bindings') | map('dict2items') | flatten | map(attribute='value.vnic_id') | unique }}"
+        vnic_ids: "{{ __oci_absent_vnics }}"
         unassigned: true
         addresses: "{{ oci_model.absent | map(attribute='address') }}"
         references: true

@@ -17,7 +17,7 @@
     compartment_id: "{{ __oci_compartment }}"
     description: "{{ __oci_policy_description }}"
     statements: "{{ __oci_statements }}"
-  loop: "{{ __oci_compartments }}"
+  loop: "{{ __oci_policy_plans | map(attribute='__oci_compartment') }}"
   loop_control:
     loop_var: __oci_compartment
     index_var: __oci_index
@@ -26,4 +26,4 @@
     - __oci_group is not skipped or __oci_plan.before != __oci_plan.after
     - __oci_plan.before | cloudvip.ha.oci_is_own(__oci_policy_description)
   vars:
-    __oci_plan: "{{ __oci_policies_planned.results[__oci_index].diff }}"
+    __oci_plan: "{{ __oci_policy_plans[__oci_index].diff }}"

@@ -62,6 +62,12 @@
   loop: "{{ __oci_compartments }}"
   loop_control:
     loop_var: __oci_compartment
+  # The preview has read the policy in the instances' compartment, which is the only one of most clusters.
+  when: __oci_compartment != oci_compartment_id or __oci_same_policies | length == 0
+  vars:
+    __oci_same_policies: >-
+      {{ __oci_preview.previews.oci_policy_info.policies
+         | selectattr('description', 'eq', __oci_policy_description) | selectattr('statements', 'eq', __oci_statements) }}
 
 - name: Preflight | Check whether policies of somebody else grant enough
   cloudvip.ha.oci_policy_info:
@@ -70,7 +76,7 @@
     dynamic_group_id: "{{ __oci_group_planned.dynamic_group.id | default('none yet', true) }}"
     dynamic_group_name: "{{ [oci_domain, oci_dynamic_group] | select | join('/') }}"
   register: __oci_foreign_policies
-  loop: "{{ __oci_policies_planned.results }}"
+  loop: "{{ __oci_policy_plans }}"
   loop_control:
     loop_var: __oci_policy
     label: "{{ __oci_policy.__oci_compartment }}"
@@ -78,31 +84,18 @@
   vars:
     __oci_compartment: "{{ __oci_policy.__oci_compartment }}"
 
-# Look now, before the nodes release VIPs that then could not be deleted.
-- name: Preflight | Find what refers to absent VIPs
-  cloudvip.ha.oci_private_ip_info:
-    vnic_ids: "{{ __oci_absent_vips | map(attribute='bindings') | map('dict2items') | flatten | map(attribute='value.vnic_id') | unique }}"
-    unassigned: true
-    addresses: "{{ __oci_absent_vips | map(attribute='address') }}"
-    references: true
-  register: __oci_absent_references
-  when: __oci_absent_vips | length > 0
-  vars:
-    __oci_absent_vips: "{{ oci_model.absent | selectattr('address', 'in', __oci_planned.diff.before) }}"
-
 - name: Preflight | Refuse to change what somebody else has made or needs
-  ansible.builtin.assert:
-    that: __oci_problems | length == 0
-    fail_msg: "{{ __oci_problems | join('\n') }}"
-    quiet: true
+  ansible.builtin.fail:
+    msg: "{{ __oci_problems | join('\n') }}"
+  when: __oci_problems | length > 0
   vars:
     __oci_problems: >-
       {{ __oci_group_planned.diff.before
          | cloudvip.ha.oci_foreign_group(oci_dynamic_group, __oci_group_description, dict(oci_nodes | zip(oci_instance_ids)), oci_compartment_id)
          + __oci_foreign_policies.results | map(attribute='missing_permissions', default=[]) | flatten | unique
-         | cloudvip.ha.oci_foreign_policy(oci_policy, __oci_policies_planned.results | map(attribute='diff.after.statements') | flatten)
+         | cloudvip.ha.oci_foreign_policy(oci_policy, __oci_policy_plans | map(attribute='diff.after.statements') | flatten)
          + (__oci_security_planned.diff | default({'before': {}, 'after': {}})) | cloudvip.ha.oci_foreign_members(oci_network_security_group)
          + oci_model | cloudvip.ha.oci_foreign_routes(__oci_planned.private_ips, __oci_tables)
-         + oci_model | cloudvip.ha.oci_foreign_references(__oci_absent_references.private_ips | default({})) }}
+         + oci_model | cloudvip.ha.oci_foreign_references(__oci_preview.previews.oci_private_ip_info.private_ips | default({})) }}
     __oci_tables: >-
       {{ dict(__oci_routes_planned.results | map(attribute='__oci_table.key') | zip(__oci_routes_planned.results | map(attribute='diff.before'))) }}

@@ -15,6 +15,11 @@
         private_ips: "{{ oci_model | cloudvip.ha.oci_private_ip_requests }}"
       oci_network_security_group: "{{ __oci_peers if oci_security | bool else omit }}"
       oci_vnic: "{{ __oci_routers if oci_model.router else omit }}"
+      oci_policy_info:
+        name: "{{ oci_policy }}"
+        compartment_id: "{{ oci_compartment_id }}"
+      # Look now, before the nodes release VIPs that then could not be deleted.
+      oci_private_ip_info: "{{ __oci_absent_vips if oci_model.absent else omit }}"
     timeout: "{{ __oci_patience }}"
   register: __oci_preview
   failed_when: >-
@@ -30,6 +35,11 @@
     __oci_routers:
       vnic_ids: "{{ oci_model | cloudvip.ha.oci_forwarding_vnics }}"
       skip_source_dest_check: true
+    __oci_absent_vips:
+      vnic_ids: "{{ __oci_absent_vnics }}"
+      unassigned: true
+      addresses: "{{ oci_model.absent | map(attribute='address') }}"
+      references: true
 
 - name: Preflight | Ask the cloud again
   ansible.builtin.include_tasks: preflight_preview.yml

@@ -26,10 +26,14 @@ __oci_compartments: >-
 
 __oci_peer_rules: "{{ oci_engine | cloudvip.ha.oci_peer_rules }}"
 __oci_primary_vnics: "{{ oci_nodes | map('extract', hostvars, ['ansible_facts', 'cloudvip_vnic', 'vnics', 0, 'vnic_id']) | list }}"
+__oci_absent_vnics: "{{ oci_model.absent | map(attribute='bindings') | map('dict2items') | flatten | map(attribute='value.vnic_id') | unique }}"
 
 # The role recognises the objects that it has made by these descriptions. Never change them.
 __oci_group_description: "The nodes of the cluster {{ oci_model.cluster }}"
 __oci_policy_description: "Lets the nodes of the cluster {{ oci_model.cluster }} move its addresses"
+
+# The plans of the policies that may have to change.
+__oci_policy_plans: "{{ __oci_policies_planned.results | reject('skipped') | list }}"
 
 # For tasks that loop over compartments. The suffix keeps the names of policies unique in the tenancy.
 __oci_policy_suffix: "{{ '' if __oci_compartment == oci_compartment_id else '-' ~ __oci_compartment[-8:] }}"

@@ -552,6 +552,16 @@ def test_the_cluster_s_group_gets_the_instance_that_replaces_another(player: Pla
     assert re.findall("ocid1.instance[^']+", group.matching_rule) == instances
 
 
+def test_a_policy_is_changed_when_only_its_statements_differ(built: Player) -> None:
+    model = built.model(built.vip("pod1", POD1, "ens5"), built.vip("web", WEB, "ens5"))
+
+    played = built.play(model, tasks="main", cloudvip_oci_whole_verbs=True)
+
+    assert (played.good, played.changes) == (True, 1), played.output
+    (policy,) = built.lab.cloud.iam.policies.values()
+    assert not any(" where " in statement for statement in policy.statements)
+
+
 def test_what_the_administrators_have_made_is_used_and_stays_as_it_is(player: Player) -> None:
     iam, everybody = player.lab.cloud.iam, f"ALL {{instance.compartment.id = '{COMPARTMENT_ID}'}}"
     player.lab.call(iam.create_dynamic_group, "all-servers", everybody, "All servers")

@@ -1,0 +1,66 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""What the module oci_policy_info does."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from typing import Any
+
+from ..dynamic_group import DEFAULT_DOMAIN, is_default
+from ..errors import PlanError
+from ..identity import Identity
+from ..named import read
+from ..permissions import PERMISSIONS, missing_permissions
+from . import Task, Work
+
+
+def names_of(group: str | None) -> Collection[str]:
+    """Return the names by which statements may refer to a dynamic group, besides its OCID."""
+    if group is None:
+        return ()
+    domain, _, name = group.rpartition("/")
+    return (name, f"{DEFAULT_DOMAIN}/{name}") if is_default(domain or None) else (group,)
+
+
+def missing(identity: Identity, params: Mapping[str, Any]) -> list[str]:
+    """Return the permissions that no policy of the compartment or those above it grants. Raises CloudError."""
+    lineage = identity.lineage(params["compartment_id"])
+    statements = [s for c in lineage for p in identity.policies(c.id).all() for s in p.statements]
+    names: dict[str, Collection[str]] = {c.id: (c.name,) for c in lineage}
+    names[params["dynamic_group_id"]] = names_of(params["dynamic_group_name"])
+    return missing_permissions(
+        statements, params["dynamic_group_id"], names, params["compartment_id"], params["needed_permissions"]
+    )
+
+
+def run(task: Task) -> dict[str, Any]:
+    """Find the policies, and the permissions that they lack."""
+    params = task.params
+    unknown = [p for p in params["needed_permissions"] or () if p not in PERMISSIONS]
+    if unknown:
+        known = ", ".join(sorted(PERMISSIONS))
+        raise PlanError([f"needed_permissions: {p!r}: expected one of {known}" for p in unknown])
+    identity = task.connect().identity
+    found = read(identity.policies(params["compartment_id"]), params["name"])
+    answer: dict[str, Any] = {"policies": [{"id": p.id, "name": p.name, **p.fields} for p in found]}
+    if params["needed_permissions"] is not None:
+        answer["missing_permissions"] = missing(identity, params)
+    return {"changed": False, **answer}
+
+
+WORK = Work(
+    {
+        "compartment_id": {"type": "str", "required": True},
+        "name": {"type": "str"},
+        "needed_permissions": {"type": "list", "elements": "str"},
+        "dynamic_group_id": {"type": "str"},
+        "dynamic_group_name": {"type": "str"},
+    },
+    run,
+    {
+        "required_together": [("needed_permissions", "dynamic_group_id")],
+        "required_by": {"dynamic_group_name": ["dynamic_group_id"]},
+    },
+)

@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""What the module oci_private_ip_info does."""
+
+from __future__ import annotations
+
+from dataclasses import asdict
+from typing import Any
+
+from ..network import in_subnets, references
+from ..private_ip import PER_VNIC, canonical, family, result
+from . import Task, Work
+
+
+def run(task: Task) -> dict[str, Any]:
+    """Find the private IPs, and what refers to them."""
+    params = task.params
+    wanted = None if params["addresses"] is None else canonical("addresses", params["addresses"])
+    network = task.connect().network
+    families = PER_VNIC if wanted is None else dict.fromkeys(family(address) for address in wanted)
+    vnic_ids = params["vnic_ids"] or []
+    if params["unassigned"]:
+        subnet_ids = dict.fromkeys(network.vnic(vnic_id).subnet_id for vnic_id in vnic_ids)
+        listed = in_subnets(network, subnet_ids, families, wanted or [])
+        found = [p for p in listed if p.vnic_id in (None, *vnic_ids)]
+    elif params["subnet_id"] is None:
+        found = [p for kind in families for v in vnic_ids for p in network.private_ips_of_vnic(v, kind)]
+    else:
+        found = in_subnets(network, [params["subnet_id"]], families, wanted or [])
+    found = [p for p in found if wanted is None or p.address in wanted]
+    shown = {p.address: result(p) for p in found}
+    if params["references"]:
+        users = references(network, found)
+        for private_ip in found:
+            shown[private_ip.address]["references"] = [asdict(r) for r in users.get(private_ip.id, [])]
+    return {"changed": False, "private_ips": shown}
+
+
+WORK = Work(
+    {
+        "subnet_id": {"type": "str"},
+        "vnic_ids": {"type": "list", "elements": "str"},
+        "unassigned": {"type": "bool", "default": False},
+        "addresses": {"type": "list", "elements": "str"},
+        "references": {"type": "bool", "default": False},
+    },
+    run,
+    {"mutually_exclusive": [("subnet_id", "vnic_ids")], "required_one_of": [("subnet_id", "vnic_ids")]},
+)
