@@ -1,7 +1,7 @@
 ---
 pacemaker_model: "{{ cloudvip_model }}"
 pacemaker_nodes: "{{ cloudvip_nodes }}"
-pacemaker_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | string | regex_findall('[A-Za-z0-9_.-]+') }}"
+pacemaker_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | regex_findall('[A-Za-z0-9_.-]+') }}"
 # A node that the same run removes from the cluster.
 pacemaker_leaving_node: ""
 pacemaker_revisions: "{{ pacemaker_model | cloudvip.ha.vip_revisions }}"

@@ -26,19 +26,14 @@
   notify: Pacemaker | Reload corosync
   # A file that this role has not written may hold a key.
   diff: "{{ ansible_diff_mode and not __pacemaker_foreign }}"
-  # The preflight has read the file.
-  when: __pacemaker_needs_reload or lookup('ansible.builtin.template', 'corosync.conf.j2') != __pacemaker_state.conf
+  when: __pacemaker_needs_conf
 
 # If the node has no address yet, the distributions' unit fails for good, and so does Pacemaker. With this file, systemd tries again.
 - name: Configure | Restart corosync until the node has its address
   cloudvip.ha.files:
     files: "{{ __pacemaker_unit_files }}"
   notify: Pacemaker | Reload systemd
-  vars:
-    __pacemaker_unit_files:
-      - path: /etc/systemd/system/corosync.service.d/cloudvip.conf
-        content: "{{ lookup('ansible.builtin.template', 'corosync.service.conf.j2') }}"
-  when: not __pacemaker_unit_files | cloudvip.ha.is_written(node_found | default({}))
+  when: __pacemaker_needs_unit_files
 
 # Tell the running members about a new node before it starts.
 - name: Configure | Reload corosync if its configuration has changed

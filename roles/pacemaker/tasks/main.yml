@@ -2,37 +2,13 @@
 - name: Load the platform's names for packages and repositories
   ansible.builtin.import_tasks: platform.yml
 
-- name: Give every node the cluster's key
-  ansible.builtin.import_tasks: key.yml
+- name: Run the preflight if this run has not
+  ansible.builtin.include_tasks: preflight.yml
+  when: __pacemaker_needs_preflight
 
-# The others would wait for it, or go on without it.
-- name: Stop if another node of the cluster has failed
-  ansible.builtin.meta: end_host
-  when: __pacemaker_present_nodes | difference(ansible_play_hosts) | length > 0
-
-- name: Prepare the quorum device
-  ansible.builtin.include_tasks: quorum.yml
-  when: __pacemaker_quorum_device | length > 0
-
-- name: Stop if another node of the cluster has failed
-  ansible.builtin.meta: end_host
-  when: __pacemaker_present_nodes | difference(ansible_play_hosts) | length > 0
-
-- name: Configure corosync
-  ansible.builtin.import_tasks: configure.yml
-
-# A new device has no vote before that, and the cluster stops if a node is lost meanwhile.
-- name: Let the nodes ask the quorum device
-  ansible.builtin.include_tasks: quorum_daemon.yml
-  when: __pacemaker_asks_device and __pacemaker_state.services['corosync'].state == 'active'
-
-- name: Stop if another node of the cluster has failed
-  ansible.builtin.meta: end_host
-  when: __pacemaker_present_nodes | difference(ansible_play_hosts) | length > 0
-
-- name: Install and start the cluster
-  ansible.builtin.include_tasks: install.yml
-  when: not __pacemaker_is_in_charge
+- name: Make the node a member of the cluster
+  ansible.builtin.include_tasks: member.yml
+  when: not __pacemaker_is_settled
 
 - name: Enable the repositories of the packages for good
   ansible.builtin.include_tasks: repositories.yml
@@ -40,7 +16,7 @@
 
 - name: Stop if another node of the cluster has failed
   ansible.builtin.meta: end_host
-  when: __pacemaker_present_nodes | difference(ansible_play_hosts) | length > 0
+  when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
 - name: Configure Pacemaker and its VIP groups
   ansible.builtin.import_tasks: resources.yml

@@ -10,16 +10,9 @@
   register: __pacemaker_state
   become: true
 
-- name: Preflight | Refuse changes that would harm the cluster
-  ansible.builtin.assert:
-    that: __pacemaker_membership.problems | length == 0
-    fail_msg: "{{ __pacemaker_membership.problems | join('\n') }}"
-    quiet: true
-  when: inventory_hostname == __pacemaker_present_nodes | first
-
-# Most clusters have none of it, and Ansible needs time for each task that it skips.
-- name: Preflight | Check what few clusters have
+# Most runs have none of it, and Ansible needs time for each task that it skips.
+- name: Preflight | Look at harmful changes, services, and nodes that are absent or were removed
   ansible.builtin.include_tasks: preflight_rare.yml
   when: >-
-    pacemaker_model.services | default([]) | length > 0 or __pacemaker_membership.outdated | length > 0
-    or __pacemaker_present_nodes | length < pacemaker_model.nodes | length
+    (__pacemaker_membership.problems or __pacemaker_membership.outdated or pacemaker_model.services | default([])
+     or pacemaker_model.nodes | intersect(pacemaker_absent_nodes)) is truthy

@@ -1,4 +1,11 @@
 ---
+- name: Preflight_rare | Refuse changes that would harm the cluster
+  ansible.builtin.assert:
+    that: __pacemaker_membership.problems | length == 0
+    fail_msg: "{{ __pacemaker_membership.problems | join('\n') }}"
+    quiet: true
+  when: inventory_hostname == __pacemaker_present_nodes | first
+
 - name: Preflight_rare | Refuse to leave out a node that the cluster still has
   ansible.builtin.include_tasks: absent.yml
   when: pacemaker_model.nodes | select('in', pacemaker_absent_nodes) | length > 0

@@ -49,7 +49,7 @@
 
 - name: Quorum | Stop if another node of the cluster has failed
   ansible.builtin.meta: end_host
-  when: __pacemaker_present_nodes | difference(ansible_play_hosts) | length > 0
+  when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
 - name: Quorum | Set up the server and the nodes' certificates
   ansible.builtin.include_tasks: quorum_server.yml

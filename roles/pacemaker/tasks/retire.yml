@@ -28,7 +28,7 @@
     # A node that is not in maintenance would take the VIPs of those that stop.
     - name: Retire | Stop if another node of the cluster has failed
       ansible.builtin.meta: end_host
-      when: __pacemaker_present_nodes | difference(ansible_play_hosts) | length > 0
+      when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
     - name: Retire | Stop Pacemaker and keep it from starting
       ansible.builtin.systemd_service:

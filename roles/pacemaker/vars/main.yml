@@ -42,7 +42,7 @@ __pacemaker_certified: >-
   | hash('sha256') | truncate(16, true, '') }}
 
 # Whether this run has not read the state of the nodes yet, or has changed it since.
-__pacemaker_needs_preflight: "{{ __pacemaker_state is not defined or __pacemaker_written is defined }}"
+__pacemaker_needs_preflight: "{{ __pacemaker_state is not defined or __pacemaker_written is defined or __pacemaker_applied is defined }}"
 __pacemaker_states: "{{ dict(__pacemaker_present_nodes | zip(__pacemaker_present_nodes | map('extract', hostvars, '__pacemaker_state'))) }}"
 __pacemaker_membership: >-
   {{ __pacemaker_states
@@ -52,7 +52,18 @@ __pacemaker_membership: >-
 __pacemaker_is_in_charge: >-
   {{ node_found.packages is defined and (__pacemaker_packages + [pacemaker_shell]) is subset(node_found.packages)
      and 'pacemaker.service' in node_found.started and __pacemaker_state.services['pacemaker'].state == 'active'
-     and __pacemaker_state.key != '' and __pacemaker_written is not changed and not __pacemaker_state.services['cloudvip-vrrp'].installed }}
+     and __pacemaker_state.key != '' and __pacemaker_written | default({}) is not changed
+     and not __pacemaker_state.services['cloudvip-vrrp'].installed }}
+
+# Whether member.yml has nothing to do on this node. All nodes take part if one needs the key, and with a quorum device.
+__pacemaker_is_settled: >-
+  {{ __pacemaker_is_in_charge and not (__pacemaker_needs_key or __pacemaker_asks_device or __pacemaker_needs_conf or __pacemaker_needs_unit_files) }}
+__pacemaker_needs_key: "{{ __pacemaker_present_nodes is not subset(__pacemaker_members) }}"
+__pacemaker_needs_conf: "{{ __pacemaker_needs_reload or lookup('ansible.builtin.template', 'corosync.conf.j2') != __pacemaker_state.conf }}"
+__pacemaker_needs_unit_files: "{{ not __pacemaker_unit_files | cloudvip.ha.is_written(node_found | default({})) }}"
+__pacemaker_unit_files:
+  - path: /etc/systemd/system/corosync.service.d/cloudvip.conf
+    content: "{{ lookup('ansible.builtin.file', 'corosync.service.conf', rstrip=false) }}"
 
 # The members are the nodes that have the cluster's key. The keeper gives it to the others.
 __pacemaker_members: >-

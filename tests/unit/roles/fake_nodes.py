@@ -131,6 +131,7 @@ class Nodes:
             )
         if not (copy / "templates").exists():
             (copy / "templates").symlink_to(ROOT / "templates" / role)
+            (copy / "files").symlink_to(ROOT / "roles" / role / "files")
         tasks = [{"include_role": {"name": str(copy), "tasks_from": entry}} for entry in entries]
         environment = {"NODE": "{{ inventory_hostname }}", "PATH": f"{self.root}/bin:{os.environ['PATH']}"}
         all_nodes = {"hosts": "all", "gather_facts": False, "any_errors_fatal": True}

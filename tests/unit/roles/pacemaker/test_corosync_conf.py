@@ -146,7 +146,13 @@ def configure(nodes: Nodes, *names: str, **variables: Any) -> tuple[int, list[st
     """Configure the cluster of these nodes; what that changed, and who has given the word to reload."""
     nodes.names = names
     good, changed, output = nodes.play(
-        "pacemaker", "key", "configure", cloudvip_model=model(*names), cloudvip_nodes=list(names), **variables
+        "pacemaker",
+        "preflight",
+        "key",
+        "configure",
+        cloudvip_model=model(*names),
+        cloudvip_nodes=list(names),
+        **variables,
     )
     assert good, output
     return changed, [call for call in nodes.calls() if call.endswith(RELOADED)]
@@ -209,7 +215,7 @@ def test_members_that_do_not_agree_are_left_as_they_are(pair: Nodes) -> None:
     conf(pair, "n2").write_text(before.replace("nodeid: 2", "nodeid: 7"))
 
     good, changed, output = pair.play(
-        "pacemaker", "key", "configure", cloudvip_model=model("n1", "n2"), cloudvip_nodes=["n1", "n2"]
+        "pacemaker", "preflight", "key", "configure", cloudvip_model=model("n1", "n2"), cloudvip_nodes=["n1", "n2"]
     )
 
     assert (good, changed) == (False, 0)
@@ -245,7 +251,9 @@ def test_nodes_that_cost_the_members_their_quorum_are_refused(pair: Nodes) -> No
     names = ["n1", "n2", "n3", "n4"]
     pair.names = tuple(names)
 
-    good, changed, output = pair.play("pacemaker", "key", cloudvip_model=model(*names), cloudvip_nodes=names)
+    good, changed, output = pair.play(
+        "pacemaker", "preflight", "key", cloudvip_model=model(*names), cloudvip_nodes=names
+    )
 
     assert (good, changed) == (False, 0)
     assert "corosync runs on ['n1', 'n2']: expected that to be more than half of the nodes" in output

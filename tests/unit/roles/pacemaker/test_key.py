@@ -33,7 +33,7 @@ def keys(nodes: Nodes) -> list[bytes]:
 
 
 def play(nodes: Nodes) -> list[str]:
-    good, _, output = nodes.play("pacemaker", "key", cloudvip_nodes=NAMES, cloudvip_model=MODEL)
+    good, _, output = nodes.play("pacemaker", "preflight", "key", cloudvip_nodes=NAMES, cloudvip_model=MODEL)
     assert good, output
     return nodes.calls()
 
@@ -79,7 +79,7 @@ def build(nodes: Nodes, *primitives: str, conf: str = FOREIGN, key: bytes = b"")
 def test_a_cluster_of_somebody_else_is_not_ended(nodes: Nodes, primitives: tuple[str, ...], key: bytes) -> None:
     build(nodes, *primitives, key=key)
 
-    good, changed, output = nodes.play("pacemaker", "key", cloudvip_nodes=NAMES, cloudvip_model=MODEL)
+    good, changed, output = nodes.play("pacemaker", "preflight", "key", cloudvip_nodes=NAMES, cloudvip_model=MODEL)
 
     assert (good, changed, nodes.calls()) == (False, 0, [])
     assert "cib.xml has the resources database: expected none" in output
@@ -109,13 +109,13 @@ def test_its_configuration_is_kept_once(nodes: Nodes) -> None:
     build(nodes)
     inputs = {"cloudvip_nodes": NAMES, "cloudvip_model": MODEL}
     for _ in range(2):
-        good, changed, output = nodes.play("pacemaker", "key", "configure", **inputs)
+        good, changed, output = nodes.play("pacemaker", "preflight", "key", "configure", **inputs)
         assert good, output
     kept = nodes.root / "vr1/etc/corosync/corosync.conf.dist"
     assert changed == 0
     (kept.parent / "corosync.conf").write_text("another\n")
 
-    nodes.play("pacemaker", "key", "configure", **inputs)
+    nodes.play("pacemaker", "preflight", "key", "configure", **inputs)
 
     assert kept.read_text() == FOREIGN
     assert kept.stat().st_mode & 0o777 == 0o600

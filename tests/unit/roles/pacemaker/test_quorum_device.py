@@ -21,7 +21,7 @@ MODEL = {
 def play(nodes: Nodes, **device: str) -> tuple[int, list[str]]:
     """Configure the cluster with this device, or none; what that changed, and what happened in which order."""
     good, changed, output = nodes.play(
-        *("pacemaker", "key", "configure", "quorum_daemon"),
+        *("pacemaker", "preflight", "key", "configure", "quorum_daemon"),
         cloudvip_model={**MODEL, **device},
         cloudvip_nodes=list(NAMES),
         pacemaker_quorum_address="192.0.2.99",
@@ -57,7 +57,7 @@ def test_a_server_that_another_cluster_of_this_name_uses_is_refused(tmp_path: Pa
     tool.chmod(0o755)
 
     good, _, output = nodes.play(
-        *("pacemaker", "key", "quorum"),
+        *("pacemaker", "preflight", "key", "quorum"),
         cloudvip_model={**MODEL, "quorum_device": "localhost"},
         cloudvip_nodes=list(NAMES),
     )
