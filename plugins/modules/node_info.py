@@ -15,16 +15,15 @@ description:
 extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
   package_manager:
-    description: The fact C(pkg_mgr). With V(apt), the module asks dpkg, and otherwise rpm.
+    description: The fact C(pkg_mgr). With V(apt), the module asks dpkg, and otherwise rpm. Without it, neither.
     type: str
-    required: true
   units:
     description: The units of systemd to look at, by their full names.
     type: list
     elements: str
     default: []
   files:
-    description: The files to look at.
+    description: The files to look at. A C(*) stands for any part of a name.
     type: list
     elements: path
     default: []
@@ -79,6 +78,7 @@ in_force:
   type: bool
 """
 
+import glob
 import stat
 import time
 from pathlib import Path
@@ -122,7 +122,7 @@ def units_in(state: Dict[str, str], units: Sequence[str], shown: str) -> List[st
 def texts(paths: Sequence[str]) -> Dict[str, Optional[str]]:
     """Return the text of regular files with the mode 0644, and None for missing ones."""
     found: Dict[str, Optional[str]] = {}
-    for path in map(Path, paths):
+    for path in (Path(name) for given in paths for name in (glob.glob(given) if "*" in given else [given])):
         try:
             if path.lstat().st_mode == stat.S_IFREG | 0o644:
                 found[str(path)] = path.read_text(encoding="utf-8", errors="replace")
@@ -138,7 +138,7 @@ def main() -> None:
     """Run the module."""
     module = AnsibleModule(
         argument_spec={
-            "package_manager": {"type": "str", "required": True},
+            "package_manager": {"type": "str"},
             "units": {"type": "list", "elements": "str", "default": []},
             "files": {"type": "list", "elements": "path", "default": []},
             "settings": {"type": "list", "elements": "str", "default": []},
@@ -153,9 +153,10 @@ def main() -> None:
         code, output, _ = module.run_command([path, *arguments], expand_user_and_vars=False)
         return "" if code else str(output)
 
+    packages: List[str] = []
     if module.params["package_manager"] == "apt":
         packages = debian_packages(ask("dpkg-query", "--show", "--showformat=${Package} ${Status}\n"), APT)
-    else:
+    elif module.params["package_manager"]:
         packages = ask("rpm", "--query", "--all", "--nodigest", "--nosignature", "--queryformat=%{NAME}\n").split()
     units = module.params["units"]
     shown = ask("systemctl", "show", "--property=ActiveState,UnitFileState", "--", *units)

@@ -17,4 +17,6 @@
 
 - name: Examine | Wait if time alone may fix them
   ansible.builtin.include_tasks: examine_again.yml
-  when: __vip_agent_should_wait
+  when:
+    - vip_agent_failures is truthy
+    - __vip_agent_should_wait

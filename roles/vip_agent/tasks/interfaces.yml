@@ -14,10 +14,10 @@
       {{ __vip_agent_keep_off.values() | map(attribute='path') | difference(__vip_agent_keep_off_files | map(attribute='path')) }}
   when:
     - not __vip_agent_managers_are_configured | default(false)
-    # When `verify` comes here, this task may have changed what the role `node` found.
+    # When `verify` comes here, this task may have changed what `node_info` found.
     - >-
       __vip_agent_managers is defined
-      or not __vip_agent_manager_files | cloudvip.ha.is_written(node_found | default({}), __vip_agent_old_manager_files)
+      or not __vip_agent_manager_files | cloudvip.ha.is_written(__vip_agent_found, __vip_agent_old_manager_files)
 
 - name: Interfaces | Reload the network managers if their files have changed
   ansible.builtin.meta: flush_handlers

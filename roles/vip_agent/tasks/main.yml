@@ -16,6 +16,7 @@
 - name: Try new health checks
   ansible.builtin.include_tasks: try.yml
   when:
+    - __vip_agent_checks is truthy
     - not ansible_check_mode
     - __vip_agent_checks_new | length > 0
     - __vip_agent_tried.rc | default(2) == 2

@@ -6,6 +6,12 @@
 - name: Configure the mover
   ansible.builtin.import_tasks: configure.yml
 
+- name: Find out what needs no change
+  cloudvip.ha.node_info:
+    units: [cloudvip-interfaces.timer]
+    files: "{{ __vip_agent_keep_off.values() | map(attribute='path') | list + __vip_agent_keep_paths }}"
+  register: __vip_agent_looked
+
 - name: Configure the interfaces
   ansible.builtin.import_tasks: interfaces.yml
 

@@ -2,6 +2,9 @@
 # The other files in this directory override these for their platforms.
 __vip_agent_platform_python: /usr/bin/python3
 
+# What the module node_info has found, for the entry point `vips` or for the role `node`.
+__vip_agent_found: "{{ __vip_agent_looked | default(node_found) | default({}) }}"
+
 # Built once by `configure`, which many tasks come back to. Ansible evaluates every variable in an expression, needed or not, but a
 # lookup only where it is needed.
 __vip_agent_config: >-

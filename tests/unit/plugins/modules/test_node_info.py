@@ -122,3 +122,13 @@ def test_a_file_that_only_root_may_read_is_not_shown(tmp_path: Path, run: Run) -
     (tmp_path / "key").touch(0o600)
 
     assert run(node_info.main, package_manager="dnf", files=[str(tmp_path / "key")])["files"] == {}
+
+
+def test_a_pattern_finds_the_files_that_exist_and_vouches_for_no_other(tmp_path: Path, run: Run) -> None:
+    old, new = ([{"path": f"{tmp_path}/{name}.d/keep.conf", "content": "keep\n"}] for name in ("eth0", "eth1"))
+    run(files.main, files=old)
+
+    found = run(node_info.main, files=[f"{tmp_path}/*.d/keep.conf"])
+
+    assert is_written(old, found)
+    assert not is_written(new, found)
