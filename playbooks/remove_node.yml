@@ -93,11 +93,14 @@
   vars_files: [vars/service.yml]
   vars:
     update_order: "{{ remove_plan.others + [inventory_hostname] }}"
-    # To the roles, it is a cluster of its own without VIPs.
-    cloudvip_present_nodes: ["{{ inventory_hostname }}"]
-    cloudvip_model: "{{ hostvars[cloudvip_nodes | first].node_built_model | cloudvip.ha.without_vips(node=inventory_hostname) }}"
     keepalived_nodes: "{{ cloudvip_present_nodes }}"
   tasks:
+    # Facts, because site.yml may have set them earlier in this run.
+    - name: Show the roles a cluster of one node without VIPs
+      ansible.builtin.set_fact:
+        cloudvip_present_nodes: ["{{ inventory_hostname }}"]
+        cloudvip_model: "{{ hostvars[cloudvip_nodes | first].node_built_model | cloudvip.ha.without_vips(node=inventory_hostname) }}"
+
     - name: Hand over what it serves
       ansible.builtin.include_tasks: tasks/hand_over.yml
       when: remove_plan.serves

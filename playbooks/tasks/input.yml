@@ -21,6 +21,7 @@
   ansible.builtin.set_fact:
     cloudvip_cluster: "{{ cloudvip_cluster }}"
     cloudvip_nodes: "{{ cloudvip_nodes }}"
+    cloudvip_present_nodes: "{{ cloudvip_wanted_nodes }}"
 
 - name: Check the input
   ansible.builtin.import_role:

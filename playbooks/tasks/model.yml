@@ -1,18 +1,10 @@
 ---
-- name: Attach the interfaces of new PODs
-  ansible.builtin.include_role:
-    name: cloudvip.ha.{{ cloudvip_cloud | default('oci', true) | trim | lower }}
-    tasks_from: pods
-  when: cloudvip_pods | default([]) | length > 0
+- name: Give new PODs their interfaces
+  ansible.builtin.include_tasks: pods.yml
+  when: cloudvip_pods | default([]) is truthy
 
 - name: Go on with whole clusters
   ansible.builtin.import_tasks: whole.yml
-
-- name: Build the model
-  ansible.builtin.import_role:
-    name: cloudvip.ha.node
-    tasks_from: model
-    rolespec_validate: false
 
 - name: Keep the model
   ansible.builtin.import_tasks: keep_model.yml
@@ -23,6 +15,7 @@
     tasks_from: neighbours
     rolespec_validate: false
   when:
+    - inventory_hostname == cloudvip_present_nodes[0]
     - not cloudvip_model.exclusive
     - model_ask_neighbours | default(true)
 

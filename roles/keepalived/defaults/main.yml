@@ -1,7 +1,7 @@
 ---
 keepalived_model: "{{ cloudvip_model }}"
 keepalived_nodes: "{{ cloudvip_nodes }}"
-keepalived_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | string | regex_findall('[A-Za-z0-9_.-]+') }}"
+keepalived_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | regex_findall('[A-Za-z0-9_.-]+') }}"
 keepalived_profile: "{{ keepalived_model.profile | default('balanced') }}"
 
 # The other nodes replace a master that has been silent for advert_int * down_timer_adverts seconds.

@@ -2,7 +2,7 @@
 node_cluster: "{{ cloudvip_cluster }}"
 node_nodes: "{{ cloudvip_nodes }}"
 # Nodes of the cluster that are down, and that the run leaves out.
-node_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | string | regex_findall('[A-Za-z0-9_.-]+') }}"
+node_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | regex_findall('[A-Za-z0-9_.-]+') }}"
 # A node that the same run removes from the cluster.
 node_leaving_node: ""
 node_vips: "{{ cloudvip_vips | default([] if cloudvip_pods is defined else none) }}"

@@ -120,6 +120,7 @@ argument_specs:
     description:
       - Run it after C(preflight) has asked all nodes, and before anything is changed. Skips PODs that have no VNICs yet.
       - With the engine keepalived, two clusters of a run may not use the same virtual router id in the same subnet.
+      - Stores the model as C(model) does, so a cluster without PODs does not need that entry point.
     author: The cloudvip authors
     version_added: "0.1.0"
     options:

@@ -25,9 +25,9 @@ __node_needs_lists: "{{ ansible_facts['pkg_mgr'] == 'apt' and (node_found.lists_
 
 __node_update_files:
   - path: /etc/needrestart/conf.d/cloudvip.conf
-    content: "{{ lookup('ansible.builtin.template', 'needrestart.conf.j2') }}"
+    content: "{{ lookup('ansible.builtin.file', 'needrestart.conf', rstrip=false) }}"
   - path: /etc/apt/apt.conf.d/52cloudvip-updates
-    content: "{{ lookup('ansible.builtin.template', 'apt.conf.j2') }}"
+    content: "{{ lookup('ansible.builtin.file', 'apt.conf', rstrip=false) }}"
 
 # What this role and others look for in `node_found`. A unit or a file that is missing here only costs time.
 __node_units:
@@ -44,6 +44,7 @@ __node_files:
   - /etc/firewalld/policies/cloudvip-forward.xml
   - /etc/firewalld/policies/cloudvip-peers.xml
   - /etc/needrestart/conf.d/cloudvip.conf
+  - /etc/systemd/network/*.d/90-cloudvip.conf
   - /etc/systemd/network/05-cloudvip.network
   - /etc/systemd/system/corosync.service.d/cloudvip.conf
 

@@ -25,7 +25,7 @@ def cluster(name: str, address: str, number: int) -> dict[str, Any]:
 
 def fit(folder: Path, engine: str, numbers: tuple[int, int]) -> Played:
     """Let the role compare two clusters in a subnet."""
-    tasks = yaml.safe_load((ROLE / "tasks/fit.yml").read_text(encoding="utf-8"))
+    tasks = yaml.safe_load((ROLE / "tasks/fit_vips.yml").read_text(encoding="utf-8"))
     (task,) = (task for task in tasks if task["name"].endswith("do not fit the nodes or the other clusters"))
     clusters = {
         "web": cluster("web", "192.0.2.11", numbers[0]),

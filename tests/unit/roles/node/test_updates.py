@@ -4,10 +4,8 @@
 from __future__ import annotations
 
 import subprocess
-from pathlib import Path
 
 import pytest
-from jinja2 import Environment, FileSystemLoader
 
 from tests.unit.interpreter import ROOT
 
@@ -17,14 +15,6 @@ our %nrconf = (override_rc => {qr(^dbus) => 0});
 do $ARGV[0]; die $@ if $@;
 for my $re (keys %{$nrconf{override_rc}}) { exit !$nrconf{override_rc}->{$re} if $ARGV[1] =~ /$re/ }
 """
-
-
-def rendered(name: str, folder: Path) -> Path:
-    environment = Environment(loader=FileSystemLoader(ROOT / "templates/node"), keep_trailing_newline=True)
-    environment.filters["comment"] = lambda text, style="plain": f"{'//' if style == 'c' else '#'} {text}"
-    path = folder / name.removesuffix(".j2")
-    path.write_text(environment.get_template(name).render(ansible_managed="managed"))
-    return path
 
 
 @pytest.mark.parametrize(
@@ -39,8 +29,8 @@ def rendered(name: str, folder: Path) -> Path:
         ("corosync-qnetd.service", True),
     ],
 )
-def test_needrestart_leaves_the_engines_alone_and_nothing_else(tmp_path: Path, unit: str, restarted: bool) -> None:
-    path = rendered("needrestart.conf.j2", tmp_path)
+def test_needrestart_leaves_the_engines_alone_and_nothing_else(unit: str, restarted: bool) -> None:
+    path = ROOT / "roles/node/files/needrestart.conf"
 
     done = subprocess.run(["perl", "-e", RESTARTED, str(path), unit], check=False, capture_output=True, text=True)
 
@@ -48,8 +38,8 @@ def test_needrestart_leaves_the_engines_alone_and_nothing_else(tmp_path: Path, u
     assert (done.returncode == 0) == restarted
 
 
-def test_unattended_upgrades_leave_out_the_engines_packages(tmp_path: Path) -> None:
-    path = rendered("apt.conf.j2", tmp_path)
+def test_unattended_upgrades_leave_out_the_engines_packages() -> None:
+    path = ROOT / "roles/node/files/apt.conf"
 
     shown = subprocess.run(
         ["apt-config", "dump", "Unattended-Upgrade::Package-Blacklist"],
