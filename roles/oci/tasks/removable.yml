@@ -12,7 +12,8 @@
     # The primary addresses tell the compartments of the subnets, in which the policies are.
     - name: Removable | Find the VIPs and the nodes' own addresses
       cloudvip.ha.oci_private_ip_info:
-        vnic_ids: "{{ __oci_vnics_of_first | map(attribute='vnic_id') }}"
+        # Any node may hold a VIP.
+        vnic_ids: "{{ __oci_vnics_of_first | map(attribute='vnic_id') | union(__oci_absent_vnics) }}"
         unassigned: true
         addresses: "{{ __oci_vnics_of_first | map(attribute='private_ip') | list + oci_model.absent | map(attribute='address') | list }}"
         references: true

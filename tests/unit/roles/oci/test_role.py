@@ -401,6 +401,19 @@ def test_a_vip_that_something_else_needs_keeps_what_belongs_to_it(player: Player
     assert (cloud.route_tables[table].rules, len(cloud.public_ips)) == ((*rules, theirs), 1)
 
 
+def test_a_cluster_is_not_removable_while_something_needs_a_vip_on_its_second_node(built: Player) -> None:
+    cloud, web = built.lab.cloud, built.vip("web", WEB, "ens5", "absent")
+    object_id = addresses(built.lab)[WEB].id
+    built.lab.do(cloud.update_private_ip(object_id, {"vnic_id": web["bindings"]["vr2"]["vnic_id"]}))
+    theirs = RouteRule(IPv4Network("203.0.113.0/24"), object_id)
+    built.lab.do(cloud.update_route_table(ocid("routetable", "isv"), [theirs]))
+
+    refused = built.play(built.model(web), tasks="removable")
+
+    assert not refused.good
+    assert "the rule for 203.0.113.0/24 of route table 'isv'" in refused.output
+
+
 def test_what_a_pod_without_vnics_has_left_behind_is_removed(player: Player) -> None:
     cloud, subnet_id = player.lab.cloud, player.topology.subnet("pod2").id
     pod2 = {**player.vip("pod2", POD2, "ens6", "absent"), "bindings": {}, "subnet_id": subnet_id, "public_ip": True}
