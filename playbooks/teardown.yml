@@ -54,6 +54,12 @@
         tasks_from: without_vips
         rolespec_validate: false
 
+    - name: Go on with a whole cluster
+      ansible.builtin.import_tasks: tasks/whole.yml
+
+    - name: Keep that model
+      ansible.builtin.import_tasks: tasks/keep_new_model.yml
+
     - name: Refuse to stop a Pacemaker that has other work
       ansible.builtin.import_role:
         name: cloudvip.ha.pacemaker
@@ -94,6 +100,9 @@
         name: cloudvip.ha.{{ cloudvip_model.cloud }}
         tasks_from: remove
       when: cloudvip_model.cloud != 'none'
+
+    - name: Stop if the cloud has kept something
+      ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Say what is left
       ansible.builtin.debug:

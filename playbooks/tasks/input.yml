@@ -12,16 +12,16 @@
   run_once: true
   tags: [always]
 
-- name: Leave out a node that the run removes
-  ansible.builtin.meta: end_host
-  when: inventory_hostname not in cloudvip_nodes
-
 # Ansible would search the groups of the inventory again whenever a task reads one of these.
 - name: Keep the cluster of each node
   ansible.builtin.set_fact:
     cloudvip_cluster: "{{ cloudvip_cluster }}"
     cloudvip_nodes: "{{ cloudvip_nodes }}"
     cloudvip_present_nodes: "{{ cloudvip_wanted_nodes }}"
+
+- name: Leave out a node that the run removes
+  ansible.builtin.meta: end_host
+  when: inventory_hostname not in cloudvip_nodes
 
 - name: Check the input
   ansible.builtin.import_role:

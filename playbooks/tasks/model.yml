@@ -7,7 +7,7 @@
   ansible.builtin.import_tasks: whole.yml
 
 - name: Keep the model
-  ansible.builtin.import_tasks: keep_model.yml
+  ansible.builtin.import_tasks: keep_new_model.yml
 
 - name: Refuse addresses that another device uses
   ansible.builtin.include_role:
