@@ -126,7 +126,7 @@ def main(
     failovers: Annotated[int, typer.Option(min=2, help="Failovers of each contender with 1, 3 and 10 VIPs.")] = 2,
     runs: Annotated[int, typer.Option(min=2, help="Runs of each playbook.")] = 4,
     many: Annotated[
-        int, typer.Option("--clusters", min=2, max=answers.LARGEST, help="How many clusters the part `clusters` has.")
+        int, typer.Option("--clusters", min=3, max=answers.LARGEST, help="How many clusters the part `clusters` has.")
     ] = 20,
     only: Annotated[
         Part | None, typer.Option(help="Leave the other parts out. `clusters` only runs if it is named.")

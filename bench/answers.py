@@ -16,7 +16,10 @@ import sys
 FOLDER, MODE = "CLOUDVIP_BENCH_ANSWERS", "CLOUDVIP_BENCH_SSH"
 """Variables of the environment: where the answers are, and whether to `record` or to `replay` them."""
 LARGEST = 200
-"""The number of the last cluster for which there is a network."""
+"""The number of the last cluster that answers to the end."""
+BROKEN = LARGEST + 1
+"""The number of a cluster whose first node dies in mid-run."""
+_ANSWERS_BEFORE_DEATH = 4
 _FIRST_NETWORK = 20
 # What Ansible waits for before it sends a module; 32 letters follow, other ones for each command.
 _READY = b"BECOME-SUCCESS-"
@@ -102,6 +105,9 @@ def main() -> int:
     folder, replay = os.environ[FOLDER], os.environ[MODE] == "replay"
     cluster = int(host.split(".")[1]) - _FIRST_NETWORK + 1
     count = _count(f"{folder}/{host}.count")
+    if cluster == BROKEN and host.endswith(".131") and count >= _ANSWERS_BEFORE_DEATH:
+        sys.stderr.write(f"ssh: connect to host {host} port 22: No route to host\n")
+        return 255
     answer = f"{folder}/{host.replace(network(cluster), network(1))}-{count}"
     return _replay(answer, cluster, command) if replay else _record(answer)
 

@@ -6,10 +6,12 @@ from __future__ import annotations
 import enum
 import json
 import os
+import re
 import shutil
 import subprocess
 import time
-from collections.abc import Iterable
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from bench import answers
@@ -19,6 +21,8 @@ from bench.stats import Measure, Series
 _ANSWERS = CACHE / "answers"
 _INVENTORY = CACHE / "clusters"
 _LOG = CACHE / "clusters.log"
+# The exit status of a run in which a node has not answered.
+_UNREACHABLE = 4
 
 
 class Job(enum.Enum):
@@ -29,11 +33,15 @@ class Job(enum.Enum):
 
 
 class Took(NamedTuple):
-    """Seconds of wall-clock time and of the controller's processors, and the MB of its largest process."""
+    """Seconds of wall-clock time and of the controller's processors, and the MB of its largest process.
+
+    tasks: for each cluster, how many tasks its nodes have passed and changed, and how many failed in either way.
+    """
 
     wall: float
     cpu: float
     memory: float
+    tasks: dict[str, Counter[str]]
 
 
 def _cluster(number: int, vips: Iterable[int]) -> dict[str, object]:
@@ -47,8 +55,17 @@ def _cluster(number: int, vips: Iterable[int]) -> dict[str, object]:
     }
 
 
-def _play(clusters: int, job: Job, mode: str) -> Took:
-    """Do a job to so many clusters. Raises BenchError."""
+def _tasks(log: str) -> dict[str, Counter[str]]:
+    """Add up Ansible's recap by cluster, without the task that one node runs for all."""
+    tasks: dict[str, Counter[str]] = defaultdict(Counter)
+    for cluster, line in re.findall(r"^(\w+)n\d +: (ok=.*)", log, re.MULTILINE):
+        tasks[cluster].update({kind: int(n) for kind, n in re.findall(r"(ok|changed|unreachable|failed)=(\d+)", line)})
+    tasks[answers.name(1)]["ok"] -= 1
+    return tasks
+
+
+def _play(clusters: Sequence[int], job: Job, mode: str) -> Took:
+    """Do a job to the clusters with these numbers. Raises BenchError."""
     folder = _ANSWERS / job.name.lower()
     if mode == "record":
         shutil.rmtree(folder, ignore_errors=True)
@@ -56,7 +73,7 @@ def _play(clusters: int, job: Job, mode: str) -> Took:
     for count in folder.glob("*.count"):
         count.unlink()
     playbook, vips = job.value
-    children = {answers.name(number): _cluster(number, vips) for number in range(1, clusters + 1)}
+    children = {answers.name(number): _cluster(number, vips) for number in clusters}
     (_INVENTORY / "hosts.json").write_text(json.dumps({"cloudvip": {"children": children}}), encoding="utf-8")
     environment = {
         "ANSIBLE_SSH_EXECUTABLE": str(ROOT / "bench" / "answers.py"),
@@ -72,9 +89,10 @@ def _play(clusters: int, job: Job, mode: str) -> Took:
             argv, cwd=ROOT, env={**os.environ, **environment}, stdout=log, stderr=subprocess.STDOUT
         )
         _, status, after = os.wait4(process.pid, 0)
-    if status:
+    if os.waitstatus_to_exitcode(status) != (_UNREACHABLE if answers.BROKEN in clusters else 0):
         raise BenchError(f"{' '.join(argv)}: status {os.waitstatus_to_exitcode(status)}; see {_LOG}")
-    return Took(time.monotonic() - began, after.ru_utime + after.ru_stime, after.ru_maxrss / 1000)
+    wall = time.monotonic() - began
+    return Took(wall, after.ru_utime + after.ru_stime, after.ru_maxrss / 1000, _tasks(_LOG.read_text(encoding="utf-8")))
 
 
 def record() -> None:
@@ -87,20 +105,24 @@ def record() -> None:
     host("lab", "up", "--cloud", "none", "--topology", "vrouters")
     # The second run learns what only a node with a cluster knows.
     for _ in range(3):
-        _play(1, Job.NOTHING, "record")
-    _play(1, Job.ADD, "record")
+        _play([1], Job.NOTHING, "record")
+    _play([1], Job.ADD, "record")
 
 
 def replay(clusters: int) -> list[Measure]:
-    """Do each job to one cluster, and to many."""
+    """Do each job to one cluster, and to many, of which the first one breaks."""
+    healthy = range(1, clusters)
     measures = []
     for job, title in ((Job.NOTHING, "nothing to do"), (Job.ADD, "a VIP added by vips.yml")):
-        one, all_of_them = _play(1, job, "replay"), _play(clusters, job, "replay")
-        each = (all_of_them.cpu - one.cpu) / (clusters - 1)
+        one, all_of_them = _play([1], job, "replay"), _play([answers.BROKEN, *healthy], job, "replay")
+        # The broken cluster takes less time, which must not make the others look cheaper.
+        each = (all_of_them.cpu - one.cpu) / (len(healthy) - 1)
+        harmed = sum(all_of_them.tasks[answers.name(number)] != one.tasks[answers.name(1)] for number in healthy)
         measures += [
             Measure(f"{title}: controller's CPU for the first cluster", "", Series((one.cpu,), "s"), None, 60),
-            Measure(f"for each of {clusters - 1} others", "", Series((each,), "s"), None, 10),
+            Measure(f"for each of {len(healthy) - 1} others", "", Series((each,), "s"), None, 10),
             Measure(f"wall-clock time for all {clusters}", "", Series((all_of_them.wall,), "s"), None, None),
             Measure("memory of the largest process", "", Series((all_of_them.memory,), "MB"), None, 500),
+            Measure("clusters whose run the broken one changes", "", Series((harmed,), "clusters"), None, 0),
         ]
     return measures
