@@ -16,6 +16,9 @@ SELECT ?= not thorough and not long
 # When the last of the lab's tests may begin, in seconds since the epoch; it skips and lists those that come later.
 LAST ?=
 
+# Other targets that make test runs beside the unit tests.
+BESIDE ?=
+
 # How many random faults a campaign has. SEED, if set, says which.
 COUNT ?= 200
 
@@ -44,7 +47,10 @@ demo: setup
 down: setup
 	lab down
 
-test: setup lint unit lab-test
+# Each of the first ones leaves a core idle for minutes. The lab's tests measure outages, so nothing runs beside them.
+test: setup
+	$(MAKE) --no-print-directory --jobs 2 unit lint $(BESIDE)
+	$(MAKE) --no-print-directory lab-test SELECT='$(SELECT)'
 
 test-all: SELECT = not long
 test-all: SCENARIOS = --every
