@@ -76,7 +76,8 @@ __node_inputs: "{{ __node_of_cluster | combine({'cluster': node_cluster, 'nodes'
 
 # Variables, besides the VIPs, checks, hooks and services, in which the example inventory has placeholders.
 __node_settings: >-
-  {{ query('ansible.builtin.varnames', '^cloudvip_(?!vips$|pods$|checks$|notify$|services$|cluster$|nodes$|present_nodes$|model$)', '^ansible_user$') }}
+  {{ query('ansible.builtin.varnames', '^cloudvip_(?!(vips|pods|checks|notify|services|cluster|(present_|wanted_)?nodes|(newest_)?model)$)',
+           '^ansible_user$') }}
 __node_placeholders: >-
   {{ dict(__node_settings | zip(query('ansible.builtin.vars', *__node_settings)))
      | combine({'ansible_host': dict(node_nodes | zip(node_nodes | map('extract', hostvars) | map(attribute='ansible_host', default='')))}) }}
