@@ -12,8 +12,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible.module_utils.common.yaml import yaml_load
 from jinja2 import Undefined
 
 from ._problems import Problems, expected_choice
@@ -61,7 +61,7 @@ def problems(
 def _inputs(roles: Iterable[str]) -> dict[str, dict[str, Any]]:
     """Return the inputs of all entry points. A misspelt engine or cloud, which others report, has none."""
     paths = [path for role in roles if (path := _ROLES / role / "meta" / "argument_specs.yml").exists()]
-    specs = [yaml.safe_load(path.read_text(encoding="utf-8"))["argument_specs"] for path in paths]
+    specs = [yaml_load(path.read_text(encoding="utf-8"))["argument_specs"] for path in paths]
     return {
         name: option
         for entries in specs
