@@ -17,8 +17,8 @@ from ._garbage import collect_rarely
 def prepare() -> None:
     """Do once in Ansible's main process what each of the others would do again."""
     importlib.import_module("._model", __package__)
-    for lookup in ("file", "template"):
-        lookup_loader.get(f"ansible.builtin.{lookup}", class_only=True)
+    for lookup in ("ansible.builtin.file", "ansible.builtin.template", "cloudvip.ha.template"):
+        lookup_loader.get(lookup, class_only=True)
     # Asking for one of Jinja's filters or tests makes Ansible load all of its own.
     filter_loader.get("length")
     test_loader.get("in")

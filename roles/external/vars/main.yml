@@ -1,4 +1,4 @@
 ---
 __external_unit:
   path: /etc/systemd/system/cloudvip-elector.service
-  content: "{{ lookup('ansible.builtin.template', 'cloudvip-elector.service.j2') }}"
+  content: "{{ lookup('cloudvip.ha.template', 'cloudvip-elector.service.j2') }}"

@@ -8,7 +8,7 @@
 - name: Firewalld | Load the policies that are not in force
   cloudvip.ha.firewalld_policies:
     policies:
-      cloudvip-peers: "{{ lookup('ansible.builtin.template', 'cloudvip-peers.xml.j2') }}"
-      cloudvip-forward: "{{ lookup('ansible.builtin.template', 'cloudvip-forward.xml.j2') }}"
+      cloudvip-peers: "{{ lookup('cloudvip.ha.template', 'cloudvip-peers.xml.j2') }}"
+      cloudvip-forward: "{{ lookup('cloudvip.ha.template', 'cloudvip-forward.xml.j2') }}"
     interfaces: "{{ __firewall_interfaces if firewall_model.router else [] }}"
   when: not (ansible_check_mode and (__firewall_package | default({}) is changed or __firewall_service | default({}) is changed))

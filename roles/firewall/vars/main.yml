@@ -23,9 +23,9 @@ __firewall_interfaces: >-
 
 __firewall_policy_files:
   - path: /etc/firewalld/policies/cloudvip-peers.xml
-    content: "{{ lookup('ansible.builtin.template', 'cloudvip-peers.xml.j2') }}"
+    content: "{{ lookup('cloudvip.ha.template', 'cloudvip-peers.xml.j2') }}"
   - path: /etc/firewalld/policies/cloudvip-forward.xml
-    content: "{{ lookup('ansible.builtin.template', 'cloudvip-forward.xml.j2') }}"
+    content: "{{ lookup('cloudvip.ha.template', 'cloudvip-forward.xml.j2') }}"
 
 # The firewall that the inventory names, or that the node uses.
 __firewall_provider: "{{ __firewall_filter.provider | default(firewall_provider) }}"

@@ -52,14 +52,14 @@ __keepalived_foreign: "{{ __keepalived_conf.rc == 0 and 'cloudvip-vrrp' not in _
 __keepalived_own_files: >-
   {{ ['/etc/keepalived/conf.d/'] | product([''] + (keepalived_model.groups | map(attribute='name') | product(['/']) | map('join') | list))
      | map('join') | product(['cloudvip.conf']) | map('join') | list }}
-__keepalived_own_text: "{{ lookup('ansible.builtin.template', 'own.conf.j2') }}"
+__keepalived_own_text: "{{ lookup('cloudvip.ha.template', 'own.conf.j2') }}"
 
 # One task writes all files: a template task for each would cost a second per run.
 __keepalived_units:
   - path: /etc/systemd/system/cloudvip-vrrp.service
-    content: "{{ lookup('ansible.builtin.template', 'cloudvip-vrrp.service.j2') }}"
+    content: "{{ lookup('cloudvip.ha.template', 'cloudvip-vrrp.service.j2') }}"
   - path: /etc/systemd/system/keepalived.service.d/cloudvip.conf
-    content: "{{ lookup('ansible.builtin.template', 'cloudvip.conf.j2') }}"
+    content: "{{ lookup('cloudvip.ha.template', 'cloudvip.conf.j2') }}"
 __keepalived_files: >-
   {{ __keepalived_units
      + (dict(__keepalived_own_files | product([__keepalived_own_text])) | dict2items(key_name='path', value_name='content')) }}

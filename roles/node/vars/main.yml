@@ -50,7 +50,7 @@ __node_files:
 
 # The last file wins. Hardened nodes often have one that forbids forwarding, so this name sorts after it.
 __node_forwarding: /etc/sysctl.d/zz-cloudvip.conf
-__node_forwarding_settings: "{{ lookup('ansible.builtin.template', 'zz-cloudvip.conf.j2') }}"
+__node_forwarding_settings: "{{ lookup('cloudvip.ha.template', 'zz-cloudvip.conf.j2') }}"
 __node_forwarding_files:
   - path: "{{ __node_forwarding }}"
     content: "{{ __node_forwarding_settings }}"

@@ -11,6 +11,6 @@
   cloudvip.ha.files:
     files:
       - path: "{{ __oci_cli_defaults }}"
-        content: "{{ lookup('ansible.builtin.template', 'oci_cli_rc.j2') }}"
+        content: "{{ lookup('cloudvip.ha.template', 'oci_cli_rc.j2') }}"
         mode: "0600"
   register: __oci_cli_configured

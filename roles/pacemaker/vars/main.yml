@@ -59,7 +59,7 @@ __pacemaker_is_in_charge: >-
 __pacemaker_is_settled: >-
   {{ __pacemaker_is_in_charge and not (__pacemaker_needs_key or __pacemaker_asks_device or __pacemaker_needs_conf or __pacemaker_needs_unit_files) }}
 __pacemaker_needs_key: "{{ __pacemaker_present_nodes is not subset(__pacemaker_members) }}"
-__pacemaker_needs_conf: "{{ __pacemaker_needs_reload or lookup('ansible.builtin.template', 'corosync.conf.j2') != __pacemaker_state.conf }}"
+__pacemaker_needs_conf: "{{ __pacemaker_needs_reload or lookup('cloudvip.ha.template', 'corosync.conf.j2') != __pacemaker_state.conf }}"
 __pacemaker_needs_unit_files: "{{ not __pacemaker_unit_files | cloudvip.ha.is_written(node_found | default({})) }}"
 __pacemaker_unit_files:
   - path: /etc/systemd/system/corosync.service.d/cloudvip.conf

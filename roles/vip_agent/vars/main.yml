@@ -28,14 +28,14 @@ __vip_agent_oci_texts:
 
 __vip_agent_config_file:
   path: /etc/cloudvip/config.json
-  content: "{{ lookup('ansible.builtin.template', 'config.json.j2') }}"
+  content: "{{ lookup('cloudvip.ha.template', 'config.json.j2') }}"
   mode: "0640"
 
 # Everybody may read the checks, because keepalived does not run them as root.
 __vip_agent_checks: "{{ vip_agent_model.checks | default([]) }}"
 __vip_agent_checks_file:
   path: /etc/cloudvip/checks.json
-  content: "{{ lookup('ansible.builtin.template', 'checks.json.j2') }}"
+  content: "{{ lookup('cloudvip.ha.template', 'checks.json.j2') }}"
   mode: "0644"
 __vip_agent_checks_files: "{{ [__vip_agent_checks_file] if __vip_agent_checks else [] }}"
 # The user that runs the checks.
@@ -53,7 +53,7 @@ __vip_agent_credential_path: /etc/cloudvip/fencing.json
 __vip_agent_authority_path: /etc/cloudvip/fencing-ca.pem
 __vip_agent_credential_files:
   - path: "{{ __vip_agent_credential_path }}"
-    content: "{{ lookup('ansible.builtin.template', 'fencing.json.j2') }}"
+    content: "{{ lookup('cloudvip.ha.template', 'fencing.json.j2') }}"
     mode: "0600"
   - path: "{{ __vip_agent_authority_path }}"
     content: "{{ vip_agent_fencing_credential.ca }}"
@@ -72,7 +72,7 @@ __vip_agent_retired_units: "{{ vip_agent_vnic.site.units | default([]) | differe
 __vip_agent_service_path: /etc/systemd/system/\1.service.d/50-cloudvip.conf
 __vip_agent_service_files: >-
   {{ dict(__vip_agent_units | map('regex_replace', '^(.+)$', __vip_agent_service_path)
-          | product([lookup('ansible.builtin.template', 'service.conf.j2')]))
+          | product([lookup('cloudvip.ha.template', 'service.conf.j2')]))
      | dict2items(key_name='path', value_name='content') }}
 
 # Whom the node tells of VIPs that have moved.
@@ -82,7 +82,7 @@ __vip_agent_notify: >-
                if 'topic' in vip_agent_model.notify | default([]) else {}) }}
 __vip_agent_notify_file:
   path: /etc/cloudvip/notify.json
-  content: "{{ lookup('ansible.builtin.template', 'notify.json.j2') }}"
+  content: "{{ lookup('cloudvip.ha.template', 'notify.json.j2') }}"
   mode: "0600"
 
 # The interfaces that cloudvip will stop configuring. They keep their configuration until the cluster has released the removed VIPs on them.
@@ -101,11 +101,11 @@ __vip_agent_unmanaged_names: >-
 __vip_agent_keep_off:
   NetworkManager:
     path: /etc/NetworkManager/conf.d/90-cloudvip.conf
-    content: "{{ lookup('ansible.builtin.template', '90-cloudvip.conf.j2') }}"
+    content: "{{ lookup('cloudvip.ha.template', '90-cloudvip.conf.j2') }}"
   # The first file that matches an interface wins. Netplan's files begin with 10.
   systemd-networkd:
     path: /etc/systemd/network/05-cloudvip.network
-    content: "{{ lookup('ansible.builtin.template', '05-cloudvip.network.j2') }}"
+    content: "{{ lookup('cloudvip.ha.template', '05-cloudvip.network.j2') }}"
 __vip_agent_keep_off_files: >-
   {{ (vip_agent_vnic.network_managers if __vip_agent_unmanaged else []) | map('extract', __vip_agent_keep_off) | list }}
 
@@ -114,28 +114,28 @@ __vip_agent_keep_paths: >-
   {{ vip_agent_vnic.vnics | rejectattr('mac', 'in', __vip_agent_unmanaged) | map(attribute='network_file') | select
      | map('basename') | map('regex_replace', '^(.+)$', '/etc/systemd/network/\1.d/90-cloudvip.conf') }}
 __vip_agent_keep_files: >-
-  {{ dict(__vip_agent_keep_paths | product([lookup('ansible.builtin.template', 'keep.conf.j2')]))
+  {{ dict(__vip_agent_keep_paths | product([lookup('cloudvip.ha.template', 'keep.conf.j2')]))
      | dict2items(key_name='path', value_name='content') if __vip_agent_keep_paths else [] }}
 
 # Pacemaker looks for fence agents only in this directory.
 __vip_agent_fence_file:
   path: /usr/sbin/fence_cloudvip
-  content: "{{ lookup('ansible.builtin.template', 'fence_cloudvip.j2') }}"
+  content: "{{ lookup('cloudvip.ha.template', 'fence_cloudvip.j2') }}"
   mode: "0755"
 
 # One task writes all files, because each task costs time.
 __vip_agent_entry_points:
   - path: /usr/lib/ocf/resource.d/cloudvip/vips
-    content: "{{ lookup('ansible.builtin.template', 'vips.j2') }}"
+    content: "{{ lookup('cloudvip.ha.template', 'vips.j2') }}"
     mode: "0755"
   - path: /usr/lib/ocf/resource.d/cloudvip/unit
-    content: "{{ lookup('ansible.builtin.template', 'unit.j2') }}"
+    content: "{{ lookup('cloudvip.ha.template', 'unit.j2') }}"
     mode: "0755"
   - path: /usr/sbin/cloudvip
-    content: "{{ lookup('ansible.builtin.template', 'cloudvip.j2') }}"
+    content: "{{ lookup('cloudvip.ha.template', 'cloudvip.j2') }}"
     mode: "0755"
   - path: /usr/lib/cloudvip/alert
-    content: "{{ lookup('ansible.builtin.template', 'alert.j2') }}"
+    content: "{{ lookup('cloudvip.ha.template', 'alert.j2') }}"
     mode: "0755"
 
 # These are the same on all nodes. As templates, they would cost each run a second.
@@ -144,9 +144,9 @@ __vip_agent_files: "{{ __vip_agent_entry_points + (role_path ~ '/files/system') 
 # Only for nodes that write metrics.
 __vip_agent_metrics_files:
   - path: /etc/systemd/system/cloudvip-metrics.service
-    content: "{{ lookup('ansible.builtin.template', 'cloudvip-metrics.service.j2') }}"
+    content: "{{ lookup('cloudvip.ha.template', 'cloudvip-metrics.service.j2') }}"
   - path: /etc/systemd/system/cloudvip-metrics.timer
-    content: "{{ lookup('ansible.builtin.template', 'cloudvip-metrics.timer.j2') }}"
+    content: "{{ lookup('cloudvip.ha.template', 'cloudvip-metrics.timer.j2') }}"
 # systemd makes this link when the timer is enabled.
 __vip_agent_metrics_link: /etc/systemd/system/timers.target.wants/cloudvip-metrics.timer
 

@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Lookup template; see DOCUMENTATION."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: template
+author: The cloudvip authors
+version_added: "0.2.0"
+short_description: Render a template without first copying all variables
+description:
+  - Calls P(ansible.builtin.template#lookup), but lets it use the task's variables instead of a deep copy of them.
+    That copy takes longer than most templates, and it grows with the number of hosts in the inventory.
+  - So the template must not change a list or a dictionary in place.
+options:
+  _terms:
+    description: The templates to render.
+    type: list
+    elements: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Write the message of the day
+  cloudvip.ha.files:
+    files:
+      - path: /etc/motd
+        content: "{{ lookup('cloudvip.ha.template', 'motd.j2') }}"
+"""
+
+RETURN = r"""
+_raw:
+  description: The text of each template.
+  type: list
+  elements: str
+"""
+
+from typing import Any
+
+from ansible.plugins.loader import lookup_loader
+from ansible.plugins.lookup import LookupBase
+
+
+class _Shared(dict[str, Any]):
+    """Variables whose copies share their values."""
+
+    def __deepcopy__(self, _memo: object) -> dict[str, Any]:
+        return dict(self)
+
+
+class LookupModule(LookupBase):
+    """The class that Ansible looks for in a lookup file."""
+
+    def run(self, terms: list[str], variables: dict[str, Any] | None = None, **options: object) -> list[str]:
+        """Return the text of each template."""
+        builtin = lookup_loader.get("ansible.builtin.template", loader=self._loader, templar=self._templar)
+        return list(builtin.run(terms, _Shared(variables or {}), **options))
