@@ -271,6 +271,7 @@ patch:
   type: str
 """
 
+import re
 import time
 from typing import Any, Callable, Dict, List, Optional, Tuple
 
@@ -280,6 +281,10 @@ from ..module_utils import _cib, _cib_groups
 
 TOOLS = ("cibadmin", "crm_verify", "crm_diff", "crm_mon", "crm_resource", "crm_attribute", "crm_node")
 PAUSE = 0.5
+# For how many seconds the module itself watches a change, and the pause between two looks.
+WATCH, WATCH_PAUSE = 5.0, 0.1
+# How crm_simulate names what the cluster still has to do on a node.
+ACTION = re.compile(r"\* (Resource action:|Cluster action:|Fencing )")
 # The last line of crm_verify, if it has complained about a configuration.
 INVALID = 78
 
@@ -423,13 +428,14 @@ class Cluster:
         rc, _, said = self.run("crm_verify", f"--xml-file={path}", "--verbose", good=(0, INVALID))
         return rc, [line.strip() for line in said.splitlines() if line.strip()]
 
-    def simulate(self, path: str) -> str:
-        """Return what the cluster would do if it had the configuration in a file. Empty if it cannot say."""
+    def simulate(self, path: Optional[str] = None) -> str:
+        """Return what the cluster would do with the configuration in a file, or with its own. Empty if unknown."""
         tool = self._module.get_bin_path("crm_simulate")
         if tool is None:
             return ""
+        source = "--live-check" if path is None else f"--xml-file={path}"
         rc, out, _ = self._module.run_command(
-            [tool, f"--xml-file={path}", "--simulate"], environ_update={"LC_ALL": "C"}, handle_exceptions=False
+            [tool, source, "--simulate"], environ_update={"LC_ALL": "C"}, handle_exceptions=False
         )
         return str(out) if rc == 0 else ""
 
@@ -454,6 +460,15 @@ class Cluster:
 
     def settle(self, timeout: int) -> None:
         """Wait until the cluster has nothing left to do."""
+        # crm_resource sleeps two seconds between its looks, in 2.1.5 also before the first. Most changes take far less.
+        deadline = time.monotonic() + min(WATCH, timeout)
+        while time.monotonic() < deadline:
+            planned = self.simulate()
+            if not planned:
+                break
+            if not ACTION.search(planned):
+                return
+            time.sleep(WATCH_PAUSE)
         self.run("crm_resource", "--wait", f"--timeout={timeout}s")
 
 

@@ -58,6 +58,10 @@ elif tool == "crm_verify" and state.joinpath("finds").exists():
     if said:
         print(*said, "Configuration invalid (with " + worst + ")", sep="\\n", file=sys.stderr)
         sys.exit(78)
+elif tool == "crm_simulate" and args[0] == "--live-check":
+    action, _, later = state.joinpath("to_do").read_text().partition("\\n")
+    state.joinpath("to_do").write_text(later)
+    print("Executing Cluster Transition:", action, sep="\\n")
 elif tool == "crm_simulate":
     print(state.joinpath("simulated").read_text() if state.joinpath("simulated").exists() else "")
 elif tool == "crm_diff":
@@ -80,6 +84,9 @@ class Cluster:
         self.bin.mkdir()
         self.cib = self.state / "cib.xml"
         self.cib.write_text((DATA / "fresh.xml").read_text())
+        # Each look at the live cluster finds the next line.
+        self.to_do = self.state / "to_do"
+        self.to_do.touch()
         self.status = self.state / "status.xml"
         self.status.write_text((DATA / "status.xml").read_text())
         for tool in pacemaker_cib.TOOLS:
@@ -109,6 +116,7 @@ QUERY = "cibadmin --query"
 VERIFY = "crm_verify --xml-file --verbose"
 DIFF = "crm_diff --original --new --no-version"
 PATCH = "cibadmin --patch --xml-pipe"
+LOOK = "crm_simulate --live-check --simulate"
 SETTLE = "crm_resource --wait --timeout"
 
 
@@ -406,3 +414,37 @@ def test_what_a_change_interrupts_is_said(run: Run, cluster: Cluster, check: boo
     answer = push(run, check=check)
 
     assert answer["interrupted"] == [" ".join(line.split())]
+
+
+@pytest.mark.parametrize(
+    "action",
+    [
+        "Resource action: cloudvip-main   monitor=5000 on vr1",
+        "Cluster action:  clear_failcount for cloudvip-main on vr1",
+        "Fencing vr2 (reboot)",
+    ],
+)
+def test_the_module_goes_on_as_soon_as_the_cluster_is_done(run: Run, cluster: Cluster, action: str) -> None:
+    shutil.copy(cluster.bin / "crm_mon", cluster.bin / "crm_simulate")
+    cluster.to_do.write_text(f"  * {action}\n" * 2)
+
+    push(run, wait_timeout=60)
+
+    assert cluster.calls()[-6:] == [PATCH, LOOK, LOOK, LOOK, QUERY, READY]
+
+
+def test_a_cluster_that_stays_at_work_is_left_to_crm_resource(run: Run, cluster: Cluster) -> None:
+    shutil.copy(cluster.bin / "crm_mon", cluster.bin / "crm_simulate")
+    cluster.to_do.write_text("  * Resource action: cloudvip-main   start on vr1\n" * 100)
+    cluster.breaks("crm_resource", "Pending actions: cloudvip-main_start_0")
+
+    assert "Pending actions: cloudvip-main_start_0" in push(run, wait_timeout=1)["msg"]
+
+
+def test_a_simulation_that_fails_is_not_taken_for_a_cluster_that_is_done(run: Run, cluster: Cluster) -> None:
+    shutil.copy(cluster.bin / "crm_mon", cluster.bin / "crm_simulate")
+    cluster.breaks("crm_simulate", "no connection")
+
+    push(run, wait_timeout=60)
+
+    assert cluster.calls()[-5:] == [PATCH, LOOK, SETTLE, QUERY, READY]
