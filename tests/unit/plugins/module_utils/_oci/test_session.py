@@ -3,8 +3,10 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import oci
 import pytest
@@ -34,6 +36,26 @@ def test_a_profile_authenticates_by_its_key(lab_world: LabWorld) -> None:
 
     assert cloud.tenancy_id == TENANCY_ID
     assert reaches_the_cloud(cloud, lab_world)
+
+
+def test_all_services_share_one_reading_of_the_key(lab_world: LabWorld, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The SDK proves each key that it reads, which takes longer than a call."""
+    load = Mock(wraps=oci.signer.load_private_key)
+    monkeypatch.setattr(oci.signer, "load_private_key", load)
+
+    cloud = lab_world.session()
+
+    assert all([cloud.network, cloud.compute, cloud.routing, cloud.security, cloud.identity])
+    assert load.call_count == 1
+
+
+def test_a_key_that_cannot_be_used_is_named(lab_world: LabWorld, tmp_path: Path) -> None:
+    (tmp_path / "key.pem").write_text("no key")
+    config = re.sub("key_file *=.*", f"key_file={tmp_path}/key.pem", lab_world.lab.sdk_config_file.read_text())
+    (tmp_path / "config").write_text(config)
+
+    with pytest.raises(ModuleError, match=r"Cannot authenticate .* not a private key"):
+        lab_world.session(config_file_location=str(tmp_path / "config"))
 
 
 @pytest.fixture
