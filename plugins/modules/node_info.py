@@ -66,6 +66,11 @@ stopped:
   returned: success
   type: list
   elements: str
+states:
+  description: The state of each unit, as C(systemctl is-active) would print it.
+  returned: success
+  type: dict
+  sample: {corosync.service: active, keepalived.service: inactive}
 files:
   description:
     - For P(cloudvip.ha.is_written#filter), the text of each file by its path, or null if it does not exist.
@@ -168,6 +173,7 @@ def main() -> None:
         lists_age=lists_age(APT, time.time()),
         started=units_in({"ActiveState": "active", "UnitFileState": "enabled"}, units, shown),
         stopped=units_in({"ActiveState": "inactive", "UnitFileState": "disabled"}, units, shown),
+        states={unit: found["ActiveState"] for unit, found in zip(units, paragraphs(shown, "=")) if found},
         files=texts(module.params["files"]),
         in_force=set(settings) <= set(in_force.splitlines()),
     )

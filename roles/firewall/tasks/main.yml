@@ -1,12 +1,14 @@
 ---
 - name: Ask whether the engines and firewalld run
   ansible.builtin.command:
-    argv: [systemctl, is-active, corosync.service, keepalived.service, firewalld.service]
-  register: __firewall_running
+    argv: "{{ ['systemctl', 'is-active'] + __firewall_units }}"
+  register: __firewall_asked
   changed_when: false
   check_mode: false
   # systemctl also fails when one of them does not run.
-  failed_when: __firewall_running.stdout_lines | length != 3
+  failed_when: __firewall_asked.stdout_lines | length != 3
+  # What the role `node` has found is out of date when the run comes here a second time.
+  when: __firewall_asked is defined or __firewall_units is not subset(node_found.states | default({}))
 
 - name: Add rules to the firewall that the node uses
   cloudvip.ha.packet_filter:

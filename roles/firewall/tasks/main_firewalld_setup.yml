@@ -1,7 +1,7 @@
 ---
 - name: Firewalld | Check whether its start would block SSH
   ansible.builtin.include_tasks: main_firewalld_ssh.yml
-  when: __firewall_running.stdout_lines | last != 'active'
+  when: __firewall_states | last != 'active'
 
 # Installing the package starts firewalld. With the policies there already, it never blocks the cluster's nodes.
 - name: Firewalld | Write the policies

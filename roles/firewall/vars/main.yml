@@ -1,8 +1,12 @@
 ---
+# The state of each of these units, in their order.
+__firewall_units: [corosync.service, keepalived.service, firewalld.service]
+__firewall_states: "{{ __firewall_asked.stdout_lines if __firewall_asked is not skipped else __firewall_units | map('extract', node_found.states) | list }}"
+
 # The cluster's engine, and the previous one while it still runs: until it stops, its nodes must hear each other.
 __firewall_engines: >-
   {{ ([firewall_model.engine]
-      + (['pacemaker', 'keepalived'] | zip(__firewall_running.stdout_lines) | selectattr(1, 'eq', 'active') | map(attribute=0) | list))
+      + (['pacemaker', 'keepalived'] | zip(__firewall_states) | selectattr(1, 'eq', 'active') | map(attribute=0) | list))
      | unique }}
 
 # What the nodes send to each other. Corosync uses one port per link.
@@ -32,6 +36,6 @@ __firewall_provider: "{{ __firewall_filter.provider | default(firewall_provider)
 # Whether firewalld is installed, enabled and running. Only the role `node` can have found that out.
 __firewall_has_firewalld: >-
   {{ node_found.packages is defined and 'firewalld' in node_found.packages and 'firewalld.service' in node_found.started
-     and __firewall_running.stdout_lines | last == 'active' }}
+     and __firewall_states | last == 'active' }}
 # SSH_CONNECTION holds the client's address and port, then the server's address and port.
 __firewall_ssh_port: "{{ __firewall_ssh.stdout.split() | last | default(22, true) }}"

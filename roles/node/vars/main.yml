@@ -35,7 +35,9 @@ __node_units:
   - cloudvip-history.path
   - cloudvip-interfaces.timer
   - cloudvip-token.timer
+  - corosync.service
   - firewalld.service
+  - keepalived.service
   - pacemaker.service
 __node_files:
   - "{{ __node_forwarding }}"

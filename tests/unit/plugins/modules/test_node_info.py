@@ -74,6 +74,13 @@ def test_units_count_if_a_reboot_would_leave_them_as_they_are(tmp_path: Path, ru
     found = run(node_info.main, package_manager="apt", units=list(states))
 
     assert (found["started"], found["stopped"]) == (["on"], ["off"])
+    assert found["states"] == {unit: active for unit, (active, _) in states.items()}
+
+
+def test_units_have_no_state_if_systemd_does_not_answer(tmp_path: Path, run: Run) -> None:
+    program(tmp_path / "systemctl", "ActiveState=inactive", 1)
+
+    assert run(node_info.main, units=["corosync.service"])["states"] == {}
 
 
 @pytest.mark.parametrize("wrong", [[], ["kernel.osrelease = 0"], ["net.ipv4.conf.missing.send_redirects = 0"]])

@@ -67,7 +67,7 @@ def test_an_engine_that_still_runs_is_not_shut_out(engine: str, running: list[st
     variables = yaml.safe_load((ROLE / "vars/main.yml").read_text(encoding="utf-8"))
 
     found = environment.from_string(variables["__firewall_engines"]).render(
-        firewall_model={"engine": engine}, __firewall_running={"stdout_lines": running}
+        firewall_model={"engine": engine}, __firewall_states=running
     )
 
     assert list(found) == engines
