@@ -58,6 +58,7 @@ class Host(NamedTuple):
     :param way_out: name of the interface by which the node reaches other networks, if it does
     :param health_checks: the content of CHECKS_FILE
     :param site: the cluster's settings that the site playbook has applied to the node
+    :param vips: the addresses of the VIPs in the node's configuration
     """
 
     interfaces: Mapping[str, str]
@@ -73,6 +74,7 @@ class Host(NamedTuple):
     served: FrozenSet[str]
     health_checks: Mapping[str, Any] = {}
     site: Mapping[str, Any] = {}
+    vips: Sequence[str] = ()
 
 
 def interfaces_by_mac(root: str = "/sys/class/net") -> Dict[str, str]:
@@ -153,6 +155,7 @@ class Configured(NamedTuple):
     shared: Mapping[str, int]
     served: FrozenSet[str]
     site: Mapping[str, Any] = {}
+    vips: Sequence[str] = ()
 
 
 def configured(path: str = CONFIG_FILE) -> Configured:
@@ -171,7 +174,8 @@ def configured(path: str = CONFIG_FILE) -> Configured:
             for kind in ("interfaces", "shared_interfaces")
         )
         vips = [vip for group in config.get("groups", {}).values() for vip in group["vips"]]
-        return Configured(tables, shared, frozenset(vip["mac"] for vip in vips), config.get("site", {}))
+        served = frozenset(vip["mac"] for vip in vips)
+        return Configured(tables, shared, served, config.get("site", {}), [vip["address"] for vip in vips])
     except FileNotFoundError:
         return Configured({}, {}, frozenset())
     except OSError as error:
@@ -255,4 +259,5 @@ def read_host(run: Run = run_program, config_file: str = CONFIG_FILE) -> Host:
         served=config.served,
         health_checks=health_checks(),
         site=config.site,
+        vips=config.vips,
     )

@@ -42,6 +42,7 @@ def gather(host: Host, run: Run = run_program) -> Dict[str, Any]:
         "network_managers": list(host.network_managers),
         "health_checks": dict(host.health_checks),
         "site": dict(host.site),
+        "vips": list(host.vips),
         "vnics": found,
     }
 

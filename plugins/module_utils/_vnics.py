@@ -124,6 +124,7 @@ def facts(
             "network_managers": list(host.network_managers),
             "health_checks": dict(host.health_checks),
             "site": dict(host.site),
+            "vips": list(host.vips),
             # A VNIC with only IPv6 addresses has no private IP, and cannot be used.
             "vnics": [_vnic_fact(vnic, host) for vnic in vnics if "privateIp" in vnic],
         }

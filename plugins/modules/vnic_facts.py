@@ -98,6 +98,11 @@ ansible_facts:
         site:
           description: The settings of the cluster that the site playbook has applied to the node. Empty on a new node.
           type: dict
+        vips:
+          description: The addresses of the VIPs in the node's configuration, wherever they are now.
+          type: list
+          elements: str
+          version_added: "0.2.0"
         vnics:
           description: The VNICs, the primary one first.
           type: list

@@ -20,7 +20,10 @@
       vars:
         __vip_agent_unmanaged: "{{ __vip_agent_config.interfaces | map(attribute='mac') | sort }}"
         __vip_agent_managers_are_configured: "{{ __vip_agent_retired_macs | length == 0 }}"
-      when: __vip_agent_configured | default({}) is changed or __vip_agent_retired_macs | length > 0 or vip_agent_model.absent | length > 0
+        __vip_agent_addresses: "{{ vip_agent_model.groups | map(attribute='vips') | flatten | map(attribute='address') | list }}"
+      when: >-
+        vip_agent_vnic.vips | default([]) is not subset(__vip_agent_addresses)
+        or __vip_agent_retired_macs | length > 0 or vip_agent_model.absent | length > 0
 
 - name: Verify | Compare the answers of all nodes
   ansible.builtin.assert:

@@ -8,8 +8,8 @@
   # If the command fails, the run asks again.
   failed_when: false
   until: __vip_agent_status_problems | length == 0
-  retries: 4
-  delay: 3
+  retries: 10
+  delay: 1
 
 - name: Verify | Store what does not agree yet
   ansible.builtin.set_fact:

@@ -162,6 +162,7 @@ def test_the_fact_is_complete(service: Service) -> None:
         "availability_domain": "AD-1",
         "network_managers": ["systemd-networkd"],
         "health_checks": {},
+        "vips": [],
         "site": {},
         "vnics": [
             {
@@ -339,6 +340,14 @@ def test_the_tables_are_those_of_the_configuration(tmp_path: Path) -> None:
 
     file.write_text(json.dumps({"interfaces": [{"mac": MAC, "table": 7001, "address": "10.0.2.5"}]}))
     assert _host.configured(str(file)).tables == {MAC: 7001}
+
+
+def test_the_vips_are_those_of_all_groups(tmp_path: Path) -> None:
+    file = tmp_path / "config.json"
+    vips = {"main": "192.0.2.50", "other": "2001:db8::50"}
+    file.write_text(json.dumps({"groups": {g: {"vips": [{"mac": MAC, "address": a}]} for g, a in vips.items()}}))
+
+    assert _host.configured(str(file)).vips == ["192.0.2.50", "2001:db8::50"]
 
 
 @pytest.mark.parametrize("text", ["", "[]", '{"interfaces": [{}]}'])

@@ -30,13 +30,16 @@ def status(**changes: Any) -> dict[str, Any]:
     return {"groups": {"main": {"revision": "r1", "claimed_revision": "r1", "vips": [vip]}}}
 
 
-def verify(folder: Path, timeout: int, *commands: str, configured: bool = False) -> tuple[bool, str, int]:
-    """Play it with a command of these lines; whether all was well, what was printed, and how often it was run."""
+def verify(folder: Path, timeout: int, *commands: str, had: tuple[str, ...] = ("10.0.0.4",)) -> tuple[bool, str, int]:
+    """Play it with a command of these lines; whether all was well, what was printed, and how often it was run.
+
+    had: the VIPs of the node before the run.
+    """
     command, runs = folder / "cloudvip", folder / "runs"
     command.write_text("\n".join(["#!/bin/sh", f"echo >> {runs}", *commands]))
     command.chmod(0o755)
     for file in (ROOT / "roles/vip_agent/tasks").glob("verify*.yml"):
-        tasks = file.read_text().replace("/usr/sbin/cloudvip", str(command)).replace("delay: 3", "delay: 0")
+        tasks = file.read_text().replace("/usr/sbin/cloudvip", str(command)).replace("delay: 1", "delay: 0")
         (folder / file.name).write_text(tasks)
     cleared = {"shell": f"echo {{{{ __vip_agent_unmanaged | join(' ') }}}} >> {folder}/cleared"}
     (folder / "interfaces.yml").write_text(json.dumps([cleared]))
@@ -52,7 +55,8 @@ def verify(folder: Path, timeout: int, *commands: str, configured: bool = False)
         "vip_agent_model": MODEL,
         "vip_agent_node": "vr1",
         "vip_agent_verify_timeout": timeout,
-        "__vip_agent_configured": {"changed": configured},
+        "vip_agent_vnic": {"vips": had},
+        "__vip_agent_configured": {"changed": had != ("10.0.0.4",)},
         "__vip_agent_config": {"interfaces": [{"mac": MAC}]},
         "__vip_agent_retired_macs": [],
     }
@@ -60,8 +64,9 @@ def verify(folder: Path, timeout: int, *commands: str, configured: bool = False)
     return played.good, played.output, len(runs.read_text().splitlines())
 
 
-def test_a_vip_that_is_where_it_should_be(tmp_path: Path) -> None:
-    good, output, runs = verify(tmp_path, 120, f"echo {shlex.quote(json.dumps(status()))}")
+@pytest.mark.parametrize("had", [("10.0.0.4",), ()], ids=["old", "new"])
+def test_a_vip_that_is_where_it_should_be(tmp_path: Path, had: tuple[str, ...]) -> None:
+    good, output, runs = verify(tmp_path, 120, f"echo {shlex.quote(json.dumps(status()))}", had=had)
 
     assert (good, runs) == (True, 1), output
     assert not (tmp_path / "cleared").exists()
@@ -79,7 +84,7 @@ def test_what_a_removed_vip_needed_is_cleared_after_it_was_released(tmp_path: Pa
         120,
         too_early,
         f"{look} && echo {shlex.quote(json.dumps(before))} || echo {shlex.quote(json.dumps(after))}",
-        configured=True,
+        had=("10.0.0.4", "10.0.0.9"),
     )
 
     assert (good, runs) == (True, 2), output
