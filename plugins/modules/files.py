@@ -331,7 +331,10 @@ def main() -> None:
     except OSError as error:
         module.fail_json(msg=f"{error.filename}: {error.strerror}")
     touched = [*built, *written, *(path for path, _ in removed)]
-    module.exit_json(changed=bool(touched), files=[str(path) for path in touched], diff=diff)
+    # Ansible would send all arguments back. The controller keeps the answers of all nodes in memory, and that slows
+    # down each process that it starts afterwards.
+    invocation = {"module_args": {name: module.params[name] for name in ("exact", "absent")}}
+    module.exit_json(changed=bool(touched), files=[str(path) for path in touched], diff=diff, invocation=invocation)
 
 
 if __name__ == "__main__":

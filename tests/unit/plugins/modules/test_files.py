@@ -197,6 +197,12 @@ def test_a_program_becomes_one_file_that_runs_without_compiling(tmp_path: Path) 
     assert answer(tmp_path, tag, "src") == f"42 {tmp_path}/pkg.zip/{tag}/pkg/main.pyc"
 
 
+def test_a_program_is_not_sent_back_to_the_controller(tmp_path: Path) -> None:
+    program(tmp_path, SOURCES)
+
+    assert "return 42" not in json.dumps(program(tmp_path, SOURCES))
+
+
 def test_an_interpreter_of_another_version_finds_the_sources(tmp_path: Path) -> None:
     program(tmp_path, SOURCES)
 
