@@ -5,7 +5,7 @@
 - name: Install | Write the program, its entry points and units
   cloudvip.ha.files:
     programs:
-      - path: /usr/lib/cloudvip/cloudvip.zip
+      - path: "{{ __vip_agent_archive }}"
         python: "{{ vip_agent_python }}"
         sources: >-
           {{ (role_path ~ '/files/lib/cloudvip') | cloudvip.ha.file_tree('cloudvip', comments=false)
@@ -44,6 +44,10 @@
     files: "{{ __vip_agent_files + __vip_agent_more_files }}"
     exact: [/usr/lib/cloudvip]
     absent: "{{ __vip_agent_unwanted_files }}"
+  # Without a loop, Ansible's main process keeps the sources once for each node, and starts every later task more slowly.
+  loop: [/usr/lib/cloudvip/cloudvip.zip]
+  loop_control:
+    loop_var: __vip_agent_archive
   register: __vip_agent_program
   notify:
     - Vip_agent | Create the runtime directory

@@ -39,4 +39,4 @@
 
 - name: Begin or stop to write metrics
   ansible.builtin.include_tasks: metrics.yml
-  when: vip_agent_metrics | bool or __vip_agent_metrics_link in __vip_agent_program.files
+  when: vip_agent_metrics | bool or __vip_agent_metrics_link in __vip_agent_program.results[0].files
