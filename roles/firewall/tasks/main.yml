@@ -20,7 +20,7 @@
   when: firewall_provider not in ['firewalld', 'none']
 
 - name: Add policies to firewalld
-  ansible.builtin.include_tasks: main_firewalld.yml
+  ansible.builtin.import_tasks: main_firewalld.yml
   when: __firewall_provider == 'firewalld'
 
 - name: Say which ports the role could not open
