@@ -118,7 +118,7 @@ def _measure_provisioning(results: Results, runs: int, cuts: int) -> None:
 
 def _measure_clusters(results: Results, number: int) -> None:
     _step("cluster whose answers are kept", clusters.record)
-    results.clusters = _step(f"runs for 1 and {number} clusters", lambda: clusters.replay(number))
+    results.clusters = _step(f"runs for 1, {clusters.FEW} and {number} clusters", lambda: clusters.replay(number))
 
 
 def main(

@@ -3,15 +3,18 @@
 
 from __future__ import annotations
 
+import contextlib
 import enum
 import json
 import os
 import re
 import shutil
 import subprocess
+import threading
 import time
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
+from pathlib import Path
 from typing import NamedTuple
 
 from bench import answers
@@ -23,6 +26,8 @@ _INVENTORY = CACHE / "clusters"
 _LOG = CACHE / "clusters.log"
 # The exit status of a run in which a node has not answered.
 _UNREACHABLE = 4
+FEW = 10
+"""How many clusters the run has to which the one for many is compared."""
 
 
 class Job(enum.Enum):
@@ -33,7 +38,7 @@ class Job(enum.Enum):
 
 
 class Took(NamedTuple):
-    """Seconds of wall-clock time and of the controller's processors, and the MB of its largest process.
+    """Seconds of wall-clock time and of the controller's processors, and the most MB that its processes had together.
 
     tasks: for each cluster, how many tasks its nodes have passed and changed, and how many failed in either way.
     """
@@ -64,6 +69,15 @@ def _tasks(log: str) -> dict[str, Counter[str]]:
     return tasks
 
 
+def memory(pid: int) -> float:
+    """The MB of a process and its descendants, in which a page that they share counts once. 0 if it has ended."""
+    with contextlib.suppress(OSError):
+        own = re.findall(r"^Pss: +(\d+) kB", Path(f"/proc/{pid}/smaps_rollup").read_text(), re.MULTILINE)
+        children = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
+        return sum(map(int, own)) / 1000 + sum(memory(int(child)) for child in children)
+    return 0
+
+
 def _play(clusters: Sequence[int], job: Job, mode: str) -> Took:
     """Do a job to the clusters with these numbers. Raises BenchError."""
     folder = _ANSWERS / job.name.lower()
@@ -88,11 +102,19 @@ def _play(clusters: Sequence[int], job: Job, mode: str) -> Took:
         process = subprocess.Popen(
             argv, cwd=ROOT, env={**os.environ, **environment}, stdout=log, stderr=subprocess.STDOUT
         )
+        sizes, ended = [0.0], threading.Event()
+
+        def watch() -> None:
+            while not ended.wait(1):
+                sizes.append(memory(process.pid))
+
+        threading.Thread(target=watch, daemon=True).start()
         _, status, after = os.wait4(process.pid, 0)
+        ended.set()
     if os.waitstatus_to_exitcode(status) != (_UNREACHABLE if answers.BROKEN in clusters else 0):
         raise BenchError(f"{' '.join(argv)}: status {os.waitstatus_to_exitcode(status)}; see {_LOG}")
     wall = time.monotonic() - began
-    return Took(wall, after.ru_utime + after.ru_stime, after.ru_maxrss / 1000, _tasks(_LOG.read_text(encoding="utf-8")))
+    return Took(wall, after.ru_utime + after.ru_stime, max(sizes), _tasks(_LOG.read_text(encoding="utf-8")))
 
 
 def record() -> None:
@@ -110,19 +132,24 @@ def record() -> None:
 
 
 def replay(clusters: int) -> list[Measure]:
-    """Do each job to one cluster, and to many, of which the first one breaks."""
+    """Do each job to one cluster, to a few, and to many, of which the first one breaks."""
     healthy = range(1, clusters)
     measures = []
     for job, title in ((Job.NOTHING, "nothing to do"), (Job.ADD, "a VIP added by vips.yml")):
-        one, all_of_them = _play([1], job, "replay"), _play([answers.BROKEN, *healthy], job, "replay")
+        one, few = _play([1], job, "replay"), _play(range(1, FEW + 1), job, "replay")
+        many = _play([answers.BROKEN, *healthy], job, "replay")
+        among_few = Series(((few.cpu - one.cpu) / (FEW - 1),), "s")
         # The broken cluster takes less time, which must not make the others look cheaper.
-        each = (all_of_them.cpu - one.cpu) / (len(healthy) - 1)
-        harmed = sum(all_of_them.tasks[answers.name(number)] != one.tasks[answers.name(1)] for number in healthy)
+        each = Series(((many.cpu - one.cpu) / (len(healthy) - 1),), "s")
+        harmed = sum(many.tasks[answers.name(number)] != one.tasks[answers.name(1)] for number in healthy)
         measures += [
             Measure(f"{title}: controller's CPU for the first cluster", "", Series((one.cpu,), "s"), None, 60),
-            Measure(f"for each of {len(healthy) - 1} others", "", Series((each,), "s"), None, 10),
-            Measure(f"wall-clock time for all {clusters}", "", Series((all_of_them.wall,), "s"), None, None),
-            Measure("memory of the largest process", "", Series((all_of_them.memory,), "MB"), None, 500),
+            Measure(f"for each further one of {clusters}", "", each, None, 10),
+            Measure("the same", f"each further one of {FEW}", each, among_few, 1.25),
+            Measure(f"wall-clock time for {FEW}", "", Series((few.wall,), "s"), None, None),
+            Measure(f"wall-clock time for {clusters}", "", Series((many.wall,), "s"), None, None),
+            Measure(f"memory of all processes for {FEW}", "", Series((few.memory,), "MB"), None, None),
+            Measure(f"memory of all processes for {clusters}", "", Series((many.memory,), "MB"), None, 500),
             Measure("clusters whose run the broken one changes", "", Series((harmed,), "clusters"), None, 0),
         ]
     return measures
