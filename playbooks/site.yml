@@ -1,7 +1,7 @@
 ---
 # Build or extend every cluster of the inventory. A second run changes nothing, and no run moves a VIP.
 # If a cluster fails, the others go on. Only mistakes in the inventory stop all of them.
-# The first play checks the inputs of all roles, so most entry points need not do it again (`rolespec_validate`).
+# The first play checks the inputs of all roles, so those on the nodes need not do it again (`rolespec_validate`).
 
 - name: Validate the inventory and learn the nodes' interfaces
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
@@ -27,15 +27,22 @@
   hosts: cloudvip
   gather_facts: false
   become: true
-  pre_tasks:
+  tasks:
     - name: Go on with whole clusters
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Keep the model that the cloud's role has completed
       ansible.builtin.import_tasks: tasks/keep_model.yml
-  roles:
-    - role: cloudvip.ha.node
-    - role: cloudvip.ha.firewall
+
+    - name: Set up what the other roles need
+      ansible.builtin.import_role:
+        name: cloudvip.ha.node
+        rolespec_validate: false
+
+    - name: Let the nodes reach each other
+      ansible.builtin.import_role:
+        name: cloudvip.ha.firewall
+        rolespec_validate: false
 
 - name: Install the mover
   hosts: cloudvip
@@ -43,11 +50,14 @@
   # Run the handlers even if a later task fails: the next run would find the files unchanged and notify no handler.
   force_handlers: true
   become: true
-  pre_tasks:
+  tasks:
     - name: Go on with whole clusters
       ansible.builtin.import_tasks: tasks/whole.yml
-  roles:
-    - role: cloudvip.ha.vip_agent
+
+    - name: Install and configure it
+      ansible.builtin.import_role:
+        name: cloudvip.ha.vip_agent
+        rolespec_validate: false
 
 # If a takeover could not work, the first claim would fail on every node. So look before the cluster starts.
 - name: Prove that a takeover would work
@@ -90,6 +100,7 @@
     - name: Let the engine of the inventory serve the VIPs
       ansible.builtin.include_role:
         name: cloudvip.ha.{{ cloudvip_model.engine }}
+        rolespec_validate: false
 
     - name: Go on with whole clusters
       ansible.builtin.import_tasks: tasks/whole.yml

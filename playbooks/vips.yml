@@ -54,6 +54,7 @@
       ansible.builtin.import_role:
         name: cloudvip.ha.vip_agent
         tasks_from: vips
+        rolespec_validate: false
 
     # With the old configuration, a holder would take a change of its group as done.
     - name: Go on with whole clusters
@@ -73,6 +74,7 @@
       ansible.builtin.include_role:
         name: cloudvip.ha.{{ cloudvip_model.engine }}
         tasks_from: vips
+        rolespec_validate: false
 
     - name: Go on with whole clusters
       ansible.builtin.import_tasks: tasks/whole.yml

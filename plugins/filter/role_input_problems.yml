@@ -6,6 +6,7 @@ DOCUMENTATION:
   short_description: List inputs of roles that have a wrong value
   description:
     - A role refuses a wrong input only when its turn comes, when other roles have changed the nodes. This finds it before.
+    - Looks at the variables of each node, and at those of the task that calls it, such as the C(vars) of its play.
     - Leaves out values that depend on what the run only finds out later.
   positional: _input, hostvars, roles
   options:

@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible.errors import AnsibleError, AnsibleFilterError
+from jinja2 import pass_context
 
 from ..module_utils import _clusters
 from ..module_utils._problems import ModelError
@@ -143,13 +144,15 @@ def cluster_differences(
     return _clusters.differences(nodes, hostvars, variables)
 
 
+@pass_context
 def role_input_problems(
-    nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], roles: Iterable[str]
+    context: Any, nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], roles: Iterable[str]
 ) -> list[str]:
-    """Return the inputs of roles that an inventory sets to what the role cannot use."""
+    """Return the inputs of roles that the inventory or the play sets to what the role cannot use."""
     from ..module_utils import _role_inputs
 
-    return _role_inputs.problems(nodes, hostvars, roles, failure=AnsibleError)
+    # Only the context has the variables of a playbook that imports ours.
+    return _role_inputs.problems([*(hostvars[node] for node in nodes), context], roles, failure=AnsibleError)
 
 
 def virtual_routers(

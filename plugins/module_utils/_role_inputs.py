@@ -1,10 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Check what an inventory sets for single roles, before any role changes something.
-
-Each role checks its own inputs as well, but only when its turn comes.
-"""
+"""Check the inputs of single roles, before any role changes something."""
 
 from __future__ import annotations
 
@@ -14,7 +11,7 @@ from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.common.yaml import yaml_load
-from jinja2 import Undefined
+from jinja2 import Undefined, UndefinedError
 
 from ._problems import Problems, expected_choice
 
@@ -28,30 +25,19 @@ _EXPECTED = {
 }
 
 
-def problems(
-    nodes: Sequence[str],
-    hostvars: Mapping[str, Mapping[str, Any]],
-    roles: Iterable[str],
-    failure: type[Exception],
-) -> list[str]:
+def problems(given: Sequence[Mapping[str, Any]], roles: Iterable[str], failure: type[Exception]) -> list[str]:
     """Return the inputs that a role could not use.
 
-    :param hostvars: the variables of each node
+    :param given: the variables of each node, and those of the play
     :param roles: the roles that the cluster needs; a variable of another one may be somebody else's
     :param failure: what Ansible raises for a variable that it cannot work out yet
     """
     found = Problems()
-    prefixes = tuple(f"{role}_" for role in roles)
-    # Look the hosts up once: Ansible combines the variables of a host again for each look-up.
-    given = [hostvars[node] for node in nodes]
-    names = {name for variables in given for name in variables if name.startswith(prefixes)}
-    if not names:
-        return []
     for name, option in _inputs(roles).items():
-        for variables in given if name in names else ():
+        for variables in given:
             try:
                 value = variables.get(name)
-            except failure:
+            except (failure, UndefinedError):
                 continue
             if not _fits(name, option, value):
                 found.add(name, value, _expectation(option, value))

@@ -214,7 +214,8 @@ def test_the_documentation_of_a_filter_is_complete(name: str, documented_filters
 def test_the_parameters_of_a_filter_are_those_of_the_documentation(
     name: str, documented_filters: dict[str, Any]
 ) -> None:
-    _, *parameters = inspect.signature(FILTERS[name]).parameters.values()
+    # Jinja itself passes the context.
+    _, *parameters = (p for p in inspect.signature(FILTERS[name]).parameters.values() if p.name != "context")
     options = dict(documented_filters[name]["doc"]["options"])
     options.pop("_input")
     if any(parameter.kind is parameter.VAR_KEYWORD for parameter in parameters):

@@ -86,6 +86,26 @@ def test_a_cloud_that_does_not_exist_is_refused(tmp_path: Path) -> None:
     assert "cloudvip_cloud = 'openstock': expected oci or openstack or none (did you mean 'openstack'?)" in output
 
 
+@pytest.mark.parametrize(
+    ("name", "value"),
+    [
+        ("node_time_sync", "perhaps"),
+        ("firewall_provider", "ufw"),
+        ("vip_agent_metrics", "x"),
+        ("pacemaker_token", "2s"),
+    ],
+)
+def test_a_role_s_input_is_refused_also_from_a_playbook_that_imports_this_one(
+    tmp_path: Path, name: str, value: str
+) -> None:
+    vips = "[{name: x, address: 192.0.2.4, prefix: 24}]"
+    importing = [{"import_playbook": str(ROOT / "playbooks/site.yml"), "vars": {name: value}}]
+
+    played = play(tmp_path, importing, inventory(tmp_path, vips=vips))
+
+    assert f"nothing was touched.\n- {name} = '{value}': expected" in played.output
+
+
 def test_checks_and_virtual_routers_are_looked_at(tmp_path: Path) -> None:
     vips = "[{name: x, address: 192.0.2.4, prefix: 24}, {name: y, address: 192.0.2.5, prefix: 24, group: b}]"
     extra = {

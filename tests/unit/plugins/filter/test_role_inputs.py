@@ -19,7 +19,7 @@ ROLES = ["firewall", "vip_agent", "pacemaker", "oci"]
 
 
 def problems(**variables: Any) -> list[str]:
-    return role_input_problems(["a", "b"], {"a": {"ansible_host": "a"}, "b": variables}, ROLES)
+    return role_input_problems({}, ["a", "b"], {"a": {"ansible_host": "a"}, "b": variables}, ROLES)
 
 
 @pytest.mark.parametrize(
@@ -55,7 +55,7 @@ def test_whatever_the_roles_accept_is_accepted(variables: dict[str, Any]) -> Non
     assert problems(**variables) == []
 
 
-def test_a_value_that_depends_on_the_run_is_left_to_the_role(tmp_path: Path) -> None:
+def test_a_value_that_depends_on_the_run_is_not_refused(tmp_path: Path) -> None:
     check = {
         "ansible.builtin.assert": {"that": "found == ['pacemaker_token = \\'2s\\': expected a whole number']"},
         "vars": {"found": "{{ ['a'] | cloudvip.ha.role_input_problems(hostvars, ['pacemaker']) }}"},
