@@ -37,9 +37,10 @@ def problems(given: Sequence[Mapping[str, Any]], roles: Iterable[str], failure: 
         for variables in given:
             try:
                 value = variables.get(name)
+                shape = _shape(value)
             except (failure, UndefinedError):
                 continue
-            if not _fits(name, option, value):
+            if not _fits(name, option, shape):
                 found.add(name, value, _expectation(option, value))
     return found.messages
 
@@ -54,6 +55,13 @@ def _inputs(roles: Iterable[str]) -> dict[str, dict[str, Any]]:
         for entry in entries.values()
         for name, option in entry.get("options", {}).items()
     }
+
+
+def _shape(value: object) -> object:
+    """Return all that the check of a type needs. It copies the value, and Ansible's containers bring all variables."""
+    if isinstance(value, Mapping):
+        return {}
+    return [_shape(entry) for entry in value] if isinstance(value, list) else value
 
 
 def _fits(name: str, option: Mapping[str, Any], value: object) -> bool:

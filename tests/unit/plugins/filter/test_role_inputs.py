@@ -55,6 +55,16 @@ def test_whatever_the_roles_accept_is_accepted(variables: dict[str, Any]) -> Non
     assert problems(**variables) == []
 
 
+def test_no_value_is_copied() -> None:
+    """A container of Ansible's refers to the variables of all hosts."""
+
+    class Linked(dict[str, Any]):
+        def __deepcopy__(self, _memo: object) -> None:
+            pytest.fail("copied")
+
+    assert problems(pacemaker_properties=Linked(a=1), vip_agent_notify=[Linked(a=1)]) == []
+
+
 def test_a_value_that_depends_on_the_run_is_not_refused(tmp_path: Path) -> None:
     check = {
         "ansible.builtin.assert": {"that": "found == ['pacemaker_token = \\'2s\\': expected a whole number']"},
