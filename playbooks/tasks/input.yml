@@ -2,7 +2,7 @@
 - name: Check the inventory as a whole
   ansible.builtin.import_tasks: inventory.yml
 
-# Ansible would skip every task but the roles' validations, which then fail for lack of facts.
+# Ansible would skip every task, and call that a success.
 - name: Refuse tags that choose nothing
   ansible.builtin.fail:
     msg: >-
@@ -23,10 +23,11 @@
   ansible.builtin.meta: end_host
   when: inventory_hostname not in cloudvip_nodes
 
-- name: Check the input
+- name: Check the input, that of single roles too
   ansible.builtin.import_role:
     name: cloudvip.ha.node
     tasks_from: preflight
+    rolespec_validate: false
 
 - name: Check the VIPs against the nodes' interfaces
   ansible.builtin.import_role:
@@ -34,11 +35,7 @@
     tasks_from: fit
     rolespec_validate: false
 
-- name: Give absent nodes the facts that the others remember
-  ansible.builtin.import_tasks: remembered.yml
-
-- name: Refuse to overwrite what people have added to keepalived's configuration
-  ansible.builtin.include_role:
-    name: cloudvip.ha.keepalived
-    tasks_from: preflight
-  when: cloudvip_engine | default('pacemaker') | trim | lower == 'keepalived'
+# Most runs have neither, and Ansible needs time for each task that it skips.
+- name: Look at absent nodes and at keepalived
+  ansible.builtin.include_tasks: input_rare.yml
+  when: node_remembered | default({}) | length > 0 or cloudvip_engine | default('pacemaker') | trim | lower == 'keepalived'
