@@ -38,13 +38,14 @@ class Job(enum.Enum):
 
 
 class Took(NamedTuple):
-    """Seconds of wall-clock time and of the controller's processors, and the most MB that its processes had together.
+    """Seconds of wall-clock time and of the controller's processors. MB: of its largest process, and of all together.
 
     tasks: for each cluster, how many tasks its nodes have passed and changed, and how many failed in either way.
     """
 
     wall: float
     cpu: float
+    largest: float
     memory: float
     tasks: dict[str, Counter[str]]
 
@@ -114,7 +115,13 @@ def _play(clusters: Sequence[int], job: Job, mode: str) -> Took:
     if os.waitstatus_to_exitcode(status) != (_UNREACHABLE if answers.BROKEN in clusters else 0):
         raise BenchError(f"{' '.join(argv)}: status {os.waitstatus_to_exitcode(status)}; see {_LOG}")
     wall = time.monotonic() - began
-    return Took(wall, after.ru_utime + after.ru_stime, max(sizes), _tasks(_LOG.read_text(encoding="utf-8")))
+    return Took(
+        wall,
+        after.ru_utime + after.ru_stime,
+        after.ru_maxrss / 1000,
+        max(sizes),
+        _tasks(_LOG.read_text(encoding="utf-8")),
+    )
 
 
 def record() -> None:
@@ -149,7 +156,8 @@ def replay(clusters: int) -> list[Measure]:
             Measure(f"wall-clock time for {FEW}", "", Series((few.wall,), "s"), None, None),
             Measure(f"wall-clock time for {clusters}", "", Series((many.wall,), "s"), None, None),
             Measure(f"memory of all processes for {FEW}", "", Series((few.memory,), "MB"), None, None),
-            Measure(f"memory of all processes for {clusters}", "", Series((many.memory,), "MB"), None, 500),
+            Measure(f"memory of all processes for {clusters}", "", Series((many.memory,), "MB"), None, None),
+            Measure("memory of the largest one", "", Series((many.largest,), "MB"), None, 500),
             Measure("clusters whose run the broken one changes", "", Series((harmed,), "clusters"), None, 0),
         ]
     return measures

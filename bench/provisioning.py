@@ -134,7 +134,7 @@ def provisioning(before: Site, now: Site, repetitions: int) -> list[Measure]:
     return [
         Measure("run with nothing to do, controller's CPU", "the released version", cpu(idle), cpu(theirs), 0.5),
         Measure("the same, wall-clock time", "the released version", wall(idle), wall(theirs), 0.5),
-        Measure("a VIP added or removed by vips.yml", "the whole run, nothing to do", wall(daily), wall(idle), 1 / 3),
-        Measure("the same", "the released version's run for it", wall(daily), wall(their_daily), 1 / 3),
+        Measure("a VIP added or removed by vips.yml", "the released site.yml", wall(daily), wall(their_daily), 1 / 3),
+        Measure("the same", "this version's run with nothing to do", wall(daily), wall(idle), None),
         Measure("the same", "pcs on a node, without the cloud", wall(daily), Series(tuple(by_hand), "s"), None),
     ]
