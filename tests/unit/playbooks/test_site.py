@@ -106,6 +106,22 @@ def test_a_role_s_input_is_refused_also_from_a_playbook_that_imports_this_one(
     assert f"nothing was touched.\n- {name} = '{value}': expected" in played.output
 
 
+@pytest.mark.parametrize(
+    "variables",
+    [
+        {"cloudvip_vips": "{{ nope }}"},
+        {"cloudvip_vips": [{"name": "x", "address": "{{ nope }}", "prefix": 24}]},
+        {"cloudvip_engine": "{{ nope }}x", "cloudvip_profile": "{{ nope.fast }}", "cloudvip_pods": ["{{ nope }}"]},
+    ],
+)
+def test_a_variable_that_nobody_has_defined_is_named(tmp_path: Path, variables: dict[str, Any]) -> None:
+    vips = "[{name: x, address: 192.0.2.4, prefix: 24}]"
+
+    output = refusal(tmp_path, inventory(tmp_path, vips=vips), **variables)
+
+    assert "nope" in output.partition("PLAY RECAP")[2], output
+
+
 def test_checks_and_virtual_routers_are_looked_at(tmp_path: Path) -> None:
     vips = "[{name: x, address: 192.0.2.4, prefix: 24}, {name: y, address: 192.0.2.5, prefix: 24, group: b}]"
     extra = {
