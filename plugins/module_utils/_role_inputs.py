@@ -58,7 +58,7 @@ def _inputs(roles: Iterable[str]) -> dict[str, dict[str, Any]]:
 
 
 def _shape(value: object) -> object:
-    """Return all that the check of a type needs. It copies the value, and Ansible's containers bring all variables."""
+    """Return the value with empty mappings. The validator would copy them, with all of Ansible's variables."""
     if isinstance(value, Mapping):
         return {}
     return [_shape(entry) for entry in value] if isinstance(value, list) else value

@@ -144,7 +144,7 @@ class Session:
             key = oci.signer.load_private_key_from_file(config["key_file"], config.get("pass_phrase"))
             return config, oci.auth.signers.SecurityTokenSigner(token, key)
         oci.config.validate_config(config)
-        # Cloud Shell's profiles have no key. For any other, each client would read the key again, and prove it.
+        # Without a signer, each client reads and validates the key again. Cloud Shell's profiles have no key.
         return config, None if "authentication_type" in config else oci.signer.Signer.from_config(config)
 
     def _client(self, factory: Any, endpoint: str | None, **config: str) -> Any:
