@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -41,8 +42,14 @@ def problems(given: Sequence[Mapping[str, Any]], roles: Iterable[str], failure: 
             except (failure, UndefinedError):
                 continue
             if not _fits(name, option, shape):
-                found.add(name, value, _expectation(option, value))
+                found.add(_source(name, value, variables), value, _expectation(option, value))
     return found.messages
+
+
+def _source(name: str, value: object, variables: Mapping[str, Any]) -> str:
+    """Return the variable that a person has to correct: the default of an input may be one of the whole collection."""
+    shared = re.sub(r"^(vip_agent|[a-z]+)_", "cloudvip_", name)
+    return shared if variables.get(shared) == value else name
 
 
 def _inputs(roles: Iterable[str]) -> dict[str, dict[str, Any]]:

@@ -16,7 +16,8 @@
              [node_vips | cloudvip.ha.vip_problems(settings=__node_placeholders, **__node_inputs),
               node_nodes | cloudvip.ha.cluster_differences(hostvars, (['vips'] + (__node_of_cluster | list)) | map('regex_replace', '^', 'cloudvip_')),
               node_nodes | cloudvip.ha.role_input_problems(
-                hostvars, ['node', 'firewall', 'vip_agent', node_engine | trim | lower, node_cloud | default('oci', true) | trim | lower])] | flatten) }}
+                hostvars, ['node', 'firewall', 'vip_agent', node_engine | trim | lower, node_cloud | default('oci', true) | trim | lower])]
+             | flatten | unique) }}
   when:
     - inventory_hostname == node_nodes | select('in', ansible_play_hosts_all) | first
     - __node_problems | length > 0

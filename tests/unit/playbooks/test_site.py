@@ -106,6 +106,14 @@ def test_a_role_s_input_is_refused_also_from_a_playbook_that_imports_this_one(
     assert f"nothing was touched.\n- {name} = '{value}': expected" in played.output
 
 
+def test_a_wrong_value_that_a_role_takes_over_is_reported_once_as_it_was_written(tmp_path: Path) -> None:
+    vips = "[{name: x, address: 192.0.2.4, prefix: 24}]"
+
+    output = refusal(tmp_path, inventory(tmp_path, vips=vips), cloudvip_secure_logging="maybe")
+
+    assert re.findall(r"^- (\w+) = 'maybe'", output, re.MULTILINE) == ["cloudvip_secure_logging"]
+
+
 @pytest.mark.parametrize(
     "variables",
     [
