@@ -27,7 +27,7 @@
   vars:
     __node_problems: "{{ __node_recalled.problems }}"
   when:
-    - inventory_hostname == __node_present_nodes | select('in', ansible_play_hosts) | first | default('')
+    - inventory_hostname == __node_first
     - __node_problems | length > 0
 
 - name: Absent | Store what the others remember

@@ -11,16 +11,6 @@
     settings: "{{ __node_kernel_settings }}"
   register: node_found
 
-- name: Install packages
-  ansible.builtin.include_tasks: install.yml
-  when: __node_wanted_packages is not subset(node_found.packages) or __node_needs_lists
-
-- name: Configure automatic updates and the time
-  ansible.builtin.include_tasks: configure.yml
-  when: >-
-    (ansible_facts['pkg_mgr'] == 'apt' and not __node_update_files | cloudvip.ha.is_written(node_found))
-    or (node_time_sync | bool and __node_time_service not in node_found.started)
-
-- name: Configure forwarding
-  ansible.builtin.include_tasks: forwarding.yml
-  when: not __node_forwarding_files | cloudvip.ha.is_written(node_found) or not node_found.in_force
+- name: Install packages, and configure updates, the time and forwarding
+  ansible.builtin.include_tasks: change.yml
+  when: __node_needs_packages or __node_needs_configuring or __node_needs_forwarding

@@ -7,7 +7,7 @@
 - name: Platform | Load the platform's names, the most specific file last
   ansible.builtin.include_vars:
     file: "{{ __node_platform }}"
-  loop: "{{ __node_platforms | select('exists') | list }}"
+  loop: "{{ __node_platforms | select('exists') }}"
   loop_control:
     loop_var: __node_platform
   vars:

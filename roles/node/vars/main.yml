@@ -1,8 +1,14 @@
 ---
 # The nodes that the run has.
-__node_present_nodes: "{{ node_nodes | reject('in', node_absent_nodes) | list }}"
+__node_present_nodes: "{{ node_nodes | reject('in', node_absent_nodes) }}"
 
-# Which of them did not answer, and what to do.
+# Whether it leaves some out.
+__node_has_absent: "{{ node_nodes | select('in', node_absent_nodes) | length > 0 }}"
+
+# The node that checks for the whole cluster: the first one that has not failed.
+__node_first: "{{ __node_present_nodes | select('in', ansible_play_hosts) | first | default('') }}"
+
+# Which of the present nodes did not answer, and what to do.
 __node_silent: "{{ __node_present_nodes | cloudvip.ha.silent_nodes(hostvars) }}"
 
 # What the present nodes remember of the absent ones.
@@ -21,7 +27,15 @@ __node_lists_are_old: "{{ 'Failed to update apt cache' in __node_packages.msg | 
 
 # The other roles install from apt's lists too, so a run fetches them if they are older than so many seconds.
 __node_lists_valid: 86400
-__node_needs_lists: "{{ ansible_facts['pkg_mgr'] == 'apt' and (node_found.lists_age is none or node_found.lists_age > __node_lists_valid) }}"
+
+# What `main` has to change.
+__node_needs_packages: >-
+  {{ __node_wanted_packages is not subset(node_found.packages)
+     or (ansible_facts['pkg_mgr'] == 'apt' and (node_found.lists_age is none or node_found.lists_age > __node_lists_valid)) }}
+__node_needs_configuring: >-
+  {{ (ansible_facts['pkg_mgr'] == 'apt' and not __node_update_files | cloudvip.ha.is_written(node_found))
+     or (node_time_sync | bool and __node_time_service not in node_found.started) }}
+__node_needs_forwarding: "{{ not __node_forwarding_files | cloudvip.ha.is_written(node_found) or not node_found.in_force }}"
 
 __node_update_files:
   - path: /etc/needrestart/conf.d/cloudvip.conf
@@ -57,7 +71,7 @@ __node_forwarding_files:
   - path: "{{ __node_forwarding }}"
     content: "{{ __node_forwarding_settings }}"
 # The lines of that file, in the form in which sysctl prints settings.
-__node_kernel_settings: "{{ __node_forwarding_settings.splitlines() | select('match', 'net[.]') | list }}"
+__node_kernel_settings: "{{ __node_forwarding_settings.splitlines() | select('match', 'net[.]') }}"
 
 # The cluster's settings, from the variables of its first node.
 __node_of_cluster:
