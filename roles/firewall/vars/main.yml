@@ -1,7 +1,7 @@
 ---
 # The state of each of these units, in their order.
 __firewall_units: [corosync.service, keepalived.service, firewalld.service]
-__firewall_states: "{{ __firewall_asked.stdout_lines if __firewall_asked is not skipped else __firewall_units | map('extract', node_found.states) | list }}"
+__firewall_states: "{{ __firewall_asked.stdout_lines if __firewall_asked is not skipped else __firewall_units | map('extract', node_found.states) }}"
 
 # The cluster's engine, and the previous one while it still runs: until it stops, its nodes must hear each other.
 __firewall_engines: >-
@@ -17,13 +17,8 @@ __firewall_needs:
 __firewall_services: >-
   {{ __firewall_needs | dict2items
      | selectattr('key', 'in', __firewall_engines + (['pcs'] if firewall_pcs | bool and 'pacemaker' in __firewall_engines else []))
-     | map(attribute='value') | list }}
-__firewall_peers: "{{ firewall_model.nodes | reject('eq', inventory_hostname) | map('extract', firewall_model.addresses) | list }}"
-
-# In check mode, the interfaces of new PODs are missing.
-__firewall_interfaces: >-
-  {{ firewall_model.groups | map(attribute='vips') | flatten | map(attribute='bindings') | map('dict2items') | flatten
-     | selectattr('key', 'eq', inventory_hostname) | map(attribute='value.interface') | unique | list }}
+     | map(attribute='value') }}
+__firewall_peers: "{{ firewall_model.nodes | reject('eq', inventory_hostname) | map('extract', firewall_model.addresses) }}"
 
 __firewall_policy_files:
   - path: /etc/firewalld/policies/cloudvip-peers.xml
