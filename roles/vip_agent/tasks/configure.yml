@@ -1,7 +1,7 @@
 ---
 - name: Configure | Build the node's configuration
   ansible.builtin.set_fact:
-    __vip_agent_kept_config: "{{ __vip_agent_built_config }}"
+    __vip_agent_config: "{{ __vip_agent_built_config }}"
 
 # Every node gets its configuration before the cluster learns of a change. The cluster then tells the holder to reload it.
 - name: Configure | Write the groups, endpoints and health checks

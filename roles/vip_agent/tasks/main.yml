@@ -1,6 +1,7 @@
 ---
 - name: Load the platform's settings
-  ansible.builtin.import_tasks: platform.yml
+  ansible.builtin.include_tasks: platform.yml
+  when: ansible_facts['os_family'] is not defined or __vip_agent_platforms | select('exists') is truthy
 
 - name: Install the mover
   ansible.builtin.import_tasks: install.yml
@@ -12,16 +13,7 @@
       {{ ([] if vip_agent_metrics | bool else [__vip_agent_metrics_link])
          + ([] if vip_agent_model.elector | default('') else __vip_agent_elector_files) }}
 
-# Only if `tasks_from: try` has not run, or could not: a new node has no program until here.
-- name: Try new health checks
-  ansible.builtin.include_tasks: try.yml
-  when:
-    - __vip_agent_checks is truthy
-    - not ansible_check_mode
-    - __vip_agent_checks_new | length > 0
-    - __vip_agent_tried.rc | default(2) == 2
-
-- name: Prepare services, notifications and fencing
+- name: Try new health checks, and prepare services, notifications and fencing
   ansible.builtin.include_tasks: rare.yml
   when: __vip_agent_has_rare
 
@@ -31,12 +23,8 @@
 - name: Configure the interfaces
   ansible.builtin.import_tasks: interfaces.yml
 
-- name: Keep the interfaces configured
-  ansible.builtin.import_tasks: timer.yml
-
-- name: Renew the cloud's token and keep a history
-  ansible.builtin.import_tasks: service.yml
-
-- name: Begin or stop to write metrics
-  ansible.builtin.include_tasks: metrics.yml
-  when: vip_agent_metrics | bool or __vip_agent_metrics_link in __vip_agent_program.results[0].files
+- name: Start the units that keep the interfaces configured, renew the cloud's token, and write the history and metrics
+  ansible.builtin.include_tasks: units.yml
+  when: >-
+    __vip_agent_program is changed or __vip_agent_needs_timer or __vip_agent_helpers is not subset(node_found.started | default([]))
+    or vip_agent_metrics | bool

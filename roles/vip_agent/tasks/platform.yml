@@ -7,12 +7,6 @@
 - name: Platform | Load the platform's settings, the most specific file last
   ansible.builtin.include_vars:
     file: "{{ __vip_agent_platform }}"
-  loop: "{{ __vip_agent_platforms | select('exists') | list }}"
+  loop: "{{ __vip_agent_platforms | select('exists') }}"
   loop_control:
     loop_var: __vip_agent_platform
-  vars:
-    __vip_agent_platforms:
-      - "{{ role_path }}/vars/{{ ansible_facts['os_family'] }}.yml"
-      - "{{ role_path }}/vars/{{ ansible_facts['os_family'] }}_{{ ansible_facts['distribution_major_version'] }}.yml"
-      - "{{ role_path }}/vars/{{ ansible_facts['distribution'] }}.yml"
-      - "{{ role_path }}/vars/{{ ansible_facts['distribution'] }}_{{ ansible_facts['distribution_major_version'] }}.yml"

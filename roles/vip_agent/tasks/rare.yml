@@ -1,4 +1,12 @@
 ---
+# Only if `tasks_from: try` has not run, or could not: a new node has no program until `install`.
+- name: Rare | Try new health checks
+  ansible.builtin.include_tasks: try.yml
+  when:
+    - not ansible_check_mode
+    - __vip_agent_checks_new | length > 0
+    - __vip_agent_tried.rc | default(2) == 2
+
 - name: Rare | Let services follow their VIPs
   ansible.builtin.include_tasks: services.yml
   when: __vip_agent_units | length > 0 or __vip_agent_retired_units | length > 0

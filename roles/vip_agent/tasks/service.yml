@@ -4,8 +4,7 @@
     name: "{{ __vip_agent_helper }}"
     enabled: true
     state: started
-  # In other clouds, no takeover needs a token.
-  loop: "{{ (['cloudvip-token.timer'] if __vip_agent_cloud == 'oci' else []) + ['cloudvip-history.path'] }}"
+  loop: "{{ __vip_agent_helpers }}"
   loop_control:
     loop_var: __vip_agent_helper
   when:

@@ -10,20 +10,9 @@
       # If the command fails, the run asks again.
       failed_when: false
 
-    - name: Verify | Wait until everything agrees
-      ansible.builtin.include_tasks: verify_wait.yml
-      when: __vip_agent_status_problems | length > 0
-
-    # Removed VIPs needed them until the cluster released these.
-    - name: Verify | Remove the configuration of interfaces that no VIP needs
-      ansible.builtin.include_tasks: interfaces.yml
-      vars:
-        __vip_agent_unmanaged: "{{ __vip_agent_config.interfaces | map(attribute='mac') | sort }}"
-        __vip_agent_managers_are_configured: "{{ __vip_agent_retired_macs | length == 0 }}"
-        __vip_agent_addresses: "{{ vip_agent_model.groups | map(attribute='vips') | flatten | map(attribute='address') | list }}"
-      when: >-
-        vip_agent_vnic.vips | default([]) is not subset(__vip_agent_addresses)
-        or __vip_agent_retired_macs | length > 0 or vip_agent_model.absent | length > 0
+    - name: Verify | Wait if something does not agree yet, and tidy up after VIPs that have gone
+      ansible.builtin.include_tasks: verify_rare.yml
+      when: __vip_agent_status_problems | length > 0 or __vip_agent_has_lost_vips
 
 - name: Verify | Compare the answers of all nodes
   ansible.builtin.assert:

@@ -1,14 +1,17 @@
 ---
 # The other files in this directory override these for their platforms.
 __vip_agent_platform_python: /usr/bin/python3
+__vip_agent_platforms:
+  - "{{ role_path }}/vars/{{ ansible_facts['os_family'] }}.yml"
+  - "{{ role_path }}/vars/{{ ansible_facts['os_family'] }}_{{ ansible_facts['distribution_major_version'] }}.yml"
+  - "{{ role_path }}/vars/{{ ansible_facts['distribution'] }}.yml"
+  - "{{ role_path }}/vars/{{ ansible_facts['distribution'] }}_{{ ansible_facts['distribution_major_version'] }}.yml"
 
 # What the module node_info has found, for the entry point `vips` or for the role `node`.
 __vip_agent_found: "{{ __vip_agent_looked | default(node_found) | default({}) }}"
 
-# Built once by `configure`, which many tasks come back to. Ansible evaluates every variable in an expression, needed or not, but a
-# lookup only where it is needed.
-__vip_agent_config: >-
-  {{ __vip_agent_kept_config if __vip_agent_kept_config is defined else lookup('ansible.builtin.vars', '__vip_agent_built_config') }}
+# Many tasks read the configuration, and Ansible would build it again for each. So `configure` keeps it as a fact of this name.
+__vip_agent_config: "{{ __vip_agent_built_config }}"
 __vip_agent_built_config: >-
   {{ vip_agent_model | cloudvip.ha.agent_config(
        node=vip_agent_node,
@@ -60,14 +63,14 @@ __vip_agent_credential_files:
     mode: "0600"
 __vip_agent_has_credential: "{{ vip_agent_model.fencing | default('none') == 'openstack' }}"
 
-# Whether the cluster has, or had, services, notifications or a credential for fencing. Most have none, so one task asks for all three:
-# Ansible needs time for each task that it skips.
+# Whether the cluster has new health checks, or has or had services, notifications or a credential for fencing. Most have none, so one task
+# asks for all four: Ansible needs time for each task that it skips.
 __vip_agent_has_rare: >-
-  {{ __vip_agent_units | length > 0 or __vip_agent_retired_units | length > 0 or vip_agent_model.notify | default([]) | length > 0
-     or vip_agent_vnic.site.notify | default(false) or __vip_agent_has_credential | bool }}
+  {{ (__vip_agent_checks_new or __vip_agent_units or vip_agent_vnic.site.units | default([]) or vip_agent_model.notify | default([])
+      or vip_agent_vnic.site.notify | default(false) or __vip_agent_has_credential | bool) is truthy }}
 
 # The units that follow VIP groups, and those that the node gives back to systemd, because the inventory no longer lists them.
-__vip_agent_units: "{{ vip_agent_model.services | default([]) | map(attribute='unit') | select | list }}"
+__vip_agent_units: "{{ vip_agent_model.services | default([]) | map(attribute='unit') | select }}"
 __vip_agent_retired_units: "{{ vip_agent_vnic.site.units | default([]) | difference(__vip_agent_units) }}"
 __vip_agent_service_path: /etc/systemd/system/\1.service.d/50-cloudvip.conf
 __vip_agent_service_files: >-
@@ -90,11 +93,11 @@ __vip_agent_retired_macs: >-
   {{ vip_agent_vnic.vnics | selectattr('owned') | map(attribute='mac')
      | difference(__vip_agent_config.interfaces | map(attribute='mac')) }}
 __vip_agent_unmanaged: >-
-  {{ (__vip_agent_config.interfaces | map(attribute='mac') | list + ([] if ansible_check_mode else __vip_agent_retired_macs)) | sort }}
+  {{ (__vip_agent_config.interfaces | map(attribute='mac') + ([] if ansible_check_mode else __vip_agent_retired_macs)) | sort }}
 # Names of those interfaces that NetworkManager cannot recognise by their MAC address.
 __vip_agent_unmanaged_names: >-
   {{ vip_agent_vnic.vnics | selectattr('mac', 'in', __vip_agent_unmanaged) | rejectattr('permanent')
-     | map(attribute='interface') | select | list }}
+     | map(attribute='interface') | select }}
 
 # The file that makes each network manager ignore the interfaces that cloudvip configures. ifupdown needs none, because it configures
 # only listed interfaces. Netplan uses one of these two.
@@ -107,7 +110,7 @@ __vip_agent_keep_off:
     path: /etc/systemd/network/05-cloudvip.network
     content: "{{ lookup('cloudvip.ha.template', '05-cloudvip.network.j2') }}"
 __vip_agent_keep_off_files: >-
-  {{ (vip_agent_vnic.network_managers if __vip_agent_unmanaged else []) | map('extract', __vip_agent_keep_off) | list }}
+  {{ (vip_agent_vnic.network_managers if __vip_agent_unmanaged else []) | map('extract', __vip_agent_keep_off) }}
 
 # On the interfaces that systemd-networkd configures, it must not remove VIPs. Each of its files for them gets a drop-in that says so.
 __vip_agent_keep_paths: >-
@@ -116,6 +119,14 @@ __vip_agent_keep_paths: >-
 __vip_agent_keep_files: >-
   {{ dict(__vip_agent_keep_paths | product([lookup('cloudvip.ha.template', 'keep.conf.j2')]))
      | dict2items(key_name='path', value_name='content') if __vip_agent_keep_paths else [] }}
+
+# The timer that keeps the interfaces configured. If the run comes to its task a second time, what `node_info` has found may be out of date.
+__vip_agent_timer_state: "{{ 'started' if __vip_agent_config.interfaces or __vip_agent_config.shared_interfaces else 'stopped' }}"
+__vip_agent_needs_timer: >-
+  {{ __vip_agent_timer is defined or 'cloudvip-interfaces.timer' not in __vip_agent_found[__vip_agent_timer_state] | default([]) }}
+
+# The units that always run. In other clouds than OCI, no takeover needs a token.
+__vip_agent_helpers: "{{ (['cloudvip-token.timer'] if __vip_agent_cloud == 'oci' else []) + ['cloudvip-history.path'] }}"
 
 # Pacemaker looks for fence agents only in this directory.
 __vip_agent_fence_file:
@@ -161,7 +172,7 @@ __vip_agent_current_failures: >-
      | rejectattr('subject', 'in', [] if vip_agent_examine_cluster | bool else ['cluster']) }}
 
 # The nodes of the cluster that are in this run. Another cluster's failures are no reason to stop waiting.
-__vip_agent_peers: "{{ (vip_agent_model | default({})).nodes | default(ansible_play_hosts) | select('in', ansible_play_hosts) | list }}"
+__vip_agent_peers: "{{ (vip_agent_model | default({})).nodes | default(ansible_play_hosts) | select('in', ansible_play_hosts) }}"
 
 # A text that says what the nodes still wait for. It is empty if nothing is wrong, and also if a failure needs a person: the run then
 # fails anyway, and waiting is pointless.
@@ -171,6 +182,11 @@ __vip_agent_waited: "{{ (now().timestamp() - __vip_agent_examined_at | float) | 
 __vip_agent_wait_progress: "{{ __vip_agent_waited }} of at most {{ vip_agent_prove_timeout }} s: {{ __vip_agent_awaited_text }}"
 __vip_agent_should_wait: >-
   {{ vip_agent_failures | length > 0 and __vip_agent_waited | int < vip_agent_prove_timeout | int and __vip_agent_awaited_text | length > 0 }}
+
+# Whether the node had VIPs or interfaces that the model lacks.
+__vip_agent_has_lost_vips: >-
+  {{ vip_agent_vnic.vips | default([]) is not subset(vip_agent_model.groups | map(attribute='vips') | flatten | map(attribute='address'))
+     or __vip_agent_retired_macs | length > 0 or vip_agent_model.absent | length > 0 }}
 
 # What is wrong according to `cloudvip status` on this node.
 __vip_agent_status_problems: >-
