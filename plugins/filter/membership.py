@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
@@ -17,39 +17,56 @@ Look = Mapping[str, Any]
 
 def pacemaker_membership(
     looks: Mapping[str, Look], model: Mapping[str, Any], mark: str, leaving: str = ""
-) -> dict[str, list[str]]:
-    """Return the nodes that the others have removed, those that Pacemaker controls, and the reasons to refuse a run.
+) -> dict[str, Any]:
+    """Return the members, the nodes that they have removed, those that Pacemaker controls, and reasons to refuse a run.
 
     :param looks: node -> the result of ``pacemaker_info``
     :param mark: a text in every ``corosync.conf`` that the role has written
     :param leaving: a node that the same run removes
     """
     deciding = {node: look for node, look in looks.items() if _decides(look)}
+    keyed = {node: look for node, look in looks.items() if look["key"]}
     if model["engine"] != "pacemaker":
-        problems = list(_without_keeper(deciding, model["engine"]))
-        return {"outdated": [], "deciding": list(deciding), "problems": problems}
-    members = {node: look for node, look in looks.items() if look["key"]}
-    views = {node: _view(look) for node, look in members.items()}
+        return _answer(keyed, [], deciding, _without_keeper(deciding, model["engine"]))
+    views = {node: _view(look) for node, look in keyed.items()}
     outdated = _corosync.outdated(
         {node: view for node, view in views.items() if view}, {node: model["addresses"][node] for node in looks}
     )
-    current = {node: look for node, look in members.items() if node not in outdated}
+    members = {node: look for node, look in keyed.items() if node not in outdated}
     problems = [
-        *_different_keys(members),
+        *_different_keys(keyed),
         *_of_somebody_else(looks, mark),
-        *_new_names(current, model, mark),
-        *_new_addresses(looks, current, model["addresses"]),
-        *_forgotten(current, model["addresses"], leaving),
-        *_lost_references(current, model),
+        *_new_names(members, model, mark),
+        *_new_addresses(looks, members, model["addresses"]),
+        *_forgotten(members, model["addresses"], leaving),
+        *_lost_references(members, model),
     ]
     if not problems:
-        confs = {node: look["conf"] for node, look in current.items() if look["conf"]}
         try:
-            running = {node: current[node]["running"] for node in confs}
-            corosync_ids(list(looks), confs, running, "quorum_device" in model, model["addresses"])
+            corosync_ids(
+                list(looks), device="quorum_device" in model, addresses=model["addresses"], **_settings(members)
+            )
         except AnsibleFilterError as error:
             problems.append(str(error))
-    return {"outdated": outdated, "deciding": list(deciding), "problems": problems}
+    return _answer(members, outdated, deciding, problems)
+
+
+def _answer(
+    members: Mapping[str, Look], outdated: list[str], deciding: Iterable[str], problems: Iterable[str]
+) -> dict[str, Any]:
+    return {
+        "members": list(members),
+        "corosync": _settings(members),
+        "outdated": outdated,
+        "deciding": list(deciding),
+        "problems": list(problems),
+    }
+
+
+def _settings(members: Mapping[str, Look]) -> dict[str, dict[str, str]]:
+    """Return what ``corosync_ids`` needs to know of the members that have a ``corosync.conf``."""
+    files = {node: look["conf"] for node, look in members.items() if look["conf"]}
+    return {"files": files, "running": {node: members[node]["running"] for node in files}}
 
 
 def _view(look: Look) -> list[_corosync.Member]:

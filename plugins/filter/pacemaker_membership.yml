@@ -41,6 +41,15 @@ RETURN:
         description: The reasons to refuse a run.
         type: list
         elements: str
+      members:
+        description: The nodes that have the cluster's key, and that the others have not removed.
+        type: list
+        elements: str
+        version_added: "0.2.0"
+      corosync:
+        description: The arguments C(files) and C(running) for P(cloudvip.ha.corosync_ids#filter), from these members.
+        type: dict
+        version_added: "0.2.0"
       outdated:
         description: The nodes that the others have removed from the cluster.
         type: list

@@ -1,18 +1,14 @@
 ---
-- name: Load the platform's names for packages and repositories
-  ansible.builtin.import_tasks: platform.yml
+- name: Learn what this run does not know of the nodes yet
+  ansible.builtin.include_tasks: learn.yml
+  when: ansible_facts['pkg_mgr'] is not defined or ansible_facts['os_family'] is not defined or __pacemaker_needs_preflight
 
-- name: Run the preflight if this run has not
-  ansible.builtin.include_tasks: preflight.yml
-  when: __pacemaker_needs_preflight
+- name: Load the platform's names for packages and repositories
+  ansible.builtin.import_tasks: platform_names.yml
 
 - name: Make the node a member of the cluster
   ansible.builtin.include_tasks: member.yml
   when: not __pacemaker_is_settled
-
-- name: Enable the repositories of the packages for good
-  ansible.builtin.include_tasks: repositories.yml
-  when: __pacemaker_repositories | length > 0
 
 - name: Stop if another node of the cluster has failed
   ansible.builtin.meta: end_host
@@ -21,6 +17,6 @@
 - name: Configure Pacemaker and its VIP groups
   ansible.builtin.import_tasks: resources.yml
 
-- name: Let pcs command all nodes
-  ansible.builtin.include_tasks: pcs.yml
-  when: __pacemaker_pcs_password | length > 0
+- name: Enable the repositories for updates, and let pcs command all nodes
+  ansible.builtin.include_tasks: operators.yml
+  when: __pacemaker_repositories | length > 0 or __pacemaker_pcs_password | length > 0

@@ -5,14 +5,6 @@
   cloudvip.ha.pacemaker_cib:
     properties: "{{ __pacemaker_properties | combine(__pacemaker_plan.properties, pacemaker_properties) }}"
     resource_defaults: "{{ pacemaker_resource_defaults }}"
-    resources: "{{ __pacemaker_plan.resources }}"
-    locations: "{{ __pacemaker_plan.locations }}"
-    groups: "{{ __pacemaker_plan.groups }}"
-    colocations: "{{ __pacemaker_plan.colocations }}"
-    orders: "{{ __pacemaker_plan.orders }}"
-    alerts: "{{ __pacemaker_plan.alerts }}"
-    purge_agent: "{{ __pacemaker_plan.purge_agent }}"
-    purge_prefix: "{{ __pacemaker_plan.purge_prefix }}"
     nodes: "{{ __pacemaker_present_nodes }}"
     # Absent nodes stay members. Nodes that have left the inventory are deleted when all others are back.
     purge_nodes: "{{ __pacemaker_present_nodes | length == pacemaker_nodes | length }}"
@@ -20,6 +12,9 @@
     end_maintenance: true
     wait_timeout: "{{ pacemaker_wait_timeout }}"
     patience: "{{ [15, pacemaker_wait_timeout | int] | min }}"
+  # The resources, constraints and alerts. As single options, each would make Ansible work the plan out again.
+  module_defaults:
+    cloudvip.ha.pacemaker_cib: "{{ __pacemaker_plan }}"
   register: __pacemaker_applied
   failed_when: >-
     __pacemaker_applied is failed

@@ -1,6 +1,6 @@
 ---
 # The nodes that the run has.
-__pacemaker_present_nodes: "{{ pacemaker_model.nodes | reject('in', pacemaker_absent_nodes) | list }}"
+__pacemaker_present_nodes: "{{ pacemaker_model.nodes | reject('in', pacemaker_absent_nodes) }}"
 
 # token in milliseconds, dc_deadtime in seconds.
 __pacemaker_profiles:
@@ -19,7 +19,7 @@ __pacemaker_shells: [pcs, crmsh]
 
 # The files of the agents among the services, and the directory of those that come with the packages above.
 __pacemaker_agents: >-
-  {{ pacemaker_model.services | map(attribute='agent') | select | map('regex_replace', '^ocf:(.+):(.+)$', '/usr/lib/ocf/resource.d/\1/\2') | list }}
+  {{ pacemaker_model.services | map(attribute='agent') | select | map('regex_replace', '^ocf:(.+):(.+)$', '/usr/lib/ocf/resource.d/\1/\2') }}
 __pacemaker_common_agents: /usr/lib/ocf/resource.d/heartbeat
 
 # Empty if nobody has asked for it. It may have been written as a number.
@@ -66,28 +66,19 @@ __pacemaker_unit_files:
     content: "{{ lookup('ansible.builtin.file', 'corosync.service.conf', rstrip=false) }}"
 
 # The members are the nodes that have the cluster's key. The keeper gives it to the others.
-__pacemaker_members: >-
-  {{ __pacemaker_present_nodes | map('extract', hostvars) | rejectattr('__pacemaker_state.key', 'eq', '') | map(attribute='inventory_hostname')
-     | difference(__pacemaker_membership.outdated) }}
+__pacemaker_members: "{{ __pacemaker_membership.members }}"
 __pacemaker_key_source: "{{ (__pacemaker_members + __pacemaker_present_nodes) | first }}"
 
-# The members that have a corosync.conf, and each node's id: the one in these files, or a free one.
-__pacemaker_configured: >-
-  {{ __pacemaker_members | map('extract', hostvars) | rejectattr('__pacemaker_state.conf', 'eq', '') | map(attribute='inventory_hostname') }}
+# Each node's id: the one in the members' corosync.conf, or a free one.
 __pacemaker_ids: >-
   {{ pacemaker_nodes | cloudvip.ha.corosync_ids(
-       files=dict(__pacemaker_configured | zip(__pacemaker_configured | map('extract', hostvars, ['__pacemaker_state', 'conf']))),
-       running=dict(__pacemaker_configured | zip(__pacemaker_configured | map('extract', hostvars, ['__pacemaker_state', 'running']))),
-       device=__pacemaker_quorum_device | length > 0,
-       addresses=pacemaker_model.addresses) }}
+       device='quorum_device' in pacemaker_model, addresses=pacemaker_model.addresses, **__pacemaker_membership.corosync) }}
 
-# Whether the running corosync uses other timers, addresses or another quorum device than this role writes.
+# Whether the running corosync uses other timers, addresses or another quorum device than its file has.
 __pacemaker_needs_reload: >-
   {{ __pacemaker_state.running != ''
      and __pacemaker_state.running | regex_findall('(?:totem.token|totem.consensus|ring0_addr|quorum.device.net.host) .* = (.+)')
-         | symmetric_difference([pacemaker_token | string, pacemaker_consensus | string]
-                                + (pacemaker_nodes | map('extract', pacemaker_model.addresses) | list)
-                                + ([pacemaker_quorum_address] if __pacemaker_quorum_device else [])) | length > 0 }}
+         | symmetric_difference(__pacemaker_state.conf | regex_findall('(?m)^ +(?:token|consensus|ring0_addr|host): (.+)')) | length > 0 }}
 
 # Nodes whose running corosync has not read its new file. Only the handlers know them.
 __pacemaker_reload_nodes: >-

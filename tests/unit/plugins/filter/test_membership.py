@@ -42,7 +42,7 @@ def fresh() -> Look:
     return {**look(running=False, key=""), "conf": "", "resources": []}
 
 
-def judge(looks: dict[str, Look], engine: str = "pacemaker", **model: Any) -> dict[str, list[str]]:
+def judge(looks: dict[str, Look], engine: str = "pacemaker", **model: Any) -> dict[str, Any]:
     return pacemaker_membership(
         looks,
         {
@@ -94,6 +94,20 @@ def test_whoever_the_others_have_gone_on_without_is_outdated(looks: dict[str, Lo
     found = judge(looks)
 
     assert (found["outdated"], found["problems"]) == (outdated, [])
+
+
+def test_only_members_have_a_say_in_the_ids() -> None:
+    """Neither a machine that the others have removed nor a new one; and one that has only got the key has no file."""
+    member = look("n1", "n3")
+    looks = {"n1": member, "n2": look("n1", "n2"), "n3": member, "n4": fresh(), "n5": {**fresh(), "key": "k"}}
+
+    found = judge(looks)
+
+    assert found["members"] == ["n1", "n3", "n5"]
+    assert found["corosync"] == {
+        "files": {"n1": member["conf"], "n3": member["conf"]},
+        "running": {"n1": member["running"], "n3": member["running"]},
+    }
 
 
 def test_members_with_new_names_are_refused() -> None:
