@@ -78,6 +78,9 @@
     - name: Build the model
       ansible.builtin.import_tasks: tasks/model.yml
 
+    - name: Go on with a whole cluster
+      ansible.builtin.import_tasks: tasks/whole.yml
+
     - name: Group the node
       ansible.builtin.add_host:
         name: "{{ cloudvip_removed_node }}"

@@ -13,15 +13,12 @@
     - name: Build the model
       ansible.builtin.import_tasks: tasks/model.yml
 
-# The role first checks the cloud. If something else uses an address, it refuses the cluster before it creates anything.
 - name: Create what the cloud lacks
-  hosts: cloudvip_speakers
+  hosts: cloudvip
   gather_facts: false
   tasks:
-    - name: Reserve the addresses and permit the nodes to move them
-      ansible.builtin.include_role:
-        name: cloudvip.ha.{{ cloudvip_model.cloud }}
-      when: cloudvip_model.cloud != 'none'
+    - name: In the cloud
+      ansible.builtin.import_tasks: tasks/cloud.yml
 
 - name: Prepare the nodes
   hosts: cloudvip
@@ -30,9 +27,6 @@
   tasks:
     - name: Go on with whole clusters
       ansible.builtin.import_tasks: tasks/whole.yml
-
-    - name: Keep the model that the cloud's role has completed
-      ansible.builtin.import_tasks: tasks/keep_model.yml
 
     - name: Set up what the other roles need
       ansible.builtin.import_role:
@@ -74,10 +68,19 @@
         tasks_from: examine
         rolespec_validate: false
 
+    - name: Go on with clusters in which something is wrong
+      ansible.builtin.meta: end_host
+      when: cloudvip_nodes | intersect(ansible_play_hosts) | map('extract', hostvars, 'vip_agent_failures') | flatten | length == 0
+
     - name: Report what is wrong
       ansible.builtin.include_tasks: tasks/report.yml
-      when: cloudvip_nodes | select('in', ansible_play_hosts) | map('extract', hostvars, 'vip_agent_failures') | flatten | length > 0
 
+- name: Form the clusters and give them their VIPs
+  hosts: cloudvip
+  gather_facts: false
+  force_handlers: true
+  become: true
+  tasks:
     - name: Go on with whole clusters
       ansible.builtin.import_tasks: tasks/whole.yml
 
@@ -87,12 +90,6 @@
         tasks_from: adopt
         rolespec_validate: false
 
-- name: Form the clusters and give them their VIPs
-  hosts: cloudvip
-  gather_facts: false
-  force_handlers: true
-  become: true
-  tasks:
     - name: Go on with whole clusters
       ansible.builtin.import_tasks: tasks/whole.yml
 
@@ -125,14 +122,8 @@
         tasks_from: verify
         rolespec_validate: false
 
-    - name: Go on with clusters that serve their VIPs
-      ansible.builtin.import_tasks: tasks/whole.yml
-
-    - name: Group the first node of each of them
-      ansible.builtin.group_by:
-        key: cloudvip_serving
-      changed_when: false
-      when: inventory_hostname == cloudvip_present_nodes | first
+    - name: Note the clusters that serve their VIPs
+      ansible.builtin.import_tasks: tasks/serving.yml
 
 - name: Update public IPs and routes, and delete absent VIPs
   hosts: cloudvip_serving
@@ -150,10 +141,13 @@
     - name: Go on with whole clusters
       ansible.builtin.import_tasks: tasks/whole.yml
 
+    - name: Go on with the nodes that are to have it
+      ansible.builtin.meta: end_host
+      when: not cloudvip_oci_cli | default(false) | bool
+
     - name: Install the CLI
       ansible.builtin.include_role:
         name: cloudvip.ha.oci_cli
-      when: cloudvip_oci_cli | default(false) | bool
 
 - name: Say where the VIPs are
   hosts: cloudvip_serving

@@ -18,14 +18,12 @@
     - name: Build the model
       ansible.builtin.import_tasks: tasks/model.yml
 
-- name: Reserve the addresses
-  hosts: cloudvip_speakers
+- name: Create what the cloud lacks
+  hosts: cloudvip
   gather_facts: false
   tasks:
-    - name: Create what the cloud lacks
-      ansible.builtin.include_role:
-        name: cloudvip.ha.{{ cloudvip_model.cloud }}
-      when: cloudvip_model.cloud != 'none'
+    - name: In the cloud
+      ansible.builtin.import_tasks: tasks/cloud.yml
 
 - name: Give the clusters their VIPs
   hosts: cloudvip
@@ -35,9 +33,6 @@
   tasks:
     - name: Go on with whole clusters
       ansible.builtin.import_tasks: tasks/whole.yml
-
-    - name: Keep the model that the cloud's role has completed
-      ansible.builtin.import_tasks: tasks/keep_model.yml
 
     # VIPs of one group in several subnets make the nodes routers.
     - name: Let routers forward packets on the interfaces that have VIPs now
@@ -85,14 +80,8 @@
         tasks_from: verify
         rolespec_validate: false
 
-    - name: Go on with clusters that serve their VIPs
-      ansible.builtin.import_tasks: tasks/whole.yml
-
-    - name: Group the first node of each of them
-      ansible.builtin.group_by:
-        key: cloudvip_serving
-      changed_when: false
-      when: inventory_hostname == cloudvip_present_nodes | first
+    - name: Note the clusters that serve their VIPs
+      ansible.builtin.import_tasks: tasks/serving.yml
 
 - name: Update public IPs and routes, and delete absent VIPs
   hosts: cloudvip_serving
@@ -101,6 +90,10 @@
     - name: In the cloud
       ansible.builtin.import_tasks: tasks/references.yml
 
+- name: Say where the VIPs are
+  hosts: cloudvip_serving
+  gather_facts: false
+  tasks:
     - name: Show which node has which VIP
       ansible.builtin.debug:
         msg: "{{ ansible_play_hosts_all | cloudvip.ha.vip_holders(hostvars) }}"

@@ -7,6 +7,7 @@ With --check, fail if any of them is not up to date.
 
 from __future__ import annotations
 
+import itertools
 import re
 import sys
 from pathlib import Path
@@ -116,10 +117,11 @@ def shared(roles: list[Path]) -> dict[str, list[str]]:
             for variable in dict.fromkeys(SHARED.findall(str(value))):
                 users.setdefault(variable, []).append(link(directory.name, name))
     for play in yaml.safe_load((ROOT / "playbooks" / "site.yml").read_text(encoding="utf-8")):
-        for task in play.get("tasks", []):
+        # A task that ends the play for some nodes decides about the role after it.
+        for before, task in itertools.pairwise(play.get("tasks", [])):
             role = task.get("ansible.builtin.include_role", {}).get("name", "").rpartition(".")[2]
-            # That of the cloud is played in any case.
-            for variable in SHARED.findall(str(task.get("when"))) if role.isidentifier() else ():
+            # That of the engine is played in any case.
+            for variable in SHARED.findall(str(before.get("when"))) if role.isidentifier() else ():
                 users.setdefault(variable, []).append(f"whether the site playbook plays {link(role, role)}")
     return {v: links for v, links in sorted(users.items()) if v not in ("cloudvip_model", "cloudvip_vnic")}
 

@@ -37,12 +37,3 @@
   when: >-
     cloudvip_model.checks | default([])
     | difference(ansible_facts['cloudvip_vnic'].health_checks.checks | default([])) | length > 0
-
-- name: Go on with whole clusters
-  ansible.builtin.import_tasks: whole.yml
-
-- name: Group the first node of each cluster, for which the controller calls the cloud
-  ansible.builtin.group_by:
-    key: cloudvip_speakers
-  changed_when: false
-  when: inventory_hostname == cloudvip_present_nodes | first

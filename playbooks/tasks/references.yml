@@ -1,17 +1,18 @@
 ---
-- name: In the cloud
-  when: cloudvip_model.cloud != 'none'
-  block:
-    # The cloud accepts both only for addresses that are on an interface, which they are by this point.
-    - name: Give the VIPs public IPs and routes
-      ansible.builtin.include_role:
-        name: cloudvip.ha.{{ cloudvip_model.cloud }}
-        tasks_from: references
-        rolespec_validate: false
+- name: Go on with clusters in a cloud
+  ansible.builtin.meta: end_host
+  when: cloudvip_model.cloud == 'none'
 
-    # The cluster has released them.
-    - name: Remove absent VIPs
-      ansible.builtin.include_role:
-        name: cloudvip.ha.{{ cloudvip_model.cloud }}
-        tasks_from: absent
-        rolespec_validate: false
+# The cloud accepts both only for addresses that are on an interface, which they are by this point.
+- name: Give the VIPs public IPs and routes
+  ansible.builtin.include_role:
+    name: cloudvip.ha.{{ cloudvip_model.cloud }}
+    tasks_from: references
+    rolespec_validate: false
+
+# The cluster has released them.
+- name: Remove absent VIPs
+  ansible.builtin.include_role:
+    name: cloudvip.ha.{{ cloudvip_model.cloud }}
+    tasks_from: absent
+    rolespec_validate: false

@@ -11,9 +11,9 @@ from typing import Any
 
 from ._problems import ModelError, Problems
 
-# The playbooks put nodes into these groups. The controller calls the cloud on behalf of those in the first two.
+# The playbooks put nodes into these groups.
 MADE_BY_PLAYBOOKS = {
-    *("cloudvip_speakers", "cloudvip_serving", "cloudvip_leaving"),
+    *("cloudvip_serving", "cloudvip_leaving"),
     *(f"cloudvip_turn_{turn:02}" for turn in range(16)),
 }
 

@@ -690,7 +690,7 @@ def test_the_cluster_is_the_group_below_cloudvip() -> None:
 
 
 def test_groups_that_the_playbooks_make_are_no_clusters() -> None:
-    made = ["cloudvip_speakers", "cloudvip_serving"]
+    made = ["cloudvip_serving", "cloudvip_leaving"]
 
     assert cluster_of(["all", "cloudvip", "one", *made], {**GROUPS, **{name: ["a"] for name in made}}) == "one"
 

@@ -1,0 +1,21 @@
+---
+- name: Go on with one node of each cluster
+  ansible.builtin.import_tasks: first_nodes.yml
+
+- name: Go on with clusters in a cloud
+  ansible.builtin.meta: end_host
+  when: cloudvip_model.cloud == 'none'
+
+# The role first checks the cloud. If something else uses an address, it refuses the cluster before it creates anything.
+- name: Reserve the addresses and permit the nodes to move them
+  ansible.builtin.include_role:
+    name: cloudvip.ha.{{ cloudvip_model.cloud }}
+
+- name: Keep the completed model on each node
+  ansible.builtin.set_fact:
+    cloudvip_model: "{{ cloudvip_newest_model }}"
+  delegate_to: "{{ cloud_node }}"
+  delegate_facts: true
+  loop: "{{ cloudvip_present_nodes }}"
+  loop_control:
+    loop_var: cloud_node
