@@ -11,7 +11,8 @@ from pathlib import Path
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.cloudvip.ha.plugins.filter.file_tree import FilterModule, file_tree, uncommented
+from ansible_collections.cloudvip.ha.plugins.filter.file_tree import FilterModule, file_tree
+from ansible_collections.cloudvip.ha.plugins.module_utils._uncommented import uncommented
 
 PROGRAM = Path(__file__).parents[4] / "roles/vip_agent/files/lib/cloudvip"
 
