@@ -264,9 +264,19 @@ def _diff(path: str, before: str, after: str) -> Dict[str, str]:
     return {"before_header": path, "after_header": path, "before": before, "after": after}
 
 
+class Module(AnsibleModule):  # type: ignore[misc]
+    """A module that keeps the contents of files out of the node's journal."""
+
+    def log(self, msg: str, log_args: Optional[Dict[str, str]] = None) -> None:
+        """Write a message. In place of the arguments, which may be a whole program, name the files."""
+        if log_args:
+            msg = "Invoked for " + ", ".join(entry["path"] for entry in self.params["files"] + self.params["programs"])
+        super().log(msg)
+
+
 def main() -> None:
     """Run the module."""
-    module = AnsibleModule(
+    module = Module(
         argument_spec={
             "files": {
                 "type": "list",

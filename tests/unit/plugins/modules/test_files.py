@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import os
 import stat
 import subprocess
 import sys
@@ -25,7 +26,7 @@ def run(path: Path, files: dict[str, str], *, check: bool = False, mode: str = "
     return run_module({"files": entries, "exact": [str(path)]}, check=check)
 
 
-def run_module(options: dict[str, Any], *, check: bool = False) -> dict[str, Any]:
+def run_module(options: dict[str, Any], *, check: bool = False, **environment: str) -> dict[str, Any]:
     arguments = {"ANSIBLE_MODULE_ARGS": {**options, "_ansible_check_mode": check}}
     result = subprocess.run(
         [sys.executable, "-W", "ignore", "-m", MODULE],
@@ -35,6 +36,7 @@ def run_module(options: dict[str, Any], *, check: bool = False) -> dict[str, Any
         timeout=60,
         check=False,
         cwd=ROOT / "collections",
+        env={**os.environ, **environment},
     )
     answer = json.loads(result.stdout)
     assert isinstance(answer, dict)
@@ -43,6 +45,20 @@ def run_module(options: dict[str, Any], *, check: bool = False) -> dict[str, Any
 
 def content(path: Path) -> dict[str, str]:
     return {p.relative_to(path).as_posix(): p.read_text() for p in path.rglob("*") if p.is_file()}
+
+
+def test_the_journal_gets_the_paths_and_not_the_contents(tmp_path: Path) -> None:
+    # In place of systemd's library.
+    (tmp_path / "systemd").mkdir()
+    journal = f"def sendv(): pass\ndef send(**entry): print(entry, file=open({str(tmp_path / 'journal')!r}, 'a'))\n"
+    (tmp_path / "systemd/journal.py").write_text(journal)
+    (tmp_path / "systemd/daemon.py").write_text("def booted(): return True\n")
+
+    run_module({"files": [{"path": f"{tmp_path}/motd", "content": "Welcome"}]}, PYTHONPATH=str(tmp_path))
+
+    logged = (tmp_path / "journal").read_text()
+    assert f"{tmp_path}/motd" in logged
+    assert "Welcome" not in logged
 
 
 def test_a_directory_comes_to_hold_exactly_the_files(tmp_path: Path) -> None:
