@@ -264,7 +264,7 @@ def _diff(path: str, before: str, after: str) -> Dict[str, str]:
     return {"before_header": path, "after_header": path, "before": before, "after": after}
 
 
-class Module(AnsibleModule):  # type: ignore[misc]
+class Module(AnsibleModule):
     """A module that keeps the contents of files out of the node's journal."""
 
     def log(self, msg: str, log_args: Optional[Dict[str, str]] = None) -> None:
