@@ -20,7 +20,7 @@ TOPOLOGY = str(Path(__file__).with_name("pairs.yml"))
 MACHINES = {"n1": "10.10.1.11", "n2": "10.10.1.12", "n3": "10.10.1.13", "n4": "10.10.1.14"}
 # The longest outage when a node hands over what it serves. It is a fraction of a second unless the machine is busy.
 HANDOVER_MS = 5_000
-STAYING, LEAVING, COMING = "10.10.1.50", "10.10.1.51", "10.10.1.52"
+STAYING, LEAVING, COMING, MISSED = "10.10.1.50", "10.10.1.51", "10.10.1.52", "10.10.1.53"
 # What a node says when its engine has found out that it is alone.
 ALONE = {
     "pacemaker": "crm_mon --one-shot | grep 'partition WITHOUT quorum'",
@@ -111,6 +111,33 @@ def test_a_dead_node_is_replaced_and_stays_quiet_when_it_comes_back(life: Life) 
         for machine in life.hosts.values():
             lab.sh(machine, "cloudvip doctor")
     assert probe.measure(target).lost == 0
+
+
+def test_a_node_that_has_missed_a_change_and_taken_over_catches_up(life: Life) -> None:
+    if life.engine != "pacemaker":
+        pytest.skip("only Pacemaker is told of a change once, for all nodes")
+    lab, before, target = life.lab, life.vips, life.target()
+    late = next(node for node in life.hosts if node != life.holder())
+    holder, machine = life.hosts[life.holder()], life.hosts[late]
+    lab.control.nemesis("kill", machine)
+    life.vips = (*before, MISSED)
+    life.run("-e", f"cloudvip_absent_nodes={late}", playbook="playbooks/vips.yml")
+    lab.control.nemesis("start", machine)
+    # Ask the holder: until it has joined, the other node has only its old copy of the cluster's state.
+    wait_until("the node to join", lambda: lab.sh(holder, f"crm_mon -1 | grep 'Online:.* {late} '", check=False), 120)
+    lab.sh(holder, f"crm_resource --resource cloudvip-main --move --node {late}")
+    wait_until("it to take over", lambda: lab.holders()[STAYING] == machine, 60)
+    lab.sh(machine, "crm_resource --resource cloudvip-main --clear")
+    assert MISSED not in lab.sh(machine, "ip -4 -brief address")
+
+    with Probe([target]) as probe:
+        life.run()
+
+    assert MISSED in lab.sh(machine, "ip -4 -brief address")
+    assert set(lab.holders().values()) == {machine}
+    assert probe.measure(target).lost == 0
+    life.vips = before
+    life.run(playbook="playbooks/vips.yml", absent=MISSED)
 
 
 def test_a_node_is_removed_for_good(life: Life) -> None:

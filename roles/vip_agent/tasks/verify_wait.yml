@@ -1,4 +1,13 @@
 ---
+# Pacemaker tells a holder of a change only once. A node that was down then, and has taken over since, would never apply it.
+- name: Verify | Let a holder apply the changes that it has missed
+  ansible.builtin.command:
+    argv: [/usr/sbin/cloudvip, apply]
+  register: __vip_agent_caught_up
+  changed_when: __vip_agent_caught_up.stdout | default('') != ''
+  # The next tasks report what is still wrong.
+  failed_when: false
+
 - name: Verify | Store what does not agree
   ansible.builtin.set_fact:
     __vip_agent_verify_problems: "{{ __vip_agent_status_problems }}"
