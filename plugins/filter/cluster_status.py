@@ -31,6 +31,7 @@ def cluster_status(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any
         vips = _vips(nodes)
         rows += [(cluster, *row) for row in vips]
         problems += [f"nobody serves {address}" for _, address, node, _ in vips if node == _NOBODY]
+        problems += _differences(cluster, nodes)
         problems += [f"{node}: {text}" for node, status in nodes.items() for text in problems_of(status)]
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     lines = ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
@@ -48,6 +49,18 @@ def _vips(nodes: Mapping[str, Mapping[str, Any]]) -> list[tuple[str, str, str, s
             else:
                 found.setdefault(address, (name, address, _NOBODY, ""))
     return list(found.values())
+
+
+def _differences(cluster: str, nodes: Mapping[str, Mapping[str, Any]]) -> list[str]:
+    """A line if a node has missed a change of the VIPs. No node can know that alone."""
+    alike: dict[frozenset[tuple[str, str]], list[str]] = {}
+    for node, status in nodes.items():
+        revisions = {name: group["revision"] for name, group in status["groups"].items() if group.get("revision")}
+        alike.setdefault(frozenset(revisions.items()), []).append(node)
+    if len(alike) < 2:
+        return []
+    sides = " than on ".join(", ".join(names) for names in alike.values())
+    return [f"cluster '{cluster}' has other VIPs on {sides}: a node has missed a change. Run site.yml."]
 
 
 def problems_of(status: Mapping[str, Any]) -> list[str]:

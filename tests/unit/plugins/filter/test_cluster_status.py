@@ -57,6 +57,22 @@ def test_a_node_that_would_not_take_over_is_named() -> None:
     assert lines[2:] == ["web2: would not take over: this node is in standby", "web2: check web fails: refused"]
 
 
+def test_a_node_that_has_missed_a_change_is_not_called_well() -> None:
+    def having(revision: str, **values: Any) -> dict[str, Any]:
+        return node(groups={"main": {"revision": revision, "vips": [vip(**values)]}})
+
+    nodes = {
+        "web1": having("new", claimed=True, local="here", cloud="here"),
+        "web2": having("old"),
+        "web3": having("new"),
+    }
+
+    assert cluster_status(nodes, nodes, "answer")[2:] == [
+        "cluster 'web' has other VIPs on web1, web3 than on web2: a node has missed a change. Run site.yml."
+    ]
+    assert cluster_status(["web1", "web3"], nodes, "answer")[2:] == ["All is well: each node would take over."]
+
+
 def test_a_node_that_does_not_answer_is_named() -> None:
     dead = {"cloudvip_cluster": "web", "cloudvip_nodes": [], "answer": {"unreachable": True, "msg": "No route to host"}}
 
