@@ -31,12 +31,13 @@ def status(**changes: Any) -> dict[str, Any]:
 
 
 def verify(folder: Path, timeout: int, *commands: str, had: tuple[str, ...] = ("10.0.0.4",)) -> tuple[bool, str, int]:
-    """Play it with a command of these lines; whether all was well, what was printed, and how often it was run.
+    """Play it with a command of these lines; whether all was well, what was printed, and how often it was asked.
 
     had: the VIPs of the node before the run.
     """
     command, runs = folder / "cloudvip", folder / "runs"
-    command.write_text("\n".join(["#!/bin/sh", f"echo >> {runs}", *commands]))
+    apply = f'test "$1" != apply || exec touch {folder}/applied'
+    command.write_text("\n".join(["#!/bin/sh", apply, f"echo >> {runs}", *commands]))
     command.chmod(0o755)
     for file in (ROOT / "roles/vip_agent/tasks").glob("verify*.yml"):
         tasks = file.read_text().replace("/usr/sbin/cloudvip", str(command)).replace("delay: 1", "delay: 0")
@@ -70,6 +71,17 @@ def test_a_vip_that_is_where_it_should_be(tmp_path: Path, had: tuple[str, ...]) 
 
     assert (good, runs) == (True, 1), output
     assert not (tmp_path / "cleared").exists()
+    assert not (tmp_path / "applied").exists()
+
+
+def test_a_holder_that_has_missed_a_change_applies_it(tmp_path: Path) -> None:
+    old = status()
+    old["groups"]["main"]["claimed_revision"] = "r0"
+    early, late = (shlex.quote(json.dumps(data)) for data in (old, status()))
+
+    good, output, runs = verify(tmp_path, 5, f"test -e {tmp_path}/applied && echo {late} || echo {early}")
+
+    assert (good, runs) == (True, 2), output
 
 
 def test_what_a_removed_vip_needed_is_cleared_after_it_was_released(tmp_path: Path) -> None:
