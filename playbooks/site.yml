@@ -141,7 +141,7 @@
     - name: Go on with whole clusters
       ansible.builtin.import_tasks: tasks/whole.yml
 
-    - name: Go on with the nodes that are to have it
+    - name: Go on with the nodes that have cloudvip_oci_cli
       ansible.builtin.meta: end_host
       when: not cloudvip_oci_cli | default(false) | bool
 

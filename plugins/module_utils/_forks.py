@@ -27,7 +27,7 @@ def prepare() -> None:
     # Asking for one of Jinja's filters or tests makes Ansible load all of its own.
     filter_loader.get("length")
     test_loader.get("in")
-    # The function remembers its results.
+    # `uncommented` caches its results, so the filter `file_tree` finds them for each node.
     for source in _PROGRAM.rglob("*.py"):
         uncommented(source.read_text(encoding="utf-8"))
     # The garbage collector writes to each object that it visits, and the kernel then has to copy its page.

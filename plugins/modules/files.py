@@ -270,7 +270,8 @@ class Module(AnsibleModule):
     def log(self, msg: str, log_args: Optional[Dict[str, str]] = None) -> None:
         """Write a message. In place of the arguments, which may be a whole program, name the files."""
         if log_args:
-            msg = "Invoked for " + ", ".join(entry["path"] for entry in self.params["files"] + self.params["programs"])
+            paths = [entry["path"] for entry in self.params["files"] + self.params["programs"]]
+            msg = "Invoked with paths={} exact={exact} absent={absent}".format(paths, **self.params)
         super().log(msg)
 
 

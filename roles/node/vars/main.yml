@@ -2,7 +2,7 @@
 # The nodes that the run has.
 __node_present_nodes: "{{ node_nodes | reject('in', node_absent_nodes) }}"
 
-# Whether it leaves some out.
+# Whether the run leaves out nodes of the cluster.
 __node_has_absent: "{{ node_nodes | select('in', node_absent_nodes) | length > 0 }}"
 
 # The node that checks for the whole cluster: the first one that has not failed.

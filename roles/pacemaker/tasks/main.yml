@@ -1,5 +1,5 @@
 ---
-- name: Learn what this run does not know of the nodes yet
+- name: Find out the platform and run the preflight, if this run has not
   ansible.builtin.include_tasks: learn.yml
   when: ansible_facts['pkg_mgr'] is not defined or ansible_facts['os_family'] is not defined or __pacemaker_needs_preflight
 

@@ -72,7 +72,7 @@ __pacemaker_key_source: "{{ (__pacemaker_members + __pacemaker_present_nodes) | 
 # Each node's id: the one in the members' corosync.conf, or a free one.
 __pacemaker_ids: >-
   {{ pacemaker_nodes | cloudvip.ha.corosync_ids(
-       device='quorum_device' in pacemaker_model, addresses=pacemaker_model.addresses, **__pacemaker_membership.corosync) }}
+       device=__pacemaker_quorum_device | length > 0, addresses=pacemaker_model.addresses, **__pacemaker_membership.corosync) }}
 
 # Whether the running corosync uses other timers, addresses or another quorum device than its file has.
 __pacemaker_needs_reload: >-

@@ -145,6 +145,7 @@ argument_specs:
     short_description: Wait until the cloud and the interfaces agree
     description:
       - Waits until the cloud delivers every VIP to the one node that has it on its interface.
+      - Has a holder apply a change of its groups that it has missed.
       - Removes the configuration of interfaces that only removed VIPs needed.
     author: The cloudvip authors
     version_added: "0.1.0"

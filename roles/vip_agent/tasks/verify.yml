@@ -12,7 +12,7 @@
 
     - name: Verify | Wait if something does not agree yet, and tidy up after VIPs that have gone
       ansible.builtin.include_tasks: verify_rare.yml
-      when: __vip_agent_status_problems | length > 0 or __vip_agent_has_lost_vips
+      when: __vip_agent_status_problems | length > 0 or __vip_agent_has_leftovers
 
 - name: Verify | Compare the answers of all nodes
   ansible.builtin.assert:

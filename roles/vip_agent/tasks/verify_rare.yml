@@ -9,4 +9,4 @@
   vars:
     __vip_agent_unmanaged: "{{ __vip_agent_config.interfaces | map(attribute='mac') | sort }}"
     __vip_agent_managers_are_configured: "{{ __vip_agent_retired_macs | length == 0 }}"
-  when: __vip_agent_has_lost_vips
+  when: __vip_agent_has_leftovers

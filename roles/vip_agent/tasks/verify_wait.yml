@@ -4,9 +4,8 @@
   ansible.builtin.command:
     argv: [/usr/sbin/cloudvip, apply]
   register: __vip_agent_caught_up
-  changed_when: __vip_agent_caught_up.stdout | default('') != ''
-  # The next tasks report what is still wrong.
-  failed_when: false
+  changed_when: __vip_agent_caught_up.stdout != ''
+  when: __vip_agent_status.rc == 0
 
 - name: Verify | Store what does not agree
   ansible.builtin.set_fact:

@@ -183,8 +183,8 @@ __vip_agent_wait_progress: "{{ __vip_agent_waited }} of at most {{ vip_agent_pro
 __vip_agent_should_wait: >-
   {{ vip_agent_failures | length > 0 and __vip_agent_waited | int < vip_agent_prove_timeout | int and __vip_agent_awaited_text | length > 0 }}
 
-# Whether the node had VIPs or interfaces that the model lacks.
-__vip_agent_has_lost_vips: >-
+# Whether the inventory has dropped VIPs or interfaces that the node had before this run.
+__vip_agent_has_leftovers: >-
   {{ vip_agent_vnic.vips | default([]) is not subset(vip_agent_model.groups | map(attribute='vips') | flatten | map(attribute='address'))
      or __vip_agent_retired_macs | length > 0 or vip_agent_model.absent | length > 0 }}
 

@@ -54,10 +54,14 @@ def test_the_journal_gets_the_paths_and_not_the_contents(tmp_path: Path) -> None
     (tmp_path / "systemd/journal.py").write_text(journal)
     (tmp_path / "systemd/daemon.py").write_text("def booted(): return True\n")
 
-    run_module({"files": [{"path": f"{tmp_path}/motd", "content": "Welcome"}]}, PYTHONPATH=str(tmp_path))
+    run_module(
+        {"files": [{"path": f"{tmp_path}/motd", "content": "Welcome"}], "absent": [f"{tmp_path}/old"]},
+        PYTHONPATH=str(tmp_path),
+    )
 
     logged = (tmp_path / "journal").read_text()
     assert f"{tmp_path}/motd" in logged
+    assert f"{tmp_path}/old" in logged
     assert "Welcome" not in logged
 
 

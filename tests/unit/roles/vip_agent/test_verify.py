@@ -30,14 +30,16 @@ def status(**changes: Any) -> dict[str, Any]:
     return {"groups": {"main": {"revision": "r1", "claimed_revision": "r1", "vips": [vip]}}}
 
 
-def verify(folder: Path, timeout: int, *commands: str, had: tuple[str, ...] = ("10.0.0.4",)) -> tuple[bool, str, int]:
+def verify(
+    folder: Path, timeout: int, *commands: str, had: tuple[str, ...] = ("10.0.0.4",), apply: str = "exit 0"
+) -> tuple[bool, str, int]:
     """Play it with a command of these lines; whether all was well, what was printed, and how often it was asked.
 
-    had: the VIPs of the node before the run.
+    had: the VIPs of the node before the run. apply: what `cloudvip apply` does.
     """
     command, runs = folder / "cloudvip", folder / "runs"
-    apply = f'test "$1" != apply || exec touch {folder}/applied'
-    command.write_text("\n".join(["#!/bin/sh", apply, f"echo >> {runs}", *commands]))
+    applying = f'if test "$1" = apply; then touch {folder}/applied; {apply}; fi'
+    command.write_text("\n".join(["#!/bin/sh", applying, f"echo >> {runs}", *commands]))
     command.chmod(0o755)
     for file in (ROOT / "roles/vip_agent/tasks").glob("verify*.yml"):
         tasks = file.read_text().replace("/usr/sbin/cloudvip", str(command)).replace("delay: 1", "delay: 0")
@@ -82,6 +84,16 @@ def test_a_holder_that_has_missed_a_change_applies_it(tmp_path: Path) -> None:
     good, output, runs = verify(tmp_path, 5, f"test -e {tmp_path}/applied && echo {late} || echo {early}")
 
     assert (good, runs) == (True, 2), output
+
+
+def test_a_holder_that_cannot_apply_a_change_says_why(tmp_path: Path) -> None:
+    old = status()
+    old["groups"]["main"]["claimed_revision"] = "r0"
+
+    good, output, _ = verify(tmp_path, 0, f"echo {shlex.quote(json.dumps(old))}", apply="echo disk is full >&2; exit 1")
+
+    assert not good
+    assert "disk is full" in output
 
 
 def test_what_a_removed_vip_needed_is_cleared_after_it_was_released(tmp_path: Path) -> None:
@@ -136,3 +148,4 @@ def test_when_the_time_is_over_it_says_why_the_command_fails(tmp_path: Path) -> 
 
     assert (good, runs) == (False, 1)
     assert "no configuration" in output
+    assert not (tmp_path / "applied").exists()
