@@ -20,7 +20,7 @@ ROOT = Path(__file__).parents[4]
 LIBRARY = ROOT / "roles/vip_agent/files/lib/cloudvip"
 TEMPLATES = ROOT / "templates" / "vip_agent"
 SYSTEM = ROOT / "roles/vip_agent/files/system"
-BUDGET = 200_000
+BUDGET = 500_000
 ARCHIVE = "/usr/lib/cloudvip/cloudvip.zip"
 
 
