@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._action import argument_spec
 
 from tests.unit.interpreter import ENVIRONMENT, ROOT, interpreter
 
@@ -73,6 +74,8 @@ class _SpecTaken(BaseException):
 
 def spec(name: str, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
     """The arguments that a module gives to AnsibleModule."""
+    if (ROOT / f"plugins/action/{name}.py").exists():
+        return {"argument_spec": argument_spec(name), "supports_check_mode": True}
     taken: dict[str, Any] = {}
 
     def take(_self: AnsibleModule, argument_spec: dict[str, Any], **others: Any) -> None:
