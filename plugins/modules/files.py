@@ -13,6 +13,7 @@ description:
     for each of them.
   - Replaces every file in one step. Creates missing directories with the mode 0755. The files belong to the user who
     runs the module.
+  - Never shows the text of a file that not everybody may read, not even with C(--diff).
   - Can pack a Python program into a single file, so that no process ever runs a mixture of two versions.
 extends_documentation_fragment: cloudvip.ha.attributes
 options:
@@ -113,6 +114,7 @@ import subprocess
 import sys
 import tempfile
 import zipfile
+from contextlib import suppress
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any, Dict, Iterable, List, NamedTuple, Optional, Sequence, Set
@@ -121,8 +123,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 _UMASK = 0o022
 _KEPT = "__pycache__"
-
-
+_HIDDEN = "(the {} text is not shown, because not everybody may read this file)\n"
 _SOURCE = "src/"
 # The highest compression level, which Python 3.6 cannot set.
 _SMALLEST = (9,) if sys.version_info >= (3, 7) else ()
@@ -226,12 +227,23 @@ def strangers(directory: Path, wanted: Set[Path]) -> List[Path]:
 
 
 def write(path: Path, data: bytes, mode: int) -> None:
-    """Replace a file in one step. Raises OSError."""
+    """Replace a file in one step. At no moment may more users read the data than `mode` allows. Raises OSError."""
     path.parent.mkdir(parents=True, exist_ok=True)
     temporary = path.with_name(f".{path.name}.new")
-    temporary.write_bytes(data)
-    temporary.chmod(mode)
-    temporary.replace(path)
+    # A crash may have left one, which somebody may hold open.
+    with suppress(FileNotFoundError):
+        temporary.unlink()
+    with open(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode), "wb") as file:
+        try:
+            file.write(data)
+            file.flush()
+            # The umask may have taken permissions away.
+            os.fchmod(file.fileno(), mode)
+            os.fsync(file.fileno())
+            temporary.replace(path)
+        except OSError:
+            temporary.unlink()
+            raise
 
 
 def remove(path: Path, top: Path) -> None:
@@ -264,8 +276,14 @@ def _diff(path: str, before: str, after: str) -> Dict[str, str]:
     return {"before_header": path, "after_header": path, "before": before, "after": after}
 
 
+def _file_diff(path: Path, before: Optional[File], after: Optional[File]) -> Dict[str, str]:
+    if all(file.mode & stat.S_IROTH for file in (before, after) if file):
+        return _diff(str(path), before.text if before else "", after.text if after else "")
+    return _diff(str(path), _HIDDEN.format("old") if before else "", _HIDDEN.format("new") if after else "")
+
+
 class Module(AnsibleModule):
-    """A module that keeps the contents of files out of the node's journal."""
+    """A module that keeps the contents of files out of the node's journal and out of its answers."""
 
     def log(self, msg: str, log_args: Optional[Dict[str, str]] = None) -> None:
         """Write a message. In place of the arguments, which may be a whole program, name the files."""
@@ -273,6 +291,10 @@ class Module(AnsibleModule):
             paths = [entry["path"] for entry in self.params["files"] + self.params["programs"]]
             msg = "Invoked with paths={} exact={exact} absent={absent}".format(paths, **self.params)
         super().log(msg)
+
+    def fail_json(self, msg: str, **result: Any) -> None:
+        """Fail without the arguments, which Ansible would send back."""
+        super().fail_json(msg=msg, **{**result, "invocation": {"module_args": {}}})
 
 
 def main() -> None:
@@ -316,14 +338,7 @@ def main() -> None:
     removed = [(path, Path(top)) for top in module.params["exact"] for path in strangers(Path(top), known)]
     removed += [(path, path.parent) for path in map(Path, module.params["absent"]) if os.path.lexists(path)]
     before.update({path: current(path) for path, _ in removed})
-    diff = [
-        _diff(
-            str(path),
-            before[path].text if before[path] else "",
-            wanted[path].text if path in wanted else "",
-        )
-        for path in (*written, *(path for path, _ in removed))
-    ]
+    diff = [_file_diff(path, before[path], wanted.get(path)) for path in (*written, *(path for path, _ in removed))]
     try:
         built = []
         for path, program in programs.items():

@@ -191,6 +191,49 @@ def test_a_directory_that_cannot_be_made_is_named(tmp_path: Path) -> None:
     assert str(tmp_path / "file") in result["msg"]
 
 
+def test_a_secret_is_never_in_a_file_that_others_may_read(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    modes: set[int] = set()
+
+    def watched(call: Any) -> Any:
+        def look_first(*arguments: Any, **options: Any) -> Any:
+            modes.update(stat.S_IMODE(p.stat().st_mode) for p in tmp_path.iterdir())
+            return call(*arguments, **options)
+
+        return look_first
+
+    for name in ("chmod", "fchmod", "fsync"):
+        monkeypatch.setattr(os, name, watched(getattr(os, name)))
+
+    files.write(tmp_path / "secret", b"canary", 0o600)
+
+    assert modes == {0o600}
+
+
+def test_a_write_that_fails_leaves_no_copy(tmp_path: Path) -> None:
+    (tmp_path / "secret").mkdir()
+
+    result = run_module({"files": [{"path": f"{tmp_path}/secret", "content": "canary", "mode": "0600"}]})
+
+    assert result["failed"] is True
+    assert [p.name for p in tmp_path.iterdir()] == ["secret"]
+    assert "canary" not in json.dumps(result)
+
+
+@pytest.mark.parametrize(("old", "new"), [("0600", "0600"), ("0640", "0644"), ("0644", "0600")])
+def test_a_file_that_others_may_not_read_is_never_shown(tmp_path: Path, old: str, new: str) -> None:
+    run(tmp_path, {"a": "canary 1"}, mode=old)
+
+    results = [
+        run(tmp_path, {"a": "canary 2"}, mode=new),
+        run(tmp_path, {"a": "canary 3"}, mode="0600"),
+        run(tmp_path, {}),
+        run(tmp_path, {"a": "canary 4"}, mode="0600"),
+    ]
+
+    assert all(result["files"] == [f"{tmp_path}/a"] and result["diff"] for result in results)
+    assert "canary" not in json.dumps(results)
+
+
 SOURCES = {"pkg/__init__.py": "", "pkg/main.py": '"""Docs."""\n\n\ndef answer():\n    """Docs."""\n    return 42\n'}
 
 
