@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ._problems import ModelError, Problems
+from ._secrets import masked, masked_key
 
 # The playbooks put nodes into these groups.
 MADE_BY_PLAYBOOKS = {
@@ -110,7 +111,9 @@ def differences(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]],
             for path, value, expected in _differing(
                 variable, settings[node].get(variable), settings[first].get(variable)
             ):
-                expectation = f"{expected!r} as on {first}: set it for all nodes of the cluster, not for a host"
+                wanted = masked(path, expected)
+                same = repr(wanted) if wanted != masked(path, value) else "the same, also in the part that is hidden,"
+                expectation = f"{same} as on {first}: set it for all nodes of the cluster, not for a host"
                 problems.add(f"{path} of {node}", value, expectation)
     return problems.messages
 
@@ -215,7 +218,7 @@ def _differing(path: str, value: object, expected: object) -> Iterator[tuple[str
             yield path, value, expected
         return
     for key in dict.fromkeys([*wanted, *parts]):
-        yield from _differing(f"{path}{key}", parts.get(key), wanted.get(key))
+        yield from _differing(path + masked_key(key), parts.get(key), wanted.get(key))
 
 
 def _parts(value: object) -> dict[str, Any] | None:

@@ -9,9 +9,12 @@ Ansible itself only warns about files that it cannot read, and then plays for no
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 import yaml
+
+from ._secrets import without_lines
 
 # These directories may stand beside the files of an inventory.
 NO_INVENTORY = ("group_vars", "host_vars")
@@ -81,10 +84,12 @@ def _no_yaml(path: str) -> Iterator[str]:
         # The parser may fail some lines below a tab, which is the cause.
         tab = next((number for number, line in enumerate(lines) if line.strip() and "\t" in _indentation(line)), None)
         if tab is not None:
-            yield f"{path}, line {tab + 1}: expected spaces; there is a tab before {lines[tab].split()[0].rstrip(':')}"
+            # Only a key is named: a value may be a secret.
+            key = re.match(r"\s*([\w.-]+):(\s|$)", lines[tab])
+            yield f"{path}, line {tab + 1}: expected spaces; there is a tab{f' before {key[1]}' if key else ''}"
         else:
             mark = error.problem_mark
-            yield f"{path}, line {mark.line + 1 if mark else 1}: expected YAML; {error.problem}"
+            yield f"{path}, line {mark.line + 1 if mark else 1}: expected YAML; {without_lines(str(error.problem))}"
 
 
 def _indentation(line: str) -> str:

@@ -64,7 +64,7 @@ def _parse_hook(entry: object, label: str, cloud: str, problems: Problems) -> di
     kind = kinds[0]
     target = given.get(kind)
     if target is not None and not _is_usable(kind, target):
-        problems.add(f"{label}.{kind}", _masked(target), _EXPECTED[kind])
+        problems.add(f"{label}.{kind}", target, _EXPECTED[kind])
     if kind == "topic" and cloud != "oci":
         problems.say(
             f"{label}.topic: a cluster with cloudvip_cloud: {cloud} cannot reach topics of Oracle Cloud; expected a "
@@ -86,11 +86,6 @@ def _is_usable(kind: str, target: object) -> bool:
         return bool(usable) and not re.search(r"[^!-~]|#", target)
     except ValueError:
         return False
-
-
-def _masked(target: object) -> object:
-    """Return the value for a message, without the path of a URL, which is often a secret."""
-    return re.sub(r"(://)(?:[^/@]*@)?([^/]*/).+", r"\1\2…", target) if isinstance(target, str) else target
 
 
 def _events(variable: str, value: object, problems: Problems) -> list[str]:

@@ -10,6 +10,7 @@ import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
+from ._secrets import masked, masked_key, may_be_secret
 from ._values import one_of, quoted, shown, structure, text
 
 # These names become part of cluster resource ids (NCName) and of file names in /run.
@@ -30,7 +31,8 @@ class Problems:
         self.messages: list[str] = []
 
     def add(self, variable: str, value: object, expectation: str) -> None:
-        """Add a problem with the variable, its value and what was expected."""
+        """Add a problem with the variable, its value without secrets, and what was expected."""
+        value = masked(variable, value)
         self.say(f"{variable} {'is not set' if value is None else f'= {shown(value)}'}: expected {expectation}")
 
     def say(self, message: str) -> None:
@@ -111,7 +113,10 @@ def read_entries(variable: str, value: object, keys: Iterable[str], expectation:
     if any(key in keys and not isinstance(part, Mapping) for key, part in value.items()):
         return [(variable, value)]
     return [
-        (f"{variable}.{name}", {"name": name, **entry} if isinstance(entry, Mapping) and "name" in keys else entry)
+        (
+            f"{variable}.{masked_key(name)}",
+            {"name": name, **entry} if isinstance(entry, Mapping) and "name" in keys else entry,
+        )
         for name, entry in value.items()
     ]
 
@@ -120,7 +125,7 @@ def check_placeholders(values: object, problems: Problems, path: str = "") -> No
     """Report placeholders of the example inventory at any depth."""
     if isinstance(values, Mapping):
         for key, value in values.items():
-            check_placeholders(value, problems, f"{path}.{key}" if path else str(key))
+            check_placeholders(value, problems, f"{path}.{masked_key(key)}" if path else str(key))
     elif isinstance(values, (list, tuple)):
         for index, value in enumerate(values):
             check_placeholders(value, problems, f"{path}[{index}]")
@@ -140,7 +145,10 @@ def check_keys(
         if key not in keys:
             meant.update(_close(key, keys))
             known = suggest(key, keys) or f"; known are {', '.join(keys)}"
-            problems.say(f"{label}.{key} = {shown(entry[key])}: there is no such key{known}")
+            name = f"{label}.{masked_key(key)}"
+            harmless = not may_be_secret(label) or (_close(key, keys) and isinstance(entry[key], int))
+            value = f" = {shown(masked(name, entry[key]))}" if harmless else ""
+            problems.say(f"{name}{value}: there is no such key{known}")
     for key, expectation in required.items():
         if entry.get(key) is None and key not in meant:
             problems.add(f"{label}.{key}", None, expectation)
@@ -151,7 +159,7 @@ def given_values(
 ) -> tuple[str, dict[str, Any]]:
     """Check the keys of an entry. Return its label with its name, and the keys that need more checks."""
     if label.endswith("]") and text(entry.get("name")):
-        label = f"{label} ({entry['name']})"
+        label = f"{label} ({masked_key(entry['name'])})"
     check_keys(entry, label, keys, required, problems)
     given = {key: value for key, value in entry.items() if key in keys and value is not None}
     for key in list(given):

@@ -14,6 +14,7 @@ from typing import Any
 from .._checks import http_url
 from .._clouds import CLOUDS
 from .._problems import Problems, read_choice
+from .._secrets import masked
 from .._values import shown, switch
 
 CHOICES = {
@@ -90,8 +91,9 @@ def check_names(vips: object, settings: Settings, problems: Problems) -> None:
     for name, value in given.items():
         if name not in VARIABLES:
             for meant in difflib.get_close_matches(name.lower(), missing, n=1, cutoff=0.8):
+                written = shown(masked(f"cloudvip_{name}", value))
                 problems.say(
-                    f"cloudvip_{name} = {shown(value)}: there is no such variable (did you mean 'cloudvip_{meant}'?)"
+                    f"cloudvip_{name} = {written}: there is no such variable (did you mean 'cloudvip_{meant}'?)"
                 )
 
 

@@ -16,6 +16,7 @@ from ansible.module_utils.basic import AnsibleModule, env_fallback, missing_requ
 from .._cloud_errors import reported as reported
 from .._garbage import collect_rarely
 from .._retry import Patience
+from .._secrets import without_lines
 from .compute import Compute, OciCompute, VirtualNetwork
 from .errors import ModuleError
 from .identity import Clients, Identity, OciIdentity
@@ -124,7 +125,7 @@ class Session:
         try:
             self._config, self._signer = self._principal()
         except Exception as error:  # The SDK raises a dozen unrelated types here, including ValueError and OSError.
-            reason = f"{type(error).__name__}: {error}"
+            reason = f"{type(error).__name__}: {without_lines(str(error))}"
             raise ModuleError(f"Cannot authenticate with auth_type {params['auth_type']!r}: {reason}") from error
 
     def _principal(self) -> tuple[dict[str, Any], Any]:

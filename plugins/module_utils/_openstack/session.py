@@ -17,6 +17,7 @@ from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 from .._cloud_errors import ModuleError
 from .._garbage import collect_rarely
 from .._retry import Patience
+from .._secrets import without_lines
 from .neutron import Neutron
 
 collect_rarely()
@@ -85,7 +86,8 @@ def _region(params: Mapping[str, Any]) -> Any:
         known = OpenStackConfig(config_files=[path] if path else None)
         region = known.get_one(**given)
     except Exception as error:  # Each way to authenticate has its own complaints about its options.
-        raise ModuleError(f"The cloud cannot be used: {error}. {skipped.getvalue()}{_WAY_OUT}") from error
+        reason = without_lines(f"{error}. {skipped.getvalue()}")
+        raise ModuleError(f"The cloud cannot be used: {reason}{_WAY_OUT}") from error
     finally:
         logging.getLogger("openstack.config").removeHandler(handler)
     if region.config.get("api_timeout") is None:

@@ -1,0 +1,108 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""Take the secrets out of a value before a message shows it.
+
+A value that is refused has the wrong form, so its secret may be anywhere in it. Where secrets are usual, a message
+shows only the parts that are known to be harmless.
+"""
+
+from __future__ import annotations
+
+import difflib
+import re
+from collections.abc import Mapping
+
+HIDDEN = "…"
+
+_SECRET_NAME = re.compile(
+    r"pass(w|_?phrase)|secret|credential|authoriz|api_?key|key_content|(?<!pacemaker_)token", re.I
+)
+# The settings whose values are URLs and command lines.
+_GUARDED = ("notify", "checks", "elector")
+# The keys of a check that take no secret, and none at all.
+_PLAIN_KEYS = ("", "name", "type", "host", "port", "url", "status", "process", "interval", "timeout", "fall", "rise")
+# What stands before the path of a URL, and the rest. A password may contain every character.
+_URL = re.compile(r"([A-Za-z][A-Za-z0-9+.-]*://)(.*@)?([^/?#\s]*)(.*)", re.S)
+_WORD = re.compile(r"[\w. -]*")
+_PROGRAM = re.compile(r"[\w./+-]+")
+_OCID = re.compile(r"ocid1\.[\w.-]*")
+
+
+def masked(variable: str, value: object) -> object:
+    """Return the value without what may be a secret.
+
+    :param variable: where the value stands, such as ``cloudvip_notify[0].url``; it may be misspelt
+    """
+    if value is None or isinstance(value, bool) or value == "":
+        return value
+    if _SECRET_NAME.search(re.sub(r" \(.*?\)", "", variable)):
+        return HIDDEN
+    if isinstance(value, Mapping):
+        return {masked_key(key): masked(f"{variable}.{masked_key(key)}", part) for key, part in value.items()}
+    if isinstance(value, (list, tuple)):
+        # A command that is written as a list has its arguments there.
+        hides = _setting(variable) and _key(variable) == "command"
+        return [HIDDEN if hides and index else masked(variable, part) for index, part in enumerate(value)]
+    return _text(variable, value) if isinstance(value, str) else value
+
+
+def masked_key(key: object) -> str:
+    """Return a key of a mapping for a message. Without a space after its colon, YAML takes a value for a key."""
+    text = str(key)
+    return _url(text, with_path=False) if _URL.search(text) else text
+
+
+def may_be_secret(variable: str) -> bool:
+    """Tell whether people write secrets into this setting, also under keys that it does not have."""
+    return bool(_setting(variable)) or variable.startswith("cloudvip_services")
+
+
+def _setting(variable: str) -> str:
+    """Return the guarded setting that a variable is or was meant to be, or an empty text."""
+    name = re.sub(r"^(cloudvip|node|vip_agent)_", "", re.split(r"[^\w]", variable, maxsplit=1)[0].lower())
+    return next(iter(difflib.get_close_matches(name, _GUARDED, n=1, cutoff=0.7)), "")
+
+
+def _key(variable: str) -> str:
+    """Return the last key in the name of a value."""
+    found = re.search(r"\.(\w+)(\[\d+\])*( of \S+)?$", variable)
+    return found.group(1) if found else ""
+
+
+def _text(variable: str, text: str) -> str:
+    setting, key = _setting(variable), _key(variable)
+    if not setting:
+        assigned = re.search(rf"({_SECRET_NAME.pattern})\w*['\"]?\s*[=:]", text, re.I)
+        text = text[: assigned.end()] + HIDDEN if assigned else text
+        return _url(text, with_path=False) if _URL.search(text) else text
+    if _URL.match(text):
+        # The path of a web hook is its password.
+        return _url(text, with_path=setting != "notify")
+    first, *arguments = text.split() or [""]
+    if (key == "command" and not re.search(r"\.command\[[1-9]", variable)) or text.startswith("/"):
+        return first + f" {HIDDEN}" * bool(arguments) if _PROGRAM.fullmatch(first) else HIDDEN
+    if setting == "notify":
+        harmless = bool(_OCID.fullmatch(text) or (key in ("on", "True") and _WORD.fullmatch(text)))
+    else:
+        harmless = key in _PLAIN_KEYS and not re.search(r"[@?=]|\s[/-]", text)
+    return text if harmless else HIDDEN
+
+
+def _url(text: str, with_path: bool) -> str:
+    """Return a text up to the end of its first URL, without the URL's user, password and query."""
+
+    def replace(found: re.Match[str]) -> str:
+        scheme, login, host, rest = found.groups()
+        # An @ in the path or the query leaves open which part is the host.
+        if login and re.search(r"[/?#\s]", login):
+            return scheme + HIDDEN
+        kept = re.split(r"(?<=[?#\s])", rest, maxsplit=1)[0] if with_path else rest[:1]
+        return f"{scheme}{f'{HIDDEN}@' if login else ''}{host}{kept}{HIDDEN if kept != rest else ''}"
+
+    return _URL.sub(replace, text)
+
+
+def without_lines(complaint: str) -> str:
+    """Return what a parser says about a file of credentials, without the text that it quotes from the file."""
+    return re.sub(r"(alias |anchor |tag |tag handle |\[line +\d+\]: |line: \d+\n)['\"].*", rf"\1{HIDDEN}", complaint)
