@@ -108,15 +108,11 @@
       ansible.builtin.include_tasks: tasks/hand_over.yml
       when: remove_plan.serves
 
-    # The role would keep the VIPs of a Pacemaker that runs where they are.
+    # The entry point `remove` would leave the VIPs on a node whose Pacemaker still runs.
     - name: Stop Pacemaker for good
-      ansible.builtin.shell:
-        cmd: |
-          for unit in corosync-qdevice.service pacemaker.service corosync.service; do
-            ! systemctl cat "$unit" >/dev/null 2>&1 || systemctl disable --now "$unit" || exit
-          done
-        removes: /etc/corosync/corosync.conf
-      changed_when: true
+      ansible.builtin.import_role:
+        name: cloudvip.ha.pacemaker
+        tasks_from: leave
 
     - name: Remove all that site.yml has made there
       ansible.builtin.import_tasks: tasks/strip_node.yml

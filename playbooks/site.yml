@@ -28,6 +28,13 @@
     - name: Go on with whole clusters
       ansible.builtin.import_tasks: tasks/whole.yml
 
+    # First, because such a node is about to get the program and the open ports with which it could claim VIPs.
+    - name: Stop the old cluster on nodes that were removed and come back
+      ansible.builtin.import_role:
+        name: cloudvip.ha.pacemaker
+        tasks_from: rejoin
+        rolespec_validate: false
+
     - name: Set up what the other roles need
       ansible.builtin.import_role:
         name: cloudvip.ha.node

@@ -1,8 +1,4 @@
 ---
-- name: Give new PODs their interfaces
-  ansible.builtin.include_tasks: pods.yml
-  when: cloudvip_pods | default([]) is truthy
-
 - name: Go on with whole clusters
   ansible.builtin.import_tasks: whole.yml
 
@@ -37,3 +33,8 @@
   when: >-
     cloudvip_model.checks | default([])
     | difference(ansible_facts['cloudvip_vnic'].health_checks.checks | default([])) | length > 0
+
+# Last, because it changes the cloud. Until here, the model predicts these interfaces.
+- name: Give new PODs their interfaces
+  ansible.builtin.include_tasks: pods.yml
+  when: cloudvip_pods | default([]) is truthy

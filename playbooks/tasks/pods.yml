@@ -1,4 +1,7 @@
 ---
+- name: Go on with clusters that nothing has refused
+  ansible.builtin.import_tasks: whole.yml
+
 - name: Attach the interfaces of new PODs
   ansible.builtin.include_role:
     name: cloudvip.ha.{{ cloudvip_cloud | default('oci', true) | trim | lower }}
@@ -12,3 +15,9 @@
     name: cloudvip.ha.node
     tasks_from: model
     rolespec_validate: false
+
+- name: Go on with clusters that have a model
+  ansible.builtin.import_tasks: whole.yml
+
+- name: Keep that model
+  ansible.builtin.import_tasks: keep_new_model.yml

@@ -11,14 +11,14 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
+from ..plugin_utils._keepalived_lines import EVER_WRITTEN, MARK
+
 # The priority of a group's first node, and the largest step to the next one.
 _HIGHEST = 240
 _STEP = 80
 _SPAN = 200
 # RFC 5798: the others replace a master after three intervals, unless keepalived has a setting for it.
 _RFC_ADVERTS = 3
-# A text that is in every configuration that the role has written, and in no other.
-_OURS = "cloudvip-vrrp"
 # Separates the first line of a block from the lines in it.
 _WITHIN = " > "
 _VALUE = f"(?:(?!{_WITHIN}).)+"
@@ -122,21 +122,21 @@ def _held(status: Mapping[str, Any]) -> list[str]:
 def keepalived_own_lines(configurations: Mapping[str, str], template: str) -> list[str]:
     """Return the lines that a person has added to configurations that the role has written.
 
-    Values may differ from the inventory. Only lines that the role never writes count.
+    Values may differ from the inventory. Only lines that no version of the role has written count.
 
     :param configurations: for each node the text of its ``keepalived.conf``; one that is not from the role has no such
         lines
     :param template: the text of the role's template
     """
     # The template's line that says who manages the file becomes comments.
-    written = re.sub(r"{%.*?%}|{{ ansible_managed .*?}}", "", template)
+    written = re.sub(r"{%.*?%}|{{ ansible_managed .*?}}", "", EVER_WRITTEN + template)
     known = [
         re.compile(_VALUE.join(map(re.escape, re.split(r"{{.*?}}", _WITHIN.join(line))))) for line in _lines(written)
     ]
     found: list[str] = []
     for node, text in configurations.items():
         unknown: tuple[str, ...] | None = None
-        for line in _lines(text) if _OURS in text else ():
+        for line in _lines(text) if MARK in text.splitlines() else ():
             if unknown and line[: len(unknown)] == unknown:
                 # Skip lines of a block that is already in the result.
                 continue

@@ -10,6 +10,7 @@ from typing import Any
 from ansible.errors import AnsibleFilterError
 
 from ..module_utils import _corosync
+from ..plugin_utils import _corosync_owner
 from .pacemaker import AGENT, FENCE, corosync_ids
 
 Look = Mapping[str, Any]
@@ -24,10 +25,14 @@ def pacemaker_membership(
     :param mark: a text in every ``corosync.conf`` that the role has written
     :param leaving: a node that the same run removes
     """
-    deciding = {node: look for node, look in looks.items() if _decides(look)}
+    own = [node for node, look in looks.items() if _corosync_owner.is_own(look, mark, model.get("cluster", ""))]
+    deciding = {node: looks[node] for node in own if _decides(looks[node])}
     keyed = {node: look for node, look in looks.items() if look["key"]}
     if model["engine"] != "pacemaker":
-        return _answer(keyed, [], deciding, _without_keeper(deciding, model["engine"]))
+        return _answer(keyed, [], own, deciding, _without_keeper(deciding, model["engine"]))
+    # Alone, because the advice for the other problems would destroy such a cluster.
+    if foreign := list(_corosync_owner.refusals(looks, mark, model["cluster"])):
+        return _answer({}, [], own, deciding, foreign)
     views = {node: _view(look) for node, look in keyed.items()}
     outdated = _corosync.outdated(
         {node: view for node, view in views.items() if view}, {node: model["addresses"][node] for node in looks}
@@ -48,16 +53,17 @@ def pacemaker_membership(
             )
         except AnsibleFilterError as error:
             problems.append(str(error))
-    return _answer(members, outdated, deciding, problems)
+    return _answer(members, outdated, own, deciding, problems)
 
 
 def _answer(
-    members: Mapping[str, Look], outdated: list[str], deciding: Iterable[str], problems: Iterable[str]
+    members: Mapping[str, Look], outdated: list[str], own: list[str], deciding: Iterable[str], problems: Iterable[str]
 ) -> dict[str, Any]:
     return {
         "members": list(members),
         "corosync": _settings(members),
         "outdated": outdated,
+        "own": own,
         "deciding": list(deciding),
         "problems": list(problems),
     }
@@ -121,7 +127,7 @@ def _of_somebody_else(looks: Mapping[str, Look], mark: str) -> Iterator[str]:
     found = {
         name: None
         for look in looks.values()
-        if look["conf"] and mark not in look["conf"] and not (look["key"] and _ours(look))
+        if look["conf"] and not _corosync_owner.is_marked(look, mark) and not (look["key"] and _ours(look))
         for name in _others(look)
     }
     if found:
@@ -134,7 +140,8 @@ def _of_somebody_else(looks: Mapping[str, Look], mark: str) -> Iterator[str]:
 
 def _new_names(current: Mapping[str, Look], model: Mapping[str, Any], mark: str) -> Iterator[str]:
     """Return members and clusters whose name would change."""
-    for name in {_corosync.cluster_name(look["conf"]): None for look in current.values() if mark in look["conf"]}:
+    marked = [look["conf"] for look in current.values() if _corosync_owner.is_marked(look, mark)]
+    for name in dict.fromkeys(map(_corosync.cluster_name, marked)):
         if name != model["cluster"]:
             yield (
                 f"cloudvip_cluster = '{model['cluster']}': expected '{name}', the name of these nodes' cluster, which "

@@ -18,7 +18,7 @@ DOCUMENTATION:
       type: dict
       required: true
     mark:
-      description: A text that is in every C(corosync.conf) that the role P(cloudvip.ha.pacemaker#role) has written.
+      description: The text with which the role P(cloudvip.ha.pacemaker#role) marks its C(corosync.conf). Files of older versions are recognised too.
       type: str
       required: true
     leaving:
@@ -29,7 +29,7 @@ DOCUMENTATION:
 EXAMPLES: |
   - name: Show the reasons to refuse a run
     ansible.builtin.debug:
-      msg: "{{ (looks | cloudvip.ha.pacemaker_membership(model=cloudvip_model, mark='given up after token')).problems }}"
+      msg: "{{ (looks | cloudvip.ha.pacemaker_membership(model=cloudvip_model, mark='managed-by: cloudvip.ha.pacemaker')).problems }}"
     vars:
       looks: "{{ dict(cloudvip_nodes | zip(cloudvip_nodes | map('extract', hostvars, 'cluster'))) }}"
 RETURN:
@@ -54,6 +54,11 @@ RETURN:
         description: The nodes that the others have removed from the cluster.
         type: list
         elements: str
+      own:
+        description: The nodes whose corosync and Pacemaker the role has provably set up.
+        type: list
+        elements: str
+        version_added: "0.2.0"
       deciding:
         description: The nodes on which Pacemaker has VIP groups, and runs or starts at boot.
         type: list

@@ -50,9 +50,9 @@ argument_specs:
     version_added: "0.2.0"
     options: *main
   preflight:
-    short_description: Refuse to remove what a person has added to keepalived's configuration
+    short_description: Refuse to replace a keepalived of somebody else, or lines that a person has added
     description:
-      - Run it before anything is changed. The error lists the lines and says where to move them.
+      - Run it before anything is changed. It changes nothing itself. The error says what would be lost, and how to go on.
     author: The cloudvip authors
     version_added: "0.1.0"
     options:

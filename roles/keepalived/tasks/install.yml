@@ -1,4 +1,9 @@
 ---
+- name: Install | Read the present configuration, and refuse one of somebody else
+  ansible.builtin.include_tasks: inspect.yml
+  # Unless `tasks_from: preflight` has done so.
+  when: __keepalived_conf is not defined
+
 - name: Install | Install keepalived
   ansible.builtin.package:
     name: keepalived
@@ -26,11 +31,6 @@
 
 - name: Install | Write the units, and the directories for people's own lines
   ansible.builtin.import_tasks: files.yml
-
-- name: Install | Read the present configuration
-  ansible.builtin.include_tasks: read.yml
-  # Unless `tasks_from: preflight` has read it.
-  when: __keepalived_conf is not defined
 
 - name: Install | Save a configuration that this role has not written
   ansible.builtin.copy:

@@ -1,6 +1,6 @@
 ---
-- name: Preflight | Read the present configurations
-  ansible.builtin.import_tasks: read.yml
+- name: Preflight | Read the present configurations, and refuse those of somebody else
+  ansible.builtin.import_tasks: inspect.yml
 
 - name: Preflight | Refuse to remove lines that a person has added
   ansible.builtin.assert:

@@ -6,7 +6,7 @@
   ansible.builtin.import_tasks: retire.yml
 
 - name: Remove | Delete a configuration that is of this role
-  when: "'cloudvip-vrrp' in __keepalived_conf.stdout"
+  when: __keepalived_mark in __keepalived_conf.stdout_lines
   block:
     - name: Remove | List the directories for people's own lines
       ansible.builtin.find:

@@ -10,11 +10,15 @@
   ansible.builtin.meta: end_host
   when: keepalived_nodes | default(ansible_play_hosts) | difference(keepalived_absent_nodes | default([]) + ansible_play_hosts) | length > 0
 
+- name: Units | Read whose configuration keepalived has by now
+  ansible.builtin.import_tasks: read.yml
+
 - name: Units | Stop keepalived and keep it from starting
   ansible.builtin.systemd_service:
     name: keepalived.service
     enabled: false
     state: stopped
+  when: not __keepalived_foreign
 
 - name: Units | Remove the units
   cloudvip.ha.files:

@@ -45,8 +45,10 @@ __keepalived_first_groups: >-
 __keepalived_own_lines: >-
   {{ dict(__keepalived_present_nodes | zip(__keepalived_present_nodes | map('extract', hostvars, ['__keepalived_conf', 'stdout'])))
      | cloudvip.ha.keepalived_own_lines(lookup('ansible.builtin.file', role_path ~ '/templates/keepalived.conf' ~ '.j2')) }}
-# Whether keepalived.conf exists and this role has not written it.
-__keepalived_foreign: "{{ __keepalived_conf.rc == 0 and 'cloudvip-vrrp' not in __keepalived_conf.stdout }}"
+# A keepalived.conf with this line was written by this role. Never change it.
+__keepalived_mark: vrrp_script cloudvip_consumer {
+# Whether the node has a keepalived.conf of somebody else.
+__keepalived_foreign: "{{ __keepalived_conf.stdout | trim | length > 0 and __keepalived_mark not in __keepalived_conf.stdout_lines }}"
 
 # One file in each directory for people's own lines, because keepalived complains about an include that matches nothing.
 __keepalived_own_files: >-

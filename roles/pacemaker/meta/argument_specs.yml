@@ -5,9 +5,7 @@ argument_specs:
     description:
       - Run it before anything is changed, on all nodes of a cluster. It refuses nodes with different keys, a cluster that this role has not built, new
         names for members or the cluster, more new nodes than the quorum survives, and the loss of constraints that a person has written.
-      - If the others have removed a machine from the cluster, it stops the cluster's daemons on that machine, which can then join as a new node.
-        Does nothing to the other nodes.
-      - The other entry points run this one first if the run has not done so.
+      - It changes nothing. The other entry points run this one first if the run has not done so.
     author: The cloudvip authors
     version_added: "0.1.0"
     options:
@@ -40,6 +38,17 @@ argument_specs:
         default: ""
         no_log: true
         version_added: "0.2.0"
+  rejoin:
+    short_description: Stop the old cluster on a machine that the others have removed
+    description:
+      - The machine can then join as a new node. Does nothing to the other nodes. C(main) does this too, if the run has not.
+    author: The cloudvip authors
+    version_added: "0.2.0"
+    options:
+      pacemaker_model: *model
+      pacemaker_absent_nodes: *absent_nodes
+      pacemaker_shell: *shell
+      pacemaker_pcs_password: *pcs_password
   main:
     short_description: Build or change a Pacemaker cluster and its VIP resources
     description:
@@ -120,6 +129,14 @@ argument_specs:
       pacemaker_absent_nodes: *absent_nodes
       pacemaker_shell: *shell
       pacemaker_pcs_password: *pcs_password
+  leave:
+    short_description: Stop Pacemaker and corosync for good on a node that leaves the cluster
+    description:
+      - The other nodes take over what it still serves. Does nothing to a cluster that this role has not built.
+    author: The cloudvip authors
+    version_added: "0.2.0"
+    options:
+      pacemaker_model: *model
   remove:
     short_description: Stop Pacemaker and remove its configuration
     description:

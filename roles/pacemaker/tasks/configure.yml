@@ -23,7 +23,8 @@
   register: __pacemaker_written
   # Reload also if corosync runs with other values than the file has: an earlier run may have failed before the reload.
   changed_when: __pacemaker_written is changed or __pacemaker_needs_reload
-  notify: Pacemaker | Reload corosync
+  # A reload also restarts the daemon of the quorum device, so a changed comment causes none.
+  notify: "{{ ['Pacemaker | Reload corosync'] if __pacemaker_needs_reload or __pacemaker_has_new_settings else [] }}"
   # A file that this role has not written may hold a key.
   diff: "{{ ansible_diff_mode and not __pacemaker_foreign }}"
   when: __pacemaker_needs_conf

@@ -1,6 +1,10 @@
 ---
 # `main` leaves this file out if `__pacemaker_is_settled`, so each reason for a task here is a part of that variable.
 
+- name: Member | Prepare nodes that the cluster has removed to join again
+  ansible.builtin.include_tasks: outdated.yml
+  when: __pacemaker_membership.outdated | length > 0
+
 - name: Member | Give every node the cluster's key
   ansible.builtin.import_tasks: key.yml
 

@@ -11,8 +11,8 @@
   become: true
 
 # Most runs have none of it, and Ansible needs time for each task that it skips.
-- name: Preflight | Look at harmful changes, services, and nodes that are absent or were removed
+- name: Preflight | Look at harmful changes, services, and nodes that are absent
   ansible.builtin.include_tasks: preflight_rare.yml
   when: >-
-    (__pacemaker_membership.problems or __pacemaker_membership.outdated or pacemaker_model.services | default([])
+    (__pacemaker_membership.problems or pacemaker_model.services | default([])
      or pacemaker_model.nodes | intersect(pacemaker_absent_nodes)) is truthy

@@ -6,13 +6,13 @@
     quiet: true
   when: inventory_hostname == __pacemaker_present_nodes | first
 
+- name: Preflight_rare | Stop if another node of the cluster has failed
+  ansible.builtin.meta: end_host
+  when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
+
 - name: Preflight_rare | Refuse to leave out a node that the cluster still has
   ansible.builtin.include_tasks: absent.yml
   when: pacemaker_model.nodes | select('in', pacemaker_absent_nodes) | length > 0
-
-- name: Preflight_rare | Prepare nodes that the cluster has removed to join again
-  ansible.builtin.include_tasks: outdated.yml
-  when: __pacemaker_membership.outdated | length > 0
 
 - name: Preflight_rare | Refuse services that cannot run on a node
   ansible.builtin.include_tasks: units.yml

@@ -3,7 +3,7 @@
   ansible.builtin.import_tasks: retire.yml
 
 - name: Remove | Delete a configuration that is of this role
-  when: __pacemaker_mark in __pacemaker_state.conf or inventory_hostname in __pacemaker_membership.deciding
+  when: __pacemaker_is_own
   block:
     # `retire` only stops a cluster that has VIPs, and a first run may have broken off before.
     - name: Remove | Stop the daemons for good

@@ -28,9 +28,11 @@ __pacemaker_pcs_password: "{{ pacemaker_pcs_password | default('', true) | strin
 __pacemaker_pcs_hosts: >-
   {{ __pacemaker_present_nodes | zip(__pacemaker_present_nodes | map('extract', pacemaker_model.addresses) | map('regex_replace', '^', 'addr=')) | flatten }}
 
-# A corosync.conf with this text was written by this role.
-__pacemaker_mark: A node that dies silently is given up after token + consensus
-__pacemaker_foreign: "{{ __pacemaker_state.conf != '' and __pacemaker_mark not in __pacemaker_state.conf }}"
+# A corosync.conf with this text was written by this role. Never change it.
+__pacemaker_mark: "managed-by: cloudvip.ha.pacemaker"
+# Whether this role has built the node's cluster, and whether the node has a corosync.conf of somebody else.
+__pacemaker_is_own: "{{ inventory_hostname in __pacemaker_membership.own }}"
+__pacemaker_foreign: "{{ __pacemaker_state.conf != '' and not __pacemaker_is_own }}"
 
 # The host that decides when half of the nodes are lost. Empty if there is none.
 __pacemaker_quorum_device: "{{ pacemaker_model.quorum_device | default('') }}"
@@ -60,6 +62,10 @@ __pacemaker_is_settled: >-
   {{ __pacemaker_is_in_charge and not (__pacemaker_needs_key or __pacemaker_asks_device or __pacemaker_needs_conf or __pacemaker_needs_unit_files) }}
 __pacemaker_needs_key: "{{ __pacemaker_present_nodes is not subset(__pacemaker_members) }}"
 __pacemaker_needs_conf: "{{ __pacemaker_needs_reload or lookup('cloudvip.ha.template', 'corosync.conf.j2') != __pacemaker_state.conf }}"
+# Whether more than comments change in corosync.conf.
+__pacemaker_has_new_settings: >-
+  {{ (lookup('cloudvip.ha.template', 'corosync.conf.j2') | regex_replace('#.*', '')).split()
+     != (__pacemaker_state.conf | regex_replace('#.*', '')).split() }}
 __pacemaker_needs_unit_files: "{{ not __pacemaker_unit_files | cloudvip.ha.is_written(node_found | default({})) }}"
 __pacemaker_unit_files:
   - path: /etc/systemd/system/corosync.service.d/cloudvip.conf

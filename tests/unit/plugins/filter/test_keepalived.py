@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 from typing import Any
 
@@ -250,3 +251,19 @@ def test_what_a_person_has_added_is_named(after: str, added: str, named: str) ->
 
 def test_a_configuration_that_is_not_from_the_role_has_no_lines_of_it() -> None:
     assert keepalived_own_lines({"n1": "vrrp_instance VI_1 {\n  notify_master /x\n}\n"}, TEMPLATE) == []
+
+
+def test_a_line_that_the_template_no_longer_has_is_not_a_person_s() -> None:
+    assert keepalived_own_lines({"n1": WRITTEN}, TEMPLATE.replace("    dynamic_interfaces\n", "")) == []
+
+
+def test_each_line_of_the_template_is_recorded_for_later_versions() -> None:
+    """If this fails, add the line to EVER_WRITTEN."""
+    written = re.sub(r"{{.*?}}", "x", re.sub(r"{%.*?%}|{#.*?#}|{{ ansible_managed .*?}}", "", TEMPLATE))
+
+    assert "vrrp_script cloudvip_consumer {" in written.splitlines()
+    assert keepalived_own_lines({"n1": written}, "") == []
+
+
+def test_a_comment_that_names_us_makes_no_configuration_ours() -> None:
+    assert keepalived_own_lines({"n1": "# Not for cloudvip-vrrp\nvirtual_server 10.0.0.9 80 {\n}\n"}, TEMPLATE) == []

@@ -212,3 +212,62 @@ def test_our_fence_device_keeps_nobody_from_another_engine() -> None:
     looks = {node: look("n1", "n2", resources=[OURS, DEVICE]) for node in ("n1", "n2")}
 
     assert judge(looks, engine="keepalived")["problems"] == []
+
+
+def theirs(*, running: bool = True, enabled: bool = True, **more: Any) -> Look:
+    """A node of a corosync cluster without Pacemaker, as Proxmox has it."""
+    found = look("n1", "n2", running=running, cluster="hypervisors", key="p", resources=[])
+    found["conf"] = found["conf"].replace(MARK, "")
+    found["services"] = {
+        "corosync": {"state": "active" if running else "inactive", "enabled": enabled},
+        "pacemaker": {"state": "inactive", "enabled": False},
+    }
+    return {**found, **more}
+
+
+@pytest.mark.parametrize(
+    ("node", "said"),
+    [
+        pytest.param(theirs(), "(it runs; members: 192.0.2.11, 192.0.2.12)", id="it runs"),
+        pytest.param(theirs(enabled=False, key=""), "(it runs;", id="it was started by hand and has no key"),
+        pytest.param(theirs(running=False), "(it starts at boot;", id="it is enabled"),
+        pytest.param(theirs(resources=[THEIRS]), "resources: database)", id="it has resources"),
+        pytest.param(theirs(resources=[OURS]), "(it runs;", id="an old CIB of ours lies beside it"),
+    ],
+)
+def test_a_cluster_of_somebody_else_that_is_at_work_is_refused(node: Look, said: str) -> None:
+    (problem,) = judge({"n1": node, "n2": node, "n3": look("n3", "n4")})["problems"]
+
+    assert "n1, n2 are in the corosync cluster 'hypervisors'" in problem
+    assert said in problem
+    assert "set cloudvip_engine: keepalived" in problem
+
+
+@pytest.mark.parametrize("engine", ["keepalived", "external", "none"])
+def test_other_engines_and_teardown_leave_such_a_cluster_alone(engine: str) -> None:
+    found = judge({"n1": theirs(), "n2": theirs(resources=[OURS])}, engine)
+
+    assert (found["deciding"], found["problems"], found["own"]) == ([], [], [])
+
+
+def test_a_cluster_that_is_disabled_or_as_debian_ships_it_is_replaced() -> None:
+    shipped = {**look("node1@127.0.0.1", key="", resources=[]), "conf": "cluster_name: debian\nring0_addr: 127.0.0.1\n"}
+
+    assert judge({"n1": theirs(running=False, enabled=False, key=""), "n2": shipped})["problems"] == []
+
+
+@pytest.mark.parametrize(
+    ("comment", "resources"),
+    [
+        pytest.param("A node that dies silently is given up after token + consensus", [], id="an older version"),
+        pytest.param("", [OURS], id="pcs has dropped the comments"),
+    ],
+)
+def test_a_cluster_of_ours_is_recognised_without_the_mark(comment: str, resources: list[Look]) -> None:
+    member = look("n1", "n2", resources=resources)
+    member["conf"] = member["conf"].replace("# " + MARK, comment and f"# {comment}")
+    model = {"engine": "pacemaker", "cluster": "web", "addresses": {n: ADDRESSES[n] for n in ("n1", "n2")}}
+
+    found = pacemaker_membership({"n1": member, "n2": member}, {**model, "groups": [{"name": "main"}]}, "new mark")
+
+    assert (found["own"], found["problems"]) == (["n1", "n2"], [])

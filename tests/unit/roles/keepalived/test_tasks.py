@@ -144,10 +144,50 @@ def test_a_keepalived_of_somebody_else_is_left_alone(nodes: Nodes) -> None:
     assert nodes.calls() == []
 
 
+THEIRS = """vrrp_instance dns {
+    authentication {
+        auth_pass hush
+    }
+    virtual_ipaddress {
+        10.0.0.53/24
+    }
+}
+"""
+
+
+@pytest.mark.parametrize("entry", ["preflight", "install"])
+def test_a_keepalived_of_somebody_else_that_runs_is_refused(nodes: Nodes, entry: str) -> None:
+    (nodes.root / "vr2/running/keepalived.service").touch()
+    (nodes.root / "vr2/etc/keepalived/keepalived.conf").write_text(THEIRS)
+
+    good, changed, output = nodes.play(
+        "keepalived", entry, keepalived_nodes=list(NAMES), node_found={"packages": ["keepalived"]}
+    )
+
+    assert (good, changed, nodes.calls()) == (False, 0, []), output
+    assert "but one runs here. It serves:\n  vrrp_instance dns: 10.0.0.53/24\n" in output
+    assert "hush" not in output
+
+
+def test_a_keepalived_that_has_got_a_person_s_configuration_since_goes_on_running(nodes: Nodes) -> None:
+    nodes.run("keepalived.service")
+    for name in NAMES:
+        (nodes.root / name / "etc/systemd/system").mkdir(parents=True)
+        (nodes.root / name / "etc/systemd/system/cloudvip-vrrp.service").write_text("ours\n")
+        (nodes.root / name / "etc/keepalived/keepalived.conf").write_text(THEIRS)
+
+    good, _, output = nodes.play("keepalived", "retire")
+
+    assert good, output
+    assert [call for call in nodes.calls() if "keepalived" in call] == []
+
+
 def test_lines_that_a_person_has_added_to_the_configuration_end_the_run_before_it_begins(nodes: Nodes) -> None:
     path = nodes.root / "vr2/etc/keepalived/keepalived.conf"
     own = ("notify_master /usr/local/bin/up", "notify_backup /usr/local/bin/down")
-    edited = "\n".join(("# For cloudvip-vrrp.service", "vrrp_instance main {", "    state BACKUP", *own, "}", ""))
+    edited = "\n".join(
+        ("vrrp_script cloudvip_consumer {", "}", "vrrp_instance main {", "    state BACKUP", *own, "}", "")
+    )
     path.write_text(edited)
 
     good, changed, output = nodes.play("keepalived", "preflight", keepalived_nodes=list(NAMES))

@@ -10,11 +10,12 @@ import pytest
 from tests.unit.roles.fake_nodes import Nodes
 
 NAMES = ("vr1", "vr2")
+ADDRESSES = {"vr1": "192.0.2.11", "vr2": "192.0.2.12"}
 MODEL = {
     "engine": "pacemaker",
     "cluster": "web",
     "nodes": list(NAMES),
-    "addresses": {"vr1": "192.0.2.11", "vr2": "192.0.2.12"},
+    "addresses": ADDRESSES,
     "groups": [{"name": "main"}],
 }
 STOPPED = [f"{name} systemctl stop {unit}.service" for name in NAMES for unit in ("pacemaker", "corosync")]
@@ -61,6 +62,7 @@ def test_only_the_cluster_of_a_new_node_is_stopped(nodes: Nodes) -> None:
 THEIRS = '<primitive id="database" class="systemd" type="postgresql"/>'
 OURS = '<primitive id="cloudvip-main" class="ocf" provider="cloudvip" type="vips"/>'
 FOREIGN = "nodelist {\n  node {\n    ring0_addr: 10.0.0.11\n    name: a\n    nodeid: 1\n  }\n}\n"
+SHIPPED = FOREIGN.replace("10.0.0.11", "127.0.0.1")
 
 
 def build(nodes: Nodes, *primitives: str, conf: str = FOREIGN, key: bytes = b"") -> None:
@@ -75,20 +77,28 @@ def build(nodes: Nodes, *primitives: str, conf: str = FOREIGN, key: bytes = b"")
             (nodes.root / name / "etc/corosync/authkey").write_bytes(key)
 
 
-@pytest.mark.parametrize(("primitives", "key"), [((OURS, THEIRS), b""), ((THEIRS,), b"made by pcs")])
-def test_a_cluster_of_somebody_else_is_not_ended(nodes: Nodes, primitives: tuple[str, ...], key: bytes) -> None:
+@pytest.mark.parametrize(
+    ("primitives", "key", "said"),
+    [
+        ((OURS, THEIRS), b"", "cib.xml has the resources database: expected none"),
+        ((THEIRS,), b"made by pcs", "(it runs; members: 10.0.0.11; Pacemaker's resources: database)"),
+        ((), b"", "vr1, vr2 are in a corosync cluster (it runs; members: 10.0.0.11)"),
+    ],
+)
+def test_a_cluster_of_somebody_else_is_not_ended(
+    nodes: Nodes, primitives: tuple[str, ...], key: bytes, said: str
+) -> None:
     build(nodes, *primitives, key=key)
 
     good, changed, output = nodes.play("pacemaker", "preflight", "key", cloudvip_nodes=NAMES, cloudvip_model=MODEL)
 
     assert (good, changed, nodes.calls()) == (False, 0, [])
-    assert "cib.xml has the resources database: expected none" in output
-    assert "stop pacemaker and corosync and remove" in output
+    assert said in output
 
 
 @pytest.mark.parametrize(
     ("primitives", "conf"),
-    [((), FOREIGN), ((OURS,), FOREIGN), ((THEIRS,), "# A node that dies silently is given up after token + consensus")],
+    [((), SHIPPED), ((OURS,), FOREIGN), ((THEIRS,), "# A node that dies silently is given up after token + consensus")],
 )
 def test_one_that_decides_about_nothing_or_has_lost_its_key_is_ended(
     nodes: Nodes, primitives: tuple[str, ...], conf: str
@@ -106,7 +116,7 @@ def test_one_whose_file_pcs_has_written_anew_stays_as_it_is(nodes: Nodes) -> Non
 
 
 def test_its_configuration_is_kept_once(nodes: Nodes) -> None:
-    build(nodes)
+    build(nodes, conf=SHIPPED)
     inputs = {"cloudvip_nodes": NAMES, "cloudvip_model": MODEL}
     for _ in range(2):
         good, changed, output = nodes.play("pacemaker", "preflight", "key", "configure", **inputs)
@@ -117,5 +127,29 @@ def test_its_configuration_is_kept_once(nodes: Nodes) -> None:
 
     nodes.play("pacemaker", "preflight", "key", "configure", **inputs)
 
-    assert kept.read_text() == FOREIGN
+    assert kept.read_text() == SHIPPED
     assert kept.stat().st_mode & 0o777 == 0o600
+
+
+def test_only_the_step_after_the_preflight_stops_a_node_that_the_others_have_removed(nodes: Nodes) -> None:
+    members = [f"node {{\n name: {n}\n nodeid: {a[-1]}\n ring0_addr: {a}\n}}\n" for n, a in ADDRESSES.items()]
+    build(nodes, OURS, conf="".join(members), key=b"of the cluster")
+    (nodes.root / "vr1/etc/corosync/corosync.conf").write_text(members[0] + members[1].replace("2", "3"))
+    inputs = {"cloudvip_nodes": NAMES, "cloudvip_model": MODEL}
+
+    good, changed, output = nodes.play("pacemaker", "preflight", **inputs)
+    assert (good, changed, nodes.calls()) == (True, 0, []), output
+
+    good, _, output = nodes.play("pacemaker", "rejoin", **inputs)
+    assert (good, nodes.calls()) == (True, STOPPED[2:]), output
+    assert (nodes.root / "vr2/var/lib/pacemaker/outdated/authkey").exists()
+
+
+def test_a_leaving_node_stops_only_a_cluster_of_ours(nodes: Nodes) -> None:
+    build(nodes, key=b"of the hypervisors")
+    (nodes.root / "vr2/etc/corosync/corosync.conf").write_text("# managed-by: cloudvip.ha.pacemaker\n")
+
+    good, _, output = nodes.play("pacemaker", "leave", cloudvip_model={**MODEL, "engine": "none"})
+
+    assert good, output
+    assert [call for call in nodes.calls() if " stop " in call] == STOPPED[2:]

@@ -40,6 +40,11 @@ def test_the_daemons_run_while_the_cluster_has_a_device(tmp_path: Path) -> None:
     assert {f"{name} systemctl start corosync-qdevice.service" for name in NAMES} <= set(calls)
     assert play(nodes, quorum_device="localhost") == (0, [])
 
+    # As an older version has written it: only comments differ, so nothing is reloaded or restarted.
+    for conf in tmp_path.glob("n?/etc/corosync/corosync.conf"):
+        conf.write_text(conf.read_text().replace("# managed-by: cloudvip.ha.pacemaker\n", ""))
+    assert play(nodes, quorum_device="localhost") == (len(NAMES), [])
+
     _, calls = play(nodes)
     assert calls[0] == RELOAD
     assert {f"{name} systemctl stop corosync-qdevice.service" for name in NAMES} <= set(calls)

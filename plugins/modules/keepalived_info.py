@@ -1,0 +1,129 @@
+#!/usr/bin/python
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Module keepalived_info; see DOCUMENTATION."""
+
+DOCUMENTATION = r"""
+module: keepalived_info
+short_description: Find out whether a node's keepalived is at work, and what it serves
+version_added: "0.2.0"
+author: The cloudvip authors
+description:
+  - This module is internal to the collection's roles, and may change in any release.
+  - Reads the configuration with the files that it includes, and returns none of its passwords. Needs root.
+extends_documentation_fragment: cloudvip.ha.attributes.info
+options:
+  conf:
+    description: The file with keepalived's configuration.
+    type: path
+    required: true
+  consumer:
+    description: The file of the unit that the role P(cloudvip.ha.keepalived#role) installs beside keepalived.
+    type: path
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: See what keepalived serves
+  cloudvip.ha.keepalived_info:
+    conf: /etc/keepalived/keepalived.conf
+    consumer: /etc/systemd/system/cloudvip-vrrp.service
+  register: keepalived
+"""
+
+RETURN = r"""
+work:
+  description:
+    - V(runs), or V(starts at boot) if it is only enabled and configured. Otherwise empty.
+    - Also empty if the role has set keepalived up, and its configuration is lost.
+  returned: success
+  type: str
+serves:
+  description: Each VRRP instance with its addresses, and each virtual server.
+  returned: success
+  type: list
+  elements: str
+  sample: ["vrrp_instance dns: 10.20.1.53/24", "virtual_server 10.20.1.80 443"]
+"""
+
+import glob
+import os
+import re
+from typing import Dict, Iterator, List, Set
+
+from ansible.module_utils.basic import AnsibleModule
+
+# A keepalived that somebody has started without systemd writes it too.
+PID_FILE = "/run/keepalived.pid"
+_ADDRESS_BLOCKS = ("virtual_ipaddress", "virtual_ipaddress_excluded")
+
+
+def read(path: str) -> str:
+    """Return the text of a file. Empty if it cannot be read."""
+    try:
+        with open(path, encoding="utf-8", errors="replace") as file:
+            return file.read()
+    except OSError:
+        return ""
+
+
+def statements(path: str, seen: Set[str]) -> Iterator[List[str]]:
+    """Return the words of each statement of a file and of those that it includes. A brace is a statement."""
+    if os.path.realpath(path) in seen:
+        return
+    seen.add(os.path.realpath(path))
+    for line in read(path).splitlines():
+        for part in re.split(r"([{}])", re.sub(r'"[^"]*"|[#!].*', "", line)):
+            words = part.split()
+            if len(words) == 2 and re.fullmatch(r"include[rmwba]?", words[0]):
+                for included in sorted(glob.glob(os.path.join(os.path.dirname(path), words[1]))):
+                    yield from statements(included, seen)
+            elif words:
+                yield words
+
+
+def served(conf: str) -> List[str]:
+    """Return each VRRP instance with its addresses, and each virtual server."""
+    found: Dict[str, List[str]] = {}
+    blocks: List[str] = []
+    before = ""
+    for words in statements(conf, set()):
+        if words == ["{"]:
+            blocks.append(before)
+        elif words == ["}"]:
+            del blocks[-1:]
+        elif not blocks and words[0] in ("vrrp_instance", "virtual_server"):
+            found[" ".join(words)] = []
+        elif len(blocks) == 2 and blocks[0] in found and blocks[1] in _ADDRESS_BLOCKS:
+            found[blocks[0]].append(words[0])
+        before = " ".join(words)
+    return [f"{name}: {', '.join(addresses)}" if addresses else name for name, addresses in found.items()]
+
+
+def work(shown: str, is_configured: bool) -> str:
+    """Say in which way keepalived is at work, from the output of ``systemctl show``."""
+    state = dict(line.split("=", 1) for line in shown.splitlines() if "=" in line)
+    has_process = read(f"/proc/{read(PID_FILE).strip() or 0}/comm").strip() == "keepalived"
+    if has_process or state["ActiveState"] in ("active", "activating", "reloading"):
+        return "runs"
+    return "starts at boot" if is_configured and state["UnitFileState"].startswith("enabled") else ""
+
+
+def main() -> None:
+    """Run the module."""
+    module = AnsibleModule(
+        argument_spec={"conf": {"type": "path", "required": True}, "consumer": {"type": "path", "required": True}},
+        supports_check_mode=True,
+    )
+    systemctl = module.get_bin_path("systemctl", required=True)
+    argv = [systemctl, "show", "--property=ActiveState", "--property=UnitFileState", "keepalived.service"]
+    shown = module.run_command(argv, check_rc=True, environ_update={"LC_ALL": "C"})[1]
+    is_configured = any(statements(module.params["conf"], set()))
+    is_lost = not is_configured and os.path.exists(module.params["consumer"])
+    module.exit_json(
+        changed=False, work="" if is_lost else work(shown, is_configured), serves=served(module.params["conf"])
+    )
+
+
+if __name__ == "__main__":
+    main()
