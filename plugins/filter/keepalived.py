@@ -65,9 +65,10 @@ def _instance(
 ) -> dict[str, Any]:
     # In check mode, the interfaces of new PODs are missing.
     bound = [vip["bindings"][node] for vip in group["vips"] if node in vip["bindings"]]
-    macs = {binding["interface"]: binding["mac"].lower() for binding in bound}
+    interfaces = dict.fromkeys(binding["interface"] for binding in bound)
     # A master also needs these interfaces. keepalived always tracks the one on which it sends adverts.
-    tracked = [interface for interface in macs if interface != shared["interface"]]
+    tracked = [interface for interface in interfaces if interface != shared["interface"]]
+    definitions = _definitions(model, node)
     return {
         **shared,
         "name": group["name"],
@@ -76,9 +77,23 @@ def _instance(
         "tracked": tracked,
         "definitions": {
             shared["interface"]: f"$address_{shared['source'].replace('.', '_')}",
-            **{interface: f"$mac_{macs[interface].replace(':', '')}" for interface in tracked},
+            **{interface: definitions[interface] for interface in tracked},
         },
         "marker": f"192.0.2.{group['virtual_router_id']}/32",
+    }
+
+
+def _definitions(model: Mapping[str, Any], node: str) -> dict[str, str]:
+    """Return what the configuration calls each interface with VIPs, so that it is found again under another name."""
+    vips = (vip for group in model["groups"] for vip in group["vips"] if node in vip["bindings"])
+    bound = {vip["bindings"][node]["interface"]: vip["bindings"][node] for vip in vips}
+    macs = [binding["mac"] for binding in bound.values()]
+    # The VLANs of an interface share its MAC address, and only their own addresses tell them apart.
+    return {
+        interface: f"$mac_{binding['mac'].lower().replace(':', '')}"
+        if macs.count(binding["mac"]) == 1
+        else f"$address_{binding['primary'].replace('.', '_')}"
+        for interface, binding in bound.items()
     }
 
 

@@ -138,6 +138,18 @@ def test_a_master_needs_the_interfaces_of_all_its_vips() -> None:
     assert (found["interface"], found["tracked"]) == ("ens3", ["ens5", "ens6"])
 
 
+def test_vlans_that_share_a_mac_address_are_tracked_each_by_itself() -> None:
+    wanted = model()
+    wanted["groups"][0]["vips"] = [
+        {"bindings": {"vr1": {"interface": f"ens3.{tag}", "mac": "02:00:17:00:00:03", "primary": f"10.0.{tag}.11"}}}
+        for tag in (5, 6)
+    ]
+
+    found = instance(wanted)
+
+    assert [found["definitions"][name] for name in found["tracked"]] == ["$address_10_0_5_11", "$address_10_0_6_11"]
+
+
 def test_a_vnic_that_is_yet_to_be_attached_is_not_tracked() -> None:
     wanted = model()
     for vip in wanted["groups"][0]["vips"]:

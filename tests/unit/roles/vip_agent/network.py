@@ -35,6 +35,19 @@ done
 echo ready
 exec sleep infinity
 """
+# What a VLAN is to a machine: an interface in another network that has the MAC address of the first one.
+VLAN = """
+set -e
+ip link add br1 type bridge mcast_snooping 0
+ip link set br1 up
+for n in 1 2 3; do
+  ip link add tagged$n type veth peer name vlan3 address 02:00:00:00:00:0$n netns n$n
+  ip link set tagged$n master br1 up
+  ip -n n$n link set vlan3 up
+  ip -n n$n address add 10.0.3.$n/24 dev vlan3
+done
+"""
+IN_VLAN = "10.0.3.50"
 # The command, or with `vips` the cluster's agent, with everything of one node in a directory.
 PROGRAM = """
 import os, sys
@@ -86,6 +99,16 @@ class Network:
             "nodes": {mac(name): name for name in NODES},
         }  # fmt: skip
         (self.directory / node / "config.json").write_text(json.dumps(data))
+
+    def add_vlan(self) -> None:
+        """Connect the nodes and the client to a VLAN, and give the group a VIP there."""
+        subprocess.run([*self._enter, "sh", "-c", VLAN], check=True)
+        for node in NODES:
+            file = self.directory / node / "config.json"
+            data = json.loads(file.read_text())
+            vip = {"name": "dmz", "address": IN_VLAN, "prefix": 24, "interface": "vlan3", "mac": mac(node)}
+            data["groups"]["main"]["vips"].append(vip)
+            file.write_text(json.dumps(data))
 
     def argv(self, machine: str, *argv: str) -> list[str]:
         """What runs a program on a machine."""

@@ -292,7 +292,7 @@ def _interfaces(mover: Mover, options: argparse.Namespace, output: TextIO) -> in
         return 0
     current = interfaces.read()
     for interface in desired:
-        link = current.link(interface.mac)
+        link = current.link(interface)
         name, vips = link.name if link else interface.mac, ", ".join(interface.vips)
         what = (
             f"{interface.address}/{interface.prefix}, table" if interface.mtu else "configured by something else, table"

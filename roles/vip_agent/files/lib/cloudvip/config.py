@@ -153,13 +153,13 @@ def _address(reader: Reader) -> str:
         raise reader.error("address", _ADDRESS) from None
 
 
-def _vip(reader: Reader) -> Vip:
+def _vip(reader: Reader, by_mac: bool) -> Vip:
     address = _address(reader)
     reader.text("name", _is_text, "a name")
     reader.number("prefix", 1, 128 if ":" in address else 32)
     reader.text("interface", _is_text, "the name of an interface")
     reader.text("mac", is_mac, "a MAC address in lower case such as 02:00:17:aa:bb:cc")
-    return Vip.read(dict(reader.values(), address=address))
+    return Vip.read(dict(reader.values(), address=address, by_mac=by_mac))
 
 
 def parse(data: Any, where: str) -> Config:
@@ -167,7 +167,7 @@ def parse(data: Any, where: str) -> Config:
     top = Reader(data, where)
     top.number("version", _VERSION, _VERSION)
     # Imported here, because that needs the model of this file's groups, and a health check needs neither.
-    from cloudvip.clouds import DRIVERS, EXCLUSIVE
+    from cloudvip.clouds import BY_MAC, DRIVERS, EXCLUSIVE
 
     cloud = top.text("cloud", lambda value: value in DRIVERS, "one of: " + ", ".join(DRIVERS))
     groups = top.object("groups")
@@ -177,7 +177,7 @@ def parse(data: Any, where: str) -> Config:
             raise ConfigError(f"{where}.groups: {name!r}: expected letters, digits, '.', '_' or '-'")
         group = groups.object(name)
         revision = group.text("revision", _is_text, "a text")
-        parsed[name] = Group(name, revision, tuple(_vip(vip) for vip in group.objects("vips")))
+        parsed[name] = Group(name, revision, tuple(_vip(vip, cloud in BY_MAC) for vip in group.objects("vips")))
     # A configuration written by an earlier version has none.
     routers = top.object("vrrp") if "vrrp" in top.names() else Reader({}, where)
     vrrp = {name: routers.number(name, 1, 255) for name in routers.names()}

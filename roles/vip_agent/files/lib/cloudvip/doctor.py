@@ -85,7 +85,7 @@ def _interface(node: Node, vip: Vip) -> Iterator[Finding]:
     interface = find(node.interfaces, vip)
     name = interface.name if interface else vip.interface
     if interface is None:
-        yield failure(name, f"no interface has the MAC address {vip.mac}", f"attach it, or {PLAYBOOK}")
+        yield failure(name, vip.missing, f"attach it, or {PLAYBOOK}")
         return
     if not interface.carrier:
         yield failure(name, "no carrier", f"ip link set {name} up; is it attached?")

@@ -57,7 +57,7 @@ def failure(subject: str, text: str, remedy: str, temporary: bool = False) -> Fi
 class Node:
     """This node as the looks know it. Some of them write down here what later ones need.
 
-    by_interface: one VIP for each interface, by its MAC address, stands for the others there. primary: the addresses
+    by_interface: one VIP for each interface, by its name, stands for the others there. primary: the addresses
     that the cloud has given to the node itself. held: who has each VIP, by its address; empty until somebody has asked.
     """
 
@@ -69,7 +69,7 @@ class Node:
         self.vips: List[Vip] = [vip for group in config.groups.values() for vip in group.vips]
         self.by_interface: Dict[str, Vip] = {}
         for vip in self.vips:
-            self.by_interface.setdefault(vip.mac, vip)
+            self.by_interface.setdefault(vip.interface, vip)
         self.interfaces: List[Interface] = []
         self.primary: Set[str] = set()
         self.held: Dict[str, Location] = {}

@@ -124,9 +124,11 @@ class Current(NamedTuple):
     routes: FrozenSet[Route]
     rules: FrozenSet[Rule]
 
-    def link(self, mac: str) -> Optional[Link]:
-        """The interface with that MAC address."""
-        return min((link for link in self.links if link.mac == mac), key=lambda link: link.member, default=None)
+    def link(self, interface: VipInterface) -> Optional[Link]:
+        """The link with the interface's MAC address; of a VLAN and its parent, the one with its address too."""
+        own = (interface.address, interface.prefix)
+        alike = (link for link in self.links if link.mac == interface.mac)
+        return min(alike, key=lambda link: (own not in link.addresses, link.member), default=None)
 
 
 def _routes(interface: VipInterface, name: str) -> List[Route]:
@@ -180,7 +182,7 @@ def plan(desired: Sequence[VipInterface], current: Current) -> List[str]:
         if link.group == ("default" if link.mac in known else _GROUP)
     ]
     for interface in desired:
-        link = current.link(interface.mac)
+        link = current.link(interface)
         if link is None:
             continue
         if interface.mtu:
@@ -220,7 +222,7 @@ def absent(desired: Sequence[VipInterface], current: Current) -> List[str]:
     """For each interface that is not there yet, that it is not. Without VIPs, those that others configure may lack."""
     problems = []
     for interface in desired:
-        link = current.link(interface.mac)
+        link = current.link(interface)
         if not (interface.vips or interface.mtu):
             continue
         if link is None:

@@ -49,9 +49,10 @@ class Outcome(enum.Enum):
 
 
 class Vip(NamedTuple):
-    """One VIP as this node serves it. `mac` finds the interface; `interface` is the name it had when configured.
+    """One VIP as this node serves it. `interface` is the name that its interface had when it was configured.
 
-    cloud: what its cloud knows it by. Only the cloud's driver looks inside.
+    cloud: what its cloud knows it by. Only the cloud's driver looks inside. by_mac: whether `mac` alone identifies the
+    interface, as it does in a cloud. On an ordinary host, a VLAN has the MAC address of its parent.
     """
 
     name: str
@@ -60,17 +61,26 @@ class Vip(NamedTuple):
     interface: str
     mac: str
     cloud: Mapping[str, Any] = MappingProxyType({})
+    by_mac: bool = True
 
     @classmethod
     def read(cls, data: Mapping[str, Any]) -> "Vip":
         """A VIP as files have it: all that is not the model's stands beside it, and is the cloud's. Raises KeyError."""
         cloud = {key: value for key, value in data.items() if key not in cls._fields}
         known = data["name"], data["address"], data["prefix"], data["interface"], data["mac"]
-        return cls(*known, MappingProxyType(cloud))
+        # A claim of an earlier version lacks `by_mac`.
+        return cls(*known, MappingProxyType(cloud), bool(data.get("by_mac", cloud)))
 
     def flat(self) -> Dict[str, Any]:
         """The reverse of read()."""
-        return dict(zip(self._fields[:-1], self), **self.cloud)
+        return dict({key: value for key, value in zip(self._fields, self) if key != "cloud"}, **self.cloud)
+
+    @property
+    def missing(self) -> str:
+        """What to say when its interface is not found."""
+        if self.by_mac:
+            return f"no interface has the MAC address {self.mac} ({self.interface})"
+        return f"the interface {self.interface} has gone, or no longer has the MAC address {self.mac}"
 
     @property
     def ipv6(self) -> bool:
@@ -148,7 +158,7 @@ def _link_fault(sighting: Sighting) -> str:
     """Why the VIP's interface cannot carry it, or an empty string. An unknown state is not a fault."""
     vip = sighting.vip
     if sighting.link is Link.MISSING:
-        return f"{vip.address}: no interface has the MAC address {vip.mac} ({vip.interface}); is it attached?"
+        return f"{vip.address}: {vip.missing}; is it attached?"
     if sighting.link is Link.NO_CARRIER:
         return f"{vip.address}: interface {vip.interface} has no carrier; is it up?"
     return ""

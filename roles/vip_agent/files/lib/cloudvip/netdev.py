@@ -54,14 +54,32 @@ def _addresses(entries: Sequence[Any]) -> Dict[str, Tuple[int, ...]]:
 
 
 def find(interfaces: Iterable[Interface], vip: Vip) -> Optional[Interface]:
-    """The interface of a VIP: the one with its MAC address, whatever its name is today.
+    """The interface of a VIP, whatever its name is today; None if it has gone.
 
-    A VLAN, a bridge or a bond shares its MAC address with what it stands on: then the configured name decides, and
-    failing that the one that is not just a port.
+    A VLAN, a bridge or a bond shares its MAC address with what it stands on. In a cloud they are all in one network, so
+    the configured name decides, and failing that the one that is not just a port. On an ordinary host they are not: the
+    interface has to be in the VIP's subnet or, while none is, have the configured name.
     """
     candidates = [i for i in interfaces if i.mac == vip.mac]
     candidates.sort(key=lambda i: (i.name != vip.interface, i.member))
-    return candidates[0] if candidates else None
+    if not candidates:
+        return None
+    named = candidates[0] if candidates[0].name == vip.interface else None
+    if vip.by_mac or (named and len(candidates) == 1):
+        return candidates[0]
+    return next((i for i in candidates if _is_in_subnet(i, vip)), named)
+
+
+def _is_in_subnet(interface: Interface, vip: Vip) -> bool:
+    """Whether an interface has an address of its own in the subnet of a VIP."""
+    # Imported here: most monitors do without it, and they run every few seconds.
+    import ipaddress
+
+    subnet = ipaddress.ip_network((vip.address, vip.prefix), strict=False)
+    return any(
+        vip.prefix in prefixes and address != vip.address and ipaddress.ip_address(address) in subnet
+        for address, prefixes in interface.addresses.items()
+    )
 
 
 def sight(interfaces: Optional[Sequence[Interface]], vip: Vip) -> Tuple[Truth, Link]:
@@ -118,7 +136,7 @@ class Netdev(Ip):
         for vip in add:
             interface = find(interfaces, vip)
             if interface is None:
-                raise NetdevError(f"no interface has the MAC address {vip.mac} ({vip.interface})")
+                raise NetdevError(vip.missing)
             lines += self._removals([i for i in interfaces if i is not interface], [vip])
             # With the longest prefix it is an address and nothing else: no route to the subnet, never chosen as a
             # source, and never the primary one whose removal takes the others of its subnet along. IPv6 needs more for

@@ -120,11 +120,14 @@ def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = IN
     with open(keepalived, encoding="utf-8") as stream:
         definitions = _DEFINITION.findall(stream.read())
     interfaces = mover.netdev.read()
-    vips = {vip.mac.replace(":", ""): vip for group in mover.config().groups.values() for vip in group.vips}
+    vips = [vip for group in mover.config().groups.values() for vip in group.vips]
     lines = []
     for kind, value, before in definitions:
         if kind == "mac":
-            found = find(interfaces, vips[value]) if value in vips else None
+            # A VLAN has the MAC address of its parent, so the configured name decides between their VIPs.
+            alike = [vip for vip in vips if vip.mac.replace(":", "") == value]
+            meant = [vip for vip in alike if vip.interface == before] or alike
+            found = find(interfaces, meant[0]) if meant else None
         else:
             found = next((i for i in interfaces if value.replace("_", ".") in i.addresses), None)
         if found and found.name != before:

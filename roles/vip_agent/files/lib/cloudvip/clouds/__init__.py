@@ -111,6 +111,8 @@ def _l2(config: "Config", state: State, clock: Clock) -> Driver:
 DRIVERS = {"oci": _oci, "openstack": _l2, "none": _l2}
 # Those that deliver an address to one node only, whatever several of them believe. Elsewhere two can answer for it.
 EXCLUSIVE = ("oci",)
+# Those that give each interface a MAC address of its own.
+BY_MAC = ("oci", "openstack")
 
 
 def connect(config: "Config", state: State, clock: Clock) -> Driver:

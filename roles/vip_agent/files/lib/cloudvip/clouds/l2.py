@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Callable, Collection, Dict, Iterator, Lis
 
 from cloudvip.clock import Clock, Deadline
 from cloudvip.clouds import Assigned, Driver, Location
-from cloudvip.clouds.neighbours import Heard, Question, announce, ask, mac_of
+from cloudvip.clouds.neighbours import Heard, Question, announce, ask
 from cloudvip.config import Config
 from cloudvip.model import Truth, Vip
 from cloudvip.netdev import Interface, Netdev, NetdevError, find
@@ -149,32 +149,31 @@ class L2(Driver):
 
     def announce(self, vips: Sequence[Vip], held: Callable[[], Collection[str]], seconds: float) -> None:
         """Tell the neighbours that this node has the VIPs, at once and again for so many seconds."""
+        vips = self._where_they_are(vips)
         self._tell(vips)
         if seconds:
             # What cannot be repeated has been said once.
             with contextlib.suppress(OSError):
                 _detach(lambda: self._repeat(vips, held, seconds))
 
+    def _where_they_are(self, vips: Sequence[Vip]) -> Sequence[Vip]:
+        """The VIPs that have an interface, each with the name that the kernel has for it now."""
+        try:
+            interfaces = self._netdev.read()
+        except NetdevError:
+            return vips
+        links = ((vip, find(interfaces, vip)) for vip in vips)
+        return [vip._replace(interface=link.name) for vip, link in links if link]
+
     def _tell(self, vips: Sequence[Vip]) -> None:
-        names = {mac: self._interface(vip) for mac, vip in {vip.mac: vip for vip in vips}.items()}
         for vip in vips:
             try:
-                announce(names[vip.mac], vip.mac, vip.address, self._router)
+                announce(vip.interface, vip.mac, vip.address, self._router)
             except PermissionError:
                 raise
             except OSError:
                 # An interface that is gone or down is the next monitor's business.
                 continue
-
-    def _interface(self, vip: Vip) -> str:
-        """What the kernel calls the VIP's interface now."""
-        with contextlib.suppress(OSError):
-            if mac_of(vip.interface) == vip.mac:
-                return vip.interface
-        with contextlib.suppress(NetdevError):
-            found = find(self._netdev.read(), vip)
-            return found.name if found else vip.interface
-        return vip.interface
 
     def _repeat(self, vips: Sequence[Vip], held: Callable[[], Collection[str]], seconds: float) -> None:
         """Announce the VIPs again while this node has them: for so long, and longer if another node answers too."""

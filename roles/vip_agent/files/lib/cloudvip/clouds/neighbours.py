@@ -59,13 +59,6 @@ def _arp(operation: int, mac: bytes, sender: bytes, target_mac: bytes, target: b
     return (head + mac + sender + target_mac + target).ljust(_SHORTEST, b"\0")
 
 
-def mac_of(interface: str) -> str:
-    """The MAC address of an interface. Raises OSError."""
-    with socket.socket(socket.AF_PACKET, socket.SOCK_RAW) as link:
-        link.bind((interface, 0))
-        return _text(link.getsockname()[4])
-
-
 def announce(interface: str, mac: str, address: str, router: bool) -> None:
     """Tell all devices of a network that this node has an address now. Raises OSError."""
     own = _packed(mac)

@@ -1,0 +1,130 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Interfaces that share a MAC address, as a VLAN and its parent do."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from cloudvip import config
+from cloudvip.interfaces import Current, Link, VipInterface, plan
+from cloudvip.netdev import Interface, find
+from cloudvip.vrrp import name_interfaces
+
+from tests.unit.roles.vip_agent.conftest import Bench
+from tests.unit.roles.vip_agent.network import IN_VLAN, VIP, VIP6, Network, network
+from tests.unit.roles.vip_agent.test_l2 import RUNNING, until
+
+MAC = "02:00:00:00:00:01"
+INSIDE = {"name": "web", "address": VIP, "prefix": 24, "interface": "eth0", "mac": MAC}
+DMZ = {"name": "dmz", "address": IN_VLAN, "prefix": 24, "interface": "vlan3", "mac": MAC}
+
+
+@pytest.fixture
+def net(tmp_path: Path) -> Iterator[Network]:
+    with network(tmp_path) as machines:
+        machines.add_vlan()
+        yield machines
+        machines.silence()
+
+
+def settings(cloud: str, *vips: dict[str, object]) -> dict[str, object]:
+    return {"version": 1, "cloud": cloud, "groups": {"main": {"revision": "r1", "vips": list(vips)}}}
+
+
+def interface(name: str, address: str = "", prefix: int = 24, *, member: bool = False) -> Interface:
+    return Interface(name, MAC, True, member, {address: (prefix,)} if address else {})
+
+
+def test_clients_in_each_network_learn_of_a_takeover_after_a_power_cut(net: Network) -> None:
+    assert net.agent("n1", "start") == RUNNING
+    for address in (VIP, VIP6, IN_VLAN):
+        net.talk(address)
+    for name in ("eth0", "vlan3"):
+        net.run("n1", "ip", "link", "set", name, "down")
+
+    assert net.agent("n2", "start") == RUNNING
+
+    until(lambda: [net.neighbour(address) for address in (VIP, VIP6, IN_VLAN)] == ["n2"] * 3, seconds=3)
+
+
+@pytest.mark.parametrize("claim", ["of this version", "of an earlier one"])
+def test_the_monitor_fails_when_the_vlan_has_gone_and_its_vip_lands_nowhere_else(net: Network, claim: str) -> None:
+    assert net.agent("n1", "start") == RUNNING
+    if claim == "of an earlier one":
+        file = net.directory / "n1/run/claimed-main.json"
+        data = json.loads(file.read_text())
+        file.write_text(json.dumps({**data, "vips": [{key: vip[key] for key in DMZ} for vip in data["vips"]]}))
+    assert net.agent("n1", "monitor") == RUNNING
+
+    net.run("n1", "ip", "link", "delete", "vlan3")
+
+    assert net.agent("n1", "monitor") != RUNNING
+    assert not net.has("n1", IN_VLAN)
+    assert f"{IN_VLAN}: the interface vlan3 has gone" in net.log("n1")
+    assert net.agent("n1", "stop") == RUNNING
+    assert net.agent("n1", "start") != RUNNING
+
+
+def test_doctor_looks_at_each_interface(net: Network) -> None:
+    net.run("n1", "ip", "link", "set", "vlan3", "down")
+
+    assert "vlan3: no carrier" in net.cloudvip("n1", "doctor").stdout
+
+
+@pytest.mark.parametrize(
+    ("interfaces", "expected"),
+    [
+        ([interface("eth0", "10.0.0.1"), interface("vlan3", "10.0.3.1")], "vlan3"),
+        ([interface("eth0", "10.0.0.1"), interface("vlan3")], "vlan3"),
+        ([interface("eth0", "10.0.0.1"), interface("renamed", "10.0.3.1")], "renamed"),
+        ([interface("eth0", "10.0.3.2"), interface("vlan3", "10.0.3.1")], "vlan3"),
+        ([interface("vlan3", member=True), interface("br3", "10.0.3.1")], "br3"),
+        ([interface("eth0", "10.0.0.1")], None),
+        ([interface("eth0", "10.0.0.1", 8)], None),
+        ([interface("eth0")], None),
+        ([interface("eth0", IN_VLAN, 32)], None),
+    ],
+)
+def test_in_a_plain_network_the_subnet_or_the_name_has_to_fit(interfaces: list[Interface], expected: str) -> None:
+    (vip,) = config.parse(settings("none", DMZ), "config").groups["main"].vips
+
+    found = find(interfaces, vip)
+
+    assert (found and found.name) == expected
+
+
+@pytest.mark.parametrize("cloud", ["oci", "openstack"])
+def test_in_a_cloud_the_mac_address_is_enough(cloud: str) -> None:
+    (vip,) = config.parse(settings(cloud, DMZ), "config").groups["main"].vips
+
+    assert find([interface("renamed")], vip) == interface("renamed")
+
+
+def test_keepalived_is_not_told_to_track_the_parent_of_a_vlan(
+    bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    bench.config_file.write_text(json.dumps(settings("none", DMZ, INSIDE)))
+    found = [interface("eth0", "10.0.0.1"), interface("vlan3", "10.0.3.1")]
+    monkeypatch.setattr(bench.mover.netdev, "read", lambda: found)
+    conf, target = tmp_path / "keepalived.conf", tmp_path / "interfaces.conf"
+    conf.write_text(f"$mac_{MAC.replace(':', '')}=vlan3\n")
+
+    name_interfaces(bench.mover, str(conf), str(target))
+
+    assert "eth0" not in target.read_text()
+
+
+def test_the_answers_of_a_vip_in_a_vlan_are_not_routed_through_its_parent() -> None:
+    parent, vlan = (
+        Link("eth0", MAC, 1500, True, frozenset()),
+        Link("vlan3", MAC, 1500, True, frozenset({("10.0.3.1", 24)})),
+    )
+    wanted = VipInterface(MAC, "10.0.3.1", 24, "10.0.3.254", 7000, (IN_VLAN,), None)
+
+    lines = plan([wanted], Current((parent, vlan), frozenset(), frozenset()))
+
+    assert "route replace default via 10.0.3.254 dev vlan3 table 7000 protocol kernel" in lines
+    assert not [line for line in lines if line.startswith("route") and "eth0" in line]
