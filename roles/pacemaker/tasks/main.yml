@@ -6,6 +6,14 @@
 - name: Load the platform's names for packages and repositories
   ansible.builtin.import_tasks: platform_names.yml
 
+- name: Install the agents of the services
+  ansible.builtin.include_tasks: agent_packages.yml
+  when: __pacemaker_agents_found is defined and __pacemaker_absent_agents | length > 0
+
+- name: Stop if another node of the cluster has failed
+  ansible.builtin.meta: end_host
+  when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
+
 - name: Make the node a member of the cluster
   ansible.builtin.include_tasks: member.yml
   when: not __pacemaker_is_settled

@@ -6,6 +6,13 @@
   throttle: 1
   when: inventory_hostname == __pacemaker_present_nodes | first
   block:
+    - name: Quorum server | Learn its distribution
+      ansible.builtin.setup:
+        gather_subset: ["!all", "!min", distribution, pkg_mgr]
+      delegate_facts: true
+      register: __pacemaker_server
+      when: __pacemaker_authority.content is not defined
+
     - name: Quorum server | Install the package
       ansible.builtin.package:
         name: corosync-qnetd
@@ -18,6 +25,9 @@
           enablerepo: "{{ __pacemaker_repositories }}"
           install_weak_deps: false
           lock_timeout: 300
+      vars:
+        __pacemaker_distribution: "{{ __pacemaker_server.ansible_facts.ansible_distribution | default('') }}"
+        __pacemaker_version: "{{ __pacemaker_server.ansible_facts.ansible_distribution_major_version | default('') }}"
       when: __pacemaker_authority.content is not defined
 
     # Debian's package has done this.

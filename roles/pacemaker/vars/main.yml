@@ -11,16 +11,36 @@ __pacemaker_profiles:
   # Tolerates maintenance between availability domains.
   tolerant: {token: 10000, dc_deadtime: 20}
 
-# The other files in this directory override these for their platforms. Repositories are listed by id, if the platform does not enable them itself.
-__pacemaker_repositories: []
+# The ids of the repositories with the packages, where a platform does not enable them itself. A table, because the host of the quorum device
+# may have another platform than the nodes. An entry with a major version wins, and VERSION stands for that.
+__pacemaker_repositories_of:
+  AlmaLinux: [highavailability]
+  AlmaLinux 8: [ha]
+  CentOS: [highavailability]
+  CentOS 8: [ha]
+  OracleLinux: [olVERSION_addons]
+  Rocky: [highavailability]
+  Rocky 8: [ha]
+# The platform of the host that gets a package.
+__pacemaker_distribution: "{{ ansible_facts['distribution'] }}"
+__pacemaker_version: "{{ ansible_facts['distribution_major_version'] }}"
+__pacemaker_repositories: >-
+  {{ __pacemaker_repositories_of[__pacemaker_distribution ~ ' ' ~ __pacemaker_version]
+     | default(__pacemaker_repositories_of[__pacemaker_distribution] | default([]))
+     | map('replace', 'VERSION', __pacemaker_version) | list }}
+
+# The other files in this directory override these for their platforms.
 # resource-agents and the administration shell are for operators; the VIPs need neither. The shells need pacemaker-cli-utils.
 __pacemaker_packages: [corosync, pacemaker, pacemaker-cli-utils, resource-agents]
 __pacemaker_shells: [pcs, crmsh]
+# The packages with all agents ocf:heartbeat:*.
+__pacemaker_agent_packages: [resource-agents]
 
-# The files of the agents among the services, and the directory of those that come with the packages above.
+# The files of the agents among the services, and the directory of those that come with those packages.
 __pacemaker_agents: >-
   {{ pacemaker_model.services | map(attribute='agent') | select | map('regex_replace', '^ocf:(.+):(.+)$', '/usr/lib/ocf/resource.d/\1/\2') }}
 __pacemaker_common_agents: /usr/lib/ocf/resource.d/heartbeat
+__pacemaker_absent_agents: "{{ __pacemaker_agents | difference(__pacemaker_agents_found.stdout_lines) }}"
 
 # Empty if nobody has asked for it. It may have been written as a number.
 __pacemaker_pcs_password: "{{ pacemaker_pcs_password | default('', true) | string }}"

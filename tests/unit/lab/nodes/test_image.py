@@ -300,7 +300,8 @@ def test_a_shape_has_the_packages_that_the_roles_name(major: int) -> None:
 
 @pytest.mark.parametrize("major", [8, 9, 10])
 def test_pacemaker_is_in_a_repository_that_has_to_be_enabled(major: int) -> None:
-    (wanted,) = platform("pacemaker", major)["__pacemaker_repositories"]
+    table = yaml.safe_load((ROOT / "roles/pacemaker/vars/main.yml").read_text())["__pacemaker_repositories_of"]
+    (wanted,) = (name.replace("VERSION", str(major)) for name in table["OracleLinux"])
     found = {repositories(major)[name] for name in ("corosync", "pacemaker", "pcs", "resource-agents")}
 
     assert {f"ol{major}_{name}" for name in found} == {wanted}

@@ -1,0 +1,23 @@
+---
+- name: Agent_packages | Find out the platform
+  ansible.builtin.import_tasks: platform.yml
+
+- name: Agent_packages | Install the packages with the common agents
+  ansible.builtin.package:
+    name: "{{ __pacemaker_agent_packages }}"
+  module_defaults:
+    ansible.builtin.apt:
+      cache_valid_time: 86400
+      install_recommends: false
+      lock_timeout: 300
+      # Do not start the services before they are configured.
+      policy_rc_d: 101
+    ansible.builtin.dnf:
+      enablerepo: "{{ __pacemaker_repositories }}"
+      install_weak_deps: false
+      lock_timeout: 300
+  register: __pacemaker_agents_installed
+
+- name: Agent_packages | Refuse agents that the node still does not have
+  ansible.builtin.include_tasks: agents.yml
+  when: not ansible_check_mode

@@ -1,0 +1,84 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which packages the role asks for, and from where, with a stand-in for the package manager."""
+
+from __future__ import annotations
+
+import json
+import shutil
+
+import pytest
+
+from tests.unit.interpreter import ROOT
+from tests.unit.playing import play
+
+
+def role(folder, **replaced):
+    """A copy of the role in which these texts are replaced."""
+    copy = folder / "pacemaker"
+    shutil.copytree(ROOT / "roles/pacemaker", copy)
+    for file in copy.rglob("*.yml"):
+        text = file.read_text()
+        for old, new in replaced.items():
+            text = text.replace(old, new)
+        file.write_text(text)
+    return copy
+
+
+def stand_in(copy, name, result):
+    """Give the role an action that returns this expression."""
+    (copy / "action_plugins").mkdir(exist_ok=True)
+    (copy / "action_plugins" / f"{name}.py").write_text(
+        "import pathlib\nfrom ansible.plugins.action import ActionBase\nclass ActionModule(ActionBase):\n"
+        f"    def run(self, tmp=None, task_vars=None):\n        args = self._task.args\n        return {result}\n"
+    )
+
+
+def played(folder, copy, facts, entries, **variables):
+    names = ("os_family", "distribution", "distribution_major_version", "pkg_mgr")
+    tasks = [
+        {"set_fact": {**dict(zip(names, facts, strict=True)), "cacheable": True}},
+        *({"include_role": {"name": str(copy), "tasks_from": entry}} for entry in entries),
+    ]
+    playbook = [{"hosts": "n1", "gather_facts": False, "tasks": tasks}]
+    variables |= {"ansible_become": False, "cloudvip_nodes": ["n1"]}
+    return play(folder, playbook, "n1,witness,", "--connection=local", **variables)
+
+
+@pytest.mark.parametrize(("agent", "good"), [("Filesystem", True), ("Filesistem", False)])
+def test_ubuntu_gets_the_package_of_an_agent_and_is_asked_again(tmp_path, agent, good):
+    agents = tmp_path / "heartbeat"
+    agents.mkdir()
+    replaced = {
+        "/usr/lib/ocf/resource.d": str(tmp_path),
+        "ansible.builtin.package:": "install:",
+        "cloudvip.ha.node_info:": "installed:",
+        "import_tasks: resources.yml": "debug:\n    msg: configured",
+    }
+    copy = role(tmp_path, **replaced)
+    stand_in(copy, "installed", "{'packages': ['resource-agents-base']}")
+    touch = f"pathlib.Path({str(agents / 'Filesystem')!r}).touch()"
+    stand_in(copy, "install", f"{{'changed': 'resource-agents-extra' in args['name'] and not {touch}}}")
+    model = {"nodes": ["n1"], "groups": [], "services": [{"agent": f"ocf:heartbeat:{agent}"}]}
+
+    found = played(tmp_path, copy, ("Debian", "Ubuntu", "24", "apt"), ["agents", "vips"], cloudvip_model=model)
+
+    assert (found.good, found.changes) == (good, 1), found.output
+    assert (f"n1 has no {agents}/{agent}" in found.output) is not good
+
+
+def test_the_host_of_the_quorum_device_gets_its_own_repositories(tmp_path):
+    replaced = {
+        "ansible.builtin.setup:": "learn:",
+        "package:\n        name: corosync-qnetd": "fail:\n        msg: from {{ __pacemaker_repositories[0] }}.",
+    }
+    copy = role(tmp_path, **replaced)
+    facts = {"ansible_distribution": "OracleLinux", "ansible_distribution_major_version": "8"}
+    stand_in(copy, "learn", json.dumps({"ansible_facts": facts}))
+
+    found = played(
+        *(tmp_path, copy, ("RedHat", "OracleLinux", "9", "dnf"), ["platform", "quorum_server"]),
+        cloudvip_model={"nodes": ["n1"], "quorum_device": "witness"},
+        __pacemaker_authority={},
+    )
+
+    assert "from ol8_addons." in found.output
