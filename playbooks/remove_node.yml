@@ -123,13 +123,16 @@
     node_leaving_node: "{{ cloudvip_removed_node }}"
     pacemaker_leaving_node: "{{ cloudvip_removed_node }}"
 
-- name: Say what is left to do
+- name: Say the result
   hosts: cloudvip_serving
   gather_facts: false
   tasks:
-    - name: Say what is left to do
+    - name: Say what became of the node, and what is left to do
       ansible.builtin.debug:
         msg: >-
-          {{ cloudvip_removed_node }} {{ 'would leave' if ansible_check_mode else 'has left' }} cluster '{{ cloudvip_cluster }}'. Delete it from hosts.yml
-          now, or the next run of site.yml sets it up again.
+          {{ cloudvip_removed_node }} {{ 'would leave' if ansible_check_mode else 'has left' }} cluster '{{ cloudvip_cluster }}', which goes on with
+          {{ cloudvip_nodes | join(', ') }}.
+          {{ 'cloudvip is removed from it' if remove_plan.answers and not ansible_check_mode else 'It was not changed' }}{{
+             '' if remove_plan.answers else ', as it does not answer: keep it switched off' }}.
+          {{ '' if ansible_check_mode else 'Delete it from hosts.yml now, or the next run of site.yml sets it up again.' }}
       when: cloudvip_cluster == hostvars[cloudvip_removed_node].cloudvip_cluster

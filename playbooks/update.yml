@@ -59,6 +59,17 @@
           hand. Nothing was touched.
       when: (update_status.stdout | from_json).engine == 'external'
 
+    - name: Leave a cluster alone that needs each node for its quorum
+      ansible.builtin.fail:
+        msg: >-
+          Cluster '{{ cloudvip_cluster }}' cannot spare a node for an update: {{ (update_status.stdout | from_json).quorum_problem }}. Nothing was touched.
+      when:
+        - (update_status.stdout | from_json).engine == 'pacemaker'
+        - (update_status.stdout | from_json).quorum_problem | default('') | length > 0
+
+    - name: Go on with whole clusters
+      ansible.builtin.import_tasks: tasks/whole.yml
+
     - name: Begin with the nodes that serve least
       ansible.builtin.set_fact:
         update_order: "{{ cloudvip_present_nodes | cloudvip.ha.update_order(hostvars, 'update_status') }}"
@@ -87,3 +98,27 @@
     - name: Let the next node have its turn
       ansible.builtin.set_fact:
         update_done: true
+        update_result: >-
+          {{ inventory_hostname }}: {{ 'new packages' if update_apt is changed or update_dnf is changed else 'no new packages' }},
+          {{ 'reboot (' ~ update_reboot.stdout ~ ')' if update_reboot.stdout | default('') else 'no reboot' }}
+
+- name: Say what became of the clusters
+  hosts: cloudvip
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Go on with the nodes that are updated
+      ansible.builtin.meta: end_host
+      when: update_done is undefined
+
+    - name: Go on with whole clusters
+      ansible.builtin.import_tasks: tasks/whole.yml
+
+    - name: Say the result
+      ansible.builtin.debug:
+        msg: |-
+          Cluster '{{ cloudvip_cluster }}' {{ 'would be updated' if ansible_check_mode else 'is updated, and all its nodes are back in service' }}.
+          {% for node in update_order %}
+          - {{ hostvars[node].update_result }}
+          {% endfor %}
+      when: inventory_hostname == cloudvip_present_nodes | first

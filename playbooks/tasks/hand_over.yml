@@ -1,28 +1,18 @@
 ---
 - name: Hand over what the node serves
   when: not ansible_check_mode
-  block:
+  vars:
+    update_ready: "{{ update_order[: update_order.index(inventory_hostname)] }}"
     # The cluster might choose a node whose turn is still to come, and the group would have to move again.
+    update_steered: "{{ update_held if update_engine == 'pacemaker' and 0 < update_ready | length < update_others | length else [] }}"
+  block:
     - name: Move its groups to a node that is up to date
-      ansible.builtin.shell:
-        cmd: |
-          for group in {{ update_held | join(' ') }}; do
-            crm_resource --resource "cloudvip-$group" --move --lifetime=PT10M --node "{{ update_ready | first }}" || exit
-          done
-          crm_resource --wait --timeout=60s
-          status=$?
-          for group in {{ update_held | join(' ') }}; do
-            crm_resource --resource "cloudvip-$group" --clear || exit
-          done
-          exit $status
+      ansible.builtin.command:
+        argv: [crm_resource, --resource, "cloudvip-{{ update_group }}", --move, --lifetime=PT10M, --node, "{{ update_ready | first }}"]
       changed_when: true
-      vars:
-        update_ready: "{{ update_order[: update_order.index(inventory_hostname)] }}"
-      when:
-        - update_engine == 'pacemaker'
-        - update_held | length > 0
-        - update_ready | length > 0
-        - update_ready | length < update_others | length
+      loop: "{{ update_steered }}"
+      loop_control:
+        loop_var: update_group
 
     - name: Take the node out of service
       ansible.builtin.command:
@@ -37,6 +27,16 @@
         argv: "{{ update_return }}"
       changed_when: true
 
-    - name: Say that the node serves again
+    - name: Say that the node may serve again
       ansible.builtin.fail:
-        msg: "{{ ansible_failed_result.msg | default('The node could not be taken out of service') }}. It serves again, and was not changed."
+        msg: >-
+          {{ ansible_failed_result.msg | default('The node could not be taken out of service') }}. {{ inventory_hostname }} may serve again, and was
+          not changed. playbooks/status.yml shows where the VIPs are now.
+  always:
+    - name: Let the cluster place the groups again
+      ansible.builtin.command:
+        argv: [crm_resource, --resource, "cloudvip-{{ update_group }}", --clear]
+      changed_when: true
+      loop: "{{ update_steered }}"
+      loop_control:
+        loop_var: update_group

@@ -10,6 +10,7 @@
     upgrade: safe
     update_cache: true
     lock_timeout: 300
+  register: update_apt
   when: ansible_facts['pkg_mgr'] == 'apt'
 
 - name: Update the packages with dnf
@@ -17,4 +18,13 @@
     name: "*"
     state: latest # noqa: package-latest
     lock_timeout: 300
+  register: update_dnf
+  when: ansible_facts['pkg_mgr'] != 'apt'
+
+# Minimal images lack it.
+- name: Install the plugin of dnf that knows when to reboot
+  ansible.builtin.dnf:
+    name: dnf-plugins-core
+    lock_timeout: 300
+  register: update_plugin
   when: ansible_facts['pkg_mgr'] != 'apt'

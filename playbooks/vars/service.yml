@@ -12,3 +12,10 @@ update_commands:
   keepalived:
     - [systemctl, disable, --now, keepalived.service]
     - [systemctl, enable, --now, keepalived.service]
+
+# The daemons that still run on a node that is out of service, and which of them ran and were enabled before the update.
+update_daemons:
+  pacemaker: [pacemaker.service, corosync-qdevice.service, corosync.service]
+  keepalived: [cloudvip-vrrp.service]
+update_running: "{{ update_units.states | dict2items | selectattr('value', 'eq', 'active') | map(attribute='key') | list }}"
+update_enabled: "{{ update_units.started }}"

@@ -1,0 +1,82 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Decide whether other nodes have taken over what a node served, and for how long to wait if they have not."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any, NamedTuple
+
+from ..module_utils._units import seconds
+
+Groups = Mapping[str, Mapping[str, Any]]
+Seen = Mapping[str, Mapping[str, Any]]
+
+# Seconds for which the wait goes on while nothing is starting or stopping within its time.
+PATIENCE = 60
+_VERBS = {"start": "starting", "stop": "stopping", "promote": "being promoted", "demote": "being demoted"}
+_RUNNING = ("active", "reloading")
+
+
+class Round(NamedTuple):
+    """The result of one look at all nodes.
+
+    :param awaited: what has not happened yet
+    :param overdue: why the wait ends without success, or empty
+    :param clock: what the next round needs to know
+    :param pause: seconds until the next round
+    """
+
+    awaited: list[str]
+    overdue: str
+    clock: dict[str, Any]
+    pause: float
+
+
+def judge(node: str, before: Groups, seen: Seen, clock: Mapping[str, Any], now: float) -> Round:
+    """Judge the hand-over of a node. Each start and stop gets as much time as the cluster gives it.
+
+    :param before: the groups in the node's status from before it left service
+    :param seen: node -> the result of ``handover_info``, which may be a failure
+    :param clock: that of the round before, or empty
+    """
+    began, moved = clock.get("began", now), clock.get("moved", now)
+    since = dict(clock.get("since", {}))
+    awaited = []
+    for name, look in seen.items():
+        for busy in look.get("busy", ()):
+            what = f"{busy['name']} is {_VERBS[busy['operation']]} on {name}"
+            # To Pacemaker, a bare number is seconds.
+            limit = seconds(busy["timeout"] + "s" * busy["timeout"].isdigit())
+            spent = now - since.setdefault(what, now)
+            awaited.append(f"{what} ({spent:.0f} s of at most {limit} s)")
+            if spent <= limit:
+                moved = now
+    awaited = awaited or list(_missing(node, before, seen))
+    if not awaited:
+        return Round([], "", {}, 0)
+    overdue = ""
+    if now - moved > PATIENCE:
+        overdue = f"The other nodes have not taken over from {node} after {now - began:.0f} s: {'; '.join(awaited)}"
+    # Ansible nests the rounds, so a long wait must not have hundreds of them.
+    return Round(awaited, overdue, {"began": began, "moved": moved, "since": since}, max(1, (now - began) / 8))
+
+
+def _missing(node: str, before: Groups, seen: Seen) -> Iterator[str]:
+    """Return what is not yet as it has to be, while nothing starts or stops."""
+    for name, look in seen.items():
+        if "groups" not in look:
+            yield f"{name} does not answer ({look.get('msg', 'no reason given')})"
+    for group, was in before.items():
+        states = {name: look["groups"][group] for name, look in seen.items() if group in look.get("groups", {})}
+        holder = next((name for name, state in states.items() if state["claimed"] and name != node), None)
+        if holder is None:
+            yield f"no other node serves group {group}"
+            continue
+        for unit, state in was.get("services", {}).items():
+            here, there = (states.get(name, {}).get("services", {}).get(unit) for name in (node, holder))
+            if was["claimed"] and state in _RUNNING and here in _RUNNING:
+                yield f"service {unit} still runs on {node}"
+            elif was["claimed"] and state in _RUNNING and there not in _RUNNING:
+                yield f"service {unit} does not run on {holder} ({there})"

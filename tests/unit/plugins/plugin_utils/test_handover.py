@@ -1,0 +1,93 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""For how long a run waits until other nodes have taken over."""
+
+from __future__ import annotations
+
+import xml.etree.ElementTree as ET
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.modules.handover_info import busy_resources, busy_units
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._handover import judge
+
+BEFORE = {"main": {"claimed": True, "services": {"slow": "active"}}}
+
+
+def node(state="inactive", *, claimed=False, stopping=""):
+    busy = [{"name": "service slow", "operation": "stop", "timeout": stopping}] if stopping else []
+    return {"groups": {"main": {"claimed": claimed, "services": {"slow": state}}}, "busy": busy}
+
+
+def wait(seen_at):
+    """Play the rounds; when they end, how many there were, and the last one."""
+    now, clock = 0.0, {}
+    for rounds in range(1, 100):
+        found = judge("n1", BEFORE, seen_at(now), clock, now)
+        if found.overdue or not found.awaited:
+            return now, rounds, found
+        now, clock = now + found.pause, found.clock
+    pytest.fail("Ansible cannot nest so many rounds")
+
+
+@pytest.mark.parametrize(("needs", "timeout"), [(75, "100s"), (75, "100"), (280, "5min"), (3000, "infinity")])
+@pytest.mark.parametrize("moves_first", [False, True], ids=["pacemaker", "keepalived"])
+def test_a_service_gets_the_time_that_the_cluster_gives_it(needs, timeout, moves_first):
+    stopping = {
+        "n1": node("deactivating", claimed=not moves_first, stopping=timeout),
+        "n2": node("active", claimed=True) if moves_first else node(),
+    }
+
+    ended, _, last = wait(lambda now: stopping if now < needs else {"n1": node(), "n2": node("active", claimed=True)})
+
+    assert (last.overdue, last.awaited) == ("", [])
+    assert needs <= ended < needs * 1.2
+
+
+def test_a_service_that_never_stops_is_named():
+    ended, _, last = wait(lambda _: {"n1": node("deactivating", claimed=True, stopping="100s"), "n2": node()})
+
+    assert 100 < ended < 200
+    assert "service slow is stopping on n1 (" in last.overdue
+    assert "of at most 100 s)" in last.overdue
+
+
+@pytest.mark.parametrize(
+    ("other", "said"),
+    [
+        (node(), "no other node serves group main"),
+        (node("failed", claimed=True), "service slow does not run on n2 (failed)"),
+        ({"msg": "No route to host"}, "n2 does not answer (No route to host)"),
+    ],
+)
+def test_the_wait_ends_after_a_minute_in_which_nothing_happens(other, said):
+    ended, _, last = wait(lambda _: {"n1": node(), "n2": other})
+
+    assert 60 < ended < 70
+    assert said in last.overdue
+
+
+def test_the_time_of_an_operation_is_that_in_the_cib():
+    cib = ET.fromstring(
+        """<cib><configuration><resources><group id="g"><primitive id="cloudvip.service.slow"><operations>
+        <op name="start" timeout="30s"/><op name="stop" timeout="100s"/></operations></primitive></group></resources>
+        </configuration><status><node_state uname="n1"><lrm><lrm_resources>
+        <lrm_resource id="cloudvip.service.slow"><lrm_rsc_op operation="stop" op-status="-1"/></lrm_resource>
+        <lrm_resource id="cloudvip-main"><lrm_rsc_op operation="start" op-status="0"/>
+        <lrm_rsc_op operation="monitor" op-status="-1"/></lrm_resource>
+        <lrm_resource id="theirs:0"><lrm_rsc_op operation="stop" op-status="-1"/></lrm_resource>
+        </lrm_resources></lrm></node_state></status></cib>"""
+    )
+
+    assert list(busy_resources(cib, "n1")) == [
+        {"name": "service slow", "operation": "stop", "timeout": "100s"},
+        {"name": "resource theirs", "operation": "stop", "timeout": "20s"},
+    ]
+    assert list(busy_resources(cib, "n2")) == []
+
+
+def test_without_pacemaker_it_is_that_of_systemd():
+    def systemctl(*argv):
+        return "1min 30s" if argv[-2:] == ("--property=TimeoutStopUSec", "slow.service") else ""
+
+    assert list(busy_units(node("deactivating")["groups"], systemctl)) == [
+        {"name": "service slow", "operation": "stop", "timeout": "1min 30s"}
+    ]
