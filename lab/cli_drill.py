@@ -140,10 +140,21 @@ def print_report(report: DrillReport, out: Console) -> None:
     for outcome in outcomes:
         if outcome.healing_ms:
             out.print(f"Healing cost {outcome.name} another {outcome.healing_ms:.0f} ms.", highlight=False)
+    if report.fenced:
+        out.print(_fencing(report), highlight=False)
     for problem in report.problems:
         out.print(f"[red]problem:[/red] {problem}", highlight=False, soft_wrap=True)
     if report.ok:
         out.print("[green]All addresses are back, each on exactly one node, and the node has rejoined.[/green]")
+
+
+def _fencing(report: DrillReport) -> str:
+    """Who was fenced, and who kept the VIPs if none has moved."""
+    text = f"{' and '.join(report.fenced)} {'was' if len(report.fenced) == 1 else 'were'} fenced"
+    kept = {v.holder_before if v.holder_before == v.holder_moved == v.holder_after else None for v in report.vips}
+    if kept and None not in kept:
+        text += f", {' and '.join(sorted(map(str, kept)))} kept the VIPs"
+    return text + "."
 
 
 def _ms(value: float | None) -> str:

@@ -26,7 +26,7 @@ from lab.probe import (
     Target,
     plan_targets,
 )
-from lab.report import DrillReport, Kind, Record, report
+from lab.report import DrillReport, Kind, Record, fenced, report
 from lab.shell import Exec, attempt, exec_in
 from lab.timing import Line, parse_journal
 
@@ -158,7 +158,7 @@ class _Drill:
             wall, fault_at = self._clock.wall(), self._clock.now()
             try:
                 self._break(kind, node, interface, direction)
-                recovered = self._recovered(probe, targets, before, node)
+                recovered = self._recovered(probe, targets, before, kind, node, fault_at)
                 moved = self._control.status()
                 journal = journals(moved, wall, self._exec)
             finally:
@@ -193,11 +193,13 @@ class _Drill:
         now = self._clock.now()
         return all(probe.steady(t, now, window, since) for t in targets)
 
-    def _recovered(self, probe: Prober, targets: Sequence[Target], before: Status, node: str) -> bool:
+    def _recovered(
+        self, probe: Prober, targets: Sequence[Target], before: Status, kind: Kind, node: str, fault_at: int
+    ) -> bool:
         """Wait until everything answers again.
 
         A holder that is being shut down or cut off serves for a while yet: that everything answers says something only
-        once its addresses have moved, or, when it held none, after some seconds.
+        once its addresses have moved or it has fenced another node, or, when it held none, after some seconds.
         """
         held = {ip.address for ip in before.floating if before.holder(ip) == node}
 
@@ -206,11 +208,14 @@ class _Drill:
             holders = {ip.address: status.holder(ip) for ip in status.floating}
             return all(holders.get(address) not in (node, None) for address in held)
 
+        def has_fenced() -> bool:
+            return any(other != node for other in fenced(kind, node, self._control.events(fault_at)))
+
         moved_at: list[int] = [] if held else [self._clock.now()]
 
         def well() -> bool:
             if not moved_at:
-                if not moved():
+                if not (moved() or has_fenced()):
                     return False
                 moved_at.append(self._clock.now())
             return self._steady(probe, targets, moved_at[0], STEADY_NS if held else AFTERWARDS_NS)

@@ -62,7 +62,8 @@ class FlowOutcome:
 @dataclass(frozen=True)
 class DrillReport:
     """`recovered`: everything answered again before the fault was healed; `rejoined`: the node came back and nothing
-    stopped answering for good. `problems` is empty when all went as it must."""
+    stopped answering for good. `problems` is empty when all went as it must. `fenced`: the nodes that the cluster
+    switched off."""
 
     kind: Kind
     node: str
@@ -74,6 +75,7 @@ class DrillReport:
     vips: tuple[VipOutcome, ...]
     flows: tuple[FlowOutcome, ...]
     problems: tuple[str, ...] = field(default=())
+    fenced: tuple[str, ...] = ()
 
     @property
     def ok(self) -> bool:
@@ -129,7 +131,14 @@ def report(record: Record) -> DrillReport:
     return DrillReport(
         record.kind, record.node, record.interface, record.direction, record.engine, record.recovered, record.rejoined,
         tuple(vips), tuple(flows), tuple(_problems(record, vips, flows)),
+        fenced(record.kind, record.node, record.events),
     )  # fmt: skip
+
+
+def fenced(kind: Kind, node: str, events: Iterable[Mapping[str, Any]]) -> tuple[str, ...]:
+    """The nodes whose power went off in the events, except the one that the drill itself switched off."""
+    off = {event["node"] for event in events if event["kind"] == "power" and event["state"] == "STOPPED"}
+    return tuple(sorted(off - {node} if kind in ("kill", "stop") else off))
 
 
 def _vip_outcome(record: Record, target: Target, measured: Measurement, before: FloatingIp) -> VipOutcome:

@@ -176,6 +176,8 @@ class World:
     rejoin_after: float = 4.0
     blip_after_heal: float | None = None
     stale_address: bool = False
+    # The nodes whose power goes off 3 s after the fault.
+    off: tuple[str, ...] = ()
     now_ns: int = FAULT - 30 * NS_PER_S
     fault: int | None = None
     healed: int | None = None
@@ -223,6 +225,10 @@ class World:
                 for name, interface in (("pod1", "ens5"), ("pod2", "ens6"))
             ),
         ]
+        if self._since_fault() >= 3:
+            happened += [
+                {"t": self.fault + 3 * NS_PER_S, "kind": "power", "node": n, "state": "STOPPED"} for n in self.off
+            ]
         return [event for event in happened if event["t"] >= since]
 
     def nemesis(self, act: Act, node: str, *, interface: str | None = None, direction: Direction = "both") -> None:
@@ -502,3 +508,22 @@ def test_the_table_of_a_drill_that_failed() -> None:
 def test_the_table_tells_what_healing_cost() -> None:
     result = World(blip_after_heal=5.0).drill("kill")
     assert f"Healing cost pod2 another {result.vips[1].healing_ms:.0f} ms." in _printed(result)
+
+
+def test_a_holder_that_fences_the_other_node_keeps_the_vips() -> None:
+    result = World(moves=False, back_after=0.0, off=("vr2",)).drill("partition")
+    text = io.StringIO()
+
+    print_report(result, Console(file=text, width=120))
+
+    assert result.ok, result.problems
+    assert "vr2 was fenced, vr1 kept the VIPs." in text.getvalue()
+
+
+def test_a_fencing_does_not_excuse_vips_that_stay_silent() -> None:
+    assert not World(moves=False, back_after=None, off=("vr2",)).drill("partition").ok
+
+
+@pytest.mark.parametrize(("kind", "fenced"), [("kill", ()), ("stop", ()), ("freeze", ("vr1",))])
+def test_a_node_that_the_drill_switches_off_was_not_fenced(kind: Kind, fenced: tuple[str, ...]) -> None:
+    assert World(off=("vr1",)).drill(kind).fenced == fenced
