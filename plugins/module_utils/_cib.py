@@ -21,6 +21,8 @@ DEFAULTS_ID = "rsc_defaults-options"
 
 # Attributes by which a constraint refers to a resource.
 REFERENCES = ("rsc", "with-rsc", "first", "then")
+# What Pacemaker takes for true, in any case. Only the output of crm_mon is always `true` or `false`.
+_TRUE = ("true", "on", "yes", "y", "1")
 
 
 class CibError(Exception):
@@ -368,8 +370,12 @@ def departed(root: ET.Element, nodes: List[str]) -> List[str]:
 
 def in_maintenance(root: ET.Element, nodes: List[str]) -> List[str]:
     """Return the nodes whose maintenance ends when their Pacemaker stops."""
-    attribute = "transient_attributes/instance_attributes/nvpair[@name='maintenance'][@value='true']"
-    found = [state.get("uname") for state in root.iterfind("status/node_state") if state.find(attribute) is not None]
+    attribute = "transient_attributes/instance_attributes/nvpair[@name='maintenance']"
+    found = [
+        state.get("uname")
+        for state in root.iterfind("status/node_state")
+        if any(pair.get("value", "").lower() in _TRUE for pair in state.iterfind(attribute))
+    ]
     return [node for node in nodes if node in found]
 
 

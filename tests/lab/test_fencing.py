@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import functools
 import json
+import time
 from collections.abc import Callable, Iterator
 
 import pytest
@@ -113,26 +114,43 @@ def test_a_node_that_boots_slowly_is_not_switched_off(fenced: Lab) -> None:
         assert sorted(ended(scene)) == scene.nodes
 
 
-def test_a_node_in_maintenance_is_not_switched_off_and_switches_off_no_other(fenced: Lab) -> None:
+def test_the_drill_says_that_the_holder_has_fenced_the_other_node(fenced: Lab) -> None:
     with Scene(fenced) as scene:
         holder, other = scene.holder, scene.others[0]
-        scene.sh(holder, f"crm_attribute --node {other} --name maintenance --update true")
+
+    said = fenced.run("drill", "partition").stdout
+
+    assert f"{other} was fenced, {holder} kept the VIPs" in said
+
+
+@pytest.mark.parametrize(
+    ("shell", "begin", "end"),
+    [("pcs", "pcs node maintenance", "pcs node unmaintenance"), ("crmsh", "crm node maintenance", "crm node ready")],
+)
+def test_a_node_in_maintenance_is_not_switched_off_and_switches_off_no_other(
+    fenced: Lab, shell: str, begin: str, end: str
+) -> None:
+    with Scene(fenced) as scene:
+        holder, other = scene.holder, scene.others[0]
+        scene.sh(holder, f"dpkg --status {shell} || apt-get install --yes --no-install-recommends {shell}")
+        scene.sh(holder, f"{begin} {other}")
         try:
+            since = int(time.time())
             scene.hit("partition", holder)
             for node in scene.nodes:
-                wait_until(f"{node} to try", functools.partial(refuses, scene, node), 60)
+                wait_until(f"{node} to try", functools.partial(refuses, scene, node, since), 60)
             assert (ended(scene), scene.holder, running(scene)) == ([], holder, [holder])
             scene.heal()
             wait_until(f"{other} back", lambda: f"Node {other}: maintenance" in scene.sh(holder, CRM_MON), 60)
         finally:
-            scene.sh(holder, f"crm_attribute --node {other} --name maintenance --delete")
+            scene.sh(holder, f"{end} {other}")
         scene.well()
         assert ended(scene) == []
 
 
-def refuses(scene: Scene, node: str) -> bool:
+def refuses(scene: Scene, node: str, since: int) -> bool:
     """Whether a node has refused to switch off the other one because of a maintenance."""
-    said = scene.sh(node, "journalctl --boot --unit=pacemaker --grep='in maintenance'", check=False)
+    said = scene.sh(node, f"journalctl --since=@{since} --unit=pacemaker --grep='in maintenance'", check=False)
     return "fence_cloudvip" in said
 
 

@@ -55,6 +55,7 @@ def test_a_standby_that_is_well() -> None:
         ('with_quorum="true"', 'with_quorum="false"', "the cluster has no quorum"),
         ('role="Started" managed="true"', 'role="Started" managed="false"', "cloudvip-main is not managed"),
         ('managed="true"', 'managed="true" target_role="Stopped"', "cloudvip-main is to be stopped"),
+        ('managed="true"', 'managed="true" target_role="stopped"', "cloudvip-main is to be stopped"),
         (
             'id="other" resource="web"',
             'id="cli-ban-cloudvip-main-on-n2" resource="cloudvip-main"',

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import io
+import itertools
 import json
 import xml.etree.ElementTree as ET
 from collections.abc import Callable
@@ -18,6 +19,7 @@ from cloudvip.clouds.oci.fencing import OciFencing
 from cloudvip.clouds.oci.signing import Request, signed_call
 from cloudvip.doctor import doctor
 from cloudvip.findings import Level
+from cloudvip.process import ProcessError
 from cloudvip.transport import Endpoint, Response
 
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
@@ -254,22 +256,44 @@ def test_the_loser_of_a_split_has_taken_the_vips_and_the_holder_has_them_back(
     assert agent.node.state.read("yielded-main") is None
 
 
-@pytest.mark.parametrize(
-    ("resting", "said"), [("--node vr2", "it is in maintenance"), ("--lifetime forever", "this node is in maintenance")]
-)
-def test_a_node_in_maintenance_stays_on_and_leaves_the_others_on(
-    agent: Agent, monkeypatch: pytest.MonkeyPatch, resting: str, said: str
-) -> None:
+def set_maintenance(monkeypatch: pytest.MonkeyPatch, node: str, **by_lifetime: str) -> None:
+    """Give a node the attribute `maintenance`, as crm_attribute on vr1 shows it."""
+
     def crm_attribute(argv: list[str], **_: object) -> bytes:
-        return b"true\n" if resting in " ".join(argv) else b"false\n"
+        options = dict(itertools.pairwise(argv))
+        value = by_lifetime.get(options.get("--lifetime", "forever"))
+        if options.get("--node", "vr1") != node or value is None:
+            raise ProcessError("crm_attribute failed with status 105")
+        return f"{value}\n".encode()
 
     monkeypatch.setattr("cloudvip.fencing.run", crm_attribute)
+
+
+@pytest.mark.parametrize(("node", "said"), [("vr2", "it is in maintenance"), ("vr1", "this node is in maintenance")])
+@pytest.mark.parametrize(
+    "attribute",
+    [*({"forever": value} for value in ("true", "on", "Yes", "y", "1")), {"reboot": "on", "forever": "off"}],
+    ids=str,
+)
+def test_a_node_in_maintenance_stays_on_and_leaves_the_others_on(
+    agent: Agent, monkeypatch: pytest.MonkeyPatch, node: str, said: str, attribute: dict[str, str]
+) -> None:
+    set_maintenance(monkeypatch, node, **attribute)
 
     code, _, errors = agent.run("reboot")
 
     assert code == 1
     assert said in errors
     assert agent.clock.actions == []
+
+
+@pytest.mark.parametrize("attribute", [{"forever": "off"}, {"reboot": "false", "forever": "on"}], ids=str)
+def test_a_node_whose_maintenance_has_ended_is_fenced(
+    agent: Agent, monkeypatch: pytest.MonkeyPatch, attribute: dict[str, str]
+) -> None:
+    set_maintenance(monkeypatch, "vr2", **attribute)
+
+    assert agent.run("off")[0] == 0
 
 
 def test_a_node_without_the_vips_takes_none(lab: Running, agent: Agent, tmp_path: Path) -> None:
@@ -379,7 +403,7 @@ def test_doctor_says_who_could_not_be_fenced_and_status_how_it_is_done(agent: Ag
 STUCK = b"""<pacemaker-result>
   <summary><cluster_options stonith-enabled="false"/></summary>
   <nodes><node name="vr1" unclean="false"/><node name="vr2" unclean="true"/></nodes>
-  <resources><resource id="cloudvip-fence" target_role="Stopped"/></resources>
+  <resources><resource id="cloudvip-fence" target_role="stopped"/></resources>
   <fence_history><fence_event target="vr2" status="failed" exit-reason="it is STOPPING"/></fence_history>
 </pacemaker-result>"""
 

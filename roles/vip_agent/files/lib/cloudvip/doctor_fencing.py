@@ -45,7 +45,8 @@ def _cluster() -> Iterator[Finding]:
         return
     if seen.find("summary/cluster_options[@stonith-enabled='false']") is not None:
         yield warning("fencing", "the cluster fences nobody: stonith-enabled is false", PLAYBOOK)
-    if seen.find(f".//resource[@id='{_DEVICE}'][@target_role='Stopped']") is not None:
+    # crm_mon shows the role as a person has written it, and Pacemaker ignores its case.
+    if any(r.get("target_role", "").lower() == "stopped" for r in seen.iterfind(f".//resource[@id='{_DEVICE}']")):
         remedy = f"crm_resource --resource {_DEVICE} --meta --delete-parameter target-role"
         yield warning("fencing", f"the cluster fences nobody: {_DEVICE} is disabled", remedy)
     for node in seen.findall("nodes/node[@unclean='true']"):

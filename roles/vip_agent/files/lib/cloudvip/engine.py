@@ -118,7 +118,7 @@ def read(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
         change = f"crm_resource --resource {name}"
         if resource.get("managed") == "false" and not maintenance and node.get("maintenance") != "true":
             yield Obstacle(f"{name} is not managed", f"{change} --meta --delete-parameter is-managed")
-        if resource.get("target_role") == "Stopped":
+        if resource.get("target_role", "").lower() == "stopped":
             yield Obstacle(f"{name} is to be stopped", f"{change} --meta --delete-parameter target-role")
         if name in bans:
             yield Obstacle(f"{name} is banned from this node by the constraint {bans[name]}", f"{change} --clear")

@@ -19,6 +19,8 @@ ANSWER_SECONDS = 30.0
 _START_SECONDS = 10.0
 _END_SECONDS = 3.0
 _CRM_SECONDS = 5.0
+# What Pacemaker takes for true, in any case. pcs writes `on`.
+_TRUE = (b"true", b"on", b"yes", b"y", b"1")
 
 
 class Turn(abc.ABC):
@@ -87,10 +89,10 @@ class Fencing(abc.ABC):
 
         name: of the node in the cluster; one in maintenance stays on. start: start it again; if that fails, it is off.
         """
-        if _is_resting(name):
+        if _in_maintenance(name):
             raise CloudError(ErrorKind.FATAL, "it is in maintenance, so the cluster is to leave it alone")
         # It would switch off the node that serves, and then serve nothing. A person, who names no node, may do it.
-        if name != instance_id and _is_resting():
+        if name != instance_id and _in_maintenance():
             raise CloudError(ErrorKind.FATAL, "this node is in maintenance, so it switches off no other")
         power, log, deadline = self._power, self.mover.log, self.within(_POWER_SECONDS)
         turn = self.turn()
@@ -155,12 +157,17 @@ def connect() -> Fencing:
     return OciFencing(mover)
 
 
-def _is_resting(name: str = "") -> bool:
-    """Whether people have put a node into maintenance, by default this one. The cluster fences all the same."""
-    node = ["--node", name] if name else ["--lifetime", "forever"]
-    query = ["crm_attribute", *node, "--name", "maintenance", "--query", "--quiet"]
-    try:
-        return run(query, timeout=_CRM_SECONDS).strip() == b"true"
-    except ProcessError:
-        # The attribute is not set, or a person has named an instance and no node.
-        return False
+def _in_maintenance(name: str = "") -> bool:
+    """Whether a node is in maintenance, by default this one. Pacemaker would fence it all the same."""
+    node = ["--node", name] if name else []
+    # An attribute that lasts until the next reboot overrides a permanent one.
+    for lifetime in ("reboot", "forever"):
+        query = ["crm_attribute", *node, "--lifetime", lifetime, "--name", "maintenance", "--query", "--quiet"]
+        try:
+            value = run(query, timeout=_CRM_SECONDS).strip().lower()
+        except ProcessError:
+            # The attribute is not set, or a person has named an instance and no node.
+            continue
+        if value:
+            return value in _TRUE
+    return False
