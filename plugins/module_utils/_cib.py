@@ -8,6 +8,7 @@ nodes: Python 3.6 and the standard library only.
 """
 
 import copy
+import re
 import xml.etree.ElementTree as ET
 from typing import Any, Dict, Iterator, List, Mapping, NamedTuple, Optional, Set, Tuple
 
@@ -23,6 +24,9 @@ DEFAULTS_ID = "rsc_defaults-options"
 REFERENCES = ("rsc", "with-rsc", "first", "then")
 # What Pacemaker takes for true, in any case. Only the output of crm_mon is always `true` or `false`.
 _TRUE = ("true", "on", "yes", "y", "1")
+# Properties that Pacemaker has renamed, and the release that did. If both names are set, it reads the new one.
+_RENAMED = {"stonith-enabled": "fencing-enabled", "stonith-max-attempts": "fencing-max-attempts"}
+_RENAMED_IN = [3, 0, 2]
 
 
 class CibError(Exception):
@@ -163,7 +167,7 @@ def apply(current: ET.Element, request: Request) -> ET.Element:
     assert configuration is not None
     if request.properties:
         crm_config = _child(configuration, "crm_config")
-        _set_pairs(_set(crm_config, "cluster_property_set", PROPERTIES_ID), request.properties)
+        _set_pairs(_set(crm_config, "cluster_property_set", PROPERTIES_ID), _properties(current, request))
     if request.resource_defaults:
         defaults = _child(configuration, "rsc_defaults")
         _set_pairs(_set(defaults, "meta_attributes", DEFAULTS_ID), request.resource_defaults)
@@ -182,6 +186,21 @@ def apply(current: ET.Element, request: Request) -> ET.Element:
     for location in request.locations:
         _put_location(constraints, location)
     return root
+
+
+def _properties(root: ET.Element, request: Request) -> Dict[str, str]:
+    """Return the requested properties, also by their new names where the cluster knows or has these.
+
+    The old names stay for a node that still has an older Pacemaker.
+    """
+    existing = {pair.get("name"): pair.get("value", "") for pair in root.iterfind("configuration/crm_config/*/nvpair")}
+    version = [int(number) for number in re.findall(r"\d+", existing.get("dc-version", ""))[:3]]
+    renamed = {
+        new: request.properties[old]
+        for old, new in _RENAMED.items()
+        if old in request.properties and (version >= _RENAMED_IN or new in existing)
+    }
+    return {**renamed, **request.properties}
 
 
 def ids(root: ET.Element) -> Set[str]:
@@ -300,7 +319,7 @@ def describe(root: ET.Element, request: Request) -> str:
 def _lines(root: ET.Element, request: Request) -> Iterator[str]:
     properties = root.find("configuration/crm_config/cluster_property_set")
     for name, value in sorted(_pairs(properties).items()):
-        if name in request.properties:
+        if name in _properties(root, request):
             yield f"property {name}={value}"
     defaults = root.find("configuration/rsc_defaults/meta_attributes")
     for name, value in sorted(_pairs(defaults).items()):

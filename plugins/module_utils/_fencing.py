@@ -26,6 +26,9 @@ DELAY = "10s"
 # Above this load of the processors, the cluster does one thing at a time, and a VIP would wait for the whole fencing.
 # So this is one that no node reaches.
 LOAD = "10000%"
+# After so many failures, Pacemaker only tries again every 15 minutes. An attempt takes 150 s while the API is down, so
+# these last four hours. There is a limit because the agent refuses a node in maintenance at once.
+ATTEMPTS = "100"
 # The first VIP group is worth more than all the others together, and so on for the first ten. So two nodes with groups
 # are never equal. The cluster's numbers end at a million, so all further groups are worth the same.
 WORTH, RANKS = 262144, 10
@@ -73,7 +76,7 @@ def properties(model: Mapping[str, Any]) -> dict[str, str]:
     # With three and more nodes, only the majority can fence, and the cluster ignores the delay. With a quorum device,
     # only one of two nodes can.
     delay = "0s" if model.get("quorum_device") else DELAY
-    return {"priority-fencing-delay": delay, "load-threshold": LOAD}
+    return {"priority-fencing-delay": delay, "load-threshold": LOAD, "stonith-max-attempts": ATTEMPTS}
 
 
 def is_on(model: Mapping[str, Any]) -> bool:

@@ -244,6 +244,12 @@ def test_vips_do_not_wait_for_the_fencing_on_a_busy_node_either() -> None:
     assert plan["properties"]["load-threshold"] == "10000%"
 
 
+def test_the_cluster_tries_to_fence_through_an_outage_of_the_api_of_four_hours() -> None:
+    attempts = int(pacemaker_resources(fenced("vr1", "vr2"), REVISIONS)["properties"]["stonith-max-attempts"])
+
+    assert attempts * 150 >= 4 * 3600
+
+
 def test_of_two_nodes_the_one_with_the_first_group_fences_at_once_wherever_the_others_are() -> None:
     plan = pacemaker_resources(fenced("vr1", "vr2"), REVISIONS)
 

@@ -372,3 +372,40 @@ def test_the_maintenance_mode_is_told_and_nothing_that_comes_of_it() -> None:
 def test_a_status_that_is_no_xml_is_refused() -> None:
     with pytest.raises(_cib.CibError, match="status is not XML"):
         _cib.membership_problems("Connection failed", [])
+
+
+@pytest.mark.parametrize(("value", "found"), [("true", ["n1"]), ("on", ["n1"]), ("YES", ["n1"]), ("off", [])])
+def test_maintenance_is_read_as_pacemaker_reads_it(value: str, found: list[str]) -> None:
+    attributes = f'<instance_attributes><nvpair name="maintenance" value="{value}"/></instance_attributes>'
+    state = f'<node_state uname="n1"><transient_attributes>{attributes}</transient_attributes></node_state>'
+
+    assert (
+        _cib.in_maintenance(_cib.parse(_cib.EMPTY.replace("<status/>", f"<status>{state}</status>")), ["n1"]) == found
+    )
+
+
+def properties_after(existing: dict[str, str], wanted: dict[str, object]) -> dict[str | None, str | None]:
+    """The properties of a cluster after a request, less its version."""
+    before = _cib.serialise(applied(_cib.EMPTY, properties=existing))
+    pairs = applied(before, properties=wanted).iterfind("configuration/crm_config/*/nvpair")
+    return {pair.get("name"): pair.get("value") for pair in pairs if pair.get("name") != "dc-version"}
+
+
+@pytest.mark.parametrize(
+    ("existing", "names"),
+    [
+        ({"dc-version": "2.1.5-a3f44794f94"}, ["stonith-enabled"]),
+        ({"dc-version": "3.0.1-1.el10-6a90427"}, ["stonith-enabled"]),
+        ({"dc-version": "3.0.2-1.el10-c75e258"}, ["stonith-enabled", "fencing-enabled"]),
+        ({"dc-version": "3.0.10"}, ["stonith-enabled", "fencing-enabled"]),
+        ({"fencing-enabled": "false"}, ["stonith-enabled", "fencing-enabled"]),
+    ],
+)
+def test_fencing_is_switched_on_by_every_name_that_pacemaker_reads(existing: dict[str, str], names: list[str]) -> None:
+    assert properties_after(existing, {"stonith-enabled": True}) == dict.fromkeys(names, "true")
+
+
+def test_a_property_that_is_requested_by_its_new_name_keeps_that_value() -> None:
+    wanted: dict[str, object] = {"stonith-max-attempts": "100", "fencing-max-attempts": "5"}
+
+    assert properties_after({"dc-version": "3.0.2"}, wanted) == wanted
