@@ -34,7 +34,7 @@ _ORDER = [
     "lifecycle", "cloud_semantics", "adoption", "playbook", "permissions", "pods", "failover", "failures", "outages",
     "campaign", "sdk_and_cli", "engine_switch", "keepalived", "network_managers", "upgrade", "openstack",
     "fencing_openstack", "pair", "l2", "release", "collection", "checks", "drill", "fencing", "fence_agent",
-    "pair_failures", "services", "share", "keepalived_pair", "external", "life", "quorum_device", "update",
+    "pair_failures", "services", "share", "keepalived_pair", "external", "hosts", "life", "quorum_device", "update",
     "other_engines",
 ]  # fmt: skip
 # What the playbook is told beyond the lab's inventories, which are for Pacemaker.

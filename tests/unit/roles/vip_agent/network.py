@@ -142,6 +142,16 @@ class Network:
         """Run the command `cloudvip` on a node."""
         return self.run(node, sys.executable, "-c", PROGRAM, str(self.directory / node), "cloudvip", *arguments)
 
+    @contextmanager
+    def service(self, node: str, *arguments: str) -> Iterator[None]:
+        """Let the command `cloudvip` run on a node meanwhile."""
+        argv = self.argv(node, sys.executable, "-c", PROGRAM, str(self.directory / node), "cloudvip", *arguments)
+        with subprocess.Popen(argv, env={**os.environ, "PYTHONPATH": str(LIBRARY)}) as process:
+            try:
+                yield
+            finally:
+                process.kill()
+
     def agent(self, node: str, action: str, *wrapper: str, level: int = 0) -> int:
         """Have the agent do something, as the cluster does it again and again; returns its code.
 

@@ -5,18 +5,48 @@ from __future__ import annotations
 
 import json
 import threading
+import time
 from collections.abc import Iterator
-from http.server import BaseHTTPRequestHandler, HTTPServer
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
 
 import pytest
-from cloudvip.elector import Guard, ask
+from cloudvip.elector import Guard
 from cloudvip.engine import EXTERNAL, Standing, standing
 from cloudvip.vrrp import Keeper
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, FakeClock, Fault
+from tests.unit.roles.vip_agent.network import network
+from tests.unit.roles.vip_agent.test_l2 import RUNNING, until
 
-URL = "http://elector.example/primary"
+PAUSED = b'{"role": "primary", "pause": true}'
+
+
+class Elector(ThreadingHTTPServer):
+    """Answers as Patroni does. leads: None for no answer. awake: it answers only once this is set."""
+
+    def __init__(self) -> None:
+        super().__init__(("127.0.0.1", 0), Question)
+        self.url = f"http://127.0.0.1:{self.server_port}/primary"
+        self.leads: bool | None = None
+        self.body = b""
+        self.awake = threading.Event()
+        self.awake.set()
+
+
+class Question(BaseHTTPRequestHandler):
+    server: Elector
+
+    def do_GET(self) -> None:
+        self.server.awake.wait()
+        if self.server.leads is not None:
+            self.send_response(200 if self.server.leads and self.path == "/primary" else 503)
+            self.end_headers()
+            self.wfile.write(self.server.body)
+
+    def log_message(self, *_: object) -> None:
+        pass
 
 
 class ByHand(Keeper):
@@ -32,13 +62,13 @@ class ByHand(Keeper):
 
 
 class Scene:
-    """A node whose elector says what `answer` is."""
+    """A node whose elector says what the test wants."""
 
-    def __init__(self, bench: Bench) -> None:
+    def __init__(self, bench: Bench, elector: Elector) -> None:
         self.bench = bench
-        self.answer: bool | None = None
+        self.elector = elector
         self.keepers: list[ByHand] = []
-        self.name(URL)
+        self.name(elector.url)
         self.guard = self.start()
 
     def name(self, url: str | None) -> None:
@@ -50,11 +80,11 @@ class Scene:
             self.keepers.append(ByHand(*arguments))  # type: ignore[arg-type]
             return self.keepers[-1]
 
-        return Guard(self.bench.mover, lambda _: self.answer, make)
+        return Guard(self.bench.mover, make_keeper=make)
 
-    def hear(self, answer: bool | None) -> bool:
+    def hear(self, answer: bool | None, body: bytes = b"") -> bool:
         """Have the guard ask once, and the keepers do what is due. Returns whether the node serves the group."""
-        self.answer = answer
+        self.elector.leads, self.elector.body = answer, body
         assert self.guard.step()
         for keeper in self.keepers:
             keeper.work(self.bench.clock)
@@ -62,8 +92,14 @@ class Scene:
 
 
 @pytest.fixture
-def scene(bench: Bench) -> Scene:
-    return Scene(bench)
+def scene(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> Iterator[Scene]:
+    # Each step has its answer, however busy this machine is.
+    monkeypatch.setattr("cloudvip.elector._WAIT", 10.0, raising=False)
+    with Elector() as elector:
+        threading.Thread(target=elector.serve_forever, args=(0.01,), daemon=True).start()
+        yield Scene(bench, elector)
+        elector.awake.set()
+        elector.shutdown()
 
 
 def test_the_groups_are_where_the_elector_says(scene: Scene) -> None:
@@ -134,26 +170,99 @@ def test_it_ends_and_keeps_the_group_when_another_engine_decides(scene: Scene) -
     assert scene.bench.has(POD1["address"])
 
 
-class Elector(BaseHTTPRequestHandler):
-    def do_GET(self) -> None:
-        self.send_response(200 if self.path == "/primary" else 503)
-        self.end_headers()
+def test_a_node_whose_elector_is_silent_lets_go_when_the_cloud_delivers_to_another_one(scene: Scene) -> None:
+    scene.hear(True)
+    scene.hear(None)
+    scene.bench.lose(TRANSIT, POD1)
+    scene.bench.clock.sleep(10)
 
-    def log_message(self, *_: object) -> None:
-        pass
-
-
-@pytest.fixture
-def server() -> Iterator[str]:
-    with HTTPServer(("127.0.0.1", 0), Elector) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        yield f"http://127.0.0.1:{server.server_port}"
-        server.shutdown()
+    assert not scene.hear(None)
 
 
-def test_only_a_200_is_a_yes_and_only_silence_is_none(server: str) -> None:
-    assert ask(server + "/primary") is True
-    assert ask(server + "/replica") is False
+def test_neither_a_silent_cloud_nor_one_stray_vip_is_taken_for_a_new_leader(scene: Scene) -> None:
+    scene.hear(True)
+    scene.bench.lose(TRANSIT)
+    assert scene.hear(None)
+
+    scene.bench.lose(POD1)
+    scene.bench.cloud.faults.append(Fault("GET", "", 400, None, count=100))
+    scene.bench.clock.sleep(10)
+    assert scene.hear(None)
+
+
+def test_a_paused_patroni_may_be_stopped_until_another_node_has_the_vips(scene: Scene) -> None:
+    scene.hear(True, PAUSED)
+    scene.hear(None)
+    scene.bench.clock.sleep(3600)
+    assert scene.hear(None)
+
+    scene.guard = scene.start()
+    scene.hear(None)
+    scene.bench.clock.sleep(3600)
+    assert scene.hear(None)
+
+    scene.bench.lose(TRANSIT, POD1)
+    scene.bench.clock.sleep(10)
+    assert not scene.hear(None)
+
+
+@pytest.mark.parametrize("body", [b'{"role": "primary"}', b'{"pause": "no"}', b"[]", b"\xff pause"])
+def test_only_the_last_answer_says_whether_there_is_a_pause(scene: Scene, body: bytes) -> None:
+    scene.hear(True, PAUSED)
+    scene.hear(True, body)
+    scene.hear(None)
+    scene.bench.clock.sleep(31)
+
+    assert not scene.hear(None)
+
+
+@pytest.mark.parametrize("leads", [True, False])
+def test_a_paused_patroni_that_starts_again_has_time_for_its_first_cycle(scene: Scene, leads: bool) -> None:
+    scene.hear(True, PAUSED)
+    scene.hear(None)
+
+    assert scene.hear(False)
+    scene.bench.clock.sleep(5)
+    assert scene.hear(False)
+    scene.bench.clock.sleep(11)
+    assert scene.hear(leads, PAUSED) is leads
+
+
+def test_a_switchover_during_a_pause_is_followed_at_once(scene: Scene) -> None:
+    scene.hear(True, PAUSED)
+
+    assert not scene.hear(False, PAUSED)
+
+
+def test_services_go_on_if_the_elector_falls_silent_during_a_monitor(
+    scene: Scene, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    scene.hear(True)
+    (keeper,) = scene.keepers
+    wanted: list[bool] = []
+    monkeypatch.setattr(keeper.following, "want", wanted.append)
+    monkeypatch.setattr(keeper.following, "failed", lambda: scene.hear(None) and "")
+    scene.bench.clock.sleep(5)
+
+    keeper.work(scene.bench.clock)
+
+    assert False not in wanted
+
+
+def test_an_overloaded_leader_keeps_the_vips_and_does_not_hold_up_the_guard(
+    scene: Scene, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    scene.hear(True)
+    monkeypatch.setattr("cloudvip.elector._WAIT", 0.1, raising=False)
+    scene.elector.awake.clear()
+    steps, end = 0, time.monotonic() + 5.2
+
+    while time.monotonic() < end:
+        assert scene.hear(True)
+        scene.bench.clock.sleep(31)
+        steps += 1
+
+    assert steps > 3
 
 
 def test_status_and_doctor_know_an_elector_that_does_not_answer(scene: Scene, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -163,10 +272,32 @@ def test_status_and_doctor_know_an_elector_that_does_not_answer(scene: Scene, mo
     found = standing(scene.bench.mover, scene.bench.mover.config())
 
     assert found.name == EXTERNAL
-    assert [obstacle.text for obstacle in found.obstacles] == [f"the elector does not answer at {URL}"]
+    assert [obstacle.text for obstacle in found.obstacles] == [f"the elector does not answer at {scene.elector.url}"]
 
 
 def test_whoever_elects_without_a_url_is_taken_at_his_word(scene: Scene) -> None:
     scene.name("")
 
     assert standing(scene.bench.mover, scene.bench.mover.config()) == Standing(EXTERNAL)
+
+
+@pytest.mark.parametrize("heard", [True, False])
+@pytest.mark.parametrize(("old", "new"), [("n1", "n2"), ("n2", "n1")])
+def test_in_a_plain_network_a_node_whose_elector_is_silent_lets_go_when_another_one_answers(
+    tmp_path: Path, old: str, new: str, heard: bool
+) -> None:
+    with network(tmp_path) as net:
+        file = net.directory / old / "config.json"
+        # Nothing listens there, in the node's own network namespace.
+        file.write_text(json.dumps({**json.loads(file.read_text()), "elector": "http://127.0.0.1:8008/primary"}))
+        assert net.agent(old, "start") == RUNNING
+        (net.directory / old / "run/elector.json").write_text(json.dumps({"word": "this node", "heard": heard}))
+        with net.service(old, "elector"):
+            until(lambda: "silent" in net.log(old))
+            assert net.has(old)
+
+            assert net.agent(new, "start") == RUNNING
+
+            until(lambda: not net.has(old))
+        assert net.has(new)
+        net.silence()

@@ -2,6 +2,7 @@
 """What has to be done for one VIP group, and when, so that it is where keepalived says. Neither input nor output."""
 
 import enum
+import math
 from typing import Dict, Optional, Tuple
 
 from cloudvip.model import TRUCE
@@ -53,10 +54,10 @@ class Keeping:
         self._planned[Task.CHECK if claimed else Task.CLAIM] = now
 
     def demote(self, now: float, spare: float = 0.0) -> bool:
-        """This node is not master. Whether to release now; after `spare` seconds if there is an answer to wait for."""
+        """This node is not master. Whether to release now; else after `spare` seconds, which may be infinite."""
         self.generation += 1
         self.master = False
-        self._planned = {Task.RELEASE: now + spare} if spare > 0 else {}
+        self._planned = {Task.RELEASE: now + spare} if 0 < spare < math.inf else {}
         return spare <= 0
 
     def contest(self, now: float) -> None:

@@ -221,7 +221,10 @@ class Keeper:
             self.keeping.begin(task)
         answer = self._do(task, generation)
         with self._changed:
-            self.following.want(self.keeping.master and self._held())
+            held = self._held()
+            # While a demoted node is spared the release, its services go on too.
+            if self.keeping.master or task is Task.RELEASE or not held:
+                self.following.want(self.keeping.master and held)
             if self.keeping.generation == generation:
                 _ENDED[task](self.keeping, self._now(), answer)
 

@@ -68,6 +68,11 @@ class Driver(abc.ABC):
     def locate(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, Location]:
         """Where the cloud delivers each VIP, by address. A cloud that does not answer makes it UNKNOWN."""
 
+    def others(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, str]:
+        """The VIPs that another machine is known to have, by address, each with its interface as the cloud calls it."""
+        located = self.locate(vips, deadline).items()
+        return {address: place.owner for address, place in located if place.truth is Truth.ELSEWHERE and place.owner}
+
     def announce(self, vips: Sequence[Vip], held: Callable[[], Collection[str]], seconds: float) -> None:
         """Tell the neighbours that this node has the VIPs on its interfaces, where nobody else tells them.
 

@@ -73,6 +73,15 @@ class L2(Driver):
         del deadline
         return self._located(vips, self._judge)
 
+    def others(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, str]:
+        """The VIPs for which another node answers, whether this one has them too or not."""
+        del deadline
+        try:
+            seen = self._look(vips, _ANSWER)
+        except (NetdevError, PermissionError):
+            return {}
+        return {address: found.nodes[min(found.nodes)] for address, found in seen.items() if found.nodes}
+
     def holders(self, vips: Sequence[Vip], seconds: float) -> Dict[str, Location]:
         """Who has each VIP, by address."""
         del seconds
