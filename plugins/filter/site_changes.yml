@@ -6,7 +6,8 @@ DOCUMENTATION:
   short_description: List what only the site playbook can change
   description:
     - Compares the model of a cluster with the settings that the site playbook has applied to its nodes.
-    - VIPs and PODs do not count, because P(cloudvip.ha.vips#playbook) changes them.
+    - VIPs, PODs, services and notifications do not count, because P(cloudvip.ha.vips#playbook) changes them. Every other
+      setting of the model does.
   positional: _input, nodes
   options:
     _input:

@@ -113,8 +113,23 @@ def _fencing(model: Mapping[str, Any]) -> dict[str, Any]:
     return {"instances": model["instances"]} if "instances" in model else {}
 
 
-# The settings of a cluster that only the site playbook applies.
-_OF_SITE = ("cloud", "engine", "profile", "fencing", "quorum_device")
+# The keys of the model that are no settings for `site_changes` to compare. Every other key is one that only the site
+# playbook applies, so vips.yml refuses a change of a new setting until it is listed here.
+_NOT_OF_SITE = (
+    # vips.yml applies these.
+    *("groups", "absent", "router", "services", "notify", "members"),
+    # These are compared in a way of their own, or follow from others.
+    *("nodes", "addresses", "checks", "exclusive"),
+    # These are facts of the nodes, which they may change at a boot.
+    "interfaces",
+)
+# What `_site` notes beside the settings.
+_NOTED = ("program", "units")
+
+
+def _of_site(values: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the settings that only the site playbook applies, of a model or of what a node has noted."""
+    return {key: value for key, value in values.items() if key not in (*_NOT_OF_SITE, *_NOTED)}
 
 
 def vip_interfaces(model: Mapping[str, Any], node: str) -> list[str]:
@@ -138,7 +153,7 @@ def _site(model: Mapping[str, Any], node: str) -> dict[str, Any]:
     """Return what the site playbook has configured beyond the VIPs, for `site_changes`."""
     return {
         "program": program(),
-        **{key: model.get(key) for key in _OF_SITE},
+        **_of_site(model),
         "router": model["router"],
         "addresses": dict(model.get("addresses", {})),
         "interfaces": vip_interfaces(model, node),
@@ -156,10 +171,10 @@ def site_changes(model: Mapping[str, Any], nodes: Mapping[str, Mapping[str, Any]
         if not known:
             changes.append(f"{name} is new, or an earlier version of the playbook has configured it")
             continue
+        # What another version has not noted is no difference; that it is another version is said below.
+        keys = {**_of_site(known), **(_of_site(model) if known.get("program") == program() else {})}
         changes += [
-            f"cloudvip_{key} = {model.get(key)!r}: on {name}, the cluster runs with {known.get(key)!r}"
-            for key in _OF_SITE
-            if known.get(key) != model.get(key)
+            _change(name, key, model.get(key), known.get(key)) for key in keys if known.get(key) != model.get(key)
         ]
         if known["addresses"] != model["addresses"]:
             changes.append(f"the nodes are {_named(model['addresses'])}, and {name} knows {_named(known['addresses'])}")
@@ -168,6 +183,14 @@ def site_changes(model: Mapping[str, Any], nodes: Mapping[str, Mapping[str, Any]
         if model["checks"] != nodes[name].get("health_checks", {}).get("checks", []):
             changes.append(f"cloudvip_checks differs from the checks of {name}")
     return changes
+
+
+def _change(node: str, key: str, wanted: object, known: object) -> str:
+    from ..module_utils._model.settings import VARIABLES
+    from ..module_utils._secrets import masked
+
+    name = f"cloudvip_{key}" if key in VARIABLES else key
+    return f"{name} = {masked(name, wanted)!r}: on {node}, the cluster runs with {masked(name, known)!r}"
 
 
 def _named(addresses: Mapping[str, str]) -> str:
