@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 from cloudvip import config
 from cloudvip.interfaces import Current, Link, VipInterface, plan
+from cloudvip.model import Vip
 from cloudvip.netdev import Interface, find
 from cloudvip.vrrp import name_interfaces
 
@@ -100,7 +101,9 @@ def test_in_a_plain_network_the_subnet_or_the_name_has_to_fit(interfaces: list[I
 def test_in_a_cloud_the_mac_address_is_enough(cloud: str) -> None:
     (vip,) = config.parse(settings(cloud, DMZ), "config").groups["main"].vips
 
-    assert find([interface("renamed")], vip) == interface("renamed")
+    claimed = Vip.read(vip.flat())
+
+    assert find([interface("renamed")], vip) == find([interface("renamed")], claimed) == interface("renamed")
 
 
 def test_keepalived_is_not_told_to_track_the_parent_of_a_vlan(

@@ -68,12 +68,13 @@ class Vip(NamedTuple):
         """A VIP as files have it: all that is not the model's stands beside it, and is the cloud's. Raises KeyError."""
         cloud = {key: value for key, value in data.items() if key not in cls._fields}
         known = data["name"], data["address"], data["prefix"], data["interface"], data["mac"]
-        # A claim of an earlier version lacks `by_mac`.
+        # Without `by_mac`, as in all claims of earlier versions, a VIP that a cloud has an object for is in a cloud.
         return cls(*known, MappingProxyType(cloud), bool(data.get("by_mac", cloud)))
 
     def flat(self) -> Dict[str, Any]:
         """The reverse of read()."""
-        return dict({key: value for key, value in zip(self._fields, self) if key != "cloud"}, **self.cloud)
+        flat = dict(zip(self._fields[:-2], self), **self.cloud)
+        return flat if self.by_mac == bool(self.cloud) else dict(flat, by_mac=self.by_mac)
 
     @property
     def missing(self) -> str:
