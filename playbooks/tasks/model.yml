@@ -5,6 +5,13 @@
 - name: Keep the model
   ansible.builtin.import_tasks: keep_new_model.yml
 
+- name: Refuse an elector that is not on each node itself
+  cloudvip.ha.elector_info:
+    host: "{{ cloudvip_model.elector | urlsplit('hostname') }}"
+  when: cloudvip_model.elector | default('') | length > 0
+  # A mistake in the inventory stops the run for all clusters.
+  any_errors_fatal: true
+
 - name: Refuse addresses that another device uses
   ansible.builtin.include_role:
     name: cloudvip.ha.node

@@ -84,10 +84,21 @@ def other(node: str | None) -> str:
     return found
 
 
+def test_an_elector_on_another_node_is_refused(hosts: Hosts) -> None:
+    play = hosts.lab.play(*hosts.settings("external"), "-e", "cloudvip_elector=http://10.20.1.11:8008/primary")
+
+    assert play.returncode != 0
+    assert "this node does not have 10.20.1.11" in play.output
+    assert [hosts.lab.sh(node, "ls /etc/cloudvip", check=False) for node in NODES] == ["", ""]
+
+
 def test_a_node_whose_elector_has_stopped_gives_way_to_the_next_leader(
     hosts: Hosts, tell: Callable[[str], None]
 ) -> None:
     hosts.lab.converge(*hosts.settings("external"))
+    for node in NODES:
+        hosts.answer(node, "503")
+    wait_until("doctor to say so", lambda: "no node leads" in hosts.lab.sh("n1", "cloudvip doctor", check=False))
     # Both ways, because the order of the names decides other contests.
     for old in NODES:
         new = other(old)

@@ -142,7 +142,8 @@ def check_elector(settings: Settings, checks: Sequence[object], services: Sequen
         return
     if settings.elector and not http_url(settings.elector):
         expected = "a URL that begins with http:// and answers 200 on the node that is to serve the VIPs"
-        problems.add("cloudvip_elector", settings.elector, f"{expected}, such as http://127.0.0.1:8008/primary")
+        example = "http://127.0.0.1:8008/primary, or /leader in a Patroni standby cluster"
+        problems.add("cloudvip_elector", settings.elector, f"{expected}, such as {example}")
     if checks:
         problems.say("cloudvip_checks: expected none, as cloudvip_engine is external: whoever elects has to check")
     if services and not settings.elector:

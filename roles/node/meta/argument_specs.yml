@@ -69,7 +69,7 @@ argument_specs:
       node_elector: &elector
         description:
           - Only for the engine V(external). A URL that answers 200 on the node that is to serve the VIPs, and anything else on the others.
-            The default is Patroni's.
+            It has to name the node itself. The default is Patroni's; in a standby cluster, use C(/leader) in place of C(/primary).
           - Empty if whoever elects calls C(cloudvip claim) and C(cloudvip release) on the nodes.
         type: str
         default: http://127.0.0.1:8008/primary

@@ -11,8 +11,10 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
+from cloudvip.doctor import doctor
 from cloudvip.elector import Guard
 from cloudvip.engine import EXTERNAL, Standing, standing
+from cloudvip.state import State
 from cloudvip.vrrp import Keeper
 
 from tests.unit.roles.vip_agent.conftest import Bench
@@ -273,6 +275,31 @@ def test_status_and_doctor_know_an_elector_that_does_not_answer(scene: Scene, mo
 
     assert found.name == EXTERNAL
     assert [obstacle.text for obstacle in found.obstacles] == [f"the elector does not answer at {scene.elector.url}"]
+
+
+def test_doctor_says_when_nobody_leads(tmp_path: Path) -> None:
+    with network(tmp_path) as net:
+        file = net.directory / "n1/config.json"
+        file.write_text(json.dumps({**json.loads(file.read_text()), "elector": "http://127.0.0.1:8008/primary"}))
+        State(str(net.directory / "n1/run")).write("elector", {"word": "not this node", "heard": True})
+        assert "no node leads" in net.cloudvip("n1", "doctor").stdout
+
+        assert net.agent("n2", "start") == RUNNING
+
+        assert "no node leads" not in net.cloudvip("n1", "doctor").stdout
+        net.silence()
+
+
+def test_in_a_cloud_the_last_leader_says_when_nobody_has_followed_it(scene: Scene) -> None:
+    def is_said() -> bool:
+        return any("no node leads" in finding.text for finding in doctor(scene.bench.mover))
+
+    scene.hear(True)
+    assert not is_said()
+    scene.hear(False)
+    assert is_said()
+    scene.bench.lose(TRANSIT, POD1)
+    assert not is_said()
 
 
 def test_whoever_elects_without_a_url_is_taken_at_his_word(scene: Scene) -> None:

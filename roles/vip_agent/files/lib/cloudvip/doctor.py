@@ -4,7 +4,7 @@
 import math
 from typing import Callable, Iterator, List, Tuple
 
-from cloudvip import checks, doctor_interfaces, forwarding, quorum
+from cloudvip import checks, doctor_elector, doctor_interfaces, forwarding, quorum
 from cloudvip.clock import Deadline
 from cloudvip.config import ConfigError
 from cloudvip.engine import standing
@@ -213,5 +213,6 @@ _LOOKS: Tuple[Callable[[Node], Iterator[Finding]], ...] = (
     _services,
     _cloud,
     _holders,
+    doctor_elector.look,
     _stale,
 )

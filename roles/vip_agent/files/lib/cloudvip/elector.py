@@ -148,7 +148,8 @@ class Guard:
             return
         self._word, self._paused = answer.word, paused
         self._heard = self._heard or answer.word != SILENT
-        self._mover.log.decision("elector", url, self._word, note="paused" if paused else "")
+        # The query may have a secret.
+        self._mover.log.decision("elector", url.partition("?")[0], self._word, note="paused" if paused else "")
         self._mover.state.write(ELECTOR, {"word": self._word, "heard": self._heard, "paused": paused})
 
     def _follow(self, name: str, configured: bool, changed: bool) -> None:

@@ -1,0 +1,6 @@
+---
+bugfixes:
+  - >-
+    The playbook refuses a ``cloudvip_elector`` that does not lead to each node itself, because all nodes would get the same answer.
+    ``cloudvip doctor`` says when no node leads.
+  - The playbook ``vips`` refuses a changed elector, fencing tag or instance, which only the playbook ``site`` applies.

@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each node has to ask an elector of its own."""
+
+from __future__ import annotations
+
+import json
+import socket
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.filter.vip_model import cluster_differences, vip_problems
+from ansible_collections.cloudvip.ha.plugins.module_utils import _host
+from ansible_collections.cloudvip.ha.plugins.modules import elector_info
+
+from tests.unit.plugins.modules.conftest import Run
+
+NAMES = {"localhost": ["::1", "127.0.0.1"], "me": ["10.0.0.11"], "n2": ["10.0.0.12"], "all": ["10.0.0.11", "10.0.0.12"]}
+
+
+@pytest.fixture(autouse=True)
+def node(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A node with the address 10.0.0.11, and a bridge for containers."""
+
+    def resolve(host: str, *_: object, **__: object) -> list[tuple[object, ...]]:
+        if host == "unknown":
+            raise socket.gaierror("Name or service not known")
+        return [(0, 0, 0, "", (address, 0)) for address in NAMES.get(host, [host])]
+
+    links = [{"addr_info": [{"local": "10.0.0.11"}]}, {}, {"addr_info": [{"local": "172.17.0.1"}]}]
+    monkeypatch.setattr(socket, "getaddrinfo", resolve)
+    monkeypatch.setattr(_host, "run_program", lambda _: json.dumps(links))
+
+
+@pytest.mark.parametrize("host", ["127.0.0.1", "127.0.1.1", "::1", "localhost", "me", "172.17.0.1"])
+def test_every_way_to_name_the_node_itself_is_accepted(run: Run, host: str) -> None:
+    answer = run(elector_info.main, host=host)
+
+    assert not answer.get("failed")
+    assert answer["changed"] is False
+
+
+@pytest.mark.parametrize("host", ["10.0.0.12", "n2", "all", "2001:db8::12", "unknown"])
+def test_any_other_host_is_refused_with_the_way_on(run: Run, host: str) -> None:
+    answer = run(elector_info.main, check=True, host=host)
+
+    assert answer["failed"]
+    assert answer["msg"].startswith(f"cloudvip_elector names {host}: expected the node itself")
+    assert "http://127.0.0.1:8008/primary" in answer["msg"]
+
+
+def test_nodes_whose_urls_differ_are_not_advised_to_ask_the_first_one() -> None:
+    hostvars = {f"n{n}": {"cloudvip_elector": f"http://10.0.0.1{n}:8008/primary"} for n in (1, 2)}
+
+    (problem,) = cluster_differences(["n1", "n2"], hostvars, ["cloudvip_elector"])
+
+    assert "10.0.0.11" not in problem
+    assert "http://127.0.0.1:8008/primary" in problem
+
+
+def test_the_message_about_a_wrong_url_names_the_one_for_a_standby_cluster() -> None:
+    vips = [{"name": "db", "address": "10.0.0.50/24"}]
+
+    (problem,) = vip_problems(vips, cluster="db", nodes=["n1", "n2"], engine="external", elector="patroni")
+
+    assert "/leader" in problem
