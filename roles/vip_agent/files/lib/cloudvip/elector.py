@@ -8,7 +8,6 @@ unless the election was paused.
 
 import contextlib
 import math
-import queue
 import threading
 from typing import Callable, Dict, NamedTuple, Optional
 
@@ -62,28 +61,23 @@ class _Asker:
     """Asks one question at a time in a thread, so that a slow elector does not hold up the guard."""
 
     def __init__(self) -> None:
-        self._answers: queue.Queue[Answer] = queue.Queue()
-        self._asking = False
+        self._thread: Optional[threading.Thread] = None
+        self._answer = Answer(SILENT)
 
     def poll(self, url: str) -> Optional[Answer]:
         """The next answer; None while it has not come."""
-        if not self._asking:
-            self._asking = True
-            threading.Thread(target=self._ask, args=(url,), daemon=True).start()
-        try:
-            answer = self._answers.get(timeout=_WAIT)
-        except queue.Empty:
+        if self._thread is None:
+            self._answer = Answer(SILENT)
+            self._thread = threading.Thread(target=self._ask, args=(url,), daemon=True)
+            self._thread.start()
+        self._thread.join(_WAIT)
+        if self._thread.is_alive():
             return None
-        self._asking = False
-        return answer
+        self._thread = None
+        return self._answer
 
     def _ask(self, url: str) -> None:
-        answer = Answer(SILENT)
-        try:
-            answer = ask(url)
-        finally:
-            # Without an answer, the last one would stand for ever.
-            self._answers.put(answer)
+        self._answer = ask(url)
 
 
 class _Keeper(Keeper):
