@@ -116,7 +116,7 @@ def prose(description: str | list[str]) -> str:
 
 def rules(spec: Mapping[str, Any], doc: Mapping[str, Any]) -> Iterator[tuple[Any, set[str], dict[str, str]]]:
     """Every rule, the options that it is about, and the texts in which it can be said, those of options by name."""
-    options, described = spec.get("argument_spec", spec.get("options")), doc.get("options", doc.get("suboptions"))
+    options, described = spec.get("argument_spec", spec.get("options")), doc.get("options", doc.get("suboptions", {}))
     assert options is not None
     assert described is not None
     for kind in RULES:
