@@ -106,7 +106,7 @@ def switched_off(scene: Scene) -> list[str]:
 
 
 def has_stopped(lab: Lab, node: str) -> bool:
-    return "the cluster has no quorum" in lab.sh(node, "cloudvip status")
+    return "the cluster has no quorum" in lab.sh(node, "cloudvip status", check=False)
 
 
 def test_a_second_run_changes_nothing_and_the_nodes_know_the_device(pair: Lab, hosts: tuple[str, str]) -> None:

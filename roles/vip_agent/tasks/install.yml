@@ -31,6 +31,7 @@
           - cloudvip/findings.py
           - cloudvip/following.py
           - cloudvip/forwarding.py
+          - cloudvip/hearing.py
           - cloudvip/history.py
           - cloudvip/interfaces.py
           - cloudvip/keeping.py
@@ -38,8 +39,10 @@
           - cloudvip/metrics.py
           - cloudvip/notify.py
           - cloudvip/power.py
+          - cloudvip/proof.py
           - cloudvip/quorum.py
           - cloudvip/status.py
+          - cloudvip/verdict.py
           - cloudvip/vrrp.py
     files: "{{ __vip_agent_files + __vip_agent_more_files }}"
     exact: [/usr/lib/cloudvip]

@@ -36,8 +36,7 @@ from tests.unit.roles.vip_agent.fakes import (
 @pytest.fixture(autouse=True)
 def engine(monkeypatch: pytest.MonkeyPatch) -> None:
     """An engine that would have the node take over, whatever runs on this machine."""
-    for user in ("doctor", "status"):
-        monkeypatch.setattr(f"cloudvip.{user}.standing", lambda *_: Standing("pacemaker"))
+    monkeypatch.setattr("cloudvip.doctor.standing", lambda *_: Standing("pacemaker"))
 
 
 class Bench:

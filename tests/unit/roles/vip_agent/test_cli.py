@@ -289,7 +289,7 @@ def test_doctor_prints_one_line_when_all_is_well(bench: Bench, monkeypatch: pyte
     findings = [ok("configuration", "1 group, 2 VIPs"), ok("clock", "right")]
     monkeypatch.setattr("cloudvip.doctor.doctor", lambda *_: findings)
 
-    assert run(bench, "doctor") == (0, "all is well, a takeover would work: 1 group, 2 VIPs, 2 looks\n", "")
+    assert run(bench, "doctor") == (0, "all is well, a takeover would work: 1 group, 2 VIPs\n", "")
     assert run(bench, "doctor", "--verbose")[1].splitlines()[1] == "ok      clock: right"
 
 

@@ -102,7 +102,7 @@ def test_a_node_that_the_cluster_would_not_have_take_over(node: Node, monkeypatc
 
     assert (finding.level, finding.text) == (Level.FAILURE, "this node would not take over: this node is in standby")
     monkeypatch.setattr("cloudvip.doctor.standing", lambda *_: Standing("pacemaker", (), "no answer"))
-    assert (only(node).level, "unknown: no answer" in only(node).text) == (Level.WARNING, True)
+    assert (only(node).level, "unknown: no answer" in only(node).text) == (Level.FAILURE, True)
 
 
 def test_a_run_that_waits_for_permissions_does_not_wait_for_the_cluster_that_it_forms_later(
@@ -121,8 +121,8 @@ def test_a_health_check_that_fails(node: Node, tmp_path: Path) -> None:
 
     finding = only(node)
 
-    assert (finding.level, finding.subject) == (Level.WARNING, "check web")
-    assert finding.text == "/usr/bin/test failed with status 1"
+    assert (finding.level, finding.subject) == (Level.FAILURE, "cluster")
+    assert finding.text == "this node would not take over: check web fails: /usr/bin/test failed with status 1"
     assert "cloudvip check web" in finding.remedy
 
     (tmp_path / "up").touch()

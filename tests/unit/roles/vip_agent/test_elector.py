@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from cloudvip.doctor import doctor
 from cloudvip.elector import Guard
-from cloudvip.engine import EXTERNAL, Standing, standing
+from cloudvip.engine import EXTERNAL, standing
 from cloudvip.state import State
 from cloudvip.vrrp import Keeper
 
@@ -305,7 +305,7 @@ def test_in_a_cloud_the_last_leader_says_when_nobody_has_followed_it(scene: Scen
 def test_whoever_elects_without_a_url_is_taken_at_his_word(scene: Scene) -> None:
     scene.name("")
 
-    assert standing(scene.bench.mover, scene.bench.mover.config()) == Standing(EXTERNAL)
+    assert standing(scene.bench.mover, scene.bench.mover.config())[:3] == (EXTERNAL, (), "")
 
 
 @pytest.mark.parametrize("heard", [True, False])

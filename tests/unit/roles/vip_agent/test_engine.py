@@ -9,11 +9,13 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
-from cloudvip import engine
-from cloudvip.engine import KEEPALIVED, PACEMAKER, Standing, read, standing
+from cloudvip import engine, hearing
+from cloudvip.engine import KEEPALIVED, LASTING, PACEMAKER, STANDBY, Agent, Standing, read, standing
+from cloudvip.hearing import Adverts
 from cloudvip.process import ProcessError
 
 from tests.unit.roles.vip_agent.conftest import Bench
+from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
 
 # What `crm_mon --one-shot --include=all --output-as=xml` prints of a pair, less what nobody asks.
 WELL = """<pacemaker-result>
@@ -76,6 +78,10 @@ def systemd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
     units = {unit: "active" for units in engine.UNITS.values() for unit in units}
 
     def run(argv: Sequence[str], **_: float) -> bytes:
+        if "--property=UnitFileState" in argv:
+            return units.get("file", "enabled").encode()
+        if argv[1] == "meta-data" and "agent" in units:
+            raise ProcessError(units["agent"])
         if argv[0] == "systemctl":
             return "\n\n".join(units[unit] for unit in argv if unit in units).encode()
         if "active" not in units["pacemaker.service"]:
@@ -83,7 +89,7 @@ def systemd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
         return b"n2\n" if argv[0] == "crm_node" else WELL.encode()
 
     monkeypatch.setattr(engine, "run", run)
-    for mark in ("_KEEPALIVED_MARK", "_PACEMAKER_MARK"):
+    for mark in ("_KEEPALIVED_MARK", "_PACEMAKER_MARK", "_KEEPALIVED_FILE"):
         monkeypatch.setattr(engine, mark, str(tmp_path / mark))
     return units
 
@@ -99,7 +105,7 @@ def test_before_there_is_a_cluster_nothing_is_asked(bench: Bench) -> None:
 
 def test_a_node_whose_pacemaker_was_stopped(bench: Bench, systemd: dict[str, str], tmp_path: Path) -> None:
     (tmp_path / "_PACEMAKER_MARK").touch()
-    assert look(bench) == Standing(PACEMAKER)
+    assert look(bench)[:3] == (PACEMAKER, (), "")
 
     systemd["pacemaker.service"] = "failed"
 
@@ -107,16 +113,115 @@ def test_a_node_whose_pacemaker_was_stopped(bench: Bench, systemd: dict[str, str
     assert obstacle.text == "pacemaker.service does not run (failed)"
 
 
-def test_a_node_that_keepalived_holds_for_faulty(bench: Bench, systemd: dict[str, str], tmp_path: Path) -> None:
+def test_a_resource_agent_that_does_not_start(bench: Bench, systemd: dict[str, str], tmp_path: Path) -> None:
+    (tmp_path / "_PACEMAKER_MARK").touch()
+    systemd["agent"] = "vips cannot be run: Permission denied"
+
+    assert texts(bench) == ["Pacemaker could not run the resource agent: vips cannot be run: Permission denied"]
+
+
+@pytest.mark.usefixtures("systemd")
+def test_a_group_that_pacemaker_does_not_know(bench: Bench, tmp_path: Path) -> None:
+    (tmp_path / "_PACEMAKER_MARK").touch()
+    bench.configure(TRANSIT, second=[POD1])
+
+    assert texts(bench) == ["Pacemaker does not have a resource for each VIP group"]
+
+
+SERVICES = WELL.replace(
+    "</resources>",
+    """<group id="cloudvip.services.main">
+      <resource id="cloudvip.service.disk" resource_agent="ocf::heartbeat:Filesystem" role="Started">
+        <node name="n1"/>
+      </resource>
+      <resource id="cloudvip.service.web" resource_agent="ocf::cloudvip:unit" role="Started"/>
+    </group></resources>""",
+)
+
+
+def test_an_essential_service_that_has_failed_here_keeps_the_vips_away() -> None:
+    history = '<resource_history id="cloudvip.service.web" migration-threshold="2" fail-count="2"/><resource_history'
+
+    assert obstacles(SERVICES) == []
+    assert obstacles(SERVICES.replace("<resource_history", history)) == ["service web has failed on this node"]
+
+
+@pytest.mark.usefixtures("systemd")
+def test_pacemaker_names_its_agents_and_the_nodes_that_it_does_not_hear(
+    bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / "_PACEMAKER_MARK").touch()
+    monkeypatch.setitem(globals(), "WELL", SERVICES.replace('id="1" online="true"', 'id="1" online="false"'))
+
+    assert look(bench).agents == (Agent("disk", "ocf:heartbeat:Filesystem", "n1", "Started"),)
+    assert look(bench).unheard == ("n1",)
+
+
+def texts(bench: Bench) -> list[str]:
+    return [obstacle.text for obstacle in look(bench).obstacles]
+
+
+@pytest.fixture
+def adverts(bench: Bench, systemd: dict[str, str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Adverts:
+    """What the backup n2 hears of keepalived; at first the master n1."""
+    del systemd
     # What Pacemaker has left there before does not count.
     (tmp_path / "_PACEMAKER_MARK").touch()
     (tmp_path / "_KEEPALIVED_MARK").touch()
+    (tmp_path / "_KEEPALIVED_FILE").write_text("vrrp_instance main {\n    advert_int 0.1\n}\n")
     config = json.loads(bench.config_file.read_text())
-    bench.config_file.write_text(json.dumps({**config, "vrrp": {"main": 77}}))
-    assert look(bench) == Standing(KEEPALIVED)
+    site = {"addresses": {"n1": "10.0.0.1", "n2": "10.0.0.2"}}
+    bench.config_file.write_text(json.dumps({**config, "vrrp": {"main": 77}, "node": "n2", "site": site}))
+    found = Adverts({77: "10.0.0.1"}, {77: "10.0.0.1"})
+    monkeypatch.setattr(hearing, "listen", lambda *_: found)
+    monkeypatch.setattr(hearing, "_UFW", str(tmp_path / "ufw.conf"))
+    return found
+
+
+@pytest.mark.usefixtures("adverts")
+def test_a_node_that_keepalived_holds_for_faulty(bench: Bench, systemd: dict[str, str]) -> None:
+    assert look(bench)[:3] == (KEEPALIVED, (), "")
 
     bench.state.write("vrrp-main", {"word": "FAULT"})
-    assert "FAULT for group main" in look(bench).obstacles[0].text
+    assert texts(bench) == ["keepalived is in FAULT for group main: a health check fails, or an interface is down"]
+
+    bench.state.write("weight-main", -254)
+    assert "its claim or a service has failed" in texts(bench)[0]
 
     systemd["cloudvip-vrrp.service"] = "inactive"
-    assert [o.text for o in look(bench).obstacles] == ["cloudvip-vrrp.service does not run (inactive)"]
+    assert texts(bench) == ["cloudvip-vrrp.service does not run (inactive)"]
+
+
+def test_a_firewall_that_drops_the_adverts_is_named_as_the_one_cause(
+    bench: Bench, adverts: Adverts, tmp_path: Path
+) -> None:
+    bench.state.write("vrrp-main", {"word": "FAULT"})
+    bench.state.write("weight-main", -254)
+    (tmp_path / "ufw.conf").write_text("# comment\nENABLED=yes\n")
+    adverts.heard.clear()
+
+    (obstacle,) = look(bench).obstacles
+
+    assert obstacle.text == "it does not hear n1: the firewall of this node drops the VRRP adverts"
+    assert obstacle.remedy.endswith("ufw allow from 10.0.0.1")
+    assert obstacle.kind in LASTING
+
+
+def test_adverts_that_do_not_arrive_matter_only_to_a_backup(bench: Bench, adverts: Adverts) -> None:
+    adverts.heard.clear()
+    adverts.arrived.clear()
+
+    bench.state.write("vrrp-main", {"word": "BACKUP"})
+    assert texts(bench) == ["it does not hear n1: no VRRP advert of group main arrives at this node"]
+
+    bench.state.write("vrrp-main", {"word": "MASTER"})
+    assert (texts(bench), look(bench).master_of) == ([], ("main",))
+
+
+@pytest.mark.usefixtures("adverts")
+def test_a_keepalived_that_a_person_has_disabled_is_a_standby(bench: Bench, systemd: dict[str, str]) -> None:
+    systemd["keepalived.service"] = "inactive"
+    assert look(bench).obstacles[0].kind != STANDBY
+
+    systemd["file"] = "disabled"
+    assert look(bench).obstacles[0].kind == STANDBY

@@ -397,7 +397,7 @@ def test_doctor_says_who_could_not_be_fenced_and_status_how_it_is_done(agent: Ag
     assert [f.level for f in found] == [Level.OK, Level.WARNING, Level.FAILURE]
     assert found[2].operation == "GetInstance"
     assert agent.clock.actions == []
-    assert "fencing: a silent node is switched off: vr1, vr2, vr9\n" in agent.node.run("status")[1]
+    assert "fencing is enabled for vr1, vr2, vr9: a node that" in agent.node.run("status")[1]
 
 
 STUCK = b"""<pacemaker-result>

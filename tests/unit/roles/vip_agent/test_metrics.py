@@ -25,10 +25,12 @@ SAMPLE = re.compile(r'([a-z_]+)\{((?:[a-z_]+="(?:[^"\\]|\\.)*",?)*)\} (\S+)')
 def standing(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     stand(monkeypatch, Standing("pacemaker"))
+    # What the cloud adds to the verdict is in test_verdict.py.
+    monkeypatch.setattr("cloudvip.proof.remembered", lambda *_: [])
 
 
 def stand(monkeypatch: pytest.MonkeyPatch, engine: Standing) -> None:
-    monkeypatch.setattr(module, "standing", lambda *_: engine)
+    monkeypatch.setattr("cloudvip.doctor.standing", lambda *_: engine)
 
 
 def values(text: str, name: str, **labels: str) -> list[float]:
@@ -65,14 +67,6 @@ def test_a_standby(bench: Bench) -> None:
     assert values(text, "cloudvip_takeover_ready") == [1]
     # Nobody audits what a node does not hold.
     assert values(text, "cloudvip_audit_timestamp_seconds") == []
-
-
-def test_monitoring_never_asks_the_cloud(node: Node) -> None:
-    node.mover.claim("main", 20)
-    node.lab.events.clear()
-
-    assert values(node.run("metrics")[1], "cloudvip_group_held") == [1]
-    assert node.lab.events == []
 
 
 def test_claims_by_outcome_and_duration(bench: Bench) -> None:

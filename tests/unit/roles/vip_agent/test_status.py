@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from cloudvip.status import duration, status
+from cloudvip.status import duration, places, status
 
 from tests.unit.roles.vip_agent.checking import exists, script, write
 from tests.unit.roles.vip_agent.conftest import Bench
@@ -59,6 +59,8 @@ def test_the_holder(node: Node) -> None:
 def test_a_standby_sees_who_has_what_with_one_call_per_subnet(node: Node, tmp_path: Path) -> None:
     other = Node(node.lab, "vr2", tmp_path)
     other.mover.claim("main", 20)
+    # The first one tries the calls of a takeover.
+    data(node)
     node.lab.events.clear()
 
     group = data(node)["groups"]["main"]
@@ -78,7 +80,9 @@ def test_a_subnet_with_many_addresses(bench: Bench) -> None:
         bench.cloud.private_ips[f"other{number}"] = {"id": f"other{number}", **other}
     bench.cloud.private_ips[POD1["private_ip_id"]] = bench.cloud.private_ips.pop(POD1["private_ip_id"])
 
-    assert [v["cloud_vnic_id"] for v in status(bench.mover)["groups"]["main"]["vips"]] == [OTHER_VNIC] * 2
+    where, _ = places(bench.mover, bench.mover.config())
+
+    assert [v["cloud_vnic_id"] for v in where["groups"]["main"]["vips"]] == [OTHER_VNIC] * 2
     assert len(bench.cloud.of("GET", "/privateIps")) == 1 + 4
 
 
@@ -115,13 +119,15 @@ def test_an_ipv6_object_that_was_made_anew_is_found_however_it_is_written(bench:
 
 def test_the_table(node: Node) -> None:
     node.mover.claim("main", 20)
+    data(node)
     node.clock.sleep(50)
 
     lines = node.run("status")[1].splitlines()
 
     assert "  ".join(lines[0].split()) == "GROUP  VIP  ADDRESS  INTERFACE  WANTED  CLAIMED  CLOUD  LOCAL  LINK  NOTE"
     assert lines[2].split() == ["main", "pod1", "10.0.0.4", "ens5", "yes", "50", "s", "ago", "here", "here", "up"]
-    assert lines[-1] == "token: 50 s old, 19 min left"
+    assert "token: 50 s old, 19 min left" in lines
+    assert lines[-1] == "this node would take over"
 
 
 def test_the_note_says_who_holds_it_and_what_is_odd(node: Node, tmp_path: Path) -> None:
@@ -147,7 +153,7 @@ def test_an_api_that_refuses_connections_is_unknown_and_said_once(node: Node) ->
 
     assert {v["cloud"] for v in data(node)["groups"]["main"]["vips"]} == {"unknown"}
     assert [row["LOCAL"] for row in columns(node)] == ["here", "here"]
-    assert output.count("cloud: unknown: ") == output.count("refused") == 1
+    assert output.count("cloud: unknown: ") == output.count("would not take over") == 1
 
 
 @pytest.mark.parametrize("service", ["api", "imds"])
@@ -179,7 +185,7 @@ def test_checks_that_fail(node: Node, tmp_path: Path) -> None:
     write(node.checks_file, exists("web", tmp_path / "up"), script("own", "/bin/true"))
 
     assert data(node)["failing_checks"] == {"web": "/usr/bin/test failed with status 1"}
-    assert "check web fails: /usr/bin/test failed with status 1" in node.run("status")[1].splitlines()
+    assert node.run("status")[1].endswith("would not take over: check web fails: /usr/bin/test failed with status 1\n")
 
     (tmp_path / "up").touch()
     assert data(node)["failing_checks"] == {}
@@ -251,7 +257,7 @@ def test_a_group_that_is_held_and_no_longer_configured(node: Node) -> None:
 def test_no_token_and_a_claim_of_unknown_age(node: Node) -> None:
     node.configure(endpoint="https://127.0.0.1:9", metadata_url="http://127.0.0.1:9/opc/v2")
 
-    assert node.run("status")[1].splitlines()[-1] == "token: none"
+    assert "token: none" in node.run("status")[1].splitlines()
     assert data(node)["token_seconds_left"] is None
 
 

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 from cloudvip import vrrp
+from cloudvip.hearing import Adverts
 from cloudvip.keeping import Task
 from cloudvip.model import Outcome
 from cloudvip.mover import Result
@@ -354,6 +355,27 @@ def test_a_master_that_has_heard_nobody_keeps_off_while_others_serve(
     assert "n2 has the group and does not tell this node" in bench.log.lines[-1]
     work(bench, keeper, 5)
     assert bench.has(POD1["address"])
+
+
+def test_a_node_that_keeps_off_is_a_backup_again_as_soon_as_it_hears_the_master(
+    bench: Bench, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Somebody has opened its firewall. The holder goes on serving."""
+    bench.share()
+    config = json.loads(bench.config_file.read_text())
+    site = {"addresses": {"n2": "10.0.0.2"}}
+    bench.config_file.write_text(json.dumps({**config, "vrrp": {"main": 51}, "site": site}))
+    answers, heard = iter(["n2"] * 20), iter([{}, {51: "10.0.0.99"}, {51: "10.0.0.2"}])
+    monkeypatch.setattr(bench.mover, "taken_by", lambda _: next(answers))
+    monkeypatch.setattr("cloudvip.hearing.listen", lambda *_: Adverts({}, next(heard)))
+    keeper = Keeper(bench.mover, "main")
+    keeper.promote(alone=True)
+
+    keeper.step()
+
+    assert next(heard, None) is None
+    assert (bench.run / "weight-main.json").read_text() == "0"
+    assert not bench.has(POD1["address"])
 
 
 def test_a_master_that_has_heard_nobody_serves_as_soon_as_the_holder_has_let_go(

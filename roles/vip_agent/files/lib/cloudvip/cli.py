@@ -16,6 +16,7 @@ if TYPE_CHECKING:
 EXIT = """exit status:
   0  all is well, or done
   1  it is not, or it failed; the reason is printed
+     status and doctor: this node would not take over. `status --json` says that in would_take_over, and ends with 0
   2  wrong usage
   3  audit: the cloud could not be asked, so nothing is known to be wrong
 

@@ -64,14 +64,14 @@ def _parser() -> argparse.ArgumentParser:
     def add(name: str, text: str) -> argparse.ArgumentParser:
         return commands.add_parser(name, help=text, description=text, epilog=EXIT, formatter_class=raw)
 
-    status = add("status", "what is configured, claimed, on the interfaces and in the cloud")
+    status = add("status", "where each VIP is, and whether this node would take over")
     doctor = add("doctor", "whether a takeover would work, and what to do if not; renews the token, moves nothing")
     for command in (status, doctor):
         command.add_argument("--json", action="store_true", help="print JSON")
     text = "look again for that long while something fails that may go away by itself, such as a new policy"
     doctor.add_argument("--verbose", action="store_true", help="print what is well, too")
     doctor.add_argument("--wait", type=_seconds, default=0.0, metavar="SECONDS", help=text)
-    text = "what monitoring has to know of this node, in the text format of Prometheus; asks no cloud"
+    text = "what monitoring has to know of this node, in the text format of Prometheus; asks the cloud rarely"
     text_file = "write it to cloudvip.prom in this directory, which node_exporter reads, instead of printing it"
     add("metrics", text).add_argument("--textfile", metavar="DIRECTORY", help=text_file)
     text = "whether the interfaces and the cloud agree with what this node has claimed; repairs nothing"
@@ -168,11 +168,7 @@ def run(argv: Sequence[str], output: TextIO, errors: TextIO, make_mover: Optiona
                 write(options.textfile, metrics(mover))
             return 0
         if options.command == "status":
-            from cloudvip.status import status, table
-
-            data = status(mover)
-            output.write((json.dumps(data, indent=2) if options.json else table(data)) + "\n")
-            return 0
+            return _status(mover, options, output)
         # What was claimed can be released without a configuration, but a mistyped name must not look like a success.
         if not is_group_name(options.group) or not mover.state.claim(options.group):
             mover.config().group(options.group)
@@ -234,15 +230,24 @@ def _apply(mover: Mover, options: argparse.Namespace, output: TextIO, errors: Te
     return max(codes)
 
 
+def _status(mover: Mover, options: argparse.Namespace, output: TextIO) -> int:
+    from cloudvip.status import judged, table
+
+    data, verdict = judged(mover)
+    output.write((json.dumps(data, indent=2) if options.json else table(data, verdict)) + "\n")
+    # Programs find the verdict in the JSON, and take every other exit status for no answer.
+    return 0 if options.json else verdict.exit_status
+
+
 def _audit(mover: Mover, options: argparse.Namespace, output: TextIO) -> int:
     if options.group:
         mover.config().group(options.group)
-    from cloudvip.status import status, verdict
+    from cloudvip.status import disagreements, places
 
-    groups = status(mover)["groups"]
+    groups = places(mover, mover.config())[0]["groups"]
     codes = set()
     for name in [options.group] if options.group else groups:
-        wrong, unknown = verdict(groups[name])
+        wrong, unknown = disagreements(groups[name])
         codes.add(1 if wrong else 3 if unknown else 0)
         held = "held by this node" if groups[name]["claimed"] else "not held by this node"
         lines = wrong + [f"unknown: {text}" for text in unknown] or [f"as it should be, {held}"]
@@ -265,12 +270,14 @@ def _history(mover: Mover, options: argparse.Namespace, output: TextIO) -> int:
 def _doctor(mover: Mover, options: argparse.Namespace, output: TextIO) -> int:
     from cloudvip.doctor import doctor
     from cloudvip.findings import Level
+    from cloudvip.verdict import Verdict
 
     findings = doctor(mover, options.wait)
+    verdict = Verdict(findings)
     if options.json:
         output.write(json.dumps([dict(f._asdict(), level=f.level.value) for f in findings], indent=2) + "\n")
     elif not options.verbose and all(finding.level is Level.OK for finding in findings):
-        output.write(f"all is well, a takeover would work: {findings[0].text}, {len(findings)} looks\n")
+        output.write(f"all is well, a takeover would work: {findings[0].text}\n")
     else:
         for finding in findings:
             if finding.level is Level.OK and not options.verbose:
@@ -279,7 +286,8 @@ def _doctor(mover: Mover, options: argparse.Namespace, output: TextIO) -> int:
             if finding.remedy:
                 remedy = finding.remedy.replace("\n", f"\n{'':11}")
                 output.write(f"{'':8}-> {remedy}\n")
-    return 1 if any(finding.level is Level.FAILURE for finding in findings) else 0
+        output.write(verdict.sentence() + "\n")
+    return verdict.exit_status
 
 
 def _interfaces(mover: Mover, options: argparse.Namespace, output: TextIO) -> int:

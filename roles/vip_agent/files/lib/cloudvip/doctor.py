@@ -2,25 +2,42 @@
 """Whether a takeover would work, and what to do if not: everything that one needs, tried without moving anything."""
 
 import math
-from typing import Callable, Iterator, List, Tuple
+from typing import Callable, Dict, Iterator, List, Optional, Tuple
 
-from cloudvip import checks, doctor_elector, doctor_interfaces, forwarding, quorum
+from cloudvip import checks, doctor_claim, doctor_elector, doctor_interfaces, forwarding, proof, quorum
 from cloudvip.clock import Deadline
-from cloudvip.config import ConfigError
-from cloudvip.engine import standing
-from cloudvip.findings import PLAYBOOK, Finding, Level, Node, failure, ok, sysctl, warning
+from cloudvip.clouds import Location
+from cloudvip.config import Config, ConfigError
+from cloudvip.engine import LASTING, standing
+from cloudvip.findings import (
+    CHECK,
+    ENGINE,
+    NO_ENGINE,
+    PLAYBOOK,
+    UNKNOWN,
+    WOULD_NOT,
+    Finding,
+    Level,
+    Node,
+    failure,
+    ok,
+    sysctl,
+    warning,
+)
 from cloudvip.following import states
 from cloudvip.model import Truth, Vip
 from cloudvip.mover import Mover
 from cloudvip.netdev import NetdevError, find
 from cloudvip.unit import RUNNING
+from cloudvip.verdict import Verdict
 
-# The subject of what the engine says. During a run it may not be there yet, or the run may be about to start it.
-ENGINE = "cluster"
 # How long the health checks may take, and the cloud to say who has the VIPs, in seconds.
 _SECONDS = 20.0
+# For all that status and the metrics look at. The unit of the metrics is ended after 50 s.
+_SPARING_SECONDS = 40.0
 # Between two rounds.
 _PAUSE = 3.0
+_HOLDER = "holder of "
 
 
 def doctor(mover: Mover, wait: float = 0.0) -> List[Finding]:
@@ -56,7 +73,25 @@ def _examine(mover: Mover, deadline: Deadline) -> List[Finding]:
         node = Node(mover, mover.config(), deadline)
     except ConfigError as error:
         return [failure("configuration", str(error), PLAYBOOK)]
-    return [finding for look in _LOOKS for finding in look(node)]
+    return examine(node).findings
+
+
+def examine(node: Node) -> Verdict:
+    """Go through every step that a takeover needs on this node."""
+    findings: List[Finding] = []
+    for look in _LOOKS:
+        try:
+            findings += look(node)
+        except ConfigError as error:
+            findings.append(failure("configuration", str(error), PLAYBOOK))
+    return Verdict(findings)
+
+
+def sparing(mover: Mover, config: Config, held: Optional[Dict[str, Location]] = None) -> Node:
+    """The node for examine() by whoever may be run often. held: who has each VIP, if that has just been asked."""
+    node = Node(mover, config, Deadline(mover.clock, _SPARING_SECONDS))
+    node.spares_cloud, node.held = True, held or {}
+    return node
 
 
 def _configuration(node: Node) -> Iterator[Finding]:
@@ -100,14 +135,15 @@ def _interface(node: Node, vip: Vip) -> Iterator[Finding]:
 
 def _engine(node: Node) -> Iterator[Finding]:
     """Whether the cluster would have this node take over."""
-    found = standing(node.mover, node.config)
+    found = node.standing = standing(node.mover, node.config)
     if not found.name:
-        yield warning(ENGINE, "there is none yet that would have this node take over", PLAYBOOK)
+        text = "there is none yet that would have this node take over"
+        yield Finding(Level.WARNING, ENGINE, text, PLAYBOOK, kind=NO_ENGINE)
     elif found.unknown:
         text = f"whether {found.name} would have this node take over is unknown: {found.unknown}"
-        yield warning(ENGINE, text, "is it starting? Look again")
-    for obstacle in found.obstacles:
-        yield failure(ENGINE, f"this node would not take over: {obstacle.text}", obstacle.remedy)
+        yield Finding(Level.FAILURE, ENGINE, text, "is it starting? Look again", True, kind=UNKNOWN)
+    for text, remedy, kind in found.obstacles:
+        yield Finding(Level.FAILURE, ENGINE, WOULD_NOT + text, remedy, kind not in LASTING, kind=kind)
     if found.name and not found.unknown and not found.obstacles:
         yield ok(ENGINE, f"{found.name} would have this node take over")
 
@@ -119,10 +155,11 @@ def _checks(node: Node) -> Iterator[Finding]:
         yield failure("health checks", str(error), PLAYBOOK)
         return
     reasons = checks.failing_later(configured, node.at_most(_SECONDS))
+    node.failing = reasons
     for name, reason in reasons.items():
-        # No failure: a takeover would work as soon as what it is for does, and that may come after the playbook.
+        # It is the engine that keeps the node from serving, and what is checked may start after the engine.
         remedy = f"cloudvip check {name}; until it passes, this node holds no group"
-        yield warning(f"check {name}", reason, remedy)
+        yield Finding(Level.FAILURE, ENGINE, f"{WOULD_NOT}check {name} fails: {reason}", remedy, True, kind=CHECK)
     if configured and not reasons:
         yield ok("health checks", "all pass")
 
@@ -142,16 +179,47 @@ def _services(node: Node) -> Iterator[Finding]:
 
 
 def _cloud(node: Node) -> Iterator[Finding]:
-    return node.driver.examine(node)
+    """Whether the cloud or the network would let this node have the VIPs, and who has them."""
+    if not node.spares_cloud:
+        yield from _ask_cloud(node)
+        return
+    now = _with_unknown_holders(node, list(_holders(node))) if node.held else []
+    # What is wrong now counts at once, and a cloud that does not answer is not waited for a second time.
+    if Verdict(now).failures:
+        proof.forget(node)
+    else:
+        yield from _remembered(node)
+    yield from now
+
+
+def _remembered(node: Node) -> List[Finding]:
+    # Who has a VIP changes, so the warnings about that are not kept.
+    return proof.remembered(
+        node, lambda _: [f for f in _ask_cloud(node) if f.level is Level.FAILURE or not f.subject.startswith(_HOLDER)]
+    )
+
+
+def _ask_cloud(node: Node) -> List[Finding]:
+    node.held = {}
+    return _with_unknown_holders(node, [*node.driver.examine(node), *_holders(node)])
+
+
+def _with_unknown_holders(node: Node, findings: List[Finding]) -> List[Finding]:
+    """The findings, and a failure if they have none although the cloud or the neighbours cannot be asked."""
+    unknown = [place.detail for place in node.held.values() if place.truth is Truth.UNKNOWN]
+    if not unknown or Verdict(findings).failures:
+        return findings
+    subject = "cloud" if node.config.exclusive else "network"
+    return [failure(subject, unknown[0], "cloudvip doctor", temporary=True), *findings]
 
 
 def _holders(node: Node) -> Iterator[Finding]:
-    held = node.held or node.driver.holders(node.vips, node.at_most(_SECONDS))
+    held = node.held = node.held or node.driver.holders(node.vips, node.at_most(_SECONDS))
     for name, group in node.config.groups.items():
         claim = node.mover.state.claim(name)
         claimed = {vip.address for vip in claim.vips} if claim and claim.complete else set()
         for vip in group.vips:
-            holder, subject = held[vip.address], "holder of " + vip.address
+            holder, subject = held[vip.address], _HOLDER + vip.address
             mine = vip.address in claimed
             if holder.truth is Truth.UNKNOWN:
                 text = f"cannot be read, so any other node or instance may have it: {holder.detail}"
@@ -205,6 +273,7 @@ def _stale(node: Node) -> Iterator[Finding]:
 _LOOKS: Tuple[Callable[[Node], Iterator[Finding]], ...] = (
     _configuration,
     _interfaces,
+    doctor_claim.look,
     doctor_interfaces.interfaces,
     forwarding.look,
     _engine,
@@ -212,7 +281,6 @@ _LOOKS: Tuple[Callable[[Node], Iterator[Finding]], ...] = (
     _checks,
     _services,
     _cloud,
-    _holders,
     doctor_elector.look,
     _stale,
 )

@@ -7,11 +7,17 @@ from typing import Dict, List, NamedTuple, Set, Tuple
 from cloudvip.clock import Deadline
 from cloudvip.clouds import Location
 from cloudvip.config import Config
+from cloudvip.engine import Standing
 from cloudvip.model import Vip
 from cloudvip.mover import Mover
 from cloudvip.netdev import Interface
 
 PLAYBOOK = "run the playbook again"
+# The subject of what the engine says. During a run it may not be there yet, or the run may be about to start it.
+ENGINE = "cluster"
+WOULD_NOT = "this node would not take over: "
+# Kinds of findings, beside those of the engine's obstacles.
+NO_ENGINE, UNKNOWN, CHECK = "no engine", "unknown", "check"
 _IPV4 = "/proc/sys/net/ipv4/"
 
 
@@ -27,7 +33,7 @@ class Finding(NamedTuple):
     """One thing that doctor looked at.
 
     remedy: what to do about it; empty if all is well. temporary: it may go away by itself. operation: the call that
-    was refused. permissions: at least one of these it lacks.
+    was refused. permissions: at least one of these it lacks. kind: for programs that treat some findings apart.
     """
 
     level: Level
@@ -37,6 +43,7 @@ class Finding(NamedTuple):
     temporary: bool = False
     operation: str = ""
     permissions: Tuple[str, ...] = ()
+    kind: str = ""
 
 
 def ok(subject: str, text: str) -> Finding:
@@ -59,6 +66,7 @@ class Node:
 
     by_interface: one VIP for each interface, by its name, stands for the others there. primary: the addresses
     that the cloud has given to the node itself. held: who has each VIP, by its address; empty until somebody has asked.
+    standing: what the engine says. failing: why each health check fails that does.
     """
 
     def __init__(self, mover: Mover, config: Config, deadline: Deadline) -> None:
@@ -73,6 +81,10 @@ class Node:
         self.interfaces: List[Interface] = []
         self.primary: Set[str] = set()
         self.held: Dict[str, Location] = {}
+        self.standing = Standing("")
+        self.failing: Dict[str, str] = {}
+        # Whether what the cloud has answered lately may stand for a new answer.
+        self.spares_cloud = False
 
     def at_most(self, seconds: float) -> float:
         """So many seconds, or what is left of the time that doctor has."""

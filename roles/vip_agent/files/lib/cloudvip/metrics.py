@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What monitoring has to know of this node, in the text format of Prometheus.
 
-It asks the node only, never the cloud: monitoring asks every minute, and the cluster's audits ask the cloud anyway.
+Monitoring asks every minute, so the cloud's part of the verdict is mostly a remembered one: see proof.py.
 """
 
 import os
@@ -10,7 +10,8 @@ from typing import Any, Dict, Iterator, List, Mapping, NamedTuple, Optional
 
 from cloudvip import VERSION, checks
 from cloudvip.config import Config
-from cloudvip.engine import NO_MEMBER, NO_QUORUM, PACEMAKER, STANDBY, Standing, standing
+from cloudvip.doctor import examine, sparing
+from cloudvip.engine import NO_MEMBER, NO_QUORUM, PACEMAKER, STANDBY, Standing
 from cloudvip.model import Claim, Truth
 from cloudvip.mover import AUDITED, CLAIMS, Mover, sightings
 from cloudvip.quorum import quorum
@@ -74,11 +75,11 @@ def write(directory: str, text: str) -> None:
 def collect(mover: Mover, config: Config) -> Iterator[Family]:
     """The metrics of a node."""
     known = checks.load(mover.checks_file)
-    failing = checks.failing_later(known)
-    engine = standing(mover, config)
+    node = sparing(mover, config)
+    ready = bool(examine(node).would_take_over)
+    engine, failing = node.standing, node.failing
     labels = {"version": VERSION, "cloud": config.cloud, "engine": engine.name}
     yield Family("cloudvip_build_info", "gauge", "The version, the cloud and the engine.", [Sample(1, labels)])
-    ready = bool(engine.name) and not engine.unknown and not engine.obstacles and not failing
     text = "Whether this node is known to be able to take VIPs over."
     yield Family("cloudvip_takeover_ready", "gauge", text, [Sample(int(ready))])
     yield from _membership(engine, config)

@@ -9,6 +9,7 @@ from cloudvip.findings import Finding, Node, ok, warning
 from cloudvip.process import ProcessError, run
 
 _SECONDS = 5.0
+_NO_SPARE = "if one more node is lost, all VIPs stop"
 
 
 class Votes(NamedTuple):
@@ -20,6 +21,11 @@ class Votes(NamedTuple):
     text: str = ""
     remedy: str = ""
     device: Optional[bool] = None
+
+    @property
+    def survives_loss(self) -> Optional[bool]:
+        """Whether the cluster would keep its quorum without one more node; None if that is not known."""
+        return not self.text.endswith(_NO_SPARE) if self.text else None
 
 
 def quorum(config: Config) -> Votes:
@@ -40,7 +46,7 @@ def read(shown: str, device: str) -> Votes:
     # Of two nodes without a device, one goes on with half of the votes. Corosync learns of a device after this node.
     pair = votes.group(1) == "2" and re.search(r"^Flags:.*\b2Node\b", shown, re.MULTILINE)
     spare = pair or int(votes.group(1)) > int(votes.group(2))
-    text = "one more node can be lost" if spare else "if one more node is lost, all VIPs stop"
+    text = "one more node can be lost" if spare else _NO_SPARE
     # With a device, there is a column such as A,V,NMW: alive, votes, no master that wins alone.
     answers = bool(re.search(r"^.*\bA,V,\w+ .*\(local\)$", shown, re.MULTILINE)) if device and not pair else None
     if answers is False:

@@ -107,6 +107,16 @@ class State:
             raise BusyError(f"another cloudvip process is at work on group {group} on this node") from None
         return Lock(descriptor)
 
+    def is_locked(self, group: str) -> bool:
+        """Whether a process has the group's lock. Makes no file. Raises OSError."""
+        if not os.path.lexists(os.path.join(self._directory, "lock-" + group)):
+            return False
+        try:
+            with self.lock(group):
+                return False
+        except BusyError:
+            return True
+
     def mark_released(self, group: str) -> None:
         """Let whoever has the group's lock know that it was released. Raises OSError."""
         # The mark is one byte more: atomic, ordered, and there for whoever compares the size.

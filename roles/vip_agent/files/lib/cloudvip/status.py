@@ -1,59 +1,82 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What people and the playbook ask most: where every VIP is. Looks, changes nothing."""
+"""What people ask most: where every VIP is, and whether this node would take over. Moves nothing."""
 
 from typing import Any, Dict, List, Optional, Tuple
 
-from cloudvip import checks
 from cloudvip.clouds import Location
 from cloudvip.config import Config
-from cloudvip.engine import standing
+from cloudvip.doctor import examine, sparing
+from cloudvip.findings import CHECK, ENGINE, UNKNOWN, Level
 from cloudvip.following import states
 from cloudvip.model import Claim, Group, Link, Sighting, Truth
 from cloudvip.mover import Mover, sightings
 from cloudvip.netdev import NetdevError
 from cloudvip.quorum import quorum
+from cloudvip.verdict import Verdict
 
 # How long the cloud may take to answer before its part of the picture is "unknown".
 _SECONDS = 5.0
+# How the subjects of the warnings begin for which the status has keys of its own.
+_SAID = (ENGINE, "quorum", "holder of ", "service ")
 
 
 def status(mover: Mover) -> Dict[str, Any]:
-    """Everything that is known about this node's groups, as JSON-ready data. Raises ConfigError."""
+    """Everything that is known about this node, as JSON-ready data. Raises ConfigError."""
+    return judged(mover)[0]
+
+
+def judged(mover: Mover) -> Tuple[Dict[str, Any], Verdict]:
+    """status(), and the verdict in it. Raises ConfigError."""
     config = mover.config()
-    failing = checks.failing_later(checks.load(mover.checks_file))
-    engine = standing(mover, config)
-    votes = quorum(config)
+    where, held = places(mover, config)
+    node = sparing(mover, config, held)
+    verdict = examine(node)
+    engine, votes = node.standing, quorum(config)
+    warnings = [f for f in verdict.findings if f.level is Level.WARNING and not f.subject.startswith(_SAID)]
+    data = {
+        **mover.cloud(config).facts(),
+        "failing_checks": node.failing,
+        "engine": engine.name,
+        "would_take_over": verdict.would_take_over,
+        # The keys beside it have the others.
+        "obstacles": [reason["text"] for reason in verdict.reasons() if reason["kind"] not in (CHECK, UNKNOWN)],
+        "reasons": verdict.reasons(),
+        "warnings": [f"{finding.subject}: {finding.text}" for finding in warnings],
+        "engine_problem": engine.unknown,
+        "master_of": list(engine.master_of),
+        "unheard": list(engine.unheard),
+        "hearing_remedy": engine.hearing_remedy,
+        "quorum": votes.text,
+        "quorum_problem": votes.text if votes.remedy else "",
+        "quorum_survives_loss": votes.survives_loss,
+        "agents": {a.name: {"agent": a.agent, "node": a.node or None, "state": a.state} for a in engine.agents},
+        **where,
+    }
+    return data, verdict
+
+
+def places(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[str, Location]]:
+    """The part of status() that says where the VIPs are, and who has each by its address."""
     problem = ""
     try:
         interfaces = mover.netdev.read()
     except NetdevError as error:
         interfaces, problem = None, str(error)
-    driver = mover.cloud(config)
     names = sorted({*config.groups, *mover.state.claimed_groups()})
     claims = {name: mover.state.claim(name) for name in names}
     seen = {name: sightings(config.groups.get(name), claims[name], interfaces) for name in names}
-    held = driver.holders([s.vip for group in seen.values() for s in group], _SECONDS)
+    held = mover.cloud(config).holders([s.vip for group in seen.values() for s in group], _SECONDS)
     now = mover.clock.now()
-    return {
-        **driver.facts(),
-        "failing_checks": failing,
-        "interfaces_problem": problem,
-        "engine": engine.name,
-        "would_take_over": None if engine.unknown or not engine.name else not engine.obstacles,
-        "obstacles": [obstacle.text for obstacle in engine.obstacles],
-        "engine_problem": engine.unknown,
-        "quorum": votes.text,
-        "quorum_problem": votes.text if votes.remedy else "",
-        "groups": {
-            name: {
-                **_group(config.groups.get(name), claims[name]),
-                "audit": _audit(mover, name, now),
-                "services": states(config.file, name),
-                "vips": [_vip(s, claims[name], held[s.vip.address], now, config) for s in group],
-            }
-            for name, group in seen.items()
-        },
+    groups = {
+        name: {
+            **_group(config.groups.get(name), claims[name]),
+            "audit": _audit(mover, name, now),
+            "services": states(config.file, name),
+            "vips": [_vip(s, claims[name], held[s.vip.address], now, config) for s in group],
+        }
+        for name, group in seen.items()
     }
+    return {"interfaces_problem": problem, "groups": groups}, held
 
 
 def _group(group: Optional[Group], claim: Optional[Claim]) -> Dict[str, Any]:
@@ -95,7 +118,7 @@ def _vip(seen: Sighting, claim: Optional[Claim], holder: Location, now: float, c
     }
 
 
-def verdict(group: Dict[str, Any]) -> Tuple[List[str], List[str]]:
+def disagreements(group: Dict[str, Any]) -> Tuple[List[str], List[str]]:
     """What does not agree with this node's claim in one group of status(), and what is unknown."""
     wrong, unknown = [], []
     for vip in group["vips"]:
@@ -141,7 +164,7 @@ def _note(vip: Dict[str, Any]) -> str:
     return "" if vip["wanted"] else "no longer configured"
 
 
-def table(data: Dict[str, Any]) -> str:
+def table(data: Dict[str, Any], verdict: Verdict) -> str:
     """status() for people."""
     rows = [("GROUP", "VIP", "ADDRESS", "INTERFACE", "WANTED", "CLAIMED", "CLOUD", "LOCAL", "LINK", "NOTE")]
     lines: List[str] = []
@@ -157,9 +180,6 @@ def table(data: Dict[str, Any]) -> str:
                 lines.append(unknown)
     if data["interfaces_problem"]:
         lines.append(f"interfaces: unknown: {data['interfaces_problem']}")
-    lines += [f"this node would not take over: {text}" for text in data["obstacles"]]
-    if data["engine_problem"]:
-        lines.append(f"whether this node would take over is unknown: {data['engine_problem']}")
     if data["quorum"]:
         lines.append(f"quorum: {data['quorum']}")
     for name, group in data["groups"].items():
@@ -172,16 +192,21 @@ def table(data: Dict[str, Any]) -> str:
         # They are not to run anywhere else.
         shown = [(unit, state) for unit, state in group["services"].items() if group["claimed"] or state != "inactive"]
         lines += [f"service {unit} of {name}: {state}" for unit, state in shown]
-    lines += [f"check {name} fails: {reason}" for name, reason in data["failing_checks"].items()]
+    for name, agent in data["agents"].items():
+        lines.append(
+            f"service {name} ({agent['agent']}): {agent['state']}" + f" on {agent['node']}" * bool(agent["node"])
+        )
     if "token_seconds_left" in data:
         age, left = data["token_age_seconds"], data["token_seconds_left"]
         lines.append("token: none" if left is None else f"token: {duration(age)} old, {duration(left)} left")
     if "fencing" in data:
-        lines.append(f"fencing: a silent node is switched off: {', '.join(data['fencing'])}")
+        lines.append(f"fencing is enabled for {', '.join(data['fencing'])}: a node that stops answering is powered off")
     skew = data.get("clock_skew_seconds")
     if skew:
         side = "behind" if skew > 0 else "ahead of"
         lines.append(f"clock: {duration(abs(skew))} {side} the cloud's, which is corrected for; is time synchronised?")
+    lines += [f"warning: {text}" for text in data["warnings"]]
+    lines += [f"{verdict.sentence()}: {reason['text']}" for reason in verdict.reasons()] or [verdict.sentence()]
     widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
     cells = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in rows]
     return "\n".join(cells + lines)

@@ -17,6 +17,7 @@ import stat
 import threading
 from typing import Callable, Dict, List, NamedTuple, NoReturn, Optional, Set, Tuple
 
+from cloudvip import hearing
 from cloudvip.clock import Deadline
 from cloudvip.config import ConfigError
 from cloudvip.events import remember_trouble
@@ -43,6 +44,8 @@ _LATE = 1.0
 _LETTING_GO = 4
 # So often nobody may answer in a row where somebody did, and the seconds between: a takeover is shorter.
 _LOOKS, _LOOK_EVERY = 3, 5.0
+# Seconds within which a master sends an advert, with every profile.
+_LISTEN = 1.1
 # How keepalived's configuration names an interface: by its address or MAC address, for what it was called.
 _DEFINITION = re.compile(r"^\$(address|mac)_(\w+)=(.+)$", re.MULTILINE)
 _LINE = re.compile(rb'INSTANCE "([^"]+)" ([A-Z_]+) -?\d+\Z')
@@ -292,11 +295,20 @@ class Keeper:
                 "removed from the cluster?"
             )
             silent = 0
-            while silent < _LOOKS:
-                mover.clock.sleep(_LOOK_EVERY)
+            while silent < _LOOKS and not self._hears_a_peer():
+                mover.clock.sleep(_LOOK_EVERY - _LISTEN)
                 silent = 0 if mover.taken_by(name) else silent + 1
         mover.state.write(_WEIGHT + name, _SOUND)
         return True
+
+    def _hears_a_peer(self) -> bool:
+        """Whether the adverts of a master get through by now, as they do once a firewall has been opened."""
+        try:
+            config = self._mover.config()
+            routers = [config.vrrp[self._name]]
+            return hearing.listen(routers, _LISTEN).heard.get(routers[0]) in hearing.peers(config)
+        except (ConfigError, KeyError, OSError):
+            return False
 
     def _step_down(self) -> None:
         """Give another node its turn: what keeps this one from serving may be its own fault, and VRRP sees none.

@@ -1,0 +1,136 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`status`, `doctor`, their exit statuses and the metrics say the same, and spare the cloud."""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+from cloudvip.engine import Obstacle, Standing
+
+from tests.unit.roles.vip_agent.checking import exists, write
+from tests.unit.roles.vip_agent.emulated import Node
+
+
+@pytest.fixture(autouse=True)
+def root(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+
+
+def ready(node: Node) -> bool:
+    lines = node.run("metrics")[1].splitlines()
+    return next(line for line in lines if line.startswith("cloudvip_takeover_ready")).endswith(" 1")
+
+
+def answers(node: Node) -> set[bool]:
+    """Whether the node would take over, according to each that tells."""
+    metric = ready(node)
+    code, output, _ = node.run("status", "--json")
+    assert code == 0
+    said = json.loads(output)["would_take_over"]
+    return {metric, said is True, node.run("status")[0] == 0, node.run("doctor")[0] == 0}
+
+
+def refuse_moves(node: Node) -> None:
+    node.lab.fault(effect="status", status=404, service="api", method="PUT")
+
+
+BREAKS: dict[str, Callable[[Node], object]] = {
+    "the API is not trusted": lambda node: node.configure(ca_bundle=None),
+    "the API refuses a move": refuse_moves,
+    "an interface has no carrier": lambda node: node.ip.no_carrier.add("ens5"),
+    "ip does not run": lambda node: setattr(node.ip, "broken", "ip cannot be run"),
+    "a check fails": lambda node: write(node.checks_file, exists("web", Path("/nonexistent"))),
+    "the runtime directory is none": lambda node: Path(node.state.path("any")).parent.touch(),
+}
+
+
+def test_a_node_on_which_all_is_well(node: Node) -> None:
+    assert answers(node) == {True}
+
+
+@pytest.mark.parametrize("fault", BREAKS)
+def test_what_would_fail_a_claim_is_a_no_of_all(node: Node, fault: str) -> None:
+    BREAKS[fault](node)
+
+    assert answers(node) == {False}
+
+
+@pytest.mark.parametrize(
+    "engine", [Standing("pacemaker", (Obstacle("this node is in standby", "end it"),)), Standing("pacemaker", (), "?")]
+)
+def test_so_is_an_engine_that_would_not_choose_it(
+    node: Node, monkeypatch: pytest.MonkeyPatch, engine: Standing
+) -> None:
+    monkeypatch.setattr("cloudvip.doctor.standing", lambda *_: engine)
+
+    assert answers(node) == {False}
+
+
+def test_so_is_a_process_that_hangs_with_the_lock(node: Node) -> None:
+    with node.state.lock("main"):
+        assert answers(node) == {False}
+    assert answers(node) == {True}
+
+
+def test_so_is_an_interface_without_ipv6(node: Node, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    node.vips[1] = {**node.vips[1], "address": "2001:db8::4", "prefix": 64}
+    node.configure()
+    (tmp_path / "ens5").write_text("1\n")
+    monkeypatch.setattr("cloudvip.doctor_claim._IPV6", f"{tmp_path}/{{}}")
+
+    assert "failure ens5: IPv6 is disabled" in node.run("doctor")[1]
+
+
+def test_a_wrong_setting_and_its_repair_show_at_once(node: Node) -> None:
+    assert answers(node) == {True}
+    assert ready(node)
+
+    node.configure(ca_bundle=None)
+    assert answers(node) == {False}
+
+    node.configure()
+    assert answers(node) == {True}
+
+
+def test_monitoring_asks_the_cloud_once_in_ten_minutes(node: Node) -> None:
+    assert ready(node)
+    refuse_moves(node)
+    node.lab.events.clear()
+
+    for _ in range(9):
+        node.clock.sleep(60)
+        assert ready(node)
+    assert node.lab.events == []
+
+    node.clock.sleep(61)
+    assert not ready(node)
+
+
+def test_nobody_goes_by_an_older_answer_of_the_cloud_than_doctor(node: Node) -> None:
+    assert ready(node)
+    refuse_moves(node)
+
+    assert node.run("doctor")[0] == 1
+    assert not ready(node)
+
+
+def test_nor_by_an_older_one_than_status(node: Node) -> None:
+    assert ready(node)
+    node.lab.fault(effect="status", status=404, service="api", method="GET")
+
+    assert node.run("status")[0] == 1
+    assert not ready(node)
+
+
+def test_doctor_leaves_nothing_but_the_token(node: Node) -> None:
+    node.run("token", "refresh")
+    directory = Path(node.state.path("any")).parent
+    before = sorted(directory.iterdir())
+
+    node.run("doctor")
+
+    assert sorted(directory.iterdir()) == before
