@@ -32,10 +32,16 @@
         cloudvip_cloud | default('oci', true) | trim | lower == 'openstack'
         or cloudvip_nodes | select('in', ansible_play_hosts) | map('extract', hostvars, 'vip_agent_failures') | flatten | length > 0
 
-    - name: Say that all is well
-      ansible.builtin.debug:
-        msg: "All is well: each node would take over."
-      run_once: true
-      when:
-        - ansible_play_hosts | length == ansible_play_hosts_all | length
-        - ansible_play_hosts | map('extract', hostvars, 'vip_agent_failures') | flatten | length == 0
+- name: Compare the answers of the nodes
+  hosts: cloudvip
+  gather_facts: false
+  tasks:
+    - name: Go on with whole clusters
+      ansible.builtin.import_tasks: tasks/whole.yml
+
+    - name: Say whether all is well
+      ansible.builtin.import_tasks: tasks/verdict.yml
+      vars:
+        verdict_strict: true
+        verdict_timeout: 0
+        verdict_expected: "{{ ansible_play_hosts_all }}"

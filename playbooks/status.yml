@@ -1,29 +1,14 @@
 ---
+# Show where the VIPs and services are, and what is not well. It ends with 0 exactly when its last line begins with "All is well".
 - name: Show where the VIPs are
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   gather_facts: false
-  become: true
   tasks:
     - name: Check the inventory as a whole
       ansible.builtin.import_tasks: tasks/inventory.yml
 
-    - name: Ask the node
-      ansible.builtin.command:
-        argv: [/usr/sbin/cloudvip, status, --json]
-      register: status_of_node
-      changed_when: false
-      check_mode: false
-      # The table comes first. The last task fails for the nodes that did not answer.
-      failed_when: false
-      ignore_unreachable: true
-
-    - name: Show the answers
-      ansible.builtin.debug:
-        msg: "{{ ansible_play_hosts_all | cloudvip.ha.cluster_status(hostvars, 'status_of_node') }}"
-      run_once: true
-
-    - name: Fail for the nodes that did not answer
-      ansible.builtin.assert:
-        that: status_of_node.rc | default(1) == 0
-        fail_msg: This node did not say where the VIPs are. The table above has the reason.
-        quiet: true
+    - name: Say whether all is well
+      ansible.builtin.import_tasks: tasks/verdict.yml
+      vars:
+        verdict_strict: true
+        verdict_timeout: 0

@@ -1,0 +1,72 @@
+#!/usr/bin/python
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The documentation of the action verdict."""
+
+DOCUMENTATION = r"""
+module: verdict
+short_description: Say whether clusters serve their VIPs and would fail over (internal)
+version_added: "0.2.0"
+author: The cloudvip authors
+description:
+  - Internal to the collection's playbooks; it may change in any release.
+  - Judges all clusters of a play by the results of M(cloudvip.ha.node_status). Run it once for the play.
+extends_documentation_fragment: cloudvip.ha.attributes.info
+options:
+  hosts:
+    description: The nodes that were asked.
+    type: list
+    elements: str
+    required: true
+  answers:
+    description: The variable in which each of them has the result of M(cloudvip.ha.node_status).
+    type: str
+    required: true
+  expected:
+    description: The nodes with which the run began. It has failed for a cluster of which none was asked.
+    type: list
+    elements: str
+    default: []
+  strict:
+    description: Whether every problem is a failure, and not only VIPs that are not served or would not fail over.
+    type: bool
+    default: false
+  timeout:
+    description: For how many seconds to ask again while a problem may go away by itself.
+    type: int
+    default: 0
+  began:
+    description: RV(began) of the round before, or 0 in the first one.
+    type: float
+    default: 0
+"""
+
+EXAMPLES = r"""
+- name: Judge the clusters
+  cloudvip.ha.verdict:
+    hosts: "{{ ansible_play_hosts }}"
+    answers: asked
+  register: judged
+  run_once: true
+"""
+
+RETURN = r"""
+report:
+  description: The lines to show to a person.
+  returned: always
+  type: list
+  elements: str
+failures:
+  description: For each node of a cluster for which the playbook has to fail, the reason.
+  returned: always
+  type: dict
+again:
+  description: The nodes to ask again. If there are any, the action has paused already.
+  returned: always
+  type: list
+  elements: str
+began:
+  description: When the first round began, in seconds since 1970.
+  returned: always
+  type: float
+"""
