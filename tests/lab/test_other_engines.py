@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -33,6 +34,7 @@ provider: corosync_votequorum
 VRRP = f"""vrrp_instance resolver {{
 interface eth0
 virtual_router_id 53
+priority %s
 advert_int 1
 virtual_ipaddress {{
 {RESOLVER}/24
@@ -57,12 +59,14 @@ def hosts(lab: Lab) -> Lab:
     lab.standing = ""
     lab.run("up", "--cloud", "none")
     lab.reset()
+    install = "apt-get update && apt-get install --yes --no-install-recommends corosync keepalived"
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(lambda node: lab.sh(node, install), NODES))
     for node in NODES:
-        lab.sh(node, "apt-get update && apt-get install --yes --no-install-recommends corosync keepalived")
         lab.sh(node, f"printf '{COROSYNC}' > /etc/corosync/corosync.conf; printf %0256d 7 > /etc/corosync/authkey")
-        lab.sh(node, f"printf '{VRRP}' > /etc/keepalived/keepalived.conf")
+        lab.sh(node, f"printf '{VRRP}' {node[1]}0 > /etc/keepalived/keepalived.conf")
         lab.sh(node, "systemctl enable corosync keepalived && systemctl restart corosync keepalived")
-    wait_until("the nodes' own keepalived serves on the higher address", lambda: serving(lab) == ["n2"])
+    wait_until("the nodes' own keepalived serves on the node with the higher priority", lambda: serving(lab) == ["n2"])
     return lab
 
 
