@@ -131,8 +131,7 @@
       ansible.builtin.debug:
         msg: >-
           {{ cloudvip_removed_node }} {{ 'would leave' if ansible_check_mode else 'has left' }} cluster '{{ cloudvip_cluster }}', which goes on with
-          {{ cloudvip_nodes | join(', ') }}.
-          {{ 'cloudvip is removed from it' if remove_plan.answers and not ansible_check_mode else 'It was not changed' }}{{
-             '' if remove_plan.answers else ', as it does not answer: keep it switched off' }}.
-          {{ '' if ansible_check_mode else 'Delete it from hosts.yml now, or the next run of site.yml sets it up again.' }}
+          {{ cloudvip_nodes | join(', ') }}.{{
+            '' if remove_plan.answers else ' ' ~ cloudvip_removed_node ~ ' does not answer, so cloudvip stays on it: keep it switched off.' }}
+          {{ '' if ansible_check_mode else 'Delete ' ~ cloudvip_removed_node ~ ' from hosts.yml now, or the next run of site.yml sets it up again.' }}
       when: cloudvip_cluster == hostvars[cloudvip_removed_node].cloudvip_cluster

@@ -122,3 +122,6 @@
           - {{ hostvars[node].update_result }}
           {% endfor %}
       when: inventory_hostname == cloudvip_present_nodes | first
+
+    - name: Say where the VIPs are, and whether the clusters would fail over
+      ansible.builtin.import_tasks: tasks/verdict.yml
