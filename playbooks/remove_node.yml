@@ -117,6 +117,10 @@
     - name: Remove all that site.yml has made there
       ansible.builtin.import_tasks: tasks/strip_node.yml
 
+    - name: Say what stays on the node
+      ansible.builtin.debug:
+        msg: "{{ (['These stay on ' ~ inventory_hostname ~ ':', 'the packages'] + strip_left) | join('\n- ') }}"
+
 - name: Let the others forget the node
   ansible.builtin.import_playbook: site.yml
   vars:

@@ -64,6 +64,8 @@
       ansible.builtin.import_role:
         name: cloudvip.ha.pacemaker
         tasks_from: preflight
+      vars:
+        pacemaker_model: "{{ cloudvip_model | combine({'engine': 'none'}) }}"
 
     - name: Refuse to delete what something else in the cloud needs
       ansible.builtin.include_role:
@@ -108,9 +110,13 @@
       ansible.builtin.debug:
         msg: |-
           Cluster '{{ cloudvip_cluster }}' {{ 'would be' if ansible_check_mode else 'is' }} removed. These stay:
-          - the packages, also on a quorum device, the user keepalived_script, and the kernel's settings until the next boot
-          - your own lines in /etc/keepalived/conf.d, files named *.dist, and /var/lib/pacemaker/outdated
-          {% if cloudvip_present_nodes | length < cloudvip_nodes | length %}
-          - all on {{ cloudvip_nodes | reject('in', cloudvip_present_nodes) | join(', ') }}, which was absent and must not start again as it is
+          - the packages
+          {% if cloudvip_model.quorum_device | default('') %}
+          - the quorum device on {{ cloudvip_model.quorum_device }}, which other clusters may use
           {% endif %}
+          {% for node in cloudvip_nodes %}
+          {% for left in hostvars[node].strip_left | default(['everything, because the node was absent. It must not start again as it is']) %}
+          - {{ node }}: {{ left }}
+          {% endfor %}
+          {% endfor %}
       run_once: true

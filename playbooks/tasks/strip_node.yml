@@ -27,3 +27,15 @@
   ansible.builtin.import_role:
     name: cloudvip.ha.node
     tasks_from: remove
+
+- name: Remove Oracle's CLI, unless a package has brought it
+  cloudvip.ha.record:
+    role: oci_cli
+    state: absent
+  register: strip_oci_cli
+
+- name: Collect what stays on the node
+  ansible.builtin.set_fact:
+    strip_left: >-
+      {{ [pacemaker_removed, keepalived_removed, firewall_removed, firewall_unloaded, vip_agent_guard_removed, vip_agent_removed, node_removed,
+          strip_oci_cli] | map(attribute='left', default=[]) | flatten }}

@@ -10,6 +10,7 @@ from typing import Any
 from ansible.errors import AnsibleFilterError
 
 from ..module_utils import _corosync
+from ..module_utils._service_plan import PREFIX
 from ..plugin_utils import _corosync_owner
 from .pacemaker import AGENT, FENCE, corosync_ids
 
@@ -97,6 +98,9 @@ def _decides(look: Look) -> bool:
 def _without_keeper(deciding: Mapping[str, Look], engine: str) -> Iterator[str]:
     """Return resources that nothing would watch after Pacemaker has stopped."""
     lost = {name: None for look in deciding.values() for name in _others(look)}
+    if engine == "none":
+        # The services of the inventory go with their cluster.
+        lost = {name: None for name in lost if not name.startswith(PREFIX)}
     if lost:
         wish = f"cloudvip_engine = '{engine}': expected 'pacemaker', as " if engine != "none" else ""
         yield (
@@ -206,7 +210,7 @@ def _lost_references(current: Mapping[str, Look], model: Mapping[str, Any]) -> I
             for reference in look["references"]
             if resource in reference["resources"]
             # Constraints of commands such as crm_resource --move, and of this collection.
-            and not reference["id"].startswith("cli-")
+            and not reference["id"].startswith(("cli-", PREFIX))
             and reference["id"] != f"{resource}-prefers"
         }
         if lost and resource not in staying:

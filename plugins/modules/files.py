@@ -77,6 +77,14 @@ options:
     type: list
     elements: path
     default: []
+  record:
+    description:
+      - For the roles of this collection only, which give their name. Leave it out, or the removal of the cluster
+        deletes your files.
+      - The module notes the files in the node's record, and saves what they replace. It deletes a file of O(absent)
+        only if the record shows that a role has written it, and puts back what was there before.
+    type: str
+    version_added: "0.2.0"
 """
 
 EXAMPLES = r"""
@@ -114,12 +122,14 @@ import subprocess
 import sys
 import tempfile
 import zipfile
-from contextlib import suppress
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import Any, Dict, Iterable, List, NamedTuple, Optional, Sequence, Set
+from typing import Any, Dict, Iterable, List, NamedTuple, Optional, Sequence, Set, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils._record.disk import write
+from ..module_utils._record.store import Record
 
 _UMASK = 0o022
 _KEPT = "__pycache__"
@@ -226,26 +236,6 @@ def strangers(directory: Path, wanted: Set[Path]) -> List[Path]:
     )
 
 
-def write(path: Path, data: bytes, mode: int) -> None:
-    """Replace a file in one step. At no moment may more users read the data than `mode` allows. Raises OSError."""
-    path.parent.mkdir(parents=True, exist_ok=True)
-    temporary = path.with_name(f".{path.name}.new")
-    # A crash may have left one, which somebody may hold open.
-    with suppress(FileNotFoundError):
-        temporary.unlink()
-    with open(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode), "wb") as file:
-        try:
-            file.write(data)
-            file.flush()
-            # The umask may have taken permissions away.
-            os.fchmod(file.fileno(), mode)
-            os.fsync(file.fileno())
-            temporary.replace(path)
-        except OSError:
-            temporary.unlink()
-            raise
-
-
 def remove(path: Path, top: Path) -> None:
     """Delete a file, and directories below `top` that are then empty. Raises OSError."""
     path.unlink()
@@ -297,6 +287,49 @@ class Module(AnsibleModule):
         super().fail_json(msg=msg, **{**result, "invocation": {"module_args": {}}})
 
 
+def _note(record: Record, role: str, trees: Iterable[str], files: Dict[Path, bytes]) -> None:
+    for tree in trees:
+        record.note_tree(role, Path(tree))
+    for path, data in files.items():
+        record.note_file(role, path, data)
+    record.save()
+
+
+def _apply(module: AnsibleModule) -> Tuple[List[Path], List[Dict[str, str]]]:
+    """Make the changes, and return their paths and their diff. Raises OSError."""
+    wanted = _wanted(module)
+    programs = {
+        _path(module, entry): Program(entry["sources"], entry["python"], entry["uncompiled"])
+        for entry in module.params["programs"]
+    }
+    record = Record(module.check_mode) if module.params["record"] else None
+    written = [path for path, file in wanted.items() if current(path) != file]
+    stale = {path: Path(top) for top in module.params["exact"] for path in strangers(Path(top), {*wanted, *programs})}
+    absent = [p for p in map(Path, module.params["absent"]) if os.path.lexists(p) and (not record or record.owns(p))]
+    diff = [_file_diff(path, current(path), wanted.get(path)) for path in (*written, *stale, *absent)]
+    built = []
+    for path, program in programs.items():
+        old, new = packed(path), program.parts()
+        parts = sorted(part for part in {*old, *new} if old.get(part) != new.get(part))
+        diff += [_diff(f"{path}/{part}", old.get(part, ""), new.get(part, "")) for part in parts]
+        built += [path] * bool(parts)
+    if not module.check_mode:
+        os.umask(_UMASK)
+        data = {path: pack(path, programs[path]) for path in built}
+        data.update({path: file.text.encode() for path, file in wanted.items()})
+        if record:
+            _note(record, module.params["record"], module.params["exact"], data)
+        for path in (*built, *written):
+            write(path, data[path], wanted[path].mode if path in wanted else _PROGRAM_MODE)
+        for path, top in stale.items():
+            remove(path, top)
+        for path in absent:
+            (record.give_back if record else Path.unlink)(path)
+        if record:
+            record.save()
+    return [*built, *written, *stale, *absent], diff
+
+
 def main() -> None:
     """Run the module."""
     module = Module(
@@ -324,39 +357,14 @@ def main() -> None:
             },
             "exact": {"type": "list", "elements": "path", "default": []},
             "absent": {"type": "list", "elements": "path", "default": []},
+            "record": {"type": "str"},
         },
         supports_check_mode=True,
     )
-    wanted = _wanted(module)
-    programs = {
-        _path(module, entry): Program(entry["sources"], entry["python"], entry["uncompiled"])
-        for entry in module.params["programs"]
-    }
-    known = {*wanted, *programs}
-    before: Dict[Path, Any] = {path: current(path) for path in wanted}
-    written = [path for path, file in wanted.items() if before[path] != file]
-    removed = [(path, Path(top)) for top in module.params["exact"] for path in strangers(Path(top), known)]
-    removed += [(path, path.parent) for path in map(Path, module.params["absent"]) if os.path.lexists(path)]
-    before.update({path: current(path) for path, _ in removed})
-    diff = [_file_diff(path, before[path], wanted.get(path)) for path in (*written, *(path for path, _ in removed))]
     try:
-        built = []
-        for path, program in programs.items():
-            old, new = packed(path), program.parts()
-            parts = sorted(part for part in {*old, *new} if old.get(part) != new.get(part))
-            diff += [_diff(f"{path}/{part}", old.get(part, ""), new.get(part, "")) for part in parts]
-            built += [path] * bool(parts)
-        if not module.check_mode:
-            os.umask(_UMASK)
-            for path in built:
-                write(path, pack(path, programs[path]), _PROGRAM_MODE)
-            for path in written:
-                write(path, wanted[path].text.encode(), wanted[path].mode)
-            for path, top in removed:
-                remove(path, top)
+        touched, diff = _apply(module)
     except OSError as error:
         module.fail_json(msg=f"{error.filename}: {error.strerror}")
-    touched = [*built, *written, *(path for path, _ in removed)]
     # Ansible would send all arguments back. The controller keeps the answers of all nodes in memory, and that slows
     # down each process that it starts afterwards.
     invocation = {"module_args": {name: module.params[name] for name in ("exact", "absent")}}

@@ -30,6 +30,13 @@ options:
     type: list
     elements: str
     default: []
+  unload:
+    description:
+      - Whether firewalld is to forget the policies with an empty text, whose files must be gone.
+      - That takes a reload. If the reload would change anything else, the module leaves it out and says so in RV(left).
+    type: bool
+    default: false
+    version_added: "0.2.0"
 """
 
 EXAMPLES = r"""
@@ -46,6 +53,12 @@ commands:
   type: list
   elements: list
   sample: [["--reload"]]
+left:
+  description: With O(unload), a line for the empty policies that firewalld keeps until its next reload.
+  returned: success
+  type: list
+  elements: str
+  version_added: "0.2.0"
 """
 
 import time
@@ -112,6 +125,15 @@ class Firewalld:
                 found.append(f"{count} rules that others, such as Docker or podman, have made with iptables")
         return found
 
+    def is_as_saved(self) -> bool:
+        """Tell whether a reload would change nothing but the policies that have no file any more."""
+        for question in (("--list-all-zones",), ("--list-all-policies",)):
+            running, saved = (self.run("firewall-cmd", *kind, *question) for kind in ((), ("--permanent",)))
+            if firewalld.lost(running, saved) or firewalld.lost(saved, running):
+                return False
+        direct = {self.run("firewall-cmd", *kind, "--direct", "--get-all-rules") for kind in ((), ("--permanent",))}
+        return len(direct) == 1 and not self.lost()
+
 
 _REFUSAL = """firewalld has to be reloaded once, to learn how a router forwards. That would close or remove:
 - {}
@@ -119,6 +141,7 @@ Keep what is open in zones with: firewall-cmd --runtime-to-permanent
 Then run, when it suits: firewall-cmd --reload
 Docker adds its rules again by itself; for podman, run: podman network reload --all
 After that, run the playbook again."""
+_KEPT = "firewalld keeps the empty policies {} until its next reload, which would change other rules too"
 
 
 def main() -> None:
@@ -127,13 +150,15 @@ def main() -> None:
         argument_spec={
             "policies": {"type": "dict", "required": True},
             "interfaces": {"type": "list", "elements": "str", "default": []},
+            "unload": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
     )
     node = Firewalld(module)
     texts = module.params["policies"]
     wanted = {name: firewalld.read(text) if text else firewalld.Policy((), True) for name, text in texts.items()}
-    commands, unknown = firewalld.plan(wanted, node.in_force([*wanted, firewalld.STAND_IN]))
+    in_force = node.in_force([*wanted, firewalld.STAND_IN])
+    commands, unknown = firewalld.plan(wanted, in_force)
     interfaces = module.params["interfaces"]
     if interfaces:
         where = node.zones()
@@ -151,8 +176,16 @@ def main() -> None:
     if not module.check_mode:
         for command in commands:
             node.run("firewall-cmd", *command)
+    empty = [
+        name for name, text in texts.items() if module.params["unload"] and not text and in_force[name] is not None
+    ]
+    if empty and node.is_as_saved():
+        empty, commands = [], [*commands, ["--reload"]]
+        if not module.check_mode:
+            node.run("firewall-cmd", "--reload")
+    left = [_KEPT.format(" and ".join(empty))] if empty else []
     prepared = "".join(f"firewall-cmd {' '.join(command)}\n" for command in commands)
-    module.exit_json(changed=bool(commands), commands=commands, diff={"prepared": prepared})
+    module.exit_json(changed=bool(commands), commands=commands, left=left, diff={"prepared": prepared})
 
 
 if __name__ == "__main__":

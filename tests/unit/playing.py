@@ -50,7 +50,9 @@ def script(folder: Path, playbook: Playbook, inventory: Inventory, *arguments: s
         inventory = folder / "hosts.yml"
     extra = json.dumps({"ansible_python_interpreter": str(interpreter()), **variables})
     command = ["ansible-playbook", str(playbook), "--inventory", str(inventory), "--extra-vars", extra, *arguments]
-    return f"from ansible.cli.playbook import main\n\nmain({command})\n"
+    # A role that is played on this machine keeps its record in the folder.
+    root = f"import os\n\nos.environ['CLOUDVIP_ROOT'] = {str(folder)!r}\n"
+    return f"{root}from ansible.cli.playbook import main\n\nmain({command})\n"
 
 
 def play(folder: Path, playbook: Playbook, inventory: Inventory, *arguments: str, **variables: Any) -> Played:

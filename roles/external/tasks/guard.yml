@@ -1,6 +1,7 @@
 ---
 - name: Guard | Write its unit
   cloudvip.ha.files:
+    record: external
     files: "{{ [__external_unit] }}"
   register: __external_written
   notify:

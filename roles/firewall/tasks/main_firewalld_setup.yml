@@ -3,9 +3,19 @@
   ansible.builtin.include_tasks: main_firewalld_ssh.yml
   when: __firewall_states | last != 'active'
 
+# A removal leaves firewalld running, because the node may have come to rely on it.
+- name: Firewalld | Note its state
+  cloudvip.ha.record:
+    role: firewall
+    lasting_units: [firewalld.service]
+    watched: "{{ __firewall_zones if firewall_model.router else {} }}"
+  vars:
+    __firewall_zones: {/etc/firewalld/zones: the interfaces of the VIPs stay in the default zone}
+
 # Installing the package starts firewalld. With the policies there already, it never blocks the cluster's nodes.
 - name: Firewalld | Write the policies
   cloudvip.ha.files:
+    record: firewall
     files: "{{ __firewall_policy_files }}"
   register: __firewall_files
 

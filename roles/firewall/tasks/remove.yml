@@ -6,12 +6,14 @@
   register: __firewall_filter
 
 - name: Remove | Delete the policies of firewalld
-  cloudvip.ha.files:
-    files: []
-    absent: [/etc/firewalld/policies/cloudvip-peers.xml, /etc/firewalld/policies/cloudvip-forward.xml]
+  cloudvip.ha.record:
+    role: firewall
+    state: absent
+  register: firewall_removed
 
-# Until its next reload, firewalld keeps the empty policies, which have no effect.
-- name: Remove | Empty the policies that firewalld has loaded
+- name: Remove | Unload the policies that firewalld has loaded
   cloudvip.ha.firewalld_policies:
     policies: {cloudvip-peers: '', cloudvip-forward: ''}
+    unload: true
+  register: firewall_unloaded
   when: __firewall_filter.provider == 'firewalld'

@@ -6,5 +6,6 @@
 
 - name: Files | Write the units, and the directories for people's own lines
   cloudvip.ha.files:
+    record: keepalived
     files: "{{ __keepalived_files }}"
   notify: Keepalived | Reload systemd

@@ -4,6 +4,12 @@
   # Unless `tasks_from: preflight` has done so.
   when: __keepalived_conf is not defined
 
+- name: Install | Note the state of keepalived's service
+  cloudvip.ha.record:
+    role: keepalived
+    units: [keepalived.service]
+  when: "'keepalived' not in node_found.packages | default([])"
+
 - name: Install | Install keepalived
   ansible.builtin.package:
     name: keepalived
@@ -19,6 +25,17 @@
   register: __keepalived_installed
   when: "'keepalived' not in node_found.packages | default([])"
 
+# After the package, which may bring a configuration.
+- name: Install | Note what the role replaces
+  cloudvip.ha.record:
+    role: keepalived
+    files:
+      - /etc/keepalived/keepalived.conf
+      - /etc/keepalived/keepalived.conf.dist
+    units: [keepalived.service]
+    users: [keepalived_script]
+  register: __keepalived_noted
+
 # The health checks need no privileges. This user owns no file, because only root may change what keepalived runs.
 - name: Install | Create the user that runs the health checks
   ansible.builtin.user:
@@ -28,6 +45,7 @@
     create_home: false
     home: /nonexistent
     shell: /usr/sbin/nologin
+  when: __keepalived_noted.missing_users | length > 0
 
 - name: Install | Write the units, and the directories for people's own lines
   ansible.builtin.import_tasks: files.yml

@@ -22,6 +22,7 @@
 
 - name: Units | Remove the units
   cloudvip.ha.files:
+    record: keepalived
     files: []
     # Paths instead of __keepalived_units, whose contents need the model: `retire` works without one.
     absent:

@@ -215,6 +215,6 @@ argument_specs:
   remove:
     short_description: Remove the settings for the kernel and for automatic updates
     description:
-      - The kernel keeps them until the next boot. Packages stay.
+      - Puts back the files that the role has replaced. The kernel keeps its settings until the next boot. Packages and the time service stay.
     author: The cloudvip authors
     version_added: "0.2.0"

@@ -2,6 +2,7 @@
 # needrestart would restart the engines on all nodes at once after a library's update, and unattended-upgrades would by updating them.
 - name: Configure | Keep automatic updates from restarting the engines
   cloudvip.ha.files:
+    record: node
     files: "{{ __node_update_files }}"
   when: ansible_facts['pkg_mgr'] == 'apt'
 

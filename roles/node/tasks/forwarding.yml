@@ -1,6 +1,12 @@
 ---
+- name: Forwarding | Note the kernel's present settings
+  cloudvip.ha.record:
+    role: node
+    settings: "{{ __node_kernel_settings | map('split', ' = ') | map('first') | list }}"
+
 - name: Forwarding | Write the kernel settings
   cloudvip.ha.files:
+    record: node
     files: "{{ __node_forwarding_files }}"
 
 # An earlier run may have written the file and failed before loading it, so ask the kernel. sysctl skips interfaces that do not exist; these

@@ -1,4 +1,10 @@
 ---
+- name: Install | Note the environment and the command
+  cloudvip.ha.record:
+    role: oci_cli
+    trees: ["{{ __oci_cli_home }}"]
+    files: ["{{ __oci_cli_program }}"]
+
 - name: Install | Look at the command
   ansible.builtin.stat:
     path: "{{ __oci_cli_program }}"

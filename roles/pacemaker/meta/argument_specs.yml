@@ -141,6 +141,7 @@ argument_specs:
     short_description: Stop Pacemaker and remove its configuration
     description:
       - Every node keeps the VIPs that it serves. Does nothing to a cluster that this role has not built. Packages stay.
+      - Puts back the configuration, the key and the CIB that the role has replaced. Never deletes a key that the role has not made.
     author: The cloudvip authors
     version_added: "0.2.0"
     options:

@@ -32,6 +32,7 @@
 # If the node has no address yet, the distributions' unit fails for good, and so does Pacemaker. With this file, systemd tries again.
 - name: Configure | Restart corosync until the node has its address
   cloudvip.ha.files:
+    record: pacemaker
     files: "{{ __pacemaker_unit_files }}"
   notify: Pacemaker | Reload systemd
   when: __pacemaker_needs_unit_files

@@ -58,3 +58,11 @@
     - not ansible_check_mode
     - __pacemaker_state.key == ''
     - inventory_hostname != __pacemaker_key_source
+
+# A removal deletes this key, and no other.
+- name: Join | Note the key that the role has written
+  cloudvip.ha.record:
+    role: pacemaker
+    written:
+      - /etc/corosync/authkey
+  when: __pacemaker_state.key == ''

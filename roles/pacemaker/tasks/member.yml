@@ -1,6 +1,9 @@
 ---
 # `main` leaves this file out if `__pacemaker_is_settled`, so each reason for a task here is a part of that variable.
 
+- name: Member | Note what the role replaces
+  ansible.builtin.import_tasks: record.yml
+
 - name: Member | Prepare nodes that the cluster has removed to join again
   ansible.builtin.include_tasks: outdated.yml
   when: __pacemaker_membership.outdated | length > 0

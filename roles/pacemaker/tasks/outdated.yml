@@ -1,4 +1,7 @@
 ---
+- name: Outdated | Note what the role replaces
+  ansible.builtin.import_tasks: record.yml
+
 # The other nodes have removed this one from the cluster. While its corosync runs, they form their membership anew every two seconds. And if its CIB
 # has seen more changes than theirs, it would replace theirs. The role moves the old files aside, in case somebody needs them.
 - name: Outdated | Stop the cluster on a node that the others have removed

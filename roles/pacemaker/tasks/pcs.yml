@@ -1,4 +1,11 @@
 ---
+- name: Pcs | Note what pcs changes
+  cloudvip.ha.record:
+    role: pacemaker
+    units: [pcsd.service]
+    watched:
+      /var/lib/pcsd: the tokens with which the nodes command each other. The user hacluster also keeps its password
+
 # `chpasswd` gets a hash on its standard input. The password itself is only in this shell, whose `printf` starts no process.
 - name: Pcs | Give the user hacluster the password
   ansible.builtin.shell:

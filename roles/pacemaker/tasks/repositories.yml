@@ -6,11 +6,16 @@
   changed_when: false
   check_mode: false
 
+- name: Repositories | Note the repositories
+  cloudvip.ha.record:
+    role: pacemaker
+    watched:
+      /etc/yum.repos.d: the repositories of Pacemaker's packages stay enabled
+  when: __pacemaker_disabled | length > 0
+
 # They stay enabled, so that updates come from them too.
 - name: Repositories | Enable the repositories of the packages
   ansible.builtin.command:
     argv: "{{ ['dnf', 'config-manager', '--set-enabled'] + __pacemaker_disabled }}"
   changed_when: true
-  vars:
-    __pacemaker_disabled: "{{ __pacemaker_repositories | difference(__pacemaker_enabled.stdout_lines | map('split') | map('first')) }}"
   when: __pacemaker_disabled | length > 0

@@ -28,6 +28,7 @@ __pacemaker_repositories: >-
   {{ __pacemaker_repositories_of[__pacemaker_distribution ~ ' ' ~ __pacemaker_version]
      | default(__pacemaker_repositories_of[__pacemaker_distribution] | default([]))
      | map('replace', 'VERSION', __pacemaker_version) | list }}
+__pacemaker_disabled: "{{ __pacemaker_repositories | difference(__pacemaker_enabled.stdout_lines | map('split') | map('first')) }}"
 
 # The other files in this directory override these for their platforms.
 # resource-agents and the administration shell are for operators; the VIPs need neither. The shells need pacemaker-cli-utils.

@@ -6,6 +6,7 @@
 # Every node gets its configuration before the cluster learns of a change. The cluster then tells the holder to reload it.
 - name: Configure | Write the groups, endpoints and health checks
   cloudvip.ha.files:
+    record: vip_agent
     files: "{{ [__vip_agent_config_file] + __vip_agent_checks_files }}"
     absent: >-
       {{ ([] if __vip_agent_checks_files else [__vip_agent_checks_file.path])

@@ -4,6 +4,7 @@
 # takeover, monitor or health check, and stay source.
 - name: Install | Write the program, its entry points and units
   cloudvip.ha.files:
+    record: vip_agent
     programs:
       - path: "{{ __vip_agent_archive }}"
         python: "{{ vip_agent_python }}"

@@ -2,6 +2,7 @@
 # Do this first: a network manager that configures one of these interfaces removes its VIPs.
 - name: Interfaces | Keep network managers from removing VIPs
   cloudvip.ha.files:
+    record: vip_agent
     files: "{{ __vip_agent_manager_files }}"
     absent: "{{ __vip_agent_old_manager_files }}"
   notify:

@@ -1,4 +1,10 @@
 ---
+- name: Metrics | Note the file that the timer writes
+  cloudvip.ha.record:
+    role: vip_agent
+    files: ["{{ vip_agent_metrics_directory }}/cloudvip.prom"]
+  when: vip_agent_metrics | bool
+
 - name: Metrics | Start the timer that writes them
   ansible.builtin.systemd_service:
     name: cloudvip-metrics.timer

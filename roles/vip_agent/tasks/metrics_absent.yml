@@ -7,6 +7,7 @@
 # node_exporter would go on reading the last metrics for ever.
 - name: Metrics_absent | Remove the units and the last metrics
   cloudvip.ha.files:
+    record: vip_agent
     files: []
     absent:
       - /etc/systemd/system/cloudvip-metrics.timer

@@ -4,25 +4,17 @@
     path: /usr/sbin/cloudvip
   register: __vip_agent_command
 
-- name: Remove | Find the files outside the program's own directories
-  ansible.builtin.find:
-    paths: [/etc, /usr/lib/tmpfiles.d]
-    patterns: [cloudvip.conf, cloudvip-*.service, cloudvip-*.timer, cloudvip-*.path, "??-cloudvip.conf", 05-cloudvip.network]
-    recurse: true
-    file_type: any
-  register: __vip_agent_left
+- name: Remove | Remove the guard of an external election
+  cloudvip.ha.record:
+    role: external
+    state: absent
+  register: vip_agent_guard_removed
 
 # One of them would take back what the node gives up.
 - name: Remove | Stop the services
-  ansible.builtin.command:
-    argv: "{{ ['systemctl', 'disable', '--now'] + __vip_agent_own_units }}"
-    # Lets check mode report the change.
-    removes: /usr/sbin/cloudvip
-  changed_when: true
-  vars:
-    __vip_agent_own_units: >-
-      {{ __vip_agent_left.files | map(attribute='path') | select('match', '/etc/systemd/system/cloudvip-[^/]+$') | map('basename') | list }}
-  when: __vip_agent_own_units | length > 0
+  cloudvip.ha.record:
+    role: vip_agent
+    state: stopped
 
 - name: Remove | Give up the VIPs and the interfaces
   when:
@@ -51,30 +43,8 @@
       register: __vip_agent_applied
       changed_when: __vip_agent_applied.stdout | length > 0
 
-- name: Remove | Delete the files of services and network managers
-  cloudvip.ha.files:
-    files: []
-    absent: "{{ __vip_agent_commands + (__vip_agent_left.files | map(attribute='path') | list) }}"
-  vars:
-    __vip_agent_commands: [/usr/sbin/cloudvip, /usr/sbin/fence_cloudvip, "{{ vip_agent_metrics_directory }}/cloudvip.prom"]
-  notify: Vip_agent | Reload systemd
-
-- name: Remove | Delete the program, its settings and its history
-  ansible.builtin.file:
-    path: "{{ __vip_agent_directory }}"
+- name: Remove | Delete the program, its settings and its history, and put back what was there
+  cloudvip.ha.record:
+    role: vip_agent
     state: absent
-  loop:
-    - /usr/lib/cloudvip
-    - /usr/lib/ocf/resource.d/cloudvip
-    - /etc/cloudvip
-    - /var/lib/cloudvip
-    - /var/lib/cloudvip-notify
-    - /run/cloudvip
-    - /run/crm/cloudvip
-  loop_control:
-    loop_var: __vip_agent_directory
-
-- name: Remove | Delete the user that told others
-  ansible.builtin.user:
-    name: cloudvip-notify
-    state: absent
+  register: vip_agent_removed

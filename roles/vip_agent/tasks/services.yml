@@ -1,6 +1,13 @@
 ---
+# A removal does not start them again: they may need their VIPs, or must not run twice.
+- name: Services | Note their state
+  cloudvip.ha.record:
+    role: vip_agent
+    lasting_units: "{{ __vip_agent_units | map('regex_replace', '$', '.service') | list }}"
+
 - name: Services | Leave it to the cluster to start them
   cloudvip.ha.files:
+    record: vip_agent
     files: "{{ __vip_agent_service_files }}"
     absent: "{{ __vip_agent_retired_units | map('regex_replace', '^(.+)$', __vip_agent_service_path) | list }}"
   register: __vip_agent_services_written

@@ -134,6 +134,7 @@ class Nodes:
             (copy / "files").symlink_to(ROOT / "roles" / role / "files")
         tasks = [{"include_role": {"name": str(copy), "tasks_from": entry}} for entry in entries]
         environment = {"NODE": "{{ inventory_hostname }}", "PATH": f"{self.root}/bin:{os.environ['PATH']}"}
+        environment["CLOUDVIP_ROOT"] = f"{self.root}/{{{{ inventory_hostname }}}}"
         all_nodes = {"hosts": "all", "gather_facts": False, "any_errors_fatal": True}
         playbook = [{**all_nodes, "environment": environment, "tasks": tasks}]
         played = play(self.root, playbook, f"{','.join(self.names)},", "--connection=local", **variables)

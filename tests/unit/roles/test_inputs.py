@@ -152,7 +152,10 @@ def test_an_input_is_the_same_at_all_entry_points(role: str) -> None:
 @pytest.mark.parametrize(("role", "entry"), ENTRIES)
 def test_an_entry_point_declares_what_it_uses(role: str, entry: str) -> None:
     """It may omit an optional one: Ansible insists on a value for what is declared, and not every caller has one."""
-    assert used(role, entry, optional=False) <= set(specs(role)[entry]) <= used(role, entry, optional=True)
+    # Released, so it is still accepted. The node's record knows where the metrics are.
+    unused = {"vip_agent_metrics_directory"} if (role, entry) == ("vip_agent", "remove") else set()
+
+    assert used(role, entry, optional=False) <= set(specs(role)[entry]) - unused <= used(role, entry, optional=True)
 
 
 @pytest.mark.parametrize("role", ROLES)

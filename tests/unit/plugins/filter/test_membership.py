@@ -183,6 +183,23 @@ def test_a_pacemaker_with_resources_of_a_person_stays(engine: str) -> None:
     )
 
 
+def test_the_services_of_the_inventory_go_with_their_cluster_or_their_group() -> None:
+    disk = {"id": "cloudvip.service.disk", "agent": "ocf:heartbeat:Filesystem"}
+    references = [{"id": "cloudvip.services.main.with", "resources": ["cloudvip.services.main", "cloudvip-main"]}]
+    looks = dict.fromkeys(("n1", "n2"), look("n1", "n2", resources=[OURS, disk], references=references))
+
+    assert judge(looks, groups=[])["problems"] == []
+    assert judge(looks, "none", groups=[])["problems"] == []
+
+
+def test_a_cluster_with_resources_of_a_person_is_not_removed() -> None:
+    looks = dict.fromkeys(("n1", "n2"), look("n1", "n2", resources=[OURS, THEIRS]))
+
+    (problem,) = judge(looks, "none", groups=[])["problems"]
+
+    assert "resources of yours" in problem
+
+
 def test_a_person_s_constraints_are_not_lost_with_a_group() -> None:
     references = [
         {"id": "colocation-web", "resources": ["database", "cloudvip-old"]},

@@ -121,7 +121,7 @@ def test_nobody_claims_or_lets_go_while_keepalived_ends(nodes: Nodes) -> None:
         for unit in ("cloudvip-vrrp.service", "keepalived.service.d/cloudvip.conf"):
             path = nodes.root / name / "etc/systemd/system" / unit
             path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_text("ours\n")
+            path.write_text("Wants=cloudvip-vrrp.service\nExecStart=/usr/sbin/cloudvip vrrp\n")
 
     good, _, output = nodes.play("keepalived", "retire")
 

@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""Read, write, copy and delete files on a node. Every function may raise OSError."""
+
+import hashlib
+import os
+import shutil
+import subprocess
+from contextlib import suppress
+from pathlib import Path
+
+
+def local(path: str) -> Path:
+    """Return a fixed path of the node. Tests have their nodes in directories, which they name in CLOUDVIP_ROOT."""
+    return Path(os.environ.get("CLOUDVIP_ROOT", "") + path)
+
+
+def run(*argv: str) -> "subprocess.CompletedProcess[str]":
+    """Run a program. One that is not installed has the status 127."""
+    try:
+        return subprocess.run(
+            argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False,
+            env={**os.environ, "LC_ALL": "C"}, encoding="utf-8", errors="replace",
+        )  # fmt: skip
+    except FileNotFoundError:
+        return subprocess.CompletedProcess(argv, 127, "not found")
+
+
+def must(*argv: str) -> str:
+    """Run a program that has to succeed, and return its output."""
+    done = run(*argv)
+    if done.returncode:
+        raise OSError(done.returncode, done.stdout.strip() or f"status {done.returncode}", " ".join(argv))
+    return done.stdout
+
+
+def content(path: Path) -> bytes:
+    """Return the bytes of a file or the target of a link. Empty for anything else."""
+    if path.is_symlink():
+        return os.fsencode(os.readlink(path))
+    return path.read_bytes() if path.is_file() else b""
+
+
+def digest(data: bytes) -> str:
+    """Return what the record keeps to recognise data."""
+    return hashlib.sha256(data).hexdigest()
+
+
+def tree_digest(path: Path) -> str:
+    """Return a digest of the files at or below a path."""
+    files = sorted(file for file in (path, *path.rglob("*")) if file.is_file())
+    return digest(b"".join(os.fsencode(file) + content(file) for file in files))
+
+
+def write(path: Path, data: bytes, mode: int) -> None:
+    """Replace a file in one step. At no moment may more users read the data than `mode` allows."""
+    path.parent.mkdir(parents=True, exist_ok=True)
+    temporary = _beside(path)
+    with open(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode), "wb") as file:
+        try:
+            file.write(data)
+            file.flush()
+            # The umask may have taken permissions away.
+            os.fchmod(file.fileno(), mode)
+            os.fsync(file.fileno())
+            temporary.replace(path)
+        except OSError:
+            temporary.unlink()
+            raise
+
+
+def copy(source: Path, target: Path) -> None:
+    """Replace `target` by a copy with the same owner, mode, times and SELinux context."""
+    target.parent.mkdir(parents=True, exist_ok=True)
+    temporary = _beside(target)
+    must("cp", "--archive", str(source), str(temporary))
+    must("sync", "--file-system", str(target.parent))
+    if temporary.is_dir() and not temporary.is_symlink():
+        delete(target)
+    temporary.replace(target)
+
+
+def delete(path: Path) -> None:
+    """Delete a file, a link or a whole directory, if it exists."""
+    if path.is_dir() and not path.is_symlink():
+        shutil.rmtree(path)
+    else:
+        with suppress(FileNotFoundError):
+            path.unlink()
+
+
+def _beside(path: Path) -> Path:
+    temporary = path.with_name(f".{path.name}.new")
+    # A crash may have left one, which somebody may hold open.
+    delete(temporary)
+    return temporary

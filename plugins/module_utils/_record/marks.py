@@ -1,0 +1,181 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""Recognise what the roles have written by its exact path and a text in it.
+
+Nodes that got their cluster before there was a record get one in this way. A new file needs no line here.
+"""
+
+import glob
+import os
+import re
+from fnmatch import fnmatchcase
+from pathlib import Path
+from typing import Any, Dict, Iterator, Optional, Tuple
+
+from .disk import content, local
+
+# The kind, the name and the values of an entry of the record.
+Entry = Tuple[str, str, Dict[str, Any]]
+
+KEY = "/etc/corosync/authkey"
+HOSTS_BLOCK = re.compile(rb"(?ms)^# BEGIN cloudvip cluster (\S+)\n.*?^# END cloudvip cluster \1\n")
+CONFIGURATIONS = {"pacemaker": "/etc/corosync/corosync.conf", "keepalived": "/etc/keepalived/keepalived.conf"}
+
+_UNITS = "/etc/systemd/system"
+_ARCHIVE = "/usr/lib/cloudvip/cloudvip.zip"
+_OWN_LINES = "keepalived reads every file here that ends in .conf. The playbook writes only this one."
+# For each role, its paths, and a text that each release has written there.
+MARKS = {
+    "node": {
+        "/etc/sysctl.d/zz-cloudvip.conf": "A VIP's packets may arrive on one VNIC and leave by another",
+        "/etc/needrestart/conf.d/cloudvip.conf": "(corosync|pacemaker|keepalived|cloudvip-vrrp)",
+        "/etc/apt/apt.conf.d/52cloudvip-updates": "Update these by hand, on one node after the other.",
+    },
+    "firewall": {
+        "/etc/firewalld/policies/cloudvip-peers.xml": "<short>cloudvip-peers</short>",
+        "/etc/firewalld/policies/cloudvip-forward.xml": "<short>cloudvip-forward</short>",
+    },
+    "vip_agent": {
+        "/usr/sbin/cloudvip": _ARCHIVE,
+        "/usr/sbin/fence_cloudvip": _ARCHIVE,
+        "/usr/lib/ocf/resource.d/cloudvip/vips": _ARCHIVE,
+        "/usr/lib/ocf/resource.d/cloudvip/unit": _ARCHIVE,
+        "/usr/lib/tmpfiles.d/cloudvip.conf": "d /run/cloudvip ",
+        f"{_UNITS}/cloudvip-farewell.service": "/usr/sbin/cloudvip history",
+        f"{_UNITS}/cloudvip-history.path": "/run/cloudvip/events",
+        f"{_UNITS}/cloudvip-history.service": "/usr/sbin/cloudvip history",
+        f"{_UNITS}/cloudvip-interfaces.service": "/usr/sbin/cloudvip interfaces",
+        f"{_UNITS}/cloudvip-interfaces.timer": "Also=cloudvip-interfaces.service",
+        f"{_UNITS}/cloudvip-metrics.service": "/usr/sbin/cloudvip metrics",
+        f"{_UNITS}/cloudvip-metrics.timer": "Write what monitoring has to know of the VIPs",
+        f"{_UNITS}/cloudvip-notify.path": "/var/lib/cloudvip-notify",
+        f"{_UNITS}/cloudvip-notify.service": "/usr/sbin/cloudvip notify",
+        f"{_UNITS}/cloudvip-token.service": "/usr/sbin/cloudvip token",
+        f"{_UNITS}/cloudvip-token.timer": "when half of its life is over",
+        f"{_UNITS}/*.service.d/50-cloudvip.conf": "ConditionPathExists=/run/cloudvip/units/",
+        "/etc/NetworkManager/conf.d/90-cloudvip.conf": "cloudvip-interfaces.service configures these.",
+        "/etc/systemd/network/05-cloudvip.network": "cloudvip-interfaces.service configures these.",
+        "/etc/systemd/network/*.d/90-cloudvip.conf": "systemd-networkd would take off what it has not put on",
+    },
+    "external": {f"{_UNITS}/cloudvip-elector.service": "/usr/sbin/cloudvip elector"},
+    "keepalived": {
+        CONFIGURATIONS["keepalived"]: "vrrp_script cloudvip_consumer {",
+        "/etc/keepalived/conf.d/cloudvip.conf": _OWN_LINES,
+        "/etc/keepalived/conf.d/*/cloudvip.conf": _OWN_LINES,
+        f"{_UNITS}/cloudvip-vrrp.service": "/usr/sbin/cloudvip vrrp",
+        f"{_UNITS}/keepalived.service.d/cloudvip.conf": "Wants=cloudvip-vrrp.service",
+    },
+    "pacemaker": {
+        CONFIGURATIONS["pacemaker"]: "A node that dies silently is given up after token + consensus",
+        f"{_UNITS}/corosync.service.d/cloudvip.conf": "When systemd starts corosync after a failure",
+    },
+    "oci_cli": {
+        "/usr/local/bin/oci": "/opt/cloudvip-oci-cli/",
+        "/root/.oci/oci_cli_rc": "from the role oci_cli of cloudvip",
+    },
+}
+# JSON has no comments. These are ours on a node that has the program.
+_SETTINGS = ("config.json", "checks.json", "notify.json", "fencing.json", "fencing-ca.pem")
+_PROGRAM_TREES = (
+    "/usr/lib/cloudvip", "/var/lib/cloudvip", "/var/lib/cloudvip-notify", "/run/cloudvip", "/run/crm/cloudvip",
+)  # fmt: skip
+_CLUSTER_STATE = (
+    "/etc/corosync/qdevice/net",
+    "/var/lib/corosync",
+    "/var/lib/pacemaker/cib",
+    "/var/lib/pacemaker/pengine",
+)
+_ENGINE_UNITS = {"pacemaker": ("pacemaker", "corosync", "corosync-qdevice"), "keepalived": ("keepalived",)}
+# The role of each user, by its name and its comment.
+_USERS = {
+    ("keepalived_script", "Runs the checks of keepalived"): "keepalived",
+    ("cloudvip-notify", "Tells others which VIPs have moved"): "vip_agent",
+}
+# Directories that hold a file of ours and that no image of a distribution has.
+_MADE = re.compile(r".*/(etc/systemd/(system|network)/[^/]+\.d|etc/keepalived/conf\.d(/[^/]+)?|cloudvip|\.oci)")
+
+
+def _text(path: Path) -> str:
+    return content(path).decode("utf-8", "replace")
+
+
+def _is_our_cluster(configuration: str) -> bool:
+    if "managed-by: cloudvip.ha.pacemaker" in configuration:
+        return True
+    # pcs removes the comments from a file that it changes. The cluster of that name then has our resources.
+    cib = _text(local("/var/lib/pacemaker/cib/cib.xml"))
+    names = re.findall(r"(?m)^\s*cluster_name: *(\S+)", configuration)
+    return 'provider="cloudvip"' in cib and any(f'name="cluster-name" value="{name}"' in cib for name in names)
+
+
+def has_mark(path: Path) -> Optional[bool]:
+    """Tell whether a file shows that it is ours. None if no mark is known for its path."""
+    if path == local(KEY):
+        return False
+    if path in (local(f"/etc/cloudvip/{name}") for name in _SETTINGS):
+        return True
+    if path == local(CONFIGURATIONS["pacemaker"]) and _is_our_cluster(_text(path)):
+        return True
+    known = [m for paths in MARKS.values() for p, m in paths.items() if fnmatchcase(str(path), str(local(p)))]
+    return any(mark in _text(path) for mark in known) if known else None
+
+
+def entries(recorded: Dict[str, Any]) -> Iterator[Entry]:
+    """Return entries for what is provably ours.
+
+    :param recorded: the files that are in the record. What came with one of them is in the record too.
+    """
+    for role, paths in MARKS.items():
+        for pattern in paths:
+            for name in sorted(glob.glob(str(local(pattern)))):
+                if has_mark(Path(name)):
+                    yield from _with_file(role, pattern, Path(name), name not in recorded)
+    for line in _text(local("/etc/passwd")).splitlines():
+        owner = _USERS.get((line.partition(":")[0], "".join(line.split(":")[4:5])))
+        if owner:
+            yield "users", line.partition(":")[0], {"role": owner}
+    if HOSTS_BLOCK.search(content(local("/etc/hosts"))):
+        yield "blocks", str(local("/etc/hosts")), {"role": "node"}
+
+
+def _with_file(role: str, pattern: str, path: Path, is_new: bool) -> Iterator[Entry]:
+    """Return the entries of a file of ours, and of what always comes with it."""
+    if pattern == "/usr/sbin/cloudvip":
+        # The role firewall may have made it.
+        yield "directories", str(local("/etc/cloudvip")), {"role": role}
+    if pattern in ("/usr/sbin/cloudvip", "/usr/sbin/fence_cloudvip"):
+        yield from (("trees", str(local(tree)), {"role": role}) for tree in _PROGRAM_TREES)
+    if not is_new:
+        return
+    if pattern == CONFIGURATIONS.get(role):
+        yield from _with_engine(role, path)
+    yield "files", str(path), {"role": role}
+    if _MADE.fullmatch(str(path.parent)):
+        yield "directories", str(path.parent), {"role": role}
+    if pattern == "/usr/sbin/cloudvip":
+        settings = [local(f"/etc/cloudvip/{name}") for name in _SETTINGS]
+        yield from (("files", str(file), {"role": role}) for file in settings if file.exists())
+    elif pattern == "/usr/local/bin/oci":
+        yield "trees", str(local("/opt/cloudvip-oci-cli")), {"role": role}
+    elif pattern.endswith("/cloudvip-metrics.service"):
+        for directory in re.findall(r'--textfile "(.+)"', _text(path)):
+            yield "files", os.path.join(directory.replace("%%", "%"), "cloudvip.prom"), {"role": role}
+    elif pattern.endswith("/zz-cloudvip.conf"):
+        yield from (("settings", key, {"role": role}) for key in re.findall(r"(?m)^(net\.\S+) =", _text(path)))
+
+
+def _with_engine(role: str, configuration: Path) -> Iterator[Entry]:
+    replaced = Path(f"{configuration}.dist")
+    if replaced.exists():
+        yield "files", str(configuration), {"role": role, "original": str(replaced)}
+        yield "files", str(replaced), {"role": role}
+    for unit in _ENGINE_UNITS[role]:
+        yield "units", f"{unit}.service", {"role": role, "enabled": False, "active": False}
+    if role == "pacemaker":
+        yield from (("contents", str(local(directory)), {"role": role}) for directory in _CLUSTER_STATE)
+        # Nothing shows who has made the key, so it is never deleted. It stays in place if the node was in a cluster
+        # before; the file of Debian's package has only the loopback address. Otherwise it would keep the node from
+        # joining another cluster.
+        had_cluster = replaced.exists() and "127.0.0.1" not in _text(replaced)
+        yield "files", str(local(KEY)), {"role": role, "aside": not had_cluster}

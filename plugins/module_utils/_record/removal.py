@@ -1,0 +1,187 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""Undo what a node's record lists for a role, and find out what stays."""
+
+import os
+from pathlib import Path
+from typing import Any, Dict, List, Sequence, Set
+
+from . import disk, marks
+from .store import KINDS, Record, has_user, setting, unit_state
+
+# How many files of a directory a line names.
+_NAMED = 5
+
+
+def _is_packaged(path: Path) -> bool:
+    questions = (("dpkg-query", "--search"), ("rpm", "--query", "--file"))
+    return any(disk.run(*question, str(path)).returncode == 0 for question in questions)
+
+
+def _in_words(state: Dict[str, Any]) -> str:
+    return f"{'running' if state['active'] else 'stopped'} and {'enabled' if state['enabled'] else 'not enabled'}"
+
+
+class Removal:
+    """The removal of a role from a node. Every method may raise OSError."""
+
+    def __init__(self, record: Record, role: str) -> None:
+        """Change nothing yet."""
+        self.done: List[str] = []
+        self.left: List[str] = []
+        self._record = record
+        self._role = role
+        self._acts = not record.check_mode
+        self._gone: Set[Path] = set()
+        # An engine that runs with somebody else's configuration is theirs, with its units and its state.
+        paths = [disk.local(path) for engine, path in marks.CONFIGURATIONS.items() if engine == role]
+        self._is_theirs = any(path.exists() and not record.owns(path) for path in paths)
+
+    def stop_own_units(self) -> None:
+        """Stop and disable the units whose files are ours."""
+        units = [
+            unit
+            for unit, entry in self._of("units").items()
+            if "file" in entry and os.path.exists(entry["file"]) and self._record.owns(Path(entry["file"]))
+        ]
+        self._stop(units)
+
+    def remove(self) -> None:
+        """Undo everything. A removal that breaks off can be run again."""
+        self._record.save()
+        units = self._of("units")
+        borrowed = {
+            unit: entry
+            for unit, entry in units.items()
+            if "file" not in entry and not entry.get("lasting") and not self._is_theirs
+        }
+        files = {Path(name): entry for name, entry in self._of("files").items()}
+        # The CIB may be what shows that corosync.conf is ours, so judge before anything goes.
+        ours = [path for path in files if os.path.lexists(path) and self._record.owns(path)]
+        self.stop_own_units()
+        self._stop(list(borrowed))
+        for path, entry in files.items():
+            self._file(path, entry, path in ours)
+        self._state()
+        self._users()
+        for name in sorted(self._of("directories"), reverse=True):
+            self._directory(Path(name))
+        if self._acts and not all(entry.get("lasting") for entry in units.values()):
+            disk.must("systemctl", "daemon-reload")
+            for unit in (unit for unit, entry in units.items() if "file" in entry or unit in borrowed):
+                # It fails for a unit that systemd has forgotten.
+                disk.run("systemctl", "reset-failed", unit)
+        for unit, entry in units.items():
+            if "file" not in entry:
+                self._unit(unit, entry, unit in borrowed)
+        self._report()
+        for kind in KINDS:
+            for name in self._of(kind):
+                del self._record.entries[kind][name]
+        self._record.save()
+
+    def _of(self, kind: str) -> Dict[str, Dict[str, Any]]:
+        return {name: entry for name, entry in self._record.entries[kind].items() if entry["role"] == self._role}
+
+    def _stop(self, units: Sequence[str]) -> None:
+        running = [unit for unit in units if any(unit_state(unit).values())]
+        self.done += [f"stop and disable {unit}" for unit in running]
+        if running and self._acts:
+            # In one call, so that systemd stops them in the right order.
+            disk.must("systemctl", "stop", *running)
+            disk.must("systemctl", "disable", *running)
+
+    def _delete(self, path: Path) -> None:
+        if os.path.lexists(path):
+            self.done.append(f"delete {path}")
+            self._gone.add(path)
+            if self._acts:
+                disk.delete(path)
+
+    def _file(self, path: Path, entry: Dict[str, Any], is_ours: bool) -> None:
+        original = Path(entry["original"]) if "original" in entry else None
+        if is_ours or (original and not os.path.lexists(path)):
+            self.done.append(f"{'put back' if original else 'delete'} {path}")
+            self._gone.add(path)
+            self._record.give_back(path)
+        elif not os.path.lexists(path):
+            return
+        elif original and disk.content(original) == disk.content(path):
+            if self._acts:
+                disk.delete(original)
+        elif entry.get("aside") and not self._is_theirs and not os.path.lexists(f"{path}.old"):
+            self.done.append(f"rename {path} to {path}.old")
+            self.left.append(f"{path}.old: the cluster's key. Nothing shows who made it, so it is only renamed")
+            if self._acts:
+                path.rename(f"{path}.old")
+        else:
+            self._gone.add(path)
+            saved = f". What was there before cloudvip is in {original}" if original else ""
+            self.left.append(f"{path}: it is not as cloudvip wrote it{saved}")
+
+    def _state(self) -> None:
+        for name in self._of("trees"):
+            self._delete(Path(name))
+        for name, entry in self._of("contents").items():
+            original = entry.get("original", "")
+            if self._is_theirs:
+                self.left += [f"{original}: what was in {name} before cloudvip"] if original else []
+            elif os.path.exists(original):
+                self.done.append(f"put back {name}")
+                if self._acts:
+                    disk.copy(Path(original), Path(name))
+                    disk.delete(Path(original))
+            elif not original:
+                for path in sorted(Path(name).glob("*")):
+                    self._delete(path)
+        for name in self._of("blocks"):
+            self.done.append(f"delete the cluster's names from {name}")
+            if self._acts:
+                # In place, because a container has this file as a mount.
+                Path(name).write_bytes(marks.HOSTS_BLOCK.sub(b"", disk.content(Path(name))))
+
+    def _users(self) -> None:
+        for name in filter(has_user, self._of("users")):
+            refusal = disk.run("userdel", name) if self._acts else None
+            if refusal and refusal.returncode:
+                self.left.append(f"the user {name}: {refusal.stdout.strip()}")
+            else:
+                self.done.append(f"delete the user {name}")
+
+    def _directory(self, path: Path) -> None:
+        # A package that came later may have the same directory.
+        if not path.is_dir() or _is_packaged(path):
+            return
+        if not any(path.iterdir()):
+            self._delete(path)
+            return
+        recorded = {*self._record.entries["files"], *self._record.entries["directories"]}
+        others = sorted(p.name for p in path.iterdir() if p not in self._gone and str(p) not in recorded)
+        if others:
+            names = ", ".join(others[:_NAMED]) + (" and more" if others[_NAMED:] else "")
+            self.left.append(f"{path}: the directory has files that cloudvip did not write: {names}")
+
+    def _unit(self, unit: str, before: Dict[str, Any], put_back: bool) -> None:
+        if put_back:
+            for action in (action for action, key in (("enable", "enabled"), ("start", "active")) if before[key]):
+                self.done.append(f"{action} {unit}")
+                if self._acts:
+                    # If it fails, the lines below report the state.
+                    disk.run("systemctl", action, unit)
+            if not self._acts:
+                return
+        now = _in_words(unit_state(unit))
+        if now != _in_words(before):
+            self.left.append(f"{unit} is {now}. Before cloudvip, it was {_in_words(before)}")
+
+    def _report(self) -> None:
+        # Something else may have come to need them, as Docker needs forwarding.
+        for key, entry in self._of("settings").items():
+            now, before = setting(key), entry.get("before")
+            if now and now != before:
+                was = f". Before cloudvip, it was {before}" if before else ""
+                self.left.append(f"the kernel setting {key} is {now} until the next boot{was}")
+        for name, entry in self._of("watched").items():
+            if disk.tree_digest(Path(name)) != entry["digest"]:
+                self.left.append(f"{name}: {entry['what']}")

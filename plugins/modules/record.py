@@ -1,0 +1,169 @@
+#!/usr/bin/python
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Module record; see DOCUMENTATION."""
+
+DOCUMENTATION = r"""
+module: record
+short_description: Note what a role is about to change on a node, or undo it
+version_added: "0.2.0"
+author: The cloudvip authors
+description:
+  - This module is internal to the collection, and may change in any release.
+  - Keeps a record in C(/var/lib/cloudvip-record) of what was on a node before a role changed it. Only the first note of
+    a thing counts. A note is not reported as a change. M(cloudvip.ha.files) notes its files by itself.
+  - Adds what an earlier release has written, if it has a known path and bears a mark.
+extends_documentation_fragment: cloudvip.ha.attributes
+options:
+  role:
+    description: The role that makes the changes, or whose changes are undone.
+    type: str
+    required: true
+  state:
+    description:
+      - V(present) notes what the other options list.
+      - V(stopped) stops and disables the units whose files the role has written.
+      - V(absent) undoes all changes of the role, and returns what stays.
+    type: str
+    choices: [present, stopped, absent]
+    default: present
+  files:
+    description: Files and links that the role is about to write. The module saves what is there.
+    type: list
+    elements: path
+    default: []
+  written:
+    description: Noted files that the role has just written, and that have no mark. They are ours until they change.
+    type: list
+    elements: path
+    default: []
+  trees:
+    description: Directories that belong to the role, with all that is ever in them.
+    type: list
+    elements: path
+    default: []
+  contents:
+    description: Directories of a package in which a daemon keeps the cluster's state. The module saves what is there.
+    type: list
+    elements: path
+    default: []
+  units:
+    description: Units of others that the role is about to start, stop, enable or disable. A removal puts them back.
+    type: list
+    elements: str
+    default: []
+  lasting_units:
+    description: The same for units that a removal only reports, because it would do harm to start or stop them.
+    type: list
+    elements: str
+    default: []
+  users:
+    description: Users that the role is about to create if they are in RV(missing_users).
+    type: list
+    elements: str
+    default: []
+  settings:
+    description: Kernel settings that the role is about to change. A removal reports those that differ.
+    type: list
+    elements: str
+    default: []
+  watched:
+    description: Paths that another program changes for the role, each with the words in which a removal reports it.
+    type: dict
+    default: {}
+"""
+
+EXAMPLES = r"""
+- name: Note the configuration and the service
+  cloudvip.ha.record:
+    role: keepalived
+    files: [/etc/keepalived/keepalived.conf]
+    units: [keepalived.service]
+
+- name: Put back what was there
+  cloudvip.ha.record:
+    role: keepalived
+    state: absent
+"""
+
+RETURN = r"""
+missing_users:
+  description: Those of O(users) that do not exist.
+  returned: success
+  type: list
+  elements: str
+left:
+  description: With O(state=absent), what is still not as it was before, one line for each thing.
+  returned: success
+  type: list
+  elements: str
+"""
+
+from pathlib import Path
+from typing import Any, Dict
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils._record import disk
+from ..module_utils._record.removal import Removal
+from ..module_utils._record.store import Record, has_user
+
+
+def note(record: Record, given: Dict[str, Any]) -> None:
+    """Note all that the options list. Raises OSError."""
+    role = given["role"]
+    for path in map(Path, given["trees"]):
+        record.note_tree(role, path)
+    for path in map(Path, given["files"]):
+        record.note_file(role, path)
+    for path in map(Path, given["written"]):
+        record.entries["files"].setdefault(str(path), {"role": role})
+        record.note_text(path, disk.content(path))
+    for path in map(Path, given["contents"]):
+        record.note_contents(role, path)
+    for unit in given["units"] + given["lasting_units"]:
+        record.note_unit(role, unit, lasting=unit in given["lasting_units"])
+    for name in given["users"]:
+        record.note_user(role, name)
+    for key in given["settings"]:
+        record.note_setting(role, key)
+    for name, what in given["watched"].items():
+        record.note_watched(role, Path(name), what)
+    record.save()
+
+
+def main() -> None:
+    """Run the module."""
+    paths = {"type": "list", "elements": "path", "default": []}
+    names = {"type": "list", "elements": "str", "default": []}
+    module = AnsibleModule(
+        argument_spec={
+            "role": {"type": "str", "required": True},
+            "state": {"type": "str", "choices": ["present", "stopped", "absent"], "default": "present"},
+            **dict.fromkeys(("files", "written", "trees", "contents"), paths),
+            **dict.fromkeys(("units", "lasting_units", "users", "settings"), names),
+            "watched": {"type": "dict", "default": {}},
+        },
+        supports_check_mode=True,
+    )
+    try:
+        record = Record(module.check_mode)
+        removal = Removal(record, module.params["role"])
+        if module.params["state"] == "present":
+            note(record, module.params)
+        elif module.params["state"] == "stopped":
+            removal.stop_own_units()
+        else:
+            removal.remove()
+    except OSError as error:
+        module.fail_json(msg=f"{error.filename}: {error.strerror}")
+    module.exit_json(
+        changed=bool(removal.done),
+        left=removal.left,
+        missing_users=[name for name in module.params["users"] if not has_user(name)],
+        diff={"prepared": "".join(f"{step}\n" for step in removal.done)} if removal.done else [],
+    )
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,17 @@
+---
+- name: Record | Note what the role replaces
+  cloudvip.ha.record:
+    role: pacemaker
+    files:
+      - /etc/corosync/corosync.conf
+      - /etc/corosync/corosync.conf.dist
+      - /etc/corosync/authkey
+    contents:
+      - /etc/corosync/qdevice/net
+      - /var/lib/corosync
+      - /var/lib/pacemaker/cib
+      - /var/lib/pacemaker/pengine
+    units: [pacemaker.service, corosync.service, corosync-qdevice.service, pcsd.service]
+    watched:
+      /var/lib/pacemaker/outdated: the configuration and the key that the node had when the others removed it
+  become: true

@@ -1,0 +1,264 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The record of a node that is a directory: what a removal deletes, puts back, leaves alone and reports."""
+
+from __future__ import annotations
+
+import json
+import os
+import stat
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+from ansible_collections.cloudvip.ha.plugins.module_utils._record import marks
+from ansible_collections.cloudvip.ha.plugins.module_utils._record.removal import Removal
+from ansible_collections.cloudvip.ha.plugins.module_utils._record.store import Record
+from ansible_collections.cloudvip.ha.plugins.modules import record
+
+from tests.unit.interpreter import ROOT
+from tests.unit.plugins.modules.test_files import run_module
+
+# A unit is enabled, active or failed if a file of its name is in that directory.
+SYSTEMCTL = """#!/bin/sh
+cd "$CLOUDVIP_ROOT/../units" || exit
+action=$1; shift
+for unit; do case $action:$unit in
+  *:--*) ;;
+  show:*) ! test -e "active/$unit" || echo ActiveState=active; ! test -e "enabled/$unit" || echo UnitFileState=enabled;;
+  start:*) touch "active/$unit";; enable:*) touch "enabled/$unit";;
+  stop:*) rm -f "active/$unit";; disable:*) rm -f "enabled/$unit";; reset-failed:*) rm -f "failed/$unit";;
+esac; done
+"""
+PROGRAMS = {
+    "systemctl": SYSTEMCTL,
+    "sysctl": '#!/bin/sh\ncat "$CLOUDVIP_ROOT/../kernel"\n',
+    "dpkg-query": "#!/bin/sh\ncase $2 in */packaged) exit 0;; esac; exit 1\n",
+    "rpm": "#!/bin/sh\nexit 1\n",
+}
+CONF, KEY, CIB = "/etc/corosync/corosync.conf", "/etc/corosync/authkey", "/var/lib/pacemaker/cib/cib.xml"
+OURS = "# managed-by: cloudvip.ha.pacemaker\ncluster_name: web\n"
+OLDER = "# A node that dies silently is given up after token + consensus\n"
+NOTED = yaml.safe_load((ROOT / "roles/pacemaker/tasks/record.yml").read_text())[0]["cloudvip.ha.record"]
+THEIRS = (
+    "/etc/sysctl.d/90-cloudvip.conf", "/etc/nginx/conf.d/cloudvip.conf", "/etc/rsyslog.d/30-cloudvip.conf",
+    "/etc/systemd/system/cloudvip-backup.service", "/etc/NetworkManager/conf.d/90-cloudvip.conf",
+    "/etc/systemd/system/db.service.d/50-cloudvip.conf", "/etc/keepalived/keepalived.conf",
+)  # fmt: skip
+
+
+class Node:
+    def __init__(self, directory: Path) -> None:
+        self.root, self.units, self.kernel = directory / "node", directory / "units", directory / "kernel"
+        for state in ("active", "enabled", "failed"):
+            (self.units / state).mkdir(parents=True)
+        for path in ("/etc/systemd/system", "/var/lib"):
+            self.at(path).mkdir(parents=True)
+
+    def at(self, path: str) -> Path:
+        return Path(f"{self.root}{path}")
+
+    def put(self, path: str, text: str, mode: int = 0o644) -> None:
+        self.at(path).parent.mkdir(parents=True, exist_ok=True)
+        self.at(path).write_text(text)
+        self.at(path).chmod(mode)
+
+    def unit(self, name: str, *states: str) -> None:
+        for state in states:
+            (self.units / state / name).touch()
+
+    def state(self) -> dict[str, Any]:
+        paths = [*self.root.rglob("*"), *self.units.rglob("*")]
+        return {str(p).removeprefix(str(self.root)): (p.stat().st_mode, p.is_file() and p.read_text()) for p in paths}
+
+    def write(self, role: str | None, files: dict[str, str], *absent: str) -> dict[str, Any]:
+        entries = [{"path": str(self.at(path)), "content": text} for path, text in files.items()]
+        return run_module({"record": role, "files": entries, "absent": [str(self.at(path)) for path in absent]})
+
+    def note(self, role: str, **given: Any) -> None:
+        paths = {k: [str(self.at(p)) for p in given.get(k, [])] for k in ("files", "written", "trees", "contents")}
+        names = {kind: given.get(kind, []) for kind in ("units", "lasting_units", "users", "settings")}
+        watched = {str(self.at(path)): what for path, what in given.get("watched", {}).items()}
+        record.note(Record(check_mode=False), {"role": role, **paths, **names, "watched": watched})
+
+    def remove(self, *roles: str, check: bool = False) -> list[str]:
+        left = []
+        for role in roles or marks.MARKS:
+            removal = Removal(Record(check), role)
+            removal.remove()
+            left += [line.replace(str(self.root), "") for line in removal.left]
+        return left
+
+    def build_cluster(self) -> None:
+        """Do what the role pacemaker does."""
+        self.note(**NOTED)
+        if not self.at(KEY).exists():
+            self.put(KEY, "our key")
+            self.note("pacemaker", written=[KEY])
+        self.put(CONF, OURS)
+        self.put(CIB, '<nvpair name="cluster-name" value="web"/><primitive provider="cloudvip"/>')
+        self.unit("pacemaker.service", "active", "enabled")
+
+
+@pytest.fixture
+def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Node:
+    for name, text in PROGRAMS.items():
+        (tmp_path / name).write_text(text)
+        (tmp_path / name).chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+    monkeypatch.setenv("CLOUDVIP_ROOT", str(tmp_path / "node"))
+    return Node(tmp_path)
+
+
+def test_only_what_we_wrote_goes_and_what_we_replaced_comes_back(node: Node) -> None:
+    for path in THEIRS:
+        node.put(path, "about cloudvip\n")
+    node.put("/etc/needrestart/conf.d/cloudvip.conf", "theirs\n", 0o600)
+    node.unit("cloudvip-backup.service", "active", "enabled")
+    before = node.state()
+
+    for version in "12":
+        node.write("node", {"/etc/needrestart/conf.d/cloudvip.conf": version, "/etc/new/deep/file": version})
+    node.write("vip_agent", {"/etc/systemd/system/cloudvip-new.timer": "ours"}, THEIRS[4])
+    node.unit("cloudvip-new.timer", "active", "enabled", "failed")
+    assert stat.S_IMODE(node.at("/var/lib/cloudvip-record").stat().st_mode) == 0o700
+    built = node.state()
+
+    assert (node.remove(check=True), node.state()) == ([], built)
+    assert (node.remove(), node.state()) == ([], before)
+
+
+def test_files_that_a_user_writes_with_the_module_stay(node: Node) -> None:
+    node.write(None, {"/etc/cloudvip-app.conf": "mine"})
+    before = node.state()
+
+    node.remove()
+
+    assert node.state() == before
+    assert not node.at("/var/lib/cloudvip-record").exists()
+
+
+def test_a_file_that_a_role_no_longer_needs_makes_room_for_what_it_replaced(node: Node) -> None:
+    node.put(THEIRS[4], "theirs")
+    node.write("vip_agent", {THEIRS[4]: "ours"})
+
+    changed = [node.write("vip_agent", {}, THEIRS[4])["changed"] for _ in range(2)]
+
+    assert (changed, node.at(THEIRS[4]).read_text()) == ([True, False], "theirs")
+
+
+def test_what_stays_is_reported(node: Node) -> None:
+    node.kernel.write_text("1\n")
+    node.note("node", settings=["net.ipv4.conf.all.rp_filter"], lasting_units=["chrony.service"], watched={"/w": "why"})
+    node.write("node", {"/etc/a/ours": "", "/etc/b": "ours", "/etc/packaged/ours": ""})
+    node.kernel.write_text("2\n")
+    node.unit("chrony.service", "active")
+    for path in ("/etc/a/theirs", "/etc/b", "/w"):
+        node.put(path, "theirs")
+
+    assert node.remove() == [
+        "/etc/b: it is not as cloudvip wrote it",
+        "/etc/a: the directory has files that cloudvip did not write: theirs",
+        "chrony.service is running and not enabled. Before cloudvip, it was stopped and not enabled",
+        "the kernel setting net.ipv4.conf.all.rp_filter is 2 until the next boot. Before cloudvip, it was 1",
+        "/w: why",
+    ]
+    assert node.at("/etc/b").read_text() == "theirs"
+    assert node.at("/etc/packaged").is_dir()
+
+
+@pytest.mark.parametrize("had_cluster", [False, True])
+def test_a_cluster_goes_and_the_one_before_it_comes_back_with_its_key(node: Node, had_cluster: bool) -> None:
+    node.at(CIB).parent.mkdir(parents=True)
+    if had_cluster:
+        for path in (CONF, KEY, CIB):
+            node.put(path, "theirs", 0o640)
+        node.unit("corosync.service", "enabled")
+    before = node.state()
+
+    node.build_cluster()
+    node.build_cluster()
+    # As pcs leaves it.
+    node.put(CONF, "cluster_name: web\n")
+
+    assert (node.remove(), node.state()) == ([], before)
+
+
+def test_a_key_that_somebody_has_renewed_stays(node: Node) -> None:
+    node.build_cluster()
+    node.put(KEY, "renewed")
+
+    assert node.remove()[0] == f"{KEY}: it is not as cloudvip wrote it"
+    assert node.at(KEY).read_text() == "renewed"
+
+
+def test_a_cluster_that_somebody_has_built_in_the_place_of_ours_goes_on(node: Node) -> None:
+    node.build_cluster()
+    node.put(CONF, "cluster_name: theirs\n")
+    node.put(KEY, "theirs")
+    before = {path: state for path, state in node.state().items() if "cloudvip-record" not in path}
+
+    node.remove()
+
+    assert node.state() == before
+
+
+def older_program(node: Node) -> None:
+    node.put("/usr/sbin/cloudvip", 'os.open("/usr/lib/cloudvip/cloudvip.zip")')
+    for path in ("/usr/lib/cloudvip/cloudvip.zip", "/etc/cloudvip/config.json", "/srv/100%/cloudvip.prom"):
+        node.put(path, "{}")
+    node.put(
+        "/etc/systemd/system/cloudvip-metrics.service", f'/usr/sbin/cloudvip metrics --textfile "{node.root}/srv/100%%"'
+    )
+    node.put("/etc/systemd/system/web.service.d/50-cloudvip.conf", "ConditionPathExists=/run/cloudvip/units/%n")
+    node.unit("cloudvip-metrics.service", "failed")
+
+
+@pytest.mark.parametrize("updated", [False, True])
+def test_a_node_of_a_release_without_a_record_is_recognised_by_paths_and_marks(node: Node, updated: bool) -> None:
+    for path in (*THEIRS, "/usr/sbin/x", "/usr/lib/x", "/srv/100%/x"):
+        node.put(path, "about cloudvip\n")
+    node.put("/etc/hosts", "127.0.0.1 localhost\n")
+    before = node.state()
+    older_program(node)
+    node.put("/etc/hosts", "127.0.0.1 localhost\n# BEGIN cloudvip cluster a\n192.0.2.1 n1\n# END cloudvip cluster a\n")
+
+    if updated:
+        node.write("vip_agent", {"/usr/sbin/cloudvip": "new", "/etc/cloudvip/config.json": "new"})
+
+    assert (node.remove(), node.state()) == ([], before)
+
+
+@pytest.mark.parametrize("updated", [False, True])
+@pytest.mark.parametrize(("replaced", "key"), [("", f"{KEY}.old"), ("ring0_addr: 192.0.2.1", KEY)])
+def test_the_key_of_such_a_node_is_never_deleted(node: Node, replaced: str, key: str, updated: bool) -> None:
+    for path, text in {CONF: OLDER, KEY: "whose?", CIB: "ours", f"{CONF}.dist": replaced}.items():
+        if text:
+            node.put(path, text)
+    node.unit("pacemaker.service", "active", "enabled")
+    if updated:
+        node.build_cluster()
+
+    left = node.remove()
+
+    files = {path: text for path, (_, text) in node.state().items() if text is not False}
+    assert files == {key: "whose?", **({CONF: replaced} if replaced else {})}
+    assert [line.partition(":")[0] for line in left] == [key]
+
+
+@pytest.mark.parametrize("role", marks.CONFIGURATIONS)
+def test_the_record_knows_the_mark_of_each_engine(node: Node, role: str) -> None:
+    mark = yaml.safe_load((ROOT / f"roles/{role}/vars/main.yml").read_text())[f"__{role}_mark"]
+    node.put(marks.CONFIGURATIONS[role], mark)
+
+    assert marks.has_mark(node.at(marks.CONFIGURATIONS[role]))
+
+
+@pytest.mark.parametrize("text", [json.dumps({"version": 2}), "{"])
+def test_a_record_that_cannot_be_read_stops_a_change(node: Node, text: str) -> None:
+    node.put("/var/lib/cloudvip-record/record.json", text)
+
+    result = node.write("node", {"/etc/file": ""})
+
+    assert "record.json: expected a record of version 1" in result["msg"]
+    assert not node.at("/etc/file").exists()

@@ -1,0 +1,117 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""No task of a role changes a node unless the node's record learns of it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from pathlib import PurePosixPath
+from typing import Any
+
+import pytest
+import yaml
+
+from tests.unit.interpreter import ROOT
+
+ROLES = sorted(path.name for path in ROOT.glob("roles/*"))
+# The modules of Ansible that leave nothing on a node, or only packages.
+HARMLESS = {
+    "apt", "assert", "async_status", "debug", "fail", "import_role", "import_tasks", "include_role", "include_tasks",
+    "include_vars", "meta", "package", "pause", "set_fact", "setup", "slurp", "stat", "wait_for", "find",
+}  # fmt: skip
+# The option that names what a module leaves, and the options of cloudvip.ha.record that may note it.
+PATHS = ("files", "trees", "contents")
+LEAVES = {
+    "copy": ("dest", PATHS),
+    "template": ("dest", PATHS),
+    "file": ("path", PATHS),
+    "command": ("creates", PATHS),
+    "shell": ("creates", PATHS),
+    "user": ("name", ("users",)),
+    "systemd_service": ("name", ("units", "lasting_units")),
+}
+# A command that writes a file names it in `creates`, or in its text.
+WRITTEN = re.compile(
+    r"""(?:\b(?:install|mkdir|touch|tee|cp|mv|ln)\b[^\n;&|]*\s|>\s*)"?(/(?:etc|usr|opt|var)/[\w/.-]+)"""
+)
+EXCUSED = {
+    "/var/lib/selinux/*/active/modules/400/cloudvip_keepalived": "semodule keeps it, and `remove` calls semodule",
+    "/var/lib/pacemaker/outdated": "it is watched",
+    "{{ __oci_cli_old.path }}": "it is in the noted directory of the CLI",
+    "{{ __pacemaker_daemon }}.service": "the daemons of record.yml",
+}
+
+
+def tasks(value: Any) -> Iterator[tuple[str, str, dict[str, Any]]]:
+    """The name, the module and the options of each task that runs on the node itself."""
+    for task in value or []:
+        if "delegate_to" not in task:
+            yield from (found for part in ("block", "rescue", "always") for found in tasks(task.get(part)))
+            for module in (key for key in task if "." in key):
+                yield task["name"], module, task[module] if isinstance(task[module], dict) else {}
+
+
+def of_role(role: str) -> list[tuple[str, str, dict[str, Any]]]:
+    files = [*ROOT.glob(f"roles/{role}/tasks/*.yml"), *ROOT.glob(f"roles/{role}/handlers/*.yml")]
+    return [task for file in sorted(files) for task in tasks(yaml.safe_load(file.read_text()))]
+
+
+def expanded(role: str, text: str) -> PurePosixPath:
+    """A path with the role's own variables in their places, as far as they begin it."""
+    variables = yaml.safe_load((ROOT / f"roles/{role}/vars/main.yml").read_text())
+    while (first := re.match(r"{{ (\w+)( \| dirname)? }}", text)) and first[1] in variables:
+        value = variables[first[1]]
+        text = (str(PurePosixPath(value).parent) if first[2] else value) + text[first.end() :]
+    return PurePosixPath(text)
+
+
+def left_by(module: str, options: dict[str, Any]) -> list[str]:
+    if module == "systemd_service":
+        # Our own units are in the record with their files.
+        is_own = options.get("name", "").startswith(("cloudvip-", "{{ __vip_agent_helper"))
+        return [options["name"]] if "enabled" in options and not is_own else []
+    named = [options[LEAVES[module][0]]] if LEAVES[module][0] in options else []
+    return named + WRITTEN.findall(str(options.get("cmd") or " ".join(map(str, options.get("argv", [])))))
+
+
+@pytest.mark.parametrize("role", ROLES)
+def test_the_module_files_records_what_a_role_writes(role: str) -> None:
+    unrecorded = [
+        name
+        for name, module, options in of_role(role)
+        # A candidate is tried beside what is in force, and deleted in the same run.
+        if module == "cloudvip.ha.files" and options.get("record") != role and "candidate" not in name
+    ]
+
+    assert unrecorded == [], f"give these tasks `record: {role}`"
+
+
+@pytest.mark.parametrize("role", ROLES)
+def test_all_else_that_a_role_leaves_on_a_node_is_noted(role: str) -> None:
+    notes = [options for _, module, options in of_role(role) if module == "cloudvip.ha.record"]
+    unnoted = []
+    for name, module, options in of_role(role):
+        collection, _, short = module.rpartition(".")
+        if collection == "cloudvip.ha" or (collection == "ansible.builtin" and short in HARMLESS):
+            continue
+        if short not in LEAVES:
+            unnoted.append(f"{name}: {module}")
+            continue
+        lists = [note[kind] for note in notes for kind in LEAVES[short][1] if isinstance(note.get(kind), list)]
+        noted = [expanded(role, text) for texts in lists for text in texts]
+        for text in left_by(short, options):
+            path = expanded(role, text)
+            is_parent = options.get("state") == "directory" and any(path in one.parents for one in noted)
+            if not (str(path) in EXCUSED or is_parent or any(path.is_relative_to(one) for one in noted)):
+                unnoted.append(f"{name}: {text}")
+
+    assert unnoted == [], "write files with cloudvip.ha.files, or note them with cloudvip.ha.record first"
+
+
+@pytest.mark.parametrize("role", ["firewall", "keepalived", "node", "pacemaker", "vip_agent"])
+def test_a_role_is_removed_by_its_record_and_never_by_a_search(role: str) -> None:
+    removal = list(tasks(yaml.safe_load((ROOT / f"roles/{role}/tasks/remove.yml").read_text())))
+    searching = {"ansible.builtin.find", "ansible.builtin.file", "ansible.builtin.user", "cloudvip.ha.files"}
+
+    assert {"role": role, "state": "absent"} in [options for _, _, options in removal]
+    assert [name for name, module, _ in removal if module in searching] == []
