@@ -18,6 +18,8 @@ WORDS = {"moved": "moved to", "released": "released by", "let_go": "let go by"}
 
 def cluster_history(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], answers: str) -> list[str]:
     """The lines of a table of what has moved on all nodes, the latest last, and below it which nodes did not answer."""
+    from ..module_utils._clusters import why_silent
+
     events: dict[str, list[dict[str, Any]]] = {}
     problems = []
     for host in hosts:
@@ -26,8 +28,7 @@ def cluster_history(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, An
         if answer.get("rc") == 0:
             known += [{**event, "node": host} for event in json.loads(answer["stdout"])]
         else:
-            reason = str(answer.get("stderr") or answer.get("msg") or "no answer").strip()
-            problems.append(f"{host}: {reason}")
+            problems.append(f"{host}: {why_silent(answer)}")
     found = sorted(
         (
             (event["at"], cluster, event)

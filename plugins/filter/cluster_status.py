@@ -23,6 +23,14 @@ def cluster_status(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any
     return [*tables(list(clusters.values())), *(problems or [ALL_IS_WELL])]
 
 
+def problems_of(status: Mapping[str, Any]) -> list[str]:
+    """What is not well on a node, in its own words."""
+    from ..plugin_utils._verdict import of_node
+
+    quorum = [status["quorum_problem"]] if status.get("quorum_problem") else []
+    return list(dict.fromkeys([*(problem.text for problem in of_node(status)), *quorum]))
+
+
 class FilterModule:
     """What Ansible looks for in a filter file."""
 

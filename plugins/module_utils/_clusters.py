@@ -144,14 +144,20 @@ def conflicts(own: Mapping[str, Any], others: Iterable[Mapping[str, Any]]) -> li
     return problems.messages
 
 
+def why_silent(answer: Mapping[str, Any]) -> str:
+    """Return why a task on a node has no result."""
+    said = str(answer.get("stderr") or answer.get("msg") or "no answer").strip()
+    # Ansible waits for sudo on an SSH connection that it has kept open since before the node died.
+    is_dead = "waiting for privilege escalation prompt" in said
+    return "its SSH connection has timed out. Is it down?" if is_dead else said
+
+
 def silent(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> list[str]:
     """Return the nodes of a cluster that could not be asked for their interfaces, and what to do."""
     answers = {node: hostvars[node].get("__node_asked") or {} for node in nodes}
     # Ansible has already printed why a node failed.
     problems = [
-        f"{node} does not answer: {str(answer.get('msg', '')).strip()}"
-        if answer.get("unreachable")
-        else f"{node} failed"
+        f"{node} does not answer: {why_silent(answer)}" if answer.get("unreachable") else f"{node} failed"
         for node, answer in answers.items()
         if answer.get("unreachable") or answer.get("failed")
     ]

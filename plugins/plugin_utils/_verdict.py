@@ -14,6 +14,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
+from ..module_utils._clusters import why_silent
+
 Status = Mapping[str, Any]
 
 ALL_IS_WELL = "All is well: each node would take over."
@@ -55,12 +57,8 @@ class Cluster:
 
     def take(self, node: str, answer: Mapping[str, Any]) -> None:
         """Store the result of the command on a node."""
-        said = str(answer.get("stderr") or answer.get("msg") or "no answer").strip()
-        # Ansible waits for sudo on an SSH connection that it has kept open since before the node died.
-        if "waiting for privilege escalation prompt" in said:
-            self.silent[node] = "does not answer over SSH. Is it down?"
-        elif answer.get("rc") != 0:
-            self.silent[node] = said
+        if answer.get("rc") != 0:
+            self.silent[node] = why_silent(answer)
         else:
             try:
                 self.statuses[node] = json.loads(answer["stdout"])
@@ -234,14 +232,15 @@ def _of_nodes(cluster: Cluster) -> Iterator[Problem]:
             yield Problem(f"{node}: is not part of this run", False)
         else:
             may_heal = not _is_excused(cluster, node)
-            for text, is_temporary, remedy in _of_node(cluster.statuses[node]):
+            for text, is_temporary, remedy in of_node(cluster.statuses[node]):
                 yield Problem(f"{node}: {text}", is_temporary and may_heal, remedy)
     for node, status in cluster.statuses.items() if len(cluster.nodes) > 1 else ():
         if status.get("quorum_problem"):
             yield Problem(f"{node}: {status['quorum_problem']}", not cluster.absent)
 
 
-def _of_node(status: Status) -> Iterator[Problem]:
+def of_node(status: Status) -> Iterator[Problem]:
+    """Return what one node finds wrong with itself."""
     for reason in _reasons(status):
         yield Problem(f"would not take over: {reason['text']}", reason["temporary"], reason["remedy"])
     if "reasons" not in status:

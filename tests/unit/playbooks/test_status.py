@@ -3,13 +3,16 @@
 
 from __future__ import annotations
 
+import json
 import re
+import shlex
 from pathlib import Path
 
 import pytest
 
 from tests.unit.interpreter import ROOT
 from tests.unit.playing import play
+from tests.unit.plugins.plugin_utils.test_verdict import node
 
 HOSTS = """
 cloudvip:
@@ -32,6 +35,24 @@ def test_nodes_that_do_not_answer_are_shown_and_no_success(tmp_path: Path) -> No
     assert "CLUSTER  VIP  ADDRESS  NODE  SINCE" in played.output
     assert re.search(r"^a: .*Connection refused$", played.output, re.MULTILINE), played.output
     assert played.output.rstrip().endswith("No node of cluster 'web' has said where the VIPs are.")
+
+
+@pytest.mark.parametrize(
+    ("is_served", "code", "last"), [(True, 0, "All is well"), (False, 2, "Cluster 'web' does not")]
+)
+def test_the_exit_status_says_what_the_last_line_says(tmp_path: Path, is_served: bool, code: int, last: str) -> None:
+    for name, status in {"a": node(holds=is_served), "b": node()}.items():
+        # In place of Python, so that it answers for the module that would run the command.
+        result = json.dumps({"rc": 0, "stdout": json.dumps(status)})
+        (tmp_path / name).write_text(f"#!/bin/sh\nprintf %s {shlex.quote(result)}\n")
+        (tmp_path / name).chmod(0o755)
+    inventory = {"cloudvip": {"children": {"web": {"hosts": {"a": {}, "b": {}}}}}}
+    local = {"ansible_become": False, "ansible_python_interpreter": f"{tmp_path}/{{{{ inventory_hostname }}}}"}
+
+    played = play(tmp_path, ROOT / "playbooks/status.yml", inventory, "--connection=local", **local)
+
+    assert played.returncode == code, played.output
+    assert played.output.splitlines()[-1].startswith(last), played.output
 
 
 @pytest.mark.parametrize("playbook", ["status", "history"])

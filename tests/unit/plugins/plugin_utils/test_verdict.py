@@ -132,7 +132,7 @@ def test_a_dead_node_is_not_shown_as_a_problem_of_sudo() -> None:
 
     assert judge(pair).lines() == [
         "192.0.2.50 is on n2, which has not said that it serves it",
-        "n2: does not answer over SSH. Is it down?",
+        "n2: its SSH connection has timed out. Is it down?",
     ]
 
 
