@@ -31,7 +31,8 @@ def main(entry: str, output: str) -> int:
     with open("/proc/self/maps", encoding="ascii", errors="replace") as maps:
         libraries = {line.split()[-1] for line in maps if line.split()[-1].startswith("/")}
     path = "/usr/sbin:/usr/bin:/sbin:/bin"
-    found = {shutil.which(p, path=path) or p for p in programs}
+    # A program is tried in each directory of the path until it starts, and the hook sees every attempt.
+    found = set(filter(None, (shutil.which(p, path=path) for p in programs)))
     with open(output, "w", encoding="utf-8") as stream:
         json.dump(sorted({os.path.realpath(f) for f in modules | libraries | found}), stream)
     return status
