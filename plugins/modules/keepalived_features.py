@@ -47,6 +47,7 @@ keywords:
 """
 
 import re
+import tempfile
 from typing import List, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
@@ -104,8 +105,10 @@ def main() -> None:
         _, out, err = module.run_command([program, *arguments], environ_update={"LC_ALL": "C"})
         return f"{out}{err}".strip()
 
-    path = f"{module.tmpdir}/keepalived.conf"
-    with open(path, "w", encoding="utf-8") as file:
+    # The module's own temporary directory would be made in root's home, with a warning.
+    descriptor, path = tempfile.mkstemp(suffix="-keepalived.conf")
+    module.add_cleanup_file(path)
+    with open(descriptor, "w", encoding="utf-8") as file:
         file.write(configuration(module.params["keywords"]))
     try:
         found = version(run("--version"))

@@ -272,6 +272,7 @@ patch:
 """
 
 import re
+import tempfile
 import time
 from typing import Any, Callable, Dict, List, Optional, Tuple
 
@@ -505,8 +506,10 @@ def wait_until_good(read: Callable[[], str], check: Callable[[str], List[str]], 
 
 def write(module: AnsibleModule, name: str, text: str) -> str:
     """Write a temporary file that only root can read. The module deletes it."""
-    path = f"{module.tmpdir}/{name}"
-    with open(path, "w", encoding="utf-8") as file:
+    # The module's own temporary directory would be made in root's home, with a warning.
+    descriptor, path = tempfile.mkstemp(suffix=f"-{name}")
+    module.add_cleanup_file(path)
+    with open(descriptor, "w", encoding="utf-8") as file:
         file.write(text)
     return path
 
