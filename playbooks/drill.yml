@@ -210,9 +210,13 @@
       delegate_to: localhost
       run_once: true
 
+    - name: Fail if the drill went wrong
+      ansible.builtin.fail:
+        msg: "{{ ([drill_judged.verdict ~ ' See ' ~ drill_report] + drill_judged.problems) | join('\n- ') }}"
+      when: not drill_judged.well
+      run_once: true
+
     - name: Say how it went
-      ansible.builtin.assert:
-        that: drill_judged.well
-        success_msg: "{{ drill_judged.verdict }} See {{ drill_report }}"
-        fail_msg: "{{ ([drill_judged.verdict ~ ' See ' ~ drill_report] + drill_judged.problems) | join('\n- ') }}"
+      ansible.builtin.debug:
+        msg: "{{ drill_judged.verdict }} See {{ drill_report }}"
       run_once: true

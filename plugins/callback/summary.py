@@ -11,8 +11,10 @@ author: The cloudvip authors
 version_added: "0.1.0"
 short_description: Ansible's usual output, with what a person has to read at its end
 description:
-  - Prints the same as P(ansible.builtin.default#callback) while a playbook runs. After the recap follow the tasks that
-    changed something, then what C(debug) tasks said, and then why the run failed, each text once.
+  - Prints the same as P(ansible.builtin.default#callback) while a playbook runs. After the recap follows what has
+    changed, then what C(debug) tasks said, and then why the run failed, each text once.
+  - If the run succeeds and the inventory asks for something new, the changes are in the words of the inventory.
+    Otherwise they are the tasks that changed something.
   - With C(-v) failures are also shown in full where they happen.
 extends_documentation_fragment:
   - default_callback
@@ -22,6 +24,7 @@ requirements:
 """
 
 import atexit
+import re
 from typing import Any
 
 from ansible import constants, context
@@ -48,6 +51,8 @@ class CallbackModule(Default):
         self._changes: dict[str, list[str]] = {}
         self._said: dict[str, list[str]] = {}
         self._failures: dict[str, list[str]] = {}
+        # What the action cluster_changes has announced. It is true only once the run has succeeded.
+        self._planned: list[str] = []
         self._waiting: Any = None
         # An interrupted run never calls the method for its end.
         atexit.register(self._tell)
@@ -75,7 +80,8 @@ class CallbackModule(Default):
         """Store the changes and messages for the end."""
         host, task, outcome = _parts(result)
         if outcome.get("changed"):
-            _note(self._changes, task.get_name().strip(), host)
+            _note(self._changes, _name(task), _target(task, host))
+        self._planned += outcome.get("cluster_changes", [])
         if task.action in SAYING and "msg" in outcome and not task.loop and not self._display.verbosity:
             # A message of a task with `run_once` is about no host.
             _note(self._said, _text(outcome["msg"]), "" if task.run_once else host)
@@ -116,7 +122,7 @@ class CallbackModule(Default):
     def v2_playbook_on_stats(self, stats: Any) -> None:
         """Print the recap, and then what a person has to read."""
         super().v2_playbook_on_stats(stats)
-        self._tell()
+        self._tell(succeeded=not (self._failures or stats.failures or stats.dark))
 
     def _fail(self, result: Any) -> None:
         host, task, outcome = _parts(result)
@@ -133,20 +139,33 @@ class CallbackModule(Default):
         text = f"fatal: [{self.host_label(result)}]: {how}"
         self._display.display(text, color=constants.COLOR_ERROR, stderr=self.get_option("display_failed_stderr"))
 
-    def _tell(self) -> None:
+    def _tell(self, succeeded: bool = False) -> None:
         """Print the messages once, at the end."""
         parts = [(_headed(text, hosts), None) for text, hosts in self._said.items()]
         parts += [(_headed(text, hosts), constants.COLOR_ERROR) for text, hosts in self._failures.items()]
         if self._changes:
             title = "Would change" if context.CLIARGS.get("check") else "Changed"
-            lines = [f"{title}:", *(f"  {task} ({', '.join(sorted(hosts))})" for task, hosts in self._changes.items())]
-            if len(self._changes) > MOST_CHANGES:
-                lines[MOST_CHANGES + 1 :] = [f"  and {len(self._changes) - MOST_CHANGES} more tasks"]
-            parts.insert(0, ("\n".join(lines), constants.COLOR_CHANGED))
+            lines = self._planned if succeeded and self._planned else self._changed_tasks()
+            parts.insert(0, ("\n  ".join([f"{title}:", *lines]), constants.COLOR_CHANGED))
         for number, (text, color) in enumerate(parts):
             self._display.display("\n" * (number > 0) + text, color=color)
         for told in (self._changes, self._said, self._failures):
             told.clear()
+
+    def _changed_tasks(self) -> list[str]:
+        lines = [f"{task} ({', '.join(sorted(hosts))})" for task, hosts in self._changes.items()]
+        more = len(lines) - MOST_CHANGES
+        return [*lines[:MOST_CHANGES], f"and {more} more tasks"] if more > 1 else lines
+
+
+def _name(task: Any) -> str:
+    """Return the name of a task with its role, but without the collection and the prefix of its file."""
+    return re.sub(r"^cloudvip\.ha\.|\b\w+ \| ", "", str(task.get_name()).strip()).replace(" : ", ": ", 1)
+
+
+def _target(task: Any, host: str) -> str:
+    """Return the node that a task has changed. What it does on the controller counts for its own host."""
+    return host if task.loop or task.delegate_to in (None, "", "localhost") else str(task.delegate_to)
 
 
 def _note(texts: dict[str, list[str]], text: str, host: str) -> None:

@@ -5,8 +5,11 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from tests.unit.playbooks.test_inventory import last_lines
 from tests.unit.playing import play
+from tests.unit.plugins.plugin_utils.test_changes import MODEL
 
 
 def fail(why: str) -> dict[str, dict[str, str]]:
@@ -22,3 +25,24 @@ def test_the_reason_of_a_failure_is_that_of_the_rescue(tmp_path: Path) -> None:
 
     assert "the node is out of service" in said
     assert "no such package" not in said
+
+
+def change(name: str, **more: object) -> dict[str, object]:
+    return {"name": name, "ansible.builtin.set_fact": {"done": True}, "changed_when": True, **more}
+
+
+@pytest.mark.parametrize("fails", [False, True])
+def test_a_run_says_what_it_changed_in_the_words_of_the_inventory_unless_it_fails(tmp_path: Path, fails: bool) -> None:
+    tasks = [
+        {"cloudvip.ha.cluster_changes": {"model": {**MODEL, "fencing": "oci"}, "nodes": ["a"]}},
+        change("Guard | Restart the guard", delegate_to="b", run_once=True),
+        {"ansible.builtin.debug": {"msg": "The result"}, "run_once": True},
+        {**fail("The failure"), "when": fails},
+    ]
+    plays = [{"hosts": "a", "gather_facts": False, "tasks": tasks}]
+
+    said = last_lines(play(tmp_path, plays, {"all": {"hosts": {"a": {}, "b": {}}}}))
+
+    assert ("web: fencing switched on" in said) is not fails
+    assert ("  Restart the guard (b)" in said) is fails
+    assert said.strip().endswith("The failure" if fails else "The result")

@@ -1,0 +1,21 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Action cluster_changes; its documentation is in the module of the same name."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..filter.vip_agent import program
+from ..plugin_utils._action import Action
+from ..plugin_utils._changes import changes
+
+
+class ActionModule(Action):
+    """Works out what the callback summary says after a run that succeeds."""
+
+    def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
+        """Compare the model with the facts of the nodes."""
+        facts = {node: self.variable_of(node, "ansible_facts", {}) for node in arguments["nodes"]}
+        nodes = {node: known.get("cloudvip_vnic", {}) for node, known in facts.items()}
+        return {"cluster_changes": changes(arguments["model"], nodes, program())}

@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Say in the words of the inventory how a run changes a cluster, by comparing its model with what its nodes have."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+Data = Mapping[str, Any]
+
+
+def changes(model: Data, nodes: Mapping[str, Data], program: str) -> list[str]:
+    """Return a line for each difference.
+
+    :param nodes: the fact ``cloudvip_vnic`` of each node in the run, from before any change
+    :param program: the fingerprint of the program that the run installs
+    """
+    built = {name: facts for name, facts in nodes.items() if facts.get("site") or facts.get("vips")}
+    if not built:
+        lines = [f"new cluster of {', '.join(model['nodes'])} with the engine {model['engine']}", *_settings(model, {})]
+    else:
+        lines = [f"node {name} added" for name in nodes if name not in built]
+        for facts in built.values():
+            site = facts.get("site") or {}
+            lines += [f"node {name} removed" for name in site.get("addresses", ()) if name not in model["nodes"]]
+            # The oldest versions kept only the VIPs on a node.
+            lines += _settings(model, facts) if site else _vips(model, facts)
+            lines += ["cloudvip updated"] * (site.get("program") != program)
+    return [f"{model['cluster']}: {line}" for line in dict.fromkeys(lines)]
+
+
+def _settings(model: Data, facts: Data) -> Iterator[str]:
+    site = facts.get("site") or {}
+    for key in ("engine", "profile"):
+        if site.get(key, model[key]) != model[key]:
+            yield f"{key} changed from {site[key]} to {model[key]}"
+    yield from _vips(model, facts)
+    units = [service["unit"] for service in model.get("services", ()) if service["unit"]]
+    yield from _listed("service", site.get("units", ()), units)
+    had, wanted = (_by_name(source.get("checks", ())) for source in (facts.get("health_checks") or {}, model))
+    yield from _listed("health check", had, wanted)
+    yield from (f"health check {name} changed" for name in wanted if had.get(name, wanted[name]) != wanted[name])
+    yield from _listed("quorum device", *(filter(None, [source.get("quorum_device")]) for source in (site, model)))
+    for key, name in (("fencing", "fencing"), ("notify", "notifications"), ("router", "packet forwarding")):
+        before, after = (bool(source.get(key)) and source[key] != "none" for source in (site, model))
+        if before != after:
+            yield f"{name} switched {'on' if after else 'off'}"
+
+
+def _vips(model: Data, facts: Data) -> Iterator[str]:
+    return _listed("VIP", facts.get("vips", ()), (vip["address"] for group in model["groups"] for vip in group["vips"]))
+
+
+def _by_name(entries: Iterable[Data]) -> dict[str, Data]:
+    return {entry["name"]: entry for entry in entries}
+
+
+def _listed(what: str, before: Iterable[str], after: Iterable[str]) -> Iterator[str]:
+    """Yield one line for all that is added, and one for all that is removed."""
+    old, new = dict.fromkeys(before), dict.fromkeys(after)
+    for verb, these, others in (("added", new, old), ("removed", old, new)):
+        names = [name for name in these if name not in others]
+        if len(names) > 8:
+            yield f"{len(names)} {what}s {verb}"
+        elif names:
+            yield f"{what}{'s' * (len(names) > 1)} {', '.join(names)} {verb}"
