@@ -10,8 +10,14 @@
     - name: Check the input
       ansible.builtin.import_tasks: tasks/input.yml
 
+    - name: Look for the programs of hooks
+      ansible.builtin.import_tasks: tasks/hooks.yml
+
     - name: Build the model
       ansible.builtin.import_tasks: tasks/model.yml
+
+    - name: Compare it with the nodes
+      ansible.builtin.import_tasks: tasks/changes.yml
 
 - name: Create what the cloud lacks
   hosts: cloudvip

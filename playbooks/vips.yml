@@ -15,8 +15,14 @@
         tasks_from: only_vips
         rolespec_validate: false
 
+    - name: Look for the programs of hooks
+      ansible.builtin.import_tasks: tasks/hooks.yml
+
     - name: Build the model
       ansible.builtin.import_tasks: tasks/model.yml
+
+    - name: Compare it with the nodes
+      ansible.builtin.import_tasks: tasks/changes.yml
 
 - name: Create what the cloud lacks
   hosts: cloudvip

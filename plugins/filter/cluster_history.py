@@ -14,6 +14,7 @@ SHOWN = 100
 # node may be quicker than the one that lets go, and clocks differ a little.
 TOGETHER = 10.0
 WORDS = {"moved": "moved to", "released": "released by", "let_go": "let go by"}
+CLAIM = "CLAIM is the time in which a node took the addresses. Clients also waited for failure detection and services."
 
 
 def cluster_history(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], answers: str) -> list[str]:
@@ -37,21 +38,23 @@ def cluster_history(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, An
         ),
         key=lambda row: row[:2],
     )
-    rows = [("TIME (UTC)", "CLUSTER", "WHAT", "OUTAGE", "REASON")]
-    rows += [(_time(at), cluster, _what(event), _outage(event), str(event["reason"])) for at, cluster, event in found]
+    rows = [("TIME (UTC)", "CLUSTER", "WHAT", "CLAIM", "REASON")]
+    rows += [(_time(at), cluster, _what(event), _claim(event), str(event["reason"])) for at, cluster, event in found]
     rows[1:] = rows[1:][-SHOWN:]
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     lines = ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
+    lines += [CLAIM] * any(row[3] for row in rows[1:])
     return [*lines, *(["Nothing has moved since the nodes keep a history."] * (not found)), *problems]
 
 
 def _merged(events: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
-    """Return the events, and the loss of a node once, although each of the others has noticed it."""
+    """Return the events, and what happened to a node once, although each of the others has noticed it."""
     merged: list[dict[str, Any]] = []
-    losses: dict[str, float] = {}
+    seen: dict[tuple[str, str], float] = {}
     for event in events:
-        if event["event"] == "lost":
-            before, losses[event["lost"]] = losses.get(event["lost"], -TOGETHER), event["at"]
+        if _peer(event):
+            key = (_peer(event), event["event"])
+            before, seen[key] = seen.get(key, -TOGETHER), event["at"]
             if event["at"] - before < TOGETHER:
                 continue
         merged.append(event)
@@ -84,13 +87,17 @@ def _time(at: float) -> str:
     return strftime("%Y-%m-%d %H:%M:%S", gmtime(at))
 
 
+def _peer(event: Mapping[str, Any]) -> str:
+    return str(event.get("peer") or event.get("lost") or "")
+
+
 def _what(event: Mapping[str, Any]) -> str:
-    if event["event"] == "lost":
-        return f"{event['lost']} lost"
+    if _peer(event):
+        return f"{_peer(event)} {event['event']}"
     return f"{event['group']} {WORDS[event['event']]} {event['node']}"
 
 
-def _outage(event: Mapping[str, Any]) -> str:
+def _claim(event: Mapping[str, Any]) -> str:
     return f"{event['outage_seconds']:.1f} s" if "outage_seconds" in event else ""
 
 

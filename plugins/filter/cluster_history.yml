@@ -33,5 +33,5 @@ RETURN:
     type: list
     elements: str
     sample:
-      - TIME (UTC)           CLUSTER  WHAT                OUTAGE  REASON
-      - 2026-01-31 02:10:07  web      main moved to web2  0.3 s   the cluster started it here, and has lost web1; web1 had not released it
+      - TIME (UTC)           CLUSTER  WHAT                CLAIM  REASON
+      - 2026-01-31 02:10:07  web      main moved to web2  0.3 s  the cluster started it here, and has lost web1; web1 had not released it

@@ -24,8 +24,8 @@ FAILURE_TIMEOUT = "5s"
 # Pacemaker cannot know to which. So it stops both and starts one, which claims the VIPs again. That takes less than a
 # second.
 MULTIPLE_ACTIVE = "stop_start"
-# Tells the nodes that another one was lost.
-ALERT = {"id": "cloudvip.lost", "path": "/usr/lib/cloudvip/alert", "events": ["nodes"]}
+# Tells the nodes that another one was lost or fenced, or is back.
+ALERT = {"id": "cloudvip.lost", "path": "/usr/lib/cloudvip/alert", "events": ["nodes", "fencing"]}
 # The advice for a former member of a cluster that must join as a new node.
 RESIGN = "Stop pacemaker and corosync and remove /etc/corosync/authkey and /etc/corosync/corosync.conf"
 

@@ -14,8 +14,8 @@ from urllib.parse import urlsplit
 from ._problems import Problems, given_values, read_entries, suggest
 from ._values import one_of, structure
 
-EVENTS = ("moved", "released", "let_go", "lost")
-DEFAULT = ["moved", "lost"]
+EVENTS = ("moved", "released", "let_go", "lost", "left", "fenced", "returned")
+DEFAULT = ["moved", "lost", "left", "fenced", "returned"]
 TOPIC = re.compile(r"ocid1\.onstopic\.\S+")
 _EXPECTED = {
     "command": "the absolute path of a program, with its arguments in the same text",
@@ -98,5 +98,5 @@ def _events(variable: str, value: object, problems: Problems) -> list[str]:
         else:
             events.append(event)
     if not words:
-        problems.add(variable, value, f"some of {', '.join(EVENTS)}; without this line, {' and '.join(DEFAULT)}")
+        problems.add(variable, value, f"some of {', '.join(EVENTS)}; without this line, {', '.join(DEFAULT)}")
     return events

@@ -47,7 +47,7 @@ class Hook(HTTPServer):
         self.told: list[dict[str, Any]] = []
 
     def words(self) -> list[str]:
-        return sorted(f"{event['event']} {event.get('lost') or event['node']}" for event in self.told)
+        return sorted(f"{event['event']} {event.get('peer') or event['node']}" for event in self.told)
 
 
 class Request(BaseHTTPRequestHandler):
@@ -98,7 +98,7 @@ def has_told_all(lab: Lab, node: str) -> bool:
 
 
 def history(lab: Lab, node: str) -> list[str]:
-    return [f"{event['event']} {event.get('lost') or event['node']}" for event in events(lab, node)]
+    return [f"{event['event']} {event.get('peer') or event['node']}" for event in events(lab, node)]
 
 
 def test_a_service_is_taken_over_as_it_runs_and_follows_its_vips(lab: Lab, engine: str, hook: Hook) -> None:
@@ -120,7 +120,8 @@ def test_a_service_is_taken_over_as_it_runs_and_follows_its_vips(lab: Lab, engin
         wait_until("the service to run", lambda: pid(lab, new), 5)
     # The node that was killed is back. Its unit is enabled, but systemd leaves it to the cluster.
     assert pid(lab, old) == 0
-    assert hook.words() == expected
+    expected += [f"returned {old}"] * (engine == "pacemaker")
+    wait_until("the hook to hear of the return", lambda: hook.words() == expected, 5)
     assert history(lab, new)[-len(expected) :] == expected
 
     with Scene(lab) as scene:

@@ -13,6 +13,7 @@
              | items2dict(key_name='path', value_name='content') }}
         uncompiled:
           - cloudvip/adopting.py
+          - cloudvip/alerts.py
           - cloudvip/audit.py
           - cloudvip/clouds/oci/examine.py
           - cloudvip/clouds/oci/fencing.py

@@ -19,7 +19,7 @@
     - __vip_agent_noted.missing_users | length > 0
 
 # Without hooks it says so, and what was still to be told is dropped.
-- name: Notify | Write whom to tell
+- name: Notify | Write the hooks for notifications
   cloudvip.ha.files:
     record: vip_agent
     files: "{{ [__vip_agent_notify_file] }}"

@@ -28,12 +28,14 @@ def test_who_had_it_and_why_it_moved() -> None:
         b=[event(3601, "moved", outage_seconds=0.31)],
     )
 
-    assert [" ".join(line.split()) for line in lines[1:]] == [
+    assert [" ".join(line.split()) for line in lines[1:-1]] == [
         "1970-01-01 00:00:00 web main moved to a the cluster started it here",
         "1970-01-01 01:00:00 web main released by a check web, failure 2 in a row",
         "1970-01-01 01:00:01 web main moved to b 0.3 s the cluster started it here",
     ]
     assert "had not released" not in "".join(lines)
+    assert "OUTAGE" not in lines[0]
+    assert "Clients also waited" in lines[-1]
 
 
 def test_a_node_that_fell_silent_is_named_although_it_kept_nothing() -> None:
@@ -52,6 +54,12 @@ def test_a_lost_node_is_shown_once() -> None:
     lines = shown(a=[event(9, "lost", lost="c")], b=[event(9.4, "lost", lost="c"), event(500, "lost", lost="c")])
 
     assert [line.split()[3:5] for line in lines[1:]] == [["c", "lost"]] * 2
+
+
+def test_a_fencing_and_a_return_are_shown_once() -> None:
+    seen = [event(9, "lost", lost="c"), event(12, "fenced", peer="c"), event(60, "returned", peer="c")]
+
+    assert [line.split()[4] for line in shown(a=seen, b=seen)[1:]] == ["lost", "fenced", "returned"]
 
 
 def test_a_node_that_does_not_answer_is_named() -> None:

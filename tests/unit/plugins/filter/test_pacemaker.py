@@ -83,7 +83,7 @@ def test_a_cluster_without_services_and_notifications_gets_nothing_but_its_group
     told = pacemaker_resources({**model("main"), "notify": ["url"]}, {"main": "r"})
 
     assert [plan[kind] for kind in ("groups", "colocations", "orders", "alerts")] == [[]] * 4
-    assert [alert["events"] for alert in told["alerts"]] == [["nodes"]]
+    assert [alert["events"] for alert in told["alerts"]] == [["nodes", "fencing"]]
 
 
 def test_a_group_without_a_revision_is_refused() -> None:

@@ -27,7 +27,7 @@ def test_each_kind_is_taken_with_the_events_that_it_wants() -> None:
 
     assert parsed(yaml.safe_load(raw)) == (
         [
-            {"kind": "url", "target": "https://hooks.example/x", "on": ["moved", "lost"]},
+            {"kind": "url", "target": "https://hooks.example/x", "on": ["moved", "lost", "left", "fenced", "returned"]},
             {"kind": "topic", "target": "ocid1.onstopic.oc1.iad.x", "on": ["lost"]},
             {"kind": "command", "target": "/usr/local/bin/after-move '/srv data'", "on": ["moved", "released"]},
         ],

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from cloudvip.history import Keeper, kept, table
+from cloudvip.history import Keeper, kept, sentence, table
 from cloudvip.model import Outcome
 from cloudvip.ocf import main
 from cloudvip.process import ProcessError
@@ -33,6 +33,7 @@ class Kept:
         self.notify = directory / "notify.json"
         self.state = State(str(directory / "history"))
         self.members = ""
+        self.expected_down = False
         user = pwd.getpwuid(os.getuid()).pw_name
         places = str(directory / "history"), str(self.notify), str(self.spool), user, str(self.alerts)
         self.keeper = Keeper(bench.mover, *places, self._ask)
@@ -40,6 +41,10 @@ class Kept:
     def _ask(self, argv: Sequence[str]) -> bytes:
         if argv[0] == "systemctl":
             return b"LoadState=loaded\nActiveState=failed\n"
+        if argv[0] == "cibadmin":
+            if not self.expected_down:
+                raise ProcessError("cibadmin failed with status 105")
+            return b"<node_state/>"
         assert list(argv) == ["crm_node", "--list"]
         if not self.members:
             raise ProcessError("crm_node cannot be run")
@@ -48,6 +53,14 @@ class Kept:
     def events(self) -> list[dict[str, Any]]:
         self.keeper.keep()
         return kept(self.state)
+
+    def alert(self, kind: str, description: str, node: str = "vr3", rc: str = "0") -> None:
+        """Run the alert as Pacemaker does."""
+        template = (Path(__file__).parents[4] / "templates/vip_agent/alert.j2").read_text()
+        script = template.partition("\n")[2].partition("\n")[2].replace("/run/crm/cloudvip", str(self.alerts))
+        given = {"kind": kind, "desc": description, "node": node, "rc": rc}
+        environment = {**os.environ, **{f"CRM_alert_{name}": value for name, value in given.items()}}
+        subprocess.run(["sh", "-c", script], env=environment, check=True)
 
     def told(self) -> list[str]:
         """The events that wait for the hooks."""
@@ -68,7 +81,9 @@ def test_a_takeover_is_kept_with_the_lost_node_and_the_outage(bench: Bench, hist
     assert (event["event"], event["group"], event["vips"]) == ("moved", "main", 2)
     assert event["reason"] == "the cluster started it here, and has lost vr1"
     assert event["outage_seconds"] >= 0
+    assert event["claim_seconds"] == event["outage_seconds"]
     assert "main moved to" in table([event])
+    assert "the claim alone took" in table([event])
 
 
 def test_a_release_names_the_service_that_has_failed(bench: Bench, history: Kept) -> None:
@@ -150,14 +165,61 @@ def test_a_lost_node_is_kept_everywhere_and_told_by_one(bench: Bench, history: K
     del bench
 
 
-def test_pacemakers_alert_leaves_what_the_history_takes(history: Kept) -> None:
-    template = (Path(__file__).parents[4] / "templates/vip_agent/alert.j2").read_text()
-    script = template.partition("\n")[2].partition("\n")[2].replace("/run/crm/cloudvip", str(history.alerts))
-    for kind, what in (("node", "member"), ("resource", "lost"), ("node", "lost")):
-        environment = {**os.environ, "CRM_alert_kind": kind, "CRM_alert_desc": what, "CRM_alert_node": "vr3.example"}
-        subprocess.run(["sh", "-c", script], env=environment, check=True)
+LOST, MEMBER, FENCED = ("node", "lost"), ("node", "member"), ("fencing", "Operation off of vr3 by vr1: OK")
 
-    assert [event["lost"] for event in history.events()] == ["vr3.example"]
+
+@pytest.mark.parametrize(
+    ("alerts", "expected_down", "said"),
+    [
+        ([MEMBER, ("resource", "lost"), LOST], False, ["is lost"]),
+        ([LOST, MEMBER, MEMBER], True, ["has left the cluster", "is back"]),
+        ([LOST, FENCED, FENCED, MEMBER], True, ["is lost", "was fenced", "is back"]),
+        ([FENCED, LOST], True, ["was fenced", "is lost"]),
+        ([LOST, ("fencing", "Timer expired", "vr3", "-62")], False, ["is lost"]),
+    ],
+    ids=["a power cut", "a planned reboot", "a fencing", "a fencing of a member", "a fencing that fails"],
+)
+def test_the_hooks_hear_what_has_become_of_a_node(
+    history: Kept, alerts: list[tuple[str, ...]], expected_down: bool, said: list[str]
+) -> None:
+    hook = {"kind": "command", "target": "/bin/true", "on": ["lost", "left", "fenced", "returned"]}
+    history.notify.write_text(json.dumps({"hooks": [hook]}))
+    history.expected_down = expected_down
+    for alert in alerts:
+        history.alert(*alert)
+
+    events = history.events()
+
+    assert [sentence(event).partition(":")[0] for event in events] == [f"vr3 {text}" for text in said]
+    assert history.told() == [event["event"] for event in events]
+    assert [event.get("lost") for event in events] == ["vr3" if text == "is lost" else None for text in said]
+
+
+def test_a_return_is_told_although_the_node_that_is_back_comes_first(history: Kept) -> None:
+    history.notify.write_text(json.dumps({"hooks": [{"kind": "command", "target": "/bin/true", "on": ["returned"]}]}))
+    history.state.write("history", {"events": [{"id": "x", "at": 1, "event": "lost", "lost": "0first"}]})
+    history.members = f"1 0first member\n2 {os.uname().nodename} member\n"
+    history.alert(*MEMBER, "0first")
+    history.events()
+
+    assert history.told() == ["returned"]
+
+
+def test_only_alerts_are_deleted(history: Kept) -> None:
+    (history.alerts / "notes").touch()
+    history.alert(*LOST)
+    history.events()
+
+    assert [file.name for file in history.alerts.iterdir()] == ["notes"]
+
+
+def test_a_link_in_place_of_the_alerts_is_not_followed(history: Kept, tmp_path: Path) -> None:
+    other = history.alerts.rename(tmp_path / "other")
+    (other / "90-mine.conf").touch()
+    history.alerts.symlink_to(other)
+
+    assert history.events() == []
+    assert (other / "90-mine.conf").exists()
 
 
 def test_only_what_a_hook_wants_waits_for_it(bench: Bench, history: Kept) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import io
 import json
+import re
 import threading
 from collections.abc import Iterator, Mapping
 from http.server import BaseHTTPRequestHandler, HTTPServer
@@ -32,6 +33,7 @@ class World:
 
     def __init__(self, directory: Path) -> None:
         self.spool = State(str(directory / "spool"))
+        self.results = State(str(directory / "results"))
         self.clock = FakeClock()
         self.log = FakeLog()
         self.down: dict[Hook, float] = {}
@@ -43,7 +45,7 @@ class World:
         self.got.append((hook.kind, told["id"]))
 
     def run(self, *hooks: Hook) -> None:
-        Notifier(list(hooks), self.spool, self.clock, self.log, self.send).run()
+        Notifier(list(hooks), self.spool, self.clock, self.log, self.send, self.results).run()
 
 
 @pytest.fixture
@@ -171,12 +173,58 @@ def test_a_topic_gets_a_signed_message(cloud: FakeCloud, tmp_path: Path) -> None
     assert "vr2 is lost" in call.body["body"]
 
 
-def test_the_service_tells_what_is_in_the_spool_and_clears_up(tmp_path: Path) -> None:
+def test_a_web_hook_may_have_its_key_right_after_the_host(
+    server: tuple[str, list[tuple[str, Any]]], tmp_path: Path
+) -> None:
+    url, got = server
+    hook = Hook("url", url + "?key=secret", ())
+
+    with pytest.raises(CloudError, match="503"):
+        Sender({}, State(str(tmp_path)), FakeClock()).send(hook, event(1))
+
+    assert got[0][0] == "/?key=secret"
+    assert "secret" not in hook.label
+
+
+@pytest.mark.parametrize(
+    "hook",
+    [
+        Hook("url", "https://hooks.example/T0/c4n4ry", ("moved",)),
+        Hook("url", "https://hooks.example?key=c4n4ry", ("moved",)),
+        Hook("command", "/usr/bin/curl --user me:c4n4ry https://hooks.example", ("moved",)),
+        Hook("command", "/usr/local/bin/page --key=c4n4ry", ("moved",)),
+    ],
+)
+def test_the_journal_has_no_secret_although_the_error_repeats_it(world: World, hook: Hook) -> None:
+    def refuse(*_: object) -> None:
+        raise ProcessError(f"{hook.target}: c4n4ry is not valid")
+
+    world.send = refuse
+    world.run(hook)
+
+    assert "is not valid" in world.log.lines[0]
+    assert "c4n4ry" not in "".join(world.log.lines)
+
+
+def test_the_service_lets_mail_programs_work() -> None:
+    unit = Path(__file__).parents[4] / "roles/vip_agent/files/system/etc/systemd/system/cloudvip-notify.service"
+    settings = dict(line.split("=", 1) for line in unit.read_text().splitlines() if re.match(r"\w+=", line))
+    # For a user other than root, systemd sets NoNewPrivileges with each of these.
+    disarming = r"NoNewPriv|DynamicUser|SystemCall|Restrict|PrivateDevices|Protect(Kernel|Clock|Host)|MemoryDeny|LockP"
+
+    assert [name for name in settings if re.match(disarming, name)] == []
+    assert settings["KillMode"] == "process"
+
+
+def test_the_service_tells_what_is_in_the_spool_and_clears_up(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("cloudvip.notify.RUN_DIRECTORY", str(tmp_path / "run"))
     spool = State(str(tmp_path / "spool"))
     spool.write("vr1-1", event(1))
     (tmp_path / "spool" / "vr1-0.json.17.4").write_text("{")
+    (tmp_path / "spool" / "Mail").mkdir()
+    (tmp_path / "spool" / ".ssh").mkdir()
     hooks = {"hooks": [{"kind": "command", "target": f"/usr/bin/tee {tmp_path}/out", "on": ["moved"]}]}
 
     assert notify(io.StringIO(json.dumps(hooks)), str(tmp_path / "spool"), FakeLog()) == 0
     assert json.loads((tmp_path / "out").read_text())["id"] == "vr1-1"
-    assert list((tmp_path / "spool").iterdir()) == []
+    assert [left.name for left in (tmp_path / "spool").iterdir()] == [".ssh"]

@@ -83,7 +83,8 @@ def _parser() -> argparse.ArgumentParser:
     command.add_argument("--json", action="store_true", help="print JSON")
     text = "take in what the mover has noted since; a service does this"
     command.add_argument("--keep", action="store_true", help=text)
-    add("notify", "tell others what has moved, by the hooks on standard input; a service does this, without root")
+    command = add("notify", "tell others what has moved, by the hooks on standard input; a service does this")
+    command.add_argument("--test", action="store_true", help="have that service send a test message to each hook")
     # Only for the help: whoever checks does not come here.
     commands.add_parser("check", help=CHECK, parents=[check_options()], add_help=False)
     add("adopt", "claim every group that this node serves already without a claim; moves nothing")
@@ -115,7 +116,7 @@ def run(argv: Sequence[str], output: TextIO, errors: TextIO, make_mover: Optiona
     if options.command is None or (options.command == "token" and options.token_command is None):
         parser.print_usage(errors)
         return 2
-    if options.command == "notify":
+    if options.command == "notify" and not options.test:
         from cloudvip.notify import notify
 
         return notify(sys.stdin)
@@ -155,6 +156,10 @@ def run(argv: Sequence[str], output: TextIO, errors: TextIO, make_mover: Optiona
 
             handover(mover, options.seconds)
             return 0
+        if options.command == "notify":
+            from cloudvip.doctor_notify import send_test
+
+            return send_test(mover, output)
         if options.command == "history":
             return _history(mover, options, output)
         if options.command == "audit":

@@ -4,7 +4,7 @@
 import math
 from typing import Callable, Dict, Iterator, List, Optional, Tuple
 
-from cloudvip import checks, doctor_claim, doctor_elector, doctor_interfaces, forwarding, proof, quorum
+from cloudvip import checks, doctor_claim, doctor_elector, doctor_interfaces, doctor_notify, forwarding, proof, quorum
 from cloudvip.clock import Deadline
 from cloudvip.clouds import Location
 from cloudvip.config import Config, ConfigError
@@ -283,4 +283,5 @@ _LOOKS: Tuple[Callable[[Node], Iterator[Finding]], ...] = (
     _cloud,
     doctor_elector.look,
     _stale,
+    doctor_notify.look,
 )

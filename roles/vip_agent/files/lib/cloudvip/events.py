@@ -14,7 +14,10 @@ from cloudvip.state import TROUBLE, State
 # The directory of State that the service empties.
 BOX = "events"
 
-MOVED, RELEASED, LET_GO, LOST = "moved", "released", "let_go", "lost"
+MOVED, RELEASED, LET_GO = "moved", "released", "let_go"
+# What Pacemaker reports of other nodes, and what a person sends to try the hooks.
+LOST, LEFT, FENCED, RETURNED = "lost", "left", "fenced", "returned"
+TEST = "test"
 
 
 def note(
@@ -22,12 +25,13 @@ def note(
 ) -> None:
     """Write one event down. What cannot be written fails nothing.
 
-    seconds: how long nobody served the group, as this node saw it.
+    seconds: how long the claim took. Clients have also waited until the failure was noticed and services had started.
     """
     now = clock.now()
     event: Dict[str, Any] = {"event": kind, "at": round(now, 3), "group": group, "vips": vips, "reason": reason}
     if seconds is not None:
-        event["outage_seconds"] = round(seconds, 3)
+        # Hooks that people have written read the second name.
+        event["claim_seconds"] = event["outage_seconds"] = round(seconds, 3)
     with contextlib.suppress(OSError):
         state.put(BOX, f"{now * 1000:.0f}-{kind}-{group}", event)
 

@@ -4,13 +4,12 @@
 import contextlib
 import os
 import pwd
-import re
 import time
 from typing import Any, Callable, Dict, List, Optional, Sequence
 
-from cloudvip import process
+from cloudvip import alerts, process
 from cloudvip.config import Config, ConfigError, read
-from cloudvip.events import BOX, LET_GO, LOST, MOVED, RELEASED
+from cloudvip.events import BOX, FENCED, LEFT, LET_GO, LOST, MOVED, RELEASED, RETURNED, TEST
 from cloudvip.following import states
 from cloudvip.mover import Mover
 from cloudvip.state import BusyError, State
@@ -20,12 +19,10 @@ NOTIFY_FILE = "/etc/cloudvip/notify.json"
 # What is to be told waits here for a service without privileges, which owns the directory.
 SPOOL = "/var/lib/cloudvip-notify"
 USER = "cloudvip-notify"
-# Pacemaker's alerts run as its own user, and leave a file whose name says all: the time, and the lost node.
-ALERTS = "/run/crm/cloudvip"
-_ALERT = re.compile(r"([0-9]{1,12})-([A-Za-z0-9][A-Za-z0-9_.-]*)\Z")
-_FILE, _NEWS = "history", "news"
+_FILE = "history"
 _KEPT = 1000
-_WORDS = {MOVED: "moved here", RELEASED: "released", LET_GO: "let go", LOST: "lost"}
+_WORDS = {MOVED: "moved to", RELEASED: "released by", LET_GO: "let go by"}
+_OF_PEER = {LOST: "is lost", LEFT: "has left the cluster", FENCED: "was fenced", RETURNED: "is back"}
 
 
 class Members:
@@ -55,7 +52,7 @@ class Keeper:
         notify_file: str = NOTIFY_FILE,
         spool: str = SPOOL,
         user: str = USER,
-        alerts: str = ALERTS,
+        alerted: str = alerts.DIRECTORY,
         ask: Callable[[Sequence[str]], bytes] = _ask,
     ) -> None:
         self._mover = mover
@@ -63,7 +60,7 @@ class Keeper:
         self._notify_file = notify_file
         self._spool = spool
         self._user = user
-        self._alerts = alerts
+        self._alerts = alerted
         self._ask = ask
 
     def keep(self) -> int:
@@ -77,8 +74,8 @@ class Keeper:
     def _keep(self) -> int:
         box = self._mover.state.within(BOX)
         noted = {name: box.read(name) for name in box.names()}
-        alerts = _names(self._alerts)
-        if not noted and not alerts:
+        alerted = alerts.waiting(self._alerts)
+        if not noted and not alerted:
             return 0
         members = Members(self._ask)
         try:
@@ -88,12 +85,12 @@ class Keeper:
         node = (config and config.node) or os.uname().nodename
         known_events = [event for event in noted.values() if event and event.get("event") in _WORDS]
         events = [self._explained(event, members, config) for event in known_events]
-        events += [_lost(match.group(1), match.group(2)) for match in map(_ALERT.match, alerts) if match]
+        before = kept(self._history)
+        events += alerts.events(alerted, before, self._ask)
         for event in events:
-            about = event.get("group") or event.get("lost", "")
+            about = event.get("group") or alerts.about(event)
             event.update(node=node, id=f"{node}-{event['at'] * 1000:.0f}-{event['event']}-{about}")
         events.sort(key=_time)
-        before = kept(self._history)
         known = {event.get("id") for event in before}
         # An earlier run may have ended before it could clear up.
         new = [event for event in events if event["id"] not in known]
@@ -102,8 +99,7 @@ class Keeper:
         self._history.write(_FILE, {"events": sorted(before + new, key=_time)[-_KEPT:]})
         for name in noted:
             box.remove(name)
-        for name in alerts:
-            os.unlink(os.path.join(self._alerts, name))
+        alerts.remove(self._alerts, alerted)
         return len(new)
 
     def _explained(self, event: Dict[str, Any], members: Members, config: Optional[Config]) -> Dict[str, Any]:
@@ -137,30 +133,25 @@ class Keeper:
         except (ConfigError, KeyError, TypeError) as error:
             self._mover.log.warning(f"nobody can be told what has moved: {error}")
             return
-        os.makedirs(self._spool, mode=0o700, exist_ok=True)
-        os.chown(self._spool, owner.pw_uid, owner.pw_gid)
         for event in events:
-            # It is complete, and its owner's, before it is there.
-            self._history.write(_NEWS, dict(event, cluster=config.cluster if config else ""))
-            news = self._history.path(_NEWS)
-            os.chown(news, owner.pw_uid, owner.pw_gid)
-            os.replace(news, os.path.join(self._spool, event["id"] + ".json"))
+            enqueue(dict(event, cluster=config.cluster if config else ""), self._history, self._spool, owner)
 
 
-def _lost(at: str, node: str) -> Dict[str, Any]:
-    return {"event": LOST, "at": float(at), "lost": node, "reason": "the cluster does not hear it any more"}
+def enqueue(event: Dict[str, Any], beside: State, spool: str, owner: pwd.struct_passwd) -> None:
+    """Put an event into the notifier's spool. beside: a directory of root on the same file system. Raises OSError."""
+    os.makedirs(spool, mode=0o700, exist_ok=True)
+    os.chown(spool, owner.pw_uid, owner.pw_gid)
+    # It is complete, and its owner's, before it is there.
+    name = "news-" + event["event"]
+    beside.write(name, event)
+    os.chown(beside.path(name), owner.pw_uid, owner.pw_gid)
+    os.replace(beside.path(name), os.path.join(spool, event["id"] + ".json"))
 
 
 def _is_ours_to_tell(event: Dict[str, Any], node: str, members: Members) -> bool:
-    """Whether this node tells others: every node that is left notices the loss of one, and one of them says so."""
-    return event["event"] != LOST or node not in members.present or node == members.present[0]
-
-
-def _names(directory: str) -> List[str]:
-    try:
-        return sorted(os.listdir(directory))
-    except OSError:
-        return []
+    """Whether this node tells the hooks. All other nodes notice what happens to one, and the first of them says so."""
+    witnesses = [name for name in members.present if name != alerts.about(event)]
+    return event["event"] not in _OF_PEER or node not in witnesses or node == witnesses[0]
 
 
 def _time(event: Dict[str, Any]) -> float:
@@ -175,14 +166,17 @@ def kept(state: State) -> List[Dict[str, Any]]:
 
 def sentence(event: Dict[str, Any]) -> str:
     """An event in words."""
-    if event["event"] == LOST:
-        text = f"{event['lost']} is lost"
+    if event["event"] == TEST:
+        return f"Test from {event['node']}: this hook works; nothing has moved"
+    if event["event"] in _OF_PEER:
+        text = f"{alerts.about(event)} {_OF_PEER[event['event']]}"
     else:
-        place = "moved to {}" if event["event"] == MOVED else _WORDS[event["event"]] + " by {}"
-        text = f"{event['group']} {place.format(event['node'])}"
+        text = f"{event['group']} {_WORDS[event['event']]} {event['node']}"
+    if event.get("reason"):
+        text += f": {event['reason']}"
     if "outage_seconds" in event:
-        text += f" within {event['outage_seconds']:.1f} s"
-    return f"{text}: {event['reason']}" if event.get("reason") else text
+        text += f" (the claim alone took {event['outage_seconds']:.1f} s)"
+    return text
 
 
 def table(events: Sequence[Dict[str, Any]]) -> str:

@@ -1,0 +1,114 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What `cloudvip doctor` and `cloudvip notify --test` say of hooks."""
+
+from __future__ import annotations
+
+import io
+import json
+import os
+import pwd
+from pathlib import Path
+
+import pytest
+from cloudvip import history, notify
+from cloudvip.commands import run
+from cloudvip.doctor import doctor
+from cloudvip.findings import Level
+from cloudvip.state import State
+
+from tests.unit.roles.vip_agent.conftest import Bench
+from tests.unit.roles.vip_agent.fakes import FakeLog
+
+
+class Hooks:
+    """A node whose notifier runs whenever the program waits."""
+
+    def __init__(self, bench: Bench) -> None:
+        self.bench = bench
+        self.running = True
+
+    def write(self, *commands: str) -> None:
+        hooks = [{"kind": "command", "target": command, "on": ["moved"]} for command in commands]
+        Path(history.NOTIFY_FILE).write_text(json.dumps({"hooks": hooks}))
+
+    def serve(self) -> None:
+        if self.running and State(history.SPOOL).names():
+            notify.notify(io.StringIO(Path(history.NOTIFY_FILE).read_text()), history.SPOOL, FakeLog())
+
+    def test(self) -> tuple[int, str]:
+        output = io.StringIO()
+        return run(["cloudvip", "notify", "--test"], output, output, lambda: self.bench.mover), output.getvalue()
+
+    def warnings(self) -> str:
+        found = [finding for finding in doctor(self.bench.mover) if finding.subject.startswith(("hook", "notif"))]
+        assert Level.FAILURE not in [finding.level for finding in found]
+        return "\n".join(f"{finding.subject}: {finding.text}" for finding in found if finding.level is Level.WARNING)
+
+
+@pytest.fixture
+def hooks(bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Hooks:
+    for module, name in (
+        (history, "NOTIFY_FILE"),
+        (history, "SPOOL"),
+        (history, "DIRECTORY"),
+        (notify, "RUN_DIRECTORY"),
+    ):
+        monkeypatch.setattr(module, name, str(tmp_path / name))
+    monkeypatch.setattr(history, "USER", pwd.getpwuid(os.getuid()).pw_name)
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    made, sleep = Hooks(bench), bench.clock.sleep
+    monkeypatch.setattr(bench.clock, "sleep", lambda seconds: (made.serve(), sleep(seconds)))
+    return made
+
+
+def test_a_test_message_reaches_each_hook(hooks: Hooks, tmp_path: Path) -> None:
+    hooks.write(f"/usr/bin/tee {tmp_path}/got", "/bin/true")
+
+    assert hooks.test() == (0, "/usr/bin/tee: sent\n/bin/true: sent\n")
+    assert json.loads((tmp_path / "got").read_text())["event"] == "test"
+    assert hooks.warnings() == ""
+
+
+def test_a_hook_that_fails_is_a_warning_until_it_works(hooks: Hooks, tmp_path: Path) -> None:
+    hooks.write(f"/bin/cat {tmp_path}/c4n4ry")
+
+    status, said = hooks.test()
+    assert status == 1
+    assert "/bin/cat: FAILED: /bin/cat failed with status 1" in said
+    assert "hook /bin/cat: the last message did not arrive" in hooks.warnings()
+    assert "c4n4ry" not in said + hooks.warnings()
+
+    (tmp_path / "c4n4ry").touch()
+    assert hooks.test()[0] == 0
+    assert hooks.warnings() == ""
+
+
+def test_a_program_that_has_gone_is_a_warning(hooks: Hooks) -> None:
+    hooks.write("/usr/local/bin/not-installed --key c4n4ry")
+
+    assert hooks.warnings() == "hook /usr/local/bin/not-installed: there is no such program"
+
+
+def test_events_that_wait_are_a_warning(hooks: Hooks) -> None:
+    hooks.write("/bin/true")
+    hooks.running = False
+    spool = State(history.SPOOL)
+    spool.write("vr1-1", {"event": "moved"})
+    os.utime(spool.path("vr1-1"), (0, hooks.bench.clock.now() - 120))
+
+    assert hooks.warnings() == "notifications: 1 event waits to be sent"
+
+
+def test_a_test_says_that_the_notifier_does_not_run(hooks: Hooks) -> None:
+    hooks.write("/bin/true")
+    hooks.running = False
+
+    status, said = hooks.test()
+
+    assert status == 1
+    assert "systemctl status cloudvip-notify.path" in said
+    assert State(history.SPOOL).names() == []
+
+
+def test_a_test_needs_a_hook(hooks: Hooks) -> None:
+    assert hooks.test() == (1, "This node has no hooks. Set cloudvip_notify, and run the playbook again.\n")
