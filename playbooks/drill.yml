@@ -220,3 +220,6 @@
       ansible.builtin.debug:
         msg: "{{ drill_judged.verdict }} See {{ drill_report }}"
       run_once: true
+
+    - name: Say where the VIPs are, and whether the cluster would fail over again
+      ansible.builtin.import_tasks: tasks/verdict.yml
