@@ -181,6 +181,7 @@ def test_http_compares_the_status(tmp_path: Path, serve: Callable[[Answer], int]
 
     assert run(tmp_path, http("web", url)) == {"web": f"{url}: status 503, expected 200"}
     assert run(tmp_path, http("web", url, status=503)) == {}
+    assert run(tmp_path, http("web", f"{url}?key=secret")) == {"web": f"{url}: status 503, expected 200"}
 
 
 def test_http_asks_for_what_the_url_says_whatever_proxies_are_set(

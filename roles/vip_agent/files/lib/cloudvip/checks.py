@@ -84,6 +84,8 @@ def _http(reader: Reader) -> _Run:
     url = reader.text("url", _is_url, "a URL such as http://127.0.0.1:8080/health")
     expected = reader.number("status", 100, 599)
     authority, host, port, path = _split(url)
+    # The reason of a failure goes to the journal and to the hooks, and the query may have a secret.
+    shown = url.partition("?")[0]
     request = f"GET {path} HTTP/1.1\r\nHost: {authority}\r\nUser-Agent: cloudvip\r\nConnection: close\r\n\r\n"
 
     def run(seconds: float) -> str:
@@ -96,11 +98,11 @@ def _http(reader: Reader) -> _Run:
                 with connection.makefile("rb") as answer:
                     found = _STATUS.match(answer.readline(1000))
         except (OSError, UnicodeError) as error:
-            return f"{url}: {_why(error)}"
+            return f"{shown}: {_why(error)}"
         if not found:
-            return f"{url}: no answer in HTTP"
+            return f"{shown}: no answer in HTTP"
         status = int(found.group(1))
-        return "" if status == expected else f"{url}: status {status}, expected {expected}"
+        return "" if status == expected else f"{shown}: status {status}, expected {expected}"
 
     return run
 

@@ -157,9 +157,9 @@ def _has_stepped_back(mover: Mover, group: str) -> bool:
 def _external(mover: Mover, config: Config) -> Iterator[Obstacle]:
     # The guard writes down the last word of the elector.
     if (mover.state.read(ELECTOR) or {}).get("word") == SILENT:
-        yield Obstacle(
-            f"the elector does not answer at {config.elector}", "does it run, and is that its address?", SILENT
-        )
+        # The query may have a secret.
+        url = str(config.elector).partition("?")[0]
+        yield Obstacle(f"the elector does not answer at {url}", "does it run, and is that its address?", SILENT)
 
 
 def _pacemaker(config: Config) -> Standing:
