@@ -20,7 +20,6 @@ from cloudvip.events import TEST
 from cloudvip.history import SPOOL, sentence
 from cloudvip.log import Log
 from cloudvip.state import State
-from cloudvip.transport import Endpoint, check
 
 RUN_DIRECTORY = "/run/cloudvip-notify"
 # There, with the key of a hook: how its last message went, and its last test message.
@@ -101,6 +100,9 @@ class Sender:
         process.run(shlex.split(command), data, _COMMAND_TIMEOUT, session=True, environment=environment)
 
     def _post(self, url: str, event: Mapping[str, Any]) -> None:
+        # Imported here: it loads TLS, and `cloudvip doctor` needs this module only to name the hooks.
+        from cloudvip.transport import Endpoint, check
+
         server, _, target = _split(url)
         endpoint = Endpoint(server)
         # Slack and Mattermost show the text and pass over the rest.
