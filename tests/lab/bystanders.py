@@ -108,9 +108,16 @@ def _is_of_package(kind: str, name: str, old: str, now: str, packaged: set[str])
     return kind == "firewall" and not old and "firewalld" in name and "/usr/sbin/firewalld" in packaged
 
 
+def _paths(line: str) -> list[Path]:
+    """The paths of a line in the list: its subject, or the files that it names in a directory."""
+    subject = Path(line.partition(":")[0])
+    _, _, names = line.partition("did not write: ")
+    return [subject / name for name in names.split(", ")] if names else [subject]
+
+
 def _is_listed(kind: str, name: str, now: str, listed: list[str]) -> bool:
     if kind == "files":
-        paths = [Path(line.partition(":")[0]) for line in listed if line.startswith("/")]
+        paths = [path for line in listed if line.startswith("/") for path in _paths(line)]
         # No list excuses the loss of a file.
         return bool(now) and any(Path(name).is_relative_to(path) or Path(name) in path.parents for path in paths)
     if kind == "firewall" and "cloudvip" in now and "firewalld" in name:

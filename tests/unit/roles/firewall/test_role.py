@@ -37,6 +37,8 @@ if arguments[0] == "call":
 if "--list-all-zones" in arguments:
     print("public (default)\\n  ports: 22/tcp", "" if "--permanent" in arguments else (home / "ports").read_text())
     sys.exit()
+if "--list-all-policies" in arguments or "--direct" in arguments:
+    sys.exit()
 if arguments[0] == "--version":
     print("2.1.0")
     sys.exit()
@@ -217,6 +219,20 @@ def test_rules_in_force_that_differ_from_their_files_are_mended(firewalld: Host)
 
         assert [call.split("=")[1].split()[1] for call in calls(firewalld)] == ["--add-rich-rule", "--remove-rich-rule"]
         assert sorted(path.read_text().splitlines()) == sorted(before.splitlines())
+
+
+@pytest.mark.parametrize("opened", ["", "8080/tcp"])
+def test_removed_policies_are_unloaded_unless_the_reload_would_close_a_port(firewalld: Host, opened: str) -> None:
+    policy = firewalld.root / "in-force/cloudvip-peers"
+    policy.touch()
+    (firewalld.root / "in-force/ports").write_text(opened)
+    (firewalld.etc / "firewalld/policies").mkdir(parents=True, exist_ok=True)
+
+    with firewalld.make():
+        answer = firewalld.module("firewalld_policies", policies={"cloudvip-peers": ""}, unload=True)
+
+    assert calls(firewalld) == ([] if opened else ["--reload"])
+    assert policy.exists() == bool(opened) == ("cloudvip-peers" in "".join(answer["left"]))
 
 
 def test_policies_do_not_wait_for_a_firewalld_that_was_stopped_before_their_removal(firewalld: Host) -> None:
