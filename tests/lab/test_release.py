@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Clusters that the released version has built get today's version by the next run, and their users notice nothing."""
+"""Clusters that a released version has built get today's version by the next run, and their users notice nothing."""
 
 from __future__ import annotations
 
+import json
 import re
 import subprocess
 import time
@@ -12,9 +13,9 @@ import pytest
 
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.probe import Probe, plan_targets
-from tests.lab.conftest import ROOT, Lab
+from tests.lab.conftest import ROOT, Lab, wait_until
+from tests.lab.web import WANTED, install_service, listening, pid
 
-COMMIT = "d1d1889"
 TOPOLOGY = str(Path(__file__).with_name("pairs.yml"))
 # One cluster for each engine, with some of everything that leaves something on nodes and in the cloud. On a busy
 # machine, a node may be silent for a while, and the released version's check may start late: neither counts here.
@@ -47,16 +48,21 @@ cloudvip:
 """
 
 
-@pytest.fixture(scope="module")
-def released(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A checkout of the released version, whose inventory for the lab has these clusters."""
-    done = subprocess.run(["git", "archive", COMMIT], cwd=ROOT, capture_output=True, check=False)
+# What 766c948 can do beyond that.
+LATER = {"shop": {**WANTED, "cloudvip_fencing": "oci"}, "mail": WANTED}
+NODES = ("n1", "n2", "n3", "n4")
+# The VIP with which the service of each cluster runs.
+SERVED = ("10.10.1.50", "10.10.1.60")
+
+
+def released(commit: str, checkout: Path) -> str:
+    """Put a released version into a directory, and return its inventory for the lab, with these clusters."""
+    done = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=False)
     if done.returncode != 0:
-        pytest.skip(f"the released version, commit {COMMIT}, is not in this clone: {done.stderr.decode().strip()}")
-    checkout = tmp_path_factory.mktemp("released")
+        pytest.skip(f"the released version, commit {commit}, is not in this clone: {done.stderr.decode().strip()}")
     subprocess.run(["tar", "--extract", "--directory", checkout], input=done.stdout, check=True)
     (checkout / "inventory/lab-pair/hosts.yml").write_text(CLUSTERS, encoding="utf-8")
-    return checkout
+    return str(checkout / "inventory/lab-pair")
 
 
 def objects(lab: Lab) -> set[str]:
@@ -72,11 +78,8 @@ def objects(lab: Lab) -> set[str]:
     return set(re.findall(r"ocid1\.[\w.-]+", str(listed)))
 
 
-def test_released_clusters_are_taken_over_and_no_vip_moves_or_loses_a_packet(lab: Lab, released: Path) -> None:
-    inventory = str(released / "inventory/lab-pair")
-    lab.down()
-    lab.up(TOPOLOGY)
-    lab.converge(inventory, checkout=released)
+def take_over(lab: Lab, inventory: str) -> None:
+    """Run today's version twice, and insist that no VIP moves or loses a packet."""
     before, holders, since = objects(lab), lab.holders(), time.monotonic_ns()
     targets = plan_targets(lab.control.status())
 
@@ -93,3 +96,47 @@ def test_released_clusters_are_taken_over_and_no_vip_moves_or_loses_a_packet(lab
 
     again = lab.converge(inventory)
     assert set(again.changed.values()) == {0}, again.output
+
+
+def history(lab: Lab, node: str) -> list[dict]:
+    return json.loads(lab.sh(node, "cloudvip history --json"))
+
+
+def test_the_clusters_of_the_first_release_are_taken_over(lab: Lab, tmp_path: Path) -> None:
+    inventory = released("d1d1889", tmp_path)
+    lab.down()
+    lab.up(TOPOLOGY)
+    lab.converge(inventory, checkout=tmp_path)
+
+    take_over(lab, inventory)
+
+
+def test_so_are_those_with_a_service_a_hook_fencing_and_a_history(lab: Lab, tmp_path: Path) -> None:
+    inventory = released("766c948", tmp_path)
+    for cluster, variables in LATER.items():
+        services = [{**service, "group": "main"} for service in variables["cloudvip_services"]]
+        (Path(inventory) / f"group_vars/{cluster}.yml").write_text(
+            json.dumps({**variables, "cloudvip_services": services})
+        )
+    lab.down()
+    lab.up(TOPOLOGY)
+    for node in NODES:
+        install_service(lab, node)
+    with listening() as hook:
+        lab.converge(inventory, checkout=tmp_path)
+        processes = {node: pid(lab, node) for node in NODES}
+        events = {node: history(lab, node) for node in NODES}
+        assert {node for node in NODES if processes[node]} == {lab.holders()[address] for address in SERVED}
+        assert all(events[lab.holders()[address]] for address in SERVED)
+
+        take_over(lab, inventory)
+
+        assert {node: pid(lab, node) for node in NODES} == processes
+        assert {node: history(lab, node) for node in NODES} == events
+        assert "allowed" in lab.sh("n1", "cloudvip doctor --verbose | grep 'fencing of n2'")
+        old = lab.holders()[SERVED[0]]
+        new = "n2" if old == "n1" else "n1"
+        hook.told.clear()
+        lab.control.nemesis("kill", old)
+        wait_until("the service on the other node", lambda: pid(lab, new), 90)
+        wait_until("the hook to hear of it", lambda: f"moved {new}" in hook.words())

@@ -3,68 +3,24 @@
 
 from __future__ import annotations
 
-import contextlib
 import functools
 import json
-import socket
-import threading
 import time
 from collections.abc import Iterator
-from http.server import BaseHTTPRequestHandler, HTTPServer
 from typing import Any
 
 import pytest
 
-from lab import paths
-from lab.fabric import ns
 from tests.lab.conftest import ENGINES, Lab, wait_until
+from tests.lab.inventories import extra
 from tests.lab.scene import Scene
+from tests.lab.web import WANTED, Hook, install_service, listening, pid
 
+pytestmark = pytest.mark.thorough
 INVENTORY = "inventory/lab-pair"
-# The subnet's security list lets this port through.
-HOOK = ("10.10.1.100", 22)
-UNIT = "[Service]\\nExecStart=/usr/bin/sleep infinity\\n[Install]\\nWantedBy=multi-user.target\\n"
 BROKEN = "/etc/systemd/system/web.service.d"
 NO_START = "[Service]\\nExecStart=\\nExecStart=/bin/false\\n"
 SPOOL = "/var/lib/cloudvip-notify"
-WANTED = json.dumps(
-    {
-        "cloudvip_services": [{"name": "site", "unit": "web"}],
-        "cloudvip_notify": [{"url": f"http://{HOOK[0]}:{HOOK[1]}/secret"}],
-    }
-)
-
-
-class Hook(HTTPServer):
-    """A web hook on the lab's client. told: the events that it has been told of."""
-
-    def __init__(self) -> None:
-        super().__init__(HOOK, Request, bind_and_activate=False)
-        self.socket.close()
-        self.socket = ns.socket_in(paths.client_netns("client"), socket.AF_INET, socket.SOCK_STREAM)
-        self.server_bind()
-        self.server_activate()
-        self.told: list[dict[str, Any]] = []
-
-    def words(self) -> list[str]:
-        return sorted(f"{event['event']} {event.get('peer') or event['node']}" for event in self.told)
-
-
-class Request(BaseHTTPRequestHandler):
-    server: Hook
-
-    def do_POST(self) -> None:
-        self.server.told.append(json.loads(self.rfile.read(int(self.headers["content-length"]))))
-        self.send_response(204)
-        self.end_headers()
-
-
-@contextlib.contextmanager
-def listening() -> Iterator[Hook]:
-    with Hook() as hook:
-        threading.Thread(target=hook.serve_forever, daemon=True).start()
-        yield hook
-        hook.shutdown()
 
 
 @pytest.fixture
@@ -79,13 +35,8 @@ def engine(lab: Lab, request: pytest.FixtureRequest) -> str:
     name = str(request.param)
     lab.cluster("pair", INVENTORY, name)
     for node in ("n1", "n2"):
-        lab.sh(node, f"printf '{UNIT}' >/etc/systemd/system/web.service && systemctl enable --now web")
+        install_service(lab, node)
     return name
-
-
-def pid(lab: Lab, node: str) -> int:
-    """The process of the service on a node, 0 if it does not run there."""
-    return int(lab.sh(node, "systemctl show --property=MainPID --value web"))
 
 
 def events(lab: Lab, node: str) -> list[dict[str, Any]]:
@@ -106,10 +57,10 @@ def test_a_service_is_taken_over_as_it_runs_and_follows_its_vips(lab: Lab, engin
     with Scene(lab) as scene:
         old, new = scene.holder, scene.others[0]
         before = pid(lab, old)
-        lab.converge(INVENTORY, *options, "-e", WANTED)
+        lab.converge(INVENTORY, *options, *extra(**WANTED))
         assert scene.lost() == {}
     assert (pid(lab, old), pid(lab, new)) == (before, 0)
-    assert lab.converge(INVENTORY, *options, "-e", WANTED).changed == {"n1": 0, "n2": 0}
+    assert lab.converge(INVENTORY, *options, *extra(**WANTED)).changed == {"n1": 0, "n2": 0}
     assert hook.told == []
 
     with Scene(lab) as scene:
@@ -136,7 +87,7 @@ def test_a_service_is_taken_over_as_it_runs_and_follows_its_vips(lab: Lab, engin
 def test_a_service_that_is_broken_everywhere_moves_its_vips_twice_and_a_hook_that_was_down_is_told_once(
     lab: Lab, engine: str
 ) -> None:
-    lab.converge(INVENTORY, *ENGINES[engine], "-e", WANTED)
+    lab.converge(INVENTORY, *ENGINES[engine], *extra(**WANTED))
     with Scene(lab) as scene:
         for node in scene.nodes:
             lab.sh(node, f"mkdir -p {BROKEN} && printf '{NO_START}' >{BROKEN}/broken.conf && systemctl daemon-reload")

@@ -1,115 +1,246 @@
 ---
-# What users can call in the released version, commit d1d1889. An input that is `required` there may become optional,
-# and not the reverse. NAME=VALUE is a value that an input may have.
+# What users can call in the released versions, commits d1d1889 and 766c948. An input that is `required` there may become
+# optional, and not the reverse. NAME=VALUE is a value that an input may have.
 variables:
-  [cloudvip_checks, cloudvip_cloud, cloudvip_cluster, cloudvip_engine, cloudvip_fencing,
-   cloudvip_nodes, cloudvip_oci_auth_type, cloudvip_oci_ca_bundle, cloudvip_oci_cli,
-   cloudvip_oci_config_file, cloudvip_oci_config_profile, cloudvip_oci_domain,
-   cloudvip_oci_endpoint, cloudvip_oci_identity_endpoint, cloudvip_oci_metadata_url,
-   cloudvip_oci_region, cloudvip_oci_security, cloudvip_oci_timeout, cloudvip_pods,
-   cloudvip_profile, cloudvip_secure_logging, cloudvip_vips, cloudvip_virtual_router_ids]
-playbooks: [site.yml, playbooks/doctor.yml, playbooks/site.yml, playbooks/status.yml]
+  [cloudvip_absent_nodes, cloudvip_checks, cloudvip_cloud, cloudvip_cluster, cloudvip_elector,
+   cloudvip_engine, cloudvip_fencing, cloudvip_fencing_cloud, cloudvip_fencing_tag,
+   cloudvip_metrics, cloudvip_metrics_directory, cloudvip_nodes, cloudvip_notify,
+   cloudvip_oci_auth_type, cloudvip_oci_ca_bundle, cloudvip_oci_cli, cloudvip_oci_config_file,
+   cloudvip_oci_config_profile, cloudvip_oci_domain, cloudvip_oci_endpoint,
+   cloudvip_oci_identity_endpoint, cloudvip_oci_metadata_url, cloudvip_oci_region,
+   cloudvip_oci_security, cloudvip_oci_timeout, cloudvip_oci_whole_verbs, cloudvip_openstack_cloud,
+   cloudvip_openstack_config_file, cloudvip_openstack_metadata_url, cloudvip_openstack_region,
+   cloudvip_openstack_security, cloudvip_pods, cloudvip_profile, cloudvip_quorum_device,
+   cloudvip_secure_logging, cloudvip_services, cloudvip_vips, cloudvip_virtual_router_ids]
+playbooks:
+  [site.yml, playbooks/doctor.yml, playbooks/drill.yml, playbooks/fence_agent.yml,
+   playbooks/history.yml, playbooks/remove_node.yml, playbooks/site.yml, playbooks/status.yml,
+   playbooks/teardown.yml, playbooks/update.yml, playbooks/vips.yml]
+plugins: [callback/summary.py, lookup/template.py]
 roles:
+  external:
+    main:
+      optional: [external_model]
+    vips: {}
   firewall:
     main:
       optional:
         [firewall_model, firewall_provider, firewall_provider=auto, firewall_provider=firewalld,
-         firewall_provider=nftables, firewall_provider=iptables, firewall_provider=none]
+         firewall_provider=nftables, firewall_provider=iptables, firewall_provider=none,
+         firewall_pcs]
     close:
       optional:
         [firewall_model, firewall_provider, firewall_provider=auto, firewall_provider=firewalld,
-         firewall_provider=nftables, firewall_provider=iptables, firewall_provider=none]
+         firewall_provider=nftables, firewall_provider=iptables, firewall_provider=none,
+         firewall_pcs]
     remove: {}
   keepalived:
     main:
       optional:
-        [keepalived_model, keepalived_nodes, keepalived_profile, keepalived_profile=fast,
-         keepalived_profile=balanced, keepalived_profile=tolerant, keepalived_advert_int,
-         keepalived_down_timer_adverts, keepalived_startup_delay, keepalived_preempt_delay]
+        [keepalived_model, keepalived_nodes, keepalived_absent_nodes, keepalived_profile,
+         keepalived_profile=fast, keepalived_profile=balanced, keepalived_profile=tolerant,
+         keepalived_advert_int, keepalived_down_timer_adverts, keepalived_startup_delay,
+         keepalived_preempt_delay]
+    vips:
+      optional:
+        [keepalived_model, keepalived_nodes, keepalived_absent_nodes, keepalived_profile,
+         keepalived_profile=fast, keepalived_profile=balanced, keepalived_profile=tolerant,
+         keepalived_advert_int, keepalived_down_timer_adverts, keepalived_startup_delay,
+         keepalived_preempt_delay]
+    preflight:
+      optional: [keepalived_nodes, keepalived_absent_nodes]
     retire: {}
+    remove: {}
   node:
     preflight:
       optional:
-        [node_cluster, node_nodes, node_vips, node_pods, node_engine, node_cloud, node_profile,
-         node_fencing, node_checks, node_virtual_router_ids, node_metadata_url]
+        [node_cluster, node_nodes, node_absent_nodes, node_vips, node_pods, node_engine, node_cloud,
+         node_profile, node_fencing, node_fencing_cloud, node_fencing_tag, node_quorum_device,
+         node_elector, node_checks, node_notify, node_services, node_virtual_router_ids,
+         node_metadata_url, node_openstack_metadata_url]
     fit:
       optional:
-        [node_cluster, node_nodes, node_vips, node_pods, node_engine, node_cloud, node_profile,
-         node_fencing, node_checks, node_virtual_router_ids]
+        [node_cluster, node_nodes, node_absent_nodes, node_vips, node_pods, node_engine, node_cloud,
+         node_profile, node_fencing, node_fencing_cloud, node_fencing_tag, node_quorum_device,
+         node_elector, node_checks, node_notify, node_services, node_virtual_router_ids,
+         node_leaving_node]
+    only_vips:
+      optional: [node_cluster, node_nodes, node_absent_nodes]
     model:
       optional:
-        [node_cluster, node_nodes, node_vips, node_pods, node_engine, node_cloud, node_profile,
-         node_fencing, node_checks, node_virtual_router_ids]
+        [node_cluster, node_nodes, node_absent_nodes, node_vips, node_pods, node_engine, node_cloud,
+         node_profile, node_fencing, node_fencing_cloud, node_fencing_tag, node_quorum_device,
+         node_elector, node_checks, node_notify, node_services, node_virtual_router_ids]
+    neighbours:
+      optional: [node_nodes, node_absent_nodes, node_model]
+    forwarding:
+      optional: [node_model]
     main:
       optional: [node_model, node_packages, node_time_sync]
+    without_vips:
+      optional: [node_nodes, node_absent_nodes]
+    remove: {}
   oci:
     main:
       optional:
-        [oci_model, oci_nodes, oci_config_file, oci_config_profile, oci_auth_type, oci_region,
-         oci_endpoint, oci_identity_endpoint, oci_ca_bundle, oci_tenancy_id, oci_compartment_id,
-         oci_instance_ids, oci_cluster, oci_dynamic_group, oci_timeout, oci_domain, oci_security,
-         oci_network_security_group, oci_engine, oci_engine=pacemaker, oci_engine=keepalived,
-         oci_policy]
+        [oci_model, oci_nodes, oci_absent_nodes, oci_config_file, oci_config_profile, oci_auth_type,
+         oci_region, oci_endpoint, oci_identity_endpoint, oci_ca_bundle, oci_tenancy_id,
+         oci_compartment_id, oci_instance_ids, oci_cluster, oci_dynamic_group, oci_timeout,
+         oci_domain, oci_security, oci_network_security_group, oci_engine, oci_engine=pacemaker,
+         oci_engine=keepalived, oci_engine=external, oci_policy, oci_whole_verbs]
     references:
       optional:
-        [oci_model, oci_nodes, oci_config_file, oci_config_profile, oci_auth_type, oci_region,
-         oci_endpoint, oci_identity_endpoint, oci_ca_bundle, oci_timeout, oci_compartment_id]
+        [oci_model, oci_nodes, oci_absent_nodes, oci_config_file, oci_config_profile, oci_auth_type,
+         oci_region, oci_endpoint, oci_identity_endpoint, oci_ca_bundle, oci_timeout,
+         oci_compartment_id]
     absent:
       optional:
-        [oci_model, oci_nodes, oci_config_file, oci_config_profile, oci_auth_type, oci_region,
-         oci_endpoint, oci_identity_endpoint, oci_ca_bundle, oci_timeout, oci_compartment_id,
-         oci_network_security_group, oci_engine, oci_engine=pacemaker, oci_engine=keepalived]
+        [oci_model, oci_nodes, oci_absent_nodes, oci_config_file, oci_config_profile, oci_auth_type,
+         oci_region, oci_endpoint, oci_identity_endpoint, oci_ca_bundle, oci_timeout,
+         oci_compartment_id, oci_network_security_group, oci_engine, oci_engine=pacemaker,
+         oci_engine=keepalived, oci_engine=external]
     pods:
       optional:
         [oci_config_file, oci_config_profile, oci_auth_type, oci_region, oci_endpoint,
-         oci_identity_endpoint, oci_ca_bundle, oci_timeout, oci_nodes, oci_pods, oci_cluster,
-         oci_compartment_id, oci_metadata_url]
+         oci_identity_endpoint, oci_ca_bundle, oci_timeout, oci_nodes, oci_absent_nodes, oci_pods,
+         oci_cluster, oci_compartment_id, oci_metadata_url]
     permissions:
       optional:
         [oci_config_file, oci_config_profile, oci_auth_type, oci_region, oci_endpoint,
-         oci_identity_endpoint, oci_ca_bundle, oci_timeout, oci_nodes, oci_tenancy_id,
-         oci_compartment_id, oci_cluster, oci_dynamic_group, oci_domain]
+         oci_identity_endpoint, oci_ca_bundle, oci_timeout, oci_nodes, oci_absent_nodes,
+         oci_tenancy_id, oci_compartment_id, oci_cluster, oci_dynamic_group, oci_domain]
+    assumptions:
+      required: [oci_free_address]
+      optional:
+        [oci_config_file, oci_config_profile, oci_auth_type, oci_region, oci_endpoint,
+         oci_identity_endpoint, oci_ca_bundle, oci_timeout, oci_nodes]
+    removable:
+      optional: [oci_absent_nodes, oci_model, oci_nodes, oci_timeout]
+    remove:
+      optional:
+        [oci_absent_nodes, oci_cluster, oci_compartment_id, oci_dynamic_group, oci_engine,
+         oci_engine=pacemaker, oci_engine=keepalived, oci_engine=external, oci_model,
+         oci_network_security_group, oci_nodes, oci_policy, oci_tenancy_id, oci_timeout]
   oci_cli:
     main:
       optional:
         [oci_cli_state, oci_cli_state=present, oci_cli_state=absent, oci_cli_index_url,
          oci_cli_secure_logging, oci_cli_wheel_dir, oci_cli_python, oci_cli_endpoint,
          oci_cli_federation_endpoint, oci_cli_ca_bundle, oci_cli_metadata_url, oci_cli_vnic_id]
-  pacemaker:
+  openstack:
     main:
-      required: [pacemaker_revisions]
       optional:
-        [pacemaker_model, pacemaker_nodes, pacemaker_profile, pacemaker_profile=fast,
-         pacemaker_profile=balanced, pacemaker_profile=tolerant, pacemaker_fencing,
-         pacemaker_fencing=none, pacemaker_token, pacemaker_consensus, pacemaker_dc_deadtime,
-         pacemaker_properties, pacemaker_resource_defaults, pacemaker_wait_timeout,
-         pacemaker_secure_logging]
+        [openstack_model, openstack_nodes, openstack_absent_nodes, openstack_cluster,
+         openstack_cloud, openstack_config_file, openstack_region, openstack_timeout,
+         openstack_security, openstack_security_group, openstack_fencing_cloud,
+         openstack_secure_logging, openstack_external_network]
+    references:
+      optional:
+        [openstack_model, openstack_nodes, openstack_absent_nodes, openstack_cluster,
+         openstack_cloud, openstack_config_file, openstack_region, openstack_timeout,
+         openstack_external_network]
+    absent:
+      optional:
+        [openstack_model, openstack_nodes, openstack_absent_nodes, openstack_cluster,
+         openstack_cloud, openstack_config_file, openstack_region, openstack_timeout,
+         openstack_security_group]
+    permissions:
+      optional:
+        [openstack_nodes, openstack_absent_nodes, openstack_cluster, openstack_vips,
+         openstack_engine, openstack_cloud, openstack_config_file, openstack_region,
+         openstack_timeout, openstack_security, openstack_security_group]
+    remove:
+      optional:
+        [openstack_absent_nodes, openstack_cluster, openstack_model, openstack_nodes,
+         openstack_security_group, openstack_timeout]
+  pacemaker:
+    preflight:
+      optional:
+        [pacemaker_model, pacemaker_absent_nodes, pacemaker_leaving_node, pacemaker_shell,
+         pacemaker_shell=pcs, pacemaker_shell=crmsh, pacemaker_pcs_password]
+    main:
+      optional:
+        [pacemaker_model, pacemaker_nodes, pacemaker_absent_nodes, pacemaker_revisions,
+         pacemaker_profile, pacemaker_profile=fast, pacemaker_profile=balanced,
+         pacemaker_profile=tolerant, pacemaker_fencing, pacemaker_fencing=none,
+         pacemaker_fencing=oci, pacemaker_fencing=openstack, pacemaker_dc_deadtime,
+         pacemaker_properties, pacemaker_resource_defaults, pacemaker_wait_timeout, pacemaker_shell,
+         pacemaker_shell=pcs, pacemaker_shell=crmsh, pacemaker_pcs_password,
+         pacemaker_quorum_address, pacemaker_token, pacemaker_consensus, pacemaker_secure_logging]
+    vips:
+      optional:
+        [pacemaker_model, pacemaker_nodes, pacemaker_absent_nodes, pacemaker_revisions,
+         pacemaker_profile, pacemaker_profile=fast, pacemaker_profile=balanced,
+         pacemaker_profile=tolerant, pacemaker_fencing, pacemaker_fencing=none,
+         pacemaker_fencing=oci, pacemaker_fencing=openstack, pacemaker_dc_deadtime,
+         pacemaker_properties, pacemaker_resource_defaults, pacemaker_wait_timeout]
     retire:
-      optional: [pacemaker_model]
+      optional:
+        [pacemaker_model, pacemaker_absent_nodes, pacemaker_shell, pacemaker_shell=pcs,
+         pacemaker_shell=crmsh, pacemaker_pcs_password]
+    remove:
+      optional:
+        [pacemaker_model, pacemaker_absent_nodes, pacemaker_shell, pacemaker_shell=pcs,
+         pacemaker_shell=crmsh, pacemaker_pcs_password]
   vip_agent:
     main:
-      required: [vip_agent_private_ips]
       optional:
         [vip_agent_model, vip_agent_node, vip_agent_vnic, vip_agent_oci_endpoint,
-         vip_agent_oci_federation_endpoint, vip_agent_oci_ca_bundle, vip_agent_oci_metadata_url,
-         vip_agent_python]
+         vip_agent_oci_federation_endpoint, vip_agent_oci_notification_endpoint,
+         vip_agent_oci_ca_bundle, vip_agent_oci_metadata_url, vip_agent_python, vip_agent_metrics,
+         vip_agent_metrics_directory, vip_agent_notify, vip_agent_fencing_credential,
+         vip_agent_secure_logging, vip_agent_private_ips]
+    vips:
+      optional:
+        [vip_agent_model, vip_agent_node, vip_agent_vnic, vip_agent_oci_endpoint,
+         vip_agent_oci_federation_endpoint, vip_agent_oci_notification_endpoint,
+         vip_agent_oci_ca_bundle, vip_agent_oci_metadata_url, vip_agent_notify,
+         vip_agent_fencing_credential, vip_agent_secure_logging, vip_agent_private_ips]
+    fence:
+      optional: [vip_agent_python]
+    try:
+      optional: [vip_agent_model, vip_agent_node, vip_agent_vnic]
     examine:
-      optional: [vip_agent_prove_timeout]
+      optional: [vip_agent_prove_timeout, vip_agent_examine_cluster]
     prove:
       optional: [vip_agent_missing_permissions]
     adopt: {}
     verify:
-      required: [vip_agent_private_ips]
       optional:
         [vip_agent_model, vip_agent_node, vip_agent_vnic, vip_agent_oci_endpoint,
          vip_agent_oci_federation_endpoint, vip_agent_oci_ca_bundle, vip_agent_oci_metadata_url,
-         vip_agent_verify_timeout]
+         vip_agent_private_ips, vip_agent_verify_timeout]
+    remove:
+      optional:
+        [vip_agent_metrics_directory, vip_agent_model, vip_agent_node, vip_agent_oci_ca_bundle,
+         vip_agent_oci_endpoint, vip_agent_oci_federation_endpoint, vip_agent_oci_metadata_url,
+         vip_agent_private_ips, vip_agent_vnic]
 modules:
   files:
     required: [files, files.path, files.content, programs.path, programs.sources, programs.python]
-    optional: [files.mode, programs, exact, absent]
+    optional: [files.mode, programs, programs.uncompiled, exact, absent]
+    returns: [files]
+  firewalld_policies:
+    required: [policies]
+    optional: [interfaces]
+    returns: [commands]
   keepalived_features:
     required: [keywords]
+    returns: [version, keywords]
+  neighbour_info:
+    required: [addresses]
+    optional: [expected, seconds]
+    returns: [strangers]
+  node_info:
+    optional: [package_manager, units, files, settings]
+    returns: [packages, lists_age, started, stopped, states, files, in_force]
+  oci_assumptions:
+    required: [vnic_ids, address]
+    optional:
+      [config_file_location, config_profile_name, auth_type, auth_type=api_key,
+       auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
+       ca_bundle, timeout]
+    returns: [facts, move_ms]
   oci_dynamic_group:
     required: [name, member_tag.namespace, member_tag.key, member_tag.value]
     optional:
@@ -117,11 +248,17 @@ modules:
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
        ca_bundle, timeout, state, state=present, state=absent, instance_ids, member_compartment_id,
        member_tag, matching_rule, description, compartment_id, domain]
+    returns:
+      [dynamic_group, dynamic_group.id, dynamic_group.name, dynamic_group.description,
+       dynamic_group.matching_rule, dynamic_group.domain]
   oci_dynamic_group_info:
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
        ca_bundle, timeout, name, compartment_id, domain]
+    returns:
+      [dynamic_groups, dynamic_groups.id, dynamic_groups.name, dynamic_groups.description,
+       dynamic_groups.matching_rule, dynamic_groups.domain]
   oci_network_security_group:
     required: [name, compartment_id, rules.direction, rules.protocol, rules.peer]
     optional:
@@ -130,38 +267,65 @@ modules:
        ca_bundle, timeout, vcn_id, subnet_id, state, state=present, state=absent, rules,
        rules.direction=ingress, rules.direction=egress, rules.ports, rules.description, rules.state,
        rules.state=present, rules.state=absent, purge_rules, vnic_ids]
+    returns:
+      [network_security_group, network_security_group.id, network_security_group.name,
+       network_security_group.vcn_id, network_security_group.rules, network_security_group.vnic_ids]
   oci_network_security_group_info:
     required: [compartment_id]
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
        ca_bundle, timeout, vcn_id, subnet_id, name]
+    returns:
+      [network_security_groups, network_security_groups.id, network_security_groups.name,
+       network_security_groups.vcn_id, network_security_groups.rules,
+       network_security_groups.vnic_ids]
   oci_policy:
     required: [name, compartment_id]
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
        ca_bundle, timeout, state, state=present, state=absent, statements, description]
+    returns: [policy, policy.id, policy.name, policy.description, policy.statements]
   oci_policy_info:
     required: [compartment_id]
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
        ca_bundle, timeout, name, needed_permissions, dynamic_group_id, dynamic_group_name]
+    returns:
+      [policies, policies.id, policies.name, policies.description, policies.statements,
+       missing_permissions]
+  oci_preview:
+    required: [modules]
+    optional:
+      [config_file_location, config_profile_name, auth_type, auth_type=api_key,
+       auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
+       ca_bundle, timeout]
+    returns: [previews]
   oci_private_ip:
     required: [private_ips, private_ips.address]
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
-       ca_bundle, timeout, private_ips.vnic_ids, private_ips.subnet_id, private_ips.state,
+       ca_bundle, timeout, cluster, private_ips.vnic_ids, private_ips.subnet_id, private_ips.state,
        private_ips.state=present, private_ips.state=absent, private_ips.vnic_id,
        private_ips.allow_reassociation, private_ips.delete_in_use, private_ips.display_name,
        private_ips.tags, private_ips.label]
+    returns:
+      [private_ips, private_ips.id, private_ips.subnet_id, private_ips.compartment_id,
+       private_ips.vnic_id, private_ips.is_primary, private_ips.lifetime, private_ips.display_name,
+       private_ips.tags, unlisted]
   oci_private_ip_info:
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
        ca_bundle, timeout, subnet_id, vnic_ids, unassigned, addresses, references]
+    returns:
+      [private_ips, private_ips.id, private_ips.subnet_id, private_ips.compartment_id,
+       private_ips.vnic_id, private_ips.is_primary, private_ips.lifetime, private_ips.display_name,
+       private_ips.tags, private_ips.references, private_ips.references.id,
+       private_ips.references.name, private_ips.references.text]
   oci_public_ip:
     required: [compartment_id, public_ips, public_ips.display_name]
     optional:
@@ -169,11 +333,17 @@ modules:
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
        ca_bundle, timeout, public_ips.private_ip_id, public_ips.state, public_ips.state=present,
        public_ips.state=absent, public_ips.subnet_id, public_ips.tags, public_ips.label]
+    returns:
+      [public_ips, public_ips.id, public_ips.address, public_ips.private_ip_id,
+       public_ips.display_name, public_ips.tags]
   oci_public_ip_info:
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
        ca_bundle, timeout, compartment_id, private_ip_ids]
+    returns:
+      [public_ips, public_ips.id, public_ips.address, public_ips.private_ip_id,
+       public_ips.display_name, public_ips.tags]
   oci_route_rule:
     required: [route_table_id, rules, rules.destination]
     optional:
@@ -181,18 +351,23 @@ modules:
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
        ca_bundle, timeout, rules.private_ip_id, rules.description, rules.state, rules.state=present,
        rules.state=absent]
+    returns: [rules, rules.private_ip_id, rules.description]
   oci_route_rule_info:
     required: [route_table_id]
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
        ca_bundle, timeout]
+    returns:
+      [rules, rules.destination, rules.destination_type, rules.network_entity_id, rules.description,
+       rules.route_type]
   oci_vnic:
     required: [vnic_ids, skip_source_dest_check]
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
        ca_bundle, timeout]
+    returns: [vnics, vnics.subnet_id, vnics.skip_source_dest_check]
   oci_vnic_attachment:
     required:
       [compartment_id, attachments, attachments.instance_id, attachments.subnet_id,
@@ -203,50 +378,199 @@ modules:
        ca_bundle, timeout, attachments.private_ip, attachments.nsg_ids,
        attachments.skip_source_dest_check, attachments.state, attachments.state=present,
        attachments.state=absent, attachments.label, attachments.vip]
+    returns:
+      [vnics, vnics.instance_id, vnics.subnet_id, vnics.subnet_cidr, vnics.vnic_id,
+       vnics.display_name, vnics.mac_address, vnics.private_ip]
   oci_vnic_attachment_info:
     required: [compartment_id, instance_ids]
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
        ca_bundle, timeout]
+    returns:
+      [vnics, vnics.subnet_id, vnics.subnet_cidr, vnics.vnic_id, vnics.display_name,
+       vnics.mac_address, vnics.private_ip, vnics.is_primary]
+  openstack_address_pair:
+    required: [pairs, pairs.address, pairs.ports, pairs.ports.address]
+    optional:
+      [cloud, config_file, region_name, timeout, pairs.ports.instance_id, pairs.ports.mac_address,
+       pairs.state, pairs.state=present, pairs.state=absent, pairs.label]
+    returns:
+      [ports, ports.instance_id, ports.addresses, ports.network_id, ports.port_security,
+       ports.pairs, ports.added, ports.removed]
+  openstack_address_pair_info:
+    required: [ports, ports.address]
+    optional: [cloud, config_file, region_name, timeout, ports.instance_id, ports.mac_address]
+    returns:
+      [ports, ports.instance_id, ports.addresses, ports.network_id, ports.port_security,
+       ports.pairs]
+  openstack_credential_info:
+    required: [servers]
+    optional: [cloud, config_file, region_name, timeout]
+    returns:
+      [credential, credential.auth_url, credential.endpoint, credential.id, credential.secret,
+       credential.ca, problems]
+  openstack_floating_ip:
+    required: [cluster, ports.address, floating_ips, floating_ips.name]
+    optional:
+      [cloud, config_file, region_name, timeout, network, ports, ports.instance_id,
+       ports.mac_address, floating_ips.address, floating_ips.port_id, floating_ips.subnet_id,
+       floating_ips.state, floating_ips.state=present, floating_ips.state=absent,
+       floating_ips.label]
+    returns:
+      [floating_ips, floating_ips.id, floating_ips.address, floating_ips.port_id,
+       floating_ips.network_id, floating_ips.tags]
+  openstack_security_group:
+    required: [name, cluster, rules.direction, rules.protocol, rules.peer, ports.address]
+    optional:
+      [cloud, config_file, region_name, timeout, state, state=present, state=absent, rules,
+       rules.direction=ingress, rules.direction=egress, rules.ports, rules.description, rules.state,
+       rules.state=present, rules.state=absent, purge_rules, ports, ports.instance_id,
+       ports.mac_address]
+    returns:
+      [security_group, security_group.id, security_group.name, security_group.rules,
+       security_group.port_ids, joined, joined.instance_id, joined.addresses]
+  openstack_vip:
+    required: [cluster, vips, vips.address, vips.ports.address, vips.name]
+    optional:
+      [cloud, config_file, region_name, timeout, vips.ports, vips.ports.instance_id,
+       vips.ports.mac_address, vips.display_name, vips.tags, vips.state, vips.state=present,
+       vips.state=absent, vips.label]
+    returns:
+      [vips, vips.id, vips.name, vips.display_name, vips.network_id, vips.subnet_id, vips.cidr,
+       vips.project_id, vips.tags, unlisted]
+  openstack_vip_info:
+    required: [cluster]
+    optional: [cloud, config_file, region_name, timeout]
+    returns:
+      [vips, vips.id, vips.name, vips.display_name, vips.network_id, vips.subnet_id, vips.cidr,
+       vips.project_id, vips.tags, vips.floating_ip]
   pacemaker_cib:
-    required: [resources.id, resources.operations.name, locations.id]
+    required:
+      [resources.id, resources.operations.name, locations.id, groups.id, groups.members,
+       colocations.id, colocations.resource, colocations.with_resource, orders.id, orders.first,
+       orders.then, alerts.id, alerts.path, alerts.events]
     optional:
       [properties, resource_defaults, resources, resources.state, resources.state=present,
        resources.state=absent, resources.agent, resources.params, resources.meta,
        resources.operations, resources.operations.interval, resources.operations.attributes,
        resources.operations.params, locations, locations.state, locations.state=present,
-       locations.state=absent, locations.resource, locations.node, locations.score, purge_agent,
-       nodes, purge_nodes, end_maintenance, wait_timeout]
+       locations.state=absent, locations.resource, locations.node, locations.score, groups,
+       colocations, orders, alerts, alerts.events=nodes, alerts.events=fencing,
+       alerts.events=resources, purge_prefix, purge_agent, nodes, purge_nodes, end_maintenance,
+       wait_timeout, patience]
+    returns: [awaited, departed, interrupted, patch]
+  pacemaker_info:
+    optional: [corosync, cib]
+    returns:
+      [key, conf, running, services, resources, resources.id, resources.agent, references,
+       references.id, references.resources]
   packet_filter:
     required: [services.protocol]
     optional:
       [provider, provider=auto, provider=iptables, provider=nftables, peers, services,
        services.protocol=tcp, services.protocol=udp, services.protocol=vrrp, services.ports,
        forward, state, state=present, state=absent]
+    returns: [provider]
+  probe:
+    required: [addresses, token]
+    optional: [file, listen]
+    returns: [seen, outages, ended, resolution]
   vnic_facts:
-    optional: [metadata_url, timeout, retries]
+    optional: [cloud, cloud=oci, cloud=openstack, cloud=none, metadata_url, timeout, retries]
+    returns:
+      [ansible_facts, ansible_facts.cloudvip_vnic, ansible_facts.cloudvip_vnic.instance_id,
+       ansible_facts.cloudvip_vnic.tenancy_id, ansible_facts.cloudvip_vnic.compartment_id,
+       ansible_facts.cloudvip_vnic.region, ansible_facts.cloudvip_vnic.realm_domain,
+       ansible_facts.cloudvip_vnic.availability_domain,
+       ansible_facts.cloudvip_vnic.network_managers, ansible_facts.cloudvip_vnic.health_checks,
+       ansible_facts.cloudvip_vnic.site, ansible_facts.cloudvip_vnic.vips,
+       ansible_facts.cloudvip_vnic.vnics, ansible_facts.cloudvip_vnic.vnics.vnic_id,
+       ansible_facts.cloudvip_vnic.vnics.mac, ansible_facts.cloudvip_vnic.vnics.private_ip,
+       ansible_facts.cloudvip_vnic.vnics.subnet_cidr,
+       ansible_facts.cloudvip_vnic.vnics.ipv6_subnet_cidr,
+       ansible_facts.cloudvip_vnic.vnics.virtual_router_ip,
+       ansible_facts.cloudvip_vnic.vnics.ipv6_virtual_router_ip,
+       ansible_facts.cloudvip_vnic.vnics.interface, ansible_facts.cloudvip_vnic.vnics.addressed,
+       ansible_facts.cloudvip_vnic.vnics.network_file, ansible_facts.cloudvip_vnic.vnics.permanent,
+       ansible_facts.cloudvip_vnic.vnics.owned, ansible_facts.cloudvip_vnic.vnics.table,
+       ansible_facts.cloudvip_vnic.vnics.way_out]
+  vrrp_info:
+    required: [addresses]
+    returns: [running]
 filters:
+  absent_nodes:
+    required: [_input, absent, hostvars]
+    optional: [pods, engine]
+    positional: [_input, absent, hostvars]
+  absent_problems:
+    required: [_input, absent, groups]
+    optional: [root]
+    positional: [_input, absent, groups]
   agent_config:
-    required: [_input, node, oci, vnics, private_ips]
-    optional: [predicted]
+    required: [_input, node, vnics]
+    optional: [oci, private_ips, predicted]
     positional: [_input, node, vnics, private_ips, oci, predicted]
+  belongings:
+    required: [_input, hostvars]
+    positional: [_input, hostvars]
+  checks_report:
+    required: [_input, node, serving]
+    positional: [_input, node, serving]
+  cluster_conflicts:
+    required: [_input, hostvars, groups, hosts]
+    positional: [_input, hostvars, groups, hosts]
   cluster_differences:
     required: [_input, hostvars, variables]
     positional: [_input, hostvars, variables]
+  cluster_history:
+    required: [_input, hostvars, answers]
+    positional: [_input, hostvars, answers]
+  cluster_hosts:
+    required: [_input]
+    optional: [root, sources]
+    positional: [_input, root, sources]
   cluster_of:
     required: [_input, groups]
-    optional: [root]
-    positional: [_input, groups, root]
+    optional: [root, hostvars]
+    positional: [_input, groups, root, hostvars]
+  cluster_status:
+    required: [_input, hostvars, answers]
+    positional: [_input, hostvars, answers]
   corosync_ids:
     required: [_input, files, running]
-    positional: [_input, files, running]
+    optional: [device, addresses]
+    positional: [_input, files, running, device, addresses]
+  doctor_awaited:
+    required: [_input]
+    positional: [_input]
   doctor_report:
     required: [_input]
     optional: [missing]
     positional: [_input]
+  drill_plan:
+    required: [_input, hostvars, answers]
+    optional:
+      [kind, kind=move, kind=stop, kind=freeze, kind=reboot, kind=assumptions, group, prober, flows]
+    positional: [_input, hostvars, answers]
+  drill_result:
+    required: [_input, hostvars, answers, journals, plan, measured, began]
+    positional: [_input, hostvars, answers, journals, plan, measured, began]
   file_tree:
     required: [_input, to]
+    optional: [comments]
+    positional: [_input]
+  former_nodes:
+    required: [_input, hostvars]
+    optional: [known]
+    positional: [_input, hostvars]
+  inventory_problems:
+    required: [_input, groups, hostvars]
+    optional: [root]
+    positional: [_input, groups, hostvars, root]
+  is_written:
+    required: [_input, found]
+    optional: [absent]
     positional: [_input]
   keepalived_first_groups:
     required: [_input, node, statuses]
@@ -255,15 +579,40 @@ filters:
     required: [_input, node, advert_int, down_timer_adverts]
     optional: [preempt_delay, known]
     positional: [_input, node, advert_int, down_timer_adverts, preempt_delay, known]
+  keepalived_own_lines:
+    required: [_input, template]
+    positional: [_input, template]
+  notify_hooks:
+    required: [_input]
+    positional: [_input]
   oci_features:
     required: [_input]
     positional: [_input]
+  oci_foreign_group:
+    required: [_input, name, description, instances, compartment_id]
+    positional: [_input, name, description, instances, compartment_id]
+  oci_foreign_members:
+    required: [_input, name]
+    positional: [_input, name]
+  oci_foreign_policy:
+    required: [_input, name, statements]
+    positional: [_input, name, statements]
   oci_foreign_references:
     required: [_input, private_ips]
     positional: [_input, private_ips]
+  oci_foreign_routes:
+    required: [_input, private_ips, tables]
+    positional: [_input, private_ips, tables]
   oci_forwarding_vnics:
     required: [_input]
     positional: [_input]
+  oci_is_own:
+    required: [_input, description]
+    positional: [_input, description]
+  oci_model:
+    required: [_input, private_ips]
+    optional: [predicted]
+    positional: [_input, private_ips, predicted]
   oci_new_addresses:
     required: [_input, cluster, vnics]
     positional: [_input]
@@ -272,14 +621,17 @@ filters:
     positional: [_input]
   oci_old_rules:
     required: [_input, engine]
-    optional: [engine=pacemaker, engine=keepalived]
+    optional: [engine=pacemaker, engine=keepalived, engine=external]
     positional: [_input]
   oci_old_vnics:
     required: [_input, vnics]
     positional: [_input]
   oci_peer_rules:
     required: [_input]
-    optional: [_input=pacemaker, _input=keepalived]
+    optional: [_input=pacemaker, _input=keepalived, _input=external]
+    positional: [_input]
+  oci_permissions:
+    required: [_input]
     positional: [_input]
   oci_private_ip_requests:
     required: [_input]
@@ -293,34 +645,100 @@ filters:
     required: [_input, private_ips, state]
     optional: [state=present, state=absent]
     positional: [_input, private_ips, state]
+  oci_shared_addresses:
+    required: [_input, hostvars]
+    positional: [_input, hostvars]
   oci_statements:
     required: [compartment_id]
-    optional: [_input, features, features=ipv6, features=move]
-    positional: [_input, compartment_id, features]
+    optional:
+      [_input, features, features=fence, features=ipv6, features=move, features=notify, whole_verbs,
+       tag]
+    positional: [_input, compartment_id, features, whole_verbs, tag]
+  oci_unlisted_vips:
+    required: [_input, cluster, vnics]
+    positional: [_input, cluster, vnics]
+  openstack_failures:
+    required: [_input, security, vnics]
+    positional: [_input, security, vnics]
+  openstack_model:
+    required: [_input, ports]
+    positional: [_input, ports]
+  openstack_needed:
+    required: [_input, cluster, engine, vnics]
+    positional: [_input, cluster, engine, vnics]
+  openstack_old_rules:
+    required: [_input, engine]
+    optional: [engine=pacemaker, engine=keepalived, engine=external]
+    positional: [_input]
+  openstack_requests:
+    required: [_input, vnics]
+    optional: [state, state=present, state=absent, ports]
+    positional: [_input, vnics, state, ports]
+  openstack_shared_addresses:
+    required: [_input, hostvars]
+    positional: [_input, hostvars]
+  openstack_unlisted_vips:
+    required: [_input]
+    positional: [_input]
+  pacemaker_membership:
+    required: [_input, model, mark]
+    optional: [leaving]
+    positional: [_input]
   pacemaker_resources:
     required: [_input, revisions]
+    optional: [units]
     positional: [_input, revisions]
+  removal_plan:
+    required: [_input, node, present, hostvars, register]
+    positional: [_input, node, present, hostvars, register]
   rich_rules:
     required: [_input]
     positional: [_input]
+  role_input_problems:
+    required: [_input, hostvars, roles]
+    positional: [_input, hostvars, roles]
+  silent_nodes:
+    required: [_input, hostvars]
+    positional: [_input, hostvars]
+  site_changes:
+    required: [_input, nodes]
+    positional: [_input, nodes]
+  unit_problems:
+    required: [_input, node, model]
+    positional: [_input, node, model]
+  update_order:
+    required: [_input, hostvars, register]
+    positional: [_input, hostvars, register]
   vip_disagreements:
     required: [_input, model]
     positional: [_input, model]
+  vip_holders:
+    required: [_input, hostvars]
+    positional: [_input, hostvars]
+  vip_interfaces:
+    required: [_input, node]
+    positional: [_input, node]
   vip_model:
     required: [_input, cluster, nodes]
     optional:
-      [vnics, pods, predicted, engine, cloud, profile, fencing, checks, virtual_router_ids,
-       settings]
+      [vnics, pods, predicted, engine, cloud, profile, fencing, fencing_cloud, fencing_tag,
+       quorum_device, elector, checks, notify, services, virtual_router_ids, settings]
     positional: [_input]
   vip_problems:
     required: [_input, cluster, nodes]
     optional:
-      [vnics, pods, predicted, engine, cloud, profile, fencing, checks, virtual_router_ids,
-       settings]
+      [vnics, pods, predicted, engine, cloud, profile, fencing, fencing_cloud, fencing_tag,
+       quorum_device, elector, checks, notify, services, virtual_router_ids, settings]
+    positional: [_input]
+  vip_review:
+    required: [_input, cluster, nodes]
+    optional:
+      [vnics, pods, predicted, engine, cloud, profile, fencing, fencing_cloud, fencing_tag,
+       quorum_device, elector, checks, notify, services, virtual_router_ids, settings]
     positional: [_input]
   vip_revisions:
-    required: [_input, private_ips]
-    optional: [predicted]
+    required: [_input]
+    optional: [private_ips, predicted]
     positional: [_input, private_ips, predicted]
   vip_unsettled:
     required: [_input, model, node]
@@ -332,6 +750,10 @@ filters:
     required: [_input, cluster, vnics]
     optional: [pods, virtual_router_ids]
     positional: [_input]
+  without_vips:
+    required: [_input]
+    optional: [node]
+    positional: [_input, node]
 commands:
   cloudvip:
     - cloudvip status --json
@@ -351,6 +773,15 @@ commands:
     - cloudvip handover 30
     - cloudvip token refresh --due
     - cloudvip token show
+    - cloudvip doctor --verbose
+    - cloudvip check --json --file /dev/stdin
+    - cloudvip metrics
+    - cloudvip metrics --textfile /var/lib/prometheus/node-exporter
+    - cloudvip history --json
+    - cloudvip history --keep
+    - cloudvip notify
+    - cloudvip vrrp --interfaces
+    - cloudvip elector
   lab:
     - lab up --topology pair --release bookworm
     - lab up --image debian:12
@@ -388,6 +819,16 @@ commands:
     - lab api add --service dns
     - lab api list --json
     - lab api clear
+    - lab up --cloud openstack --nodes 2
+    - lab up --cloud none
+    - lab up --cloud oci
+    - lab power on n1
+    - lab power off n1 n2
+    - lab power cut n1
+    - lab run -- ansible-playbook site.yml
+    - lab drill kill --report /tmp/drill.html
+    - lab campaign --report /tmp/campaign.html --play '-i inventory/lab'
+    - lab api add --effect slow_power --delay 15
 # The keys of what is printed with --json; [] stands for each entry of a list, * for each VIP group.
 answers:
   cloudvip status --json:
@@ -397,9 +838,17 @@ answers:
      'groups.*.vips[].cloud', 'groups.*.vips[].cloud_vnic_id', 'groups.*.vips[].detail',
      'groups.*.vips[].interface', 'groups.*.vips[].link', 'groups.*.vips[].local',
      'groups.*.vips[].name', 'groups.*.vips[].pending', 'groups.*.vips[].wanted', instance_id,
-     interfaces_problem, token_age_seconds, token_seconds_left]
+     interfaces_problem, token_age_seconds, token_seconds_left, engine, engine_problem,
+     would_take_over, obstacles, quorum, quorum_problem, 'groups.*.services',
+     'groups.*.vips[].cloud_node', 'groups.*.vips[].rival']
   cloudvip doctor --json:
-    ['[].level', '[].subject', '[].text', '[].remedy']
+    ['[].level', '[].subject', '[].text', '[].remedy', '[].temporary', '[].operation',
+     '[].permissions']
+metrics:
+  [cloudvip_audit_success, cloudvip_audit_timestamp_seconds, cloudvip_build_info,
+   cloudvip_check_success, cloudvip_claim_duration_seconds,
+   cloudvip_group_claimed_timestamp_seconds, cloudvip_group_held, cloudvip_quorum,
+   cloudvip_quorum_device, cloudvip_standby, cloudvip_takeover_ready, cloudvip_vip_held]
 # A cluster that uses every key there is.
 inventory:
   vips:
@@ -424,7 +873,24 @@ inventory:
     - {name: dns, type: tcp, port: 53, host: 127.0.0.1}
     - {name: disk, type: script, command: /usr/local/bin/disk-ok /srv}
   virtual_router_ids: {main: 51}
-# What a node of that version has, here one with Pacemaker that serves a VIP.
+# Clusters with what 766c948 has added.
+clusters:
+  - engine: pacemaker
+    fencing: oci
+    fencing_tag: operations.cluster=shop
+    quorum_device: witness
+    services:
+      - {name: data, agent: "ocf:heartbeat:Filesystem", options: {device: /dev/sdb1, directory: /srv, fstype: xfs}}
+      - {name: reports, unit: reports, group: main, essential: false}
+    notify:
+      - {url: "https://hooks.example.com/x"}
+      - {topic: ocid1.onstopic.oc1.iad.bbbb}
+      - {command: /usr/local/bin/after-move, "on": [moved, released, let_go, lost]}
+  - {cloud: openstack, fencing: openstack, fencing_cloud: fencing}
+  - {cloud: none, engine: keepalived, services: [{name: web, unit: nginx}]}
+  - {cloud: none, engine: external, elector: "http://127.0.0.1:8008/primary"}
+  - {cloud: oci, engine: external, elector: ""}
+# What a node of d1d1889 has, here one with Pacemaker that serves a VIP.
 files:
   /etc/cloudvip/config.json:
     version: 1
@@ -460,3 +926,10 @@ files:
   /etc/cloudvip/checks.json:
     checks:
       - {name: ssh, type: tcp, interval: 2, timeout: 1, fall: 2, rise: 2, port: 22, host: 127.0.0.1}
+# What a node of 766c948 keeps through a reboot, in /var/lib/cloudvip/history.json.
+history:
+  events:
+    - {event: lost, at: 1797757845.0, lost: n1, reason: the cluster does not hear it any more, node: n2,
+       id: n2-1797757845000-lost-n1}
+    - {event: moved, at: 1797757846.9, group: main, vips: 1, outage_seconds: 0.104, node: n2,
+       reason: "the cluster started it here, and has lost n1", id: n2-1797757846900-moved-main}

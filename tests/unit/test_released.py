@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What users could call in the released version can still be called in the same way; `released.yml` lists it.
+"""What users could call in the released versions can still be called in the same way; `released.yml` lists it.
 
 A failure says which promise is broken. The way out is that the old name works beside the new one, not another list.
 """
@@ -7,6 +7,7 @@ A failure says which promise is broken. The way out is that the old name works b
 from __future__ import annotations
 
 import argparse
+import importlib
 import io
 import json
 import os
@@ -19,7 +20,7 @@ import pytest
 import typer
 import yaml
 from ansible_collections.cloudvip.ha.plugins.filter.vip_model import vip_problems
-from cloudvip import checks
+from cloudvip import checks, history
 from cloudvip import cli as cloudvip
 from cloudvip.config import load
 from cloudvip.state import State
@@ -28,7 +29,7 @@ from lab import cli as lab
 from lab.cloud.testing import running
 from lab.topology import Topology
 from tests.unit.roles.vip_agent.emulated import Node, allow, reserve
-from tests.unit.test_documentation import NAMES, below, spec
+from tests.unit.test_documentation import NAMES, PLUGINS, below, spec
 from tools import reference
 
 ROOT = Path(__file__).parents[2]
@@ -85,6 +86,13 @@ def test_a_released_inventory_is_accepted(engine: str, profile: str) -> None:
     assert vip_problems(**RELEASED["inventory"], **cluster, engine=engine, profile=profile) == []
 
 
+@pytest.mark.parametrize("cluster", RELEASED["clusters"])
+def test_a_released_cluster_is_accepted(cluster):
+    vips = [{"name": "shop", "address": "192.0.2.50", "prefix": 24}]
+
+    assert vip_problems(vips, cluster="shop", nodes=["n1", "n2"], **cluster) == []
+
+
 @pytest.mark.parametrize(("role", "entry"), [(r, e) for r, entries in RELEASED["roles"].items() for e in entries])
 def test_a_released_role_takes_the_same_inputs(role: str, entry: str) -> None:
     entries = reference.specs(ROOT / "roles" / role)
@@ -97,6 +105,18 @@ def test_a_released_role_takes_the_same_inputs(role: str, entry: str) -> None:
 def test_a_released_module_takes_the_same_options(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     assert name in NAMES, f"the module {name} was released and is gone"
     assert broken(RELEASED["modules"][name], inputs(spec(name, monkeypatch)["argument_spec"], "options")) == []
+
+
+@pytest.mark.parametrize("name", RELEASED["modules"])
+def test_a_released_module_returns_the_same_keys(name):
+    today = dict(below(yaml.safe_load(importlib.import_module(f"{PLUGINS}.modules.{name}").RETURN), "contains"))
+
+    assert [key for key in RELEASED["modules"][name]["returns"] if key not in today] == []
+
+
+@pytest.mark.parametrize("name", RELEASED["plugins"])
+def test_a_released_plugin_is_there(name):
+    assert (ROOT / "plugins" / name).exists(), f"the plugin {name} was released and is gone"
 
 
 @pytest.mark.parametrize("name", RELEASED["filters"])
@@ -175,3 +195,19 @@ def test_the_files_of_a_released_node_are_understood(tmp_path: Path) -> None:
     assert claim is not None, "the claim of a released node cannot be read"
     assert (claim.complete, claim.revision, claim.vips) == (True, group.revision, group.vips)
     assert [check.name for check in checks.load(str(tmp_path / "checks.json"))] == ["ssh"]
+
+
+def test_the_released_metrics_are_there():
+    documented = (ROOT / "docs/monitoring.md").read_text(encoding="utf-8")
+    source = (ROOT / "roles/vip_agent/files/lib/cloudvip/metrics.py").read_text(encoding="utf-8")
+
+    assert [name for name in RELEASED["metrics"] if f'"{name}"' not in source or name not in documented] == []
+
+
+def test_the_history_of_a_released_node_is_whole(tmp_path):
+    (tmp_path / "history.json").write_text(json.dumps(RELEASED["history"]), encoding="utf-8")
+
+    events = history.history(str(tmp_path))
+
+    assert events == RELEASED["history"]["events"]
+    assert len(history.table(events).splitlines()) == 2

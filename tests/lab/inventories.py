@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Copies of the lab's inventories that a test changes as a user would, and copies of the collection."""
+
+import json
+import shutil
+import subprocess
+from pathlib import Path
+
+from tests.lab.conftest import ROOT
+
+
+def copy_of_checkout(directory: Path) -> Path:
+    """The files of this checkout, to be changed."""
+    listed = subprocess.run(
+        ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
+        cwd=ROOT,
+        capture_output=True,
+        check=True,
+    )
+    for name in filter(None, listed.stdout.decode().split("\0")):
+        if not name.startswith("tests/") and ((ROOT / name).is_symlink() or (ROOT / name).exists()):
+            (directory / name).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(ROOT / name, directory / name, follow_symlinks=False)
+    return directory
+
+
+def extra(**variables) -> tuple[str, str]:
+    """The arguments of ansible-playbook that set these variables."""
+    return "-e", json.dumps(variables)
