@@ -8,11 +8,13 @@ that need slow modules import them.
 
 from __future__ import annotations
 
+import contextlib
+import itertools
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible.errors import AnsibleError, AnsibleFilterError
-from jinja2 import pass_context
+from jinja2 import Undefined, UndefinedError, pass_context
 
 from ..module_utils import _clusters
 from ..module_utils._problems import ModelError
@@ -150,9 +152,21 @@ def role_input_problems(
 ) -> list[str]:
     """Return the inputs of roles that the inventory or the play sets to what the role cannot use."""
     from ..module_utils import _role_inputs
+    from ..plugin_utils import _engine_inputs
 
+    roles = list(roles)
     # Only the context has the variables of a playbook that imports ours.
-    return _role_inputs.problems([*(hostvars[node] for node in nodes), context], roles, failure=AnsibleError)
+    given = [*(hostvars[node] for node in nodes), context]
+    found = _role_inputs.problems(given, roles, failure=AnsibleError)
+    for role, variables in itertools.product(roles, given):
+        inputs = {}
+        for name in _engine_inputs.names(role):
+            # The default of an input may need facts that the run has not gathered yet.
+            with contextlib.suppress(AnsibleError, UndefinedError):
+                value = variables.get(name)
+                inputs[name] = None if isinstance(value, Undefined) else value
+        found += _engine_inputs.problems(role, nodes, inputs)
+    return list(dict.fromkeys(found))
 
 
 def virtual_routers(

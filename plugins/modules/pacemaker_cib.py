@@ -199,6 +199,13 @@ options:
         O(resources), and the constraints that name it.
       - The cluster may start a new resource before it has stopped one that the same transaction removes.
     type: str
+  protected_agent:
+    description:
+      - An agent, as C(class:provider:type). The module simulates the change first. It refuses it if one of O(resources)
+        with this agent would stop, or if no node would take it over from a failed one although one would today.
+      - It does not ask for the takeover if O(properties) sets C(maintenance-mode).
+    type: str
+    version_added: "0.2.0"
   nodes:
     description: Nodes that must be online in the cluster before anything is written.
     type: list
@@ -274,11 +281,12 @@ patch:
 import re
 import tempfile
 import time
+from functools import partial
 from typing import Any, Callable, Dict, List, Optional, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import _cib, _cib_groups
+from ..module_utils import _cib, _cib_groups, _cib_proof
 
 TOOLS = ("cibadmin", "crm_verify", "crm_diff", "crm_mon", "crm_resource", "crm_attribute", "crm_node")
 PAUSE = 0.5
@@ -362,6 +370,7 @@ ARGUMENTS: Dict[str, Any] = {
     },
     "purge_prefix": {"type": "str"},
     "purge_agent": {"type": "str"},
+    "protected_agent": {"type": "str"},
     "nodes": {"type": "list", "elements": "str", "default": []},
     "purge_nodes": {"type": "bool", "default": False},
     "end_maintenance": {"type": "bool", "default": False},
@@ -429,14 +438,18 @@ class Cluster:
         rc, _, said = self.run("crm_verify", f"--xml-file={path}", "--verbose", good=(0, INVALID))
         return rc, [line.strip() for line in said.splitlines() if line.strip()]
 
-    def simulate(self, path: Optional[str] = None) -> str:
-        """Return what the cluster would do with the configuration in a file, or with its own. Empty if unknown."""
+    def simulate(self, path: Optional[str] = None, failed: Optional[str] = None) -> str:
+        """Return what the cluster would do with the configuration in a file, or with its own. Empty if unknown.
+
+        :param failed: a node that fails first
+        """
         tool = self._module.get_bin_path("crm_simulate")
         if tool is None:
             return ""
         source = "--live-check" if path is None else f"--xml-file={path}"
+        failure = [f"--node-fail={failed}"] if failed else []
         rc, out, _ = self._module.run_command(
-            [tool, source, "--simulate"], environ_update={"LC_ALL": "C"}, handle_exceptions=False
+            [tool, source, "--simulate", *failure], environ_update={"LC_ALL": "C"}, handle_exceptions=False
         )
         return str(out) if rc == 0 else ""
 
@@ -554,6 +567,7 @@ def run(module: AnsibleModule, cluster: Cluster) -> Dict[str, Any]:
         warnings = cluster.verify(old, new)
         if warnings:
             module.warn(f"crm_verify: {'; '.join(warnings)}")
+        prove(params, cluster, old, new)
         removed = _cib.ids(before) - _cib.ids(after)
         result["interrupted"] = _cib_groups.interrupted(cluster.simulate(new), removed)
         if result["interrupted"]:
@@ -572,6 +586,24 @@ def run(module: AnsibleModule, cluster: Cluster) -> Dict[str, Any]:
         for warning in _cib.unwatched(status, request):
             module.warn(warning)
     return result
+
+
+def prove(params: Dict[str, Any], cluster: Cluster, old: str, new: str) -> None:
+    """Simulate the configurations in two files.
+
+    :raises CibError: if a protected resource would fare worse with the new one
+    """
+    agent = params["protected_agent"]
+    protected = [r["id"] for r in params["resources"] if agent and r["agent"] == agent and r["state"] == "present"]
+    if not protected:
+        return
+    failover = "maintenance-mode" not in params["properties"]
+    losses = _cib_proof.losses(partial(cluster.simulate, old), partial(cluster.simulate, new), protected, failover)
+    if losses:
+        raise _cib.CibError(
+            f"with this change, {'; '.join(losses)}. The cluster's configuration was not changed. Correct the cluster "
+            f"properties {params['properties']} or the resource defaults {params['resource_defaults']}"
+        )
 
 
 def left_over(configuration: str, departed: List[str], resting: List[str]) -> List[str]:

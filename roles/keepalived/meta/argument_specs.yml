@@ -26,20 +26,20 @@ argument_specs:
         choices: [fast, balanced, tolerant]
       keepalived_advert_int:
         description:
-          - Time between two adverts of a master, in seconds.
+          - Time between two adverts of a master, in seconds. From 0.01 to 40.95.
           - If the keepalived of a node does not know C(down_timer_adverts), all nodes use a third of the time after which a silent master
             is replaced.
         type: float
       keepalived_down_timer_adverts:
-        description: After how many missing adverts the other nodes replace a master.
+        description: After how many missing adverts the other nodes replace a master. From 2 to 100.
         type: int
       keepalived_startup_delay:
-        description: How long keepalived listens after its start before it takes part, in seconds.
+        description: How long keepalived listens after its start before it takes part, in seconds. From 0 to 900.
         type: int
         default: 2
       keepalived_preempt_delay:
         description:
-          - Seconds after which a preferred node takes its group back from a less preferred one.
+          - Seconds after which a preferred node takes its group back from a less preferred one. From 0 to 1000.
           - With null, the group stays until its node fails.
         type: int
   vips:

@@ -66,10 +66,12 @@ argument_specs:
         type: str
         version_added: "0.2.0"
       pacemaker_token:
-        description: Time in milliseconds after which corosync suspects that a silent node has failed.
+        description: Time in milliseconds after which corosync suspects that a silent node has failed. From 200 to 300000.
         type: int
       pacemaker_consensus:
-        description: Time in milliseconds in which the others agree on a new membership. A silent node is replaced after the token and this time.
+        description: >-
+          Time in milliseconds in which the others agree on a new membership.
+          A silent node is replaced after the token and this time. From 51 to 360000.
         type: int
       pacemaker_secure_logging:
         description: Keep the cluster's key out of Ansible's output.
@@ -96,7 +98,7 @@ argument_specs:
           type: str
           choices: [none, oci, openstack]
         pacemaker_dc_deadtime:
-          description: How many seconds a starting node looks for an existing coordinator before it takes part in an election.
+          description: How many seconds a starting node looks for an existing coordinator before it takes part in an election. From 1 to 900.
           type: int
         pacemaker_properties:
           description: More cluster properties to set, by name.

@@ -5,6 +5,7 @@
   cloudvip.ha.pacemaker_cib:
     properties: "{{ __pacemaker_properties | combine(__pacemaker_plan.properties, pacemaker_properties) }}"
     resource_defaults: "{{ pacemaker_resource_defaults }}"
+    protected_agent: ocf:cloudvip:vips
     nodes: "{{ __pacemaker_present_nodes }}"
     # Absent nodes stay members. Nodes that have left the inventory are deleted when all others are back.
     purge_nodes: "{{ __pacemaker_present_nodes | length == pacemaker_nodes | length }}"

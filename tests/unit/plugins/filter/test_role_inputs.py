@@ -98,3 +98,30 @@ def test_every_switch_for_all_roles_is_checked_as_one() -> None:
                 switches.add(shared[1])
 
     assert set(SWITCHES) == switches
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "expected"),
+    [
+        ("pacemaker_token", 3, "200 to 300000 milliseconds"),
+        ("pacemaker_token", "3000000", "200 to 300000 milliseconds"),
+        ("pacemaker_consensus", 0, "51 to 360000 milliseconds"),
+        ("pacemaker_dc_deadtime", 20000, "1 to 900 seconds"),
+        ("pacemaker_nodes", ["a"], "the nodes of the cluster, a, b"),
+        ("keepalived_advert_int", 100, "0.01 to 40.95 seconds"),
+        ("keepalived_down_timer_adverts", 1, "2 to 100 adverts"),
+        ("keepalived_nodes", ["b", "c"], "the nodes of the cluster, a, b"),
+    ],
+)
+def test_an_input_with_which_an_engine_would_split_or_not_fail_over_is_refused(name, value, expected):
+    (found,) = role_input_problems({}, ["a", "b"], {"a": {name: value}, "b": {name: value}}, [name.split("_")[0]])
+
+    assert found.startswith(f"{name} = ")
+    assert expected in found
+
+
+@pytest.mark.parametrize(("nodes", "count"), [("ab", 0), ("abc", 1)])
+def test_only_a_pair_may_have_a_consensus_below_its_token(nodes, count):
+    timers = {"pacemaker_token": 3000, "pacemaker_consensus": 300}
+
+    assert len(role_input_problems({}, list(nodes), dict.fromkeys(nodes, timers), ["pacemaker"])) == count
