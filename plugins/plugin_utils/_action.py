@@ -63,17 +63,21 @@ class Action(ActionBase):
         """Return a variable or a fact of another host."""
         return self.variables["hostvars"][host].get(name, default)
 
-    def module(self, name: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
-        """Run a module on the node, and return its result, also if it has failed."""
-        return dict(self._execute_module(module_name=name, module_args=dict(arguments), task_vars=self.variables))
+    def module(self, name: str, arguments: Mapping[str, Any], check_mode: bool | None = None) -> dict[str, Any]:
+        """Run a module on the node, and return its result, also if it has failed.
+
+        :param check_mode: whether the module only predicts its change; by default as the task does
+        """
+        of_task = self._task.check_mode
+        self._task.check_mode = of_task if check_mode is None else check_mode
+        try:
+            return dict(self._execute_module(module_name=name, module_args=dict(arguments), task_vars=self.variables))
+        finally:
+            self._task.check_mode = of_task
 
     def command(self, argv: Sequence[str], stdin: str | None = None) -> dict[str, Any]:
         """Run a command on the node, and return `rc`, `stdout` and `stderr`. It also runs in check mode."""
-        check_mode, self._task.check_mode = self._task.check_mode, False
-        try:
-            result = self.module("ansible.builtin.command", {"argv": list(argv), "stdin": stdin})
-        finally:
-            self._task.check_mode = check_mode
+        result = self.module("ansible.builtin.command", {"argv": list(argv), "stdin": stdin}, check_mode=False)
         stderr = result.get("stderr") or (result.get("msg", "") if not result.get("stdout") else "")
         return {"rc": result.get("rc", 1), "stdout": result.get("stdout", ""), "stderr": stderr}
 

@@ -3,6 +3,9 @@
 vip_agent_model: "{{ cloudvip_model }}"
 vip_agent_node: "{{ inventory_hostname }}"
 
+# The nodes of the cluster that the run leaves out.
+vip_agent_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | regex_findall('[A-Za-z0-9_.-]+') }}"
+
 # This node's identity and interfaces, from the module cloudvip.ha.vnic_facts.
 vip_agent_vnic: "{{ ansible_facts['cloudvip_vnic'] }}"
 

@@ -4,6 +4,8 @@ argument_specs:
     short_description: Install the program that moves VIPs
     description:
       - Installs the mover (the OCF agent C(ocf:cloudvip:vips) and the command C(cloudvip)), its configuration, and the timer that renews its token.
+      - On nodes that have a configuration, it first tries a new program or configuration beside the one in force, and switches no node of a cluster
+        unless it works on all of them.
     author: The cloudvip authors
     version_added: "0.1.0"
     options:
@@ -13,6 +15,15 @@ argument_specs:
       vip_agent_node: &node
         description: The name of this node in the model.
         type: str
+      vip_agent_absent_nodes: &absent_nodes
+        description: The nodes of the cluster that the run leaves out. All others must pass the trial before any of them is switched.
+        type: list
+        elements: str
+        version_added: "0.2.0"
+      vip_agent_prove_timeout: &prove_timeout
+        description: How many seconds to wait for the permission to read and move the VIPs.
+        type: int
+        default: 300
       vip_agent_vnic: &vnic
         description: The node's identity and interfaces, see M(cloudvip.ha.vnic_facts).
         type: dict
@@ -77,6 +88,9 @@ argument_specs:
     options:
       vip_agent_model: *model
       vip_agent_node: *node
+      vip_agent_absent_nodes: *absent_nodes
+      vip_agent_prove_timeout: *prove_timeout
+      vip_agent_python: *python
       vip_agent_vnic: *vnic
       vip_agent_oci_endpoint: *endpoint
       vip_agent_oci_federation_endpoint: *federation_endpoint
@@ -116,10 +130,7 @@ argument_specs:
     author: The cloudvip authors
     version_added: "0.1.0"
     options:
-      vip_agent_prove_timeout:
-        description: How many seconds to wait for the permission to read and move the VIPs.
-        type: int
-        default: 300
+      vip_agent_prove_timeout: *prove_timeout
       vip_agent_examine_cluster:
         description: Whether to also check that the cluster runs and would let the node take over.
         type: bool

@@ -44,6 +44,7 @@
           - cloudvip/proof.py
           - cloudvip/quorum.py
           - cloudvip/status.py
+          - cloudvip/trial.py
           - cloudvip/verdict.py
           - cloudvip/vrrp.py
     files: "{{ __vip_agent_files + __vip_agent_more_files }}"

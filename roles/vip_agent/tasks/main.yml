@@ -3,6 +3,9 @@
   ansible.builtin.include_tasks: platform.yml
   when: ansible_facts['os_family'] is not defined or __vip_agent_platforms | select('exists') is truthy
 
+- name: Prove a new program or configuration on every node
+  ansible.builtin.import_tasks: trial.yml
+
 - name: Install the mover
   ansible.builtin.import_tasks: install.yml
   vars:

@@ -18,7 +18,7 @@
 - name: Rare | Let the node switch off the others
   cloudvip.ha.files:
     record: vip_agent
-    files: "{{ __vip_agent_credential_files[: 2 if vip_agent_fencing_credential.ca else 1] }}"
+    files: "{{ __vip_agent_fencing_files }}"
     absent: "{{ [] if vip_agent_fencing_credential.ca else [__vip_agent_authority_path] }}"
   no_log: "{{ vip_agent_secure_logging | bool }}"
   when: __vip_agent_has_credential | bool

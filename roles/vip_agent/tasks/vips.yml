@@ -1,4 +1,10 @@
 ---
+- name: Load the platform's settings
+  ansible.builtin.import_tasks: platform.yml
+
+- name: Prove a new configuration on every node
+  ansible.builtin.import_tasks: trial.yml
+
 - name: Prepare services and notifications
   ansible.builtin.include_tasks: rare.yml
   when: __vip_agent_has_rare

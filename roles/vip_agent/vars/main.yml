@@ -61,6 +61,8 @@ __vip_agent_credential_files:
   - path: "{{ __vip_agent_authority_path }}"
     content: "{{ vip_agent_fencing_credential.ca }}"
     mode: "0600"
+__vip_agent_fencing_files: >-
+  {{ __vip_agent_credential_files[: 2 if vip_agent_fencing_credential.ca else 1] if __vip_agent_has_credential | bool else [] }}
 __vip_agent_has_credential: "{{ vip_agent_model.fencing | default('none') == 'openstack' }}"
 
 # Whether the cluster has new health checks, or has or had services, notifications or a credential for fencing. Most have none, so one task

@@ -87,6 +87,8 @@ def _parser() -> argparse.ArgumentParser:
     command.add_argument("--test", action="store_true", help="have that service send a test message to each hook")
     # Only for the help: whoever checks does not come here.
     commands.add_parser("check", help=CHECK, parents=[check_options()], add_help=False)
+    text = "try a new program and configuration before they take effect; the playbook does this"
+    add("trial", text).add_argument("directory", metavar="DIRECTORY")
     add("adopt", "claim every group that this node serves already without a claim; moves nothing")
     command = add("interfaces", "the interfaces and the ways out of the VIPs: whether they are as they should be")
     text = "make them so; touches only what differs, and no VIP"
@@ -123,6 +125,12 @@ def run(argv: Sequence[str], output: TextIO, errors: TextIO, make_mover: Optiona
     if os.geteuid() != 0:
         errors.write("cloudvip: this needs root\n")
         return 1
+    if options.command == "trial":
+        from cloudvip.trial import trial
+
+        failures = trial(options.directory)
+        output.write(json.dumps([dict(f._asdict(), level=f.level.value) for f in failures]) + "\n")
+        return 1 if failures else 0
     mover = (make_mover or Mover)()
     try:
         if options.command == "token":

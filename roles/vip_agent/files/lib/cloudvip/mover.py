@@ -54,7 +54,7 @@ class Mover:
         connect: Callable[[Config, State, Clock], Driver] = connect,
         checks_file: str = CHECKS_FILE,
     ) -> None:
-        self._config_file = config_file
+        self.config_file = config_file
         self.checks_file = checks_file
         self.state = state or State()
         self.netdev = netdev or Netdev()
@@ -68,7 +68,7 @@ class Mover:
 
     def config(self) -> Config:
         """The configuration as it is now. Raises ConfigError."""
-        return load(self._config_file)
+        return load(self.config_file)
 
     def cloud(self, config: Config) -> Driver:
         """The driver of the configuration's cloud. Raises ConfigError."""

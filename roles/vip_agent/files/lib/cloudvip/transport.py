@@ -118,7 +118,8 @@ class Endpoint:
 
         timeout: seconds for all of it, however slowly the server sends. may_send: asked when the connection stands,
         right before the request goes out; an answer is the reason why it must not.
-        Raises CloudError: RETRYABLE if there is no answer, FATAL if the request was not to be sent.
+        Raises CloudError: RETRYABLE if there is no answer, FATAL if the request was not to be sent or the server's
+        certificate is not trusted.
         """
         end = time.monotonic() + timeout
         try:
@@ -146,6 +147,8 @@ class Endpoint:
         try:
             return self._connect(end)
         except (OSError, ValueError) as error:
+            if _is_untrusted(error):
+                raise CloudError(ErrorKind.FATAL, f"{self.netloc}: {error}") from error
             # Whoever runs `cloudvip doctor` behind one would look for the fault elsewhere.
             proxy = self._tls and next((name for name in ("https_proxy", "HTTPS_PROXY") if os.environ.get(name)), None)
             note = f"; cloudvip connects directly and does not use {proxy}" if proxy else ""
@@ -171,7 +174,7 @@ class Endpoint:
         try:
             raw.settimeout(min(_CONNECT_TIMEOUT, _left(end)))
             return self._tls_context().wrap_socket(raw, server_hostname=self._host)
-        except (OSError, ValueError):
+        except (OSError, ValueError, CloudError):
             raw.close()
             raise
 
@@ -224,8 +227,22 @@ class Endpoint:
                 if not self._ca_bundle and folder and os.path.exists(folder + "/ca-certificates.crt"):
                     self._context = ssl.create_default_context(capath=folder)
                 else:
-                    self._context = ssl.create_default_context(cafile=self._ca_bundle)
+                    self._context = _trusting(self._ca_bundle)
             return self._context
+
+
+def _trusting(ca_bundle: Optional[str]) -> ssl.SSLContext:
+    """Raises CloudError."""
+    try:
+        return ssl.create_default_context(cafile=ca_bundle)
+    except OSError as error:
+        raise CloudError(ErrorKind.FATAL, f"the certificates in {ca_bundle} cannot be read: {error}") from error
+
+
+def _is_untrusted(error: Exception) -> bool:
+    """Whether a certificate was refused for good. One that is not yet valid passes once the clock has been set."""
+    refused = isinstance(error, ssl.CertificateError) or "CERTIFICATE_VERIFY_FAILED" in str(error)
+    return refused and "not yet valid" not in str(error)
 
 
 def _left(end: float) -> float:

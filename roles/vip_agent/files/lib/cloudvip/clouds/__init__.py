@@ -39,7 +39,7 @@ class Location(NamedTuple):
 
     detail: why that is unknown, or what is odd about it. owner: the interface that gets it, as the cloud calls it.
     refused: it is unknown because a permission is missing. rival: who else answers for it, in words; empty where the
-    cloud is exclusive. contested: that is a node.
+    cloud is exclusive. contested: that is a node. lasting: it is unknown for a reason that time does not mend.
     """
 
     truth: Truth
@@ -48,6 +48,7 @@ class Location(NamedTuple):
     refused: bool = False
     rival: str = ""
     contested: bool = False
+    lasting: bool = False
 
 
 class Driver(abc.ABC):

@@ -198,7 +198,7 @@ def _allowed(client: Oci, vip: Vip, holder: Location, deadline: Deadline) -> Ite
     kind, address = kind_of(vip), vip.address
     listing, reading, writing = f"List{kind.name}s", "Get" + kind.name, "Update" + kind.name
     if holder.truth is Truth.UNKNOWN and not holder.refused:
-        yield _unreachable(client, listing, f"subnet of {address}: {holder.detail}")
+        yield _unreachable(client, listing, f"subnet of {address}: {holder.detail}", not holder.lasting)
         return
     target = f"{kind.path}/{ids(vip).private_ip_id}"
 

@@ -31,7 +31,8 @@ def holders(client: Oci, vips: Sequence[Vip], seconds: float) -> Dict[str, Locat
             items += [item for vip in mine if not _match(vip, items) for item in _object(client, vip, deadline)]
             found.update((vip.address, _holder(vip, items)) for vip in mine)
         except CloudError as error:
-            unknown = Location(Truth.UNKNOWN, str(error), None, error.kind is ErrorKind.PERMISSION)
+            refused, lasting = error.kind is ErrorKind.PERMISSION, error.kind is ErrorKind.FATAL
+            unknown = Location(Truth.UNKNOWN, str(error), refused=refused, lasting=lasting)
             found.update((vip.address, unknown) for vip in mine)
 
     threads = [threading.Thread(target=look, args=item, daemon=True) for item in places.items()]

@@ -90,7 +90,8 @@ def run_openssl(arguments: List[str], data: bytes = b"", key: str = "") -> bytes
         argv = ["openssl"] + [f"/dev/fd/{reader}" if a == "KEY" else a for a in arguments]
         return process.run(argv, data, fds=(reader,) if key else ())
     except process.ProcessError as error:
-        raise CloudError(ErrorKind.RETRYABLE, str(error)) from error
+        missing = isinstance(error.__cause__, FileNotFoundError)
+        raise CloudError(ErrorKind.FATAL if missing else ErrorKind.RETRYABLE, str(error)) from error
     finally:
         if reader >= 0:
             os.close(reader)

@@ -5,6 +5,7 @@ It has an application credential that may do nothing else.
 """
 
 import json
+import os
 from email.utils import parsedate_to_datetime
 from typing import TYPE_CHECKING, Any, Callable, Dict, Iterator, Optional
 
@@ -140,7 +141,9 @@ def look(nodes: Dict[str, str], node: "Node") -> "Iterator[Finding]":
     from cloudvip.findings import PLAYBOOK, failure
 
     try:
-        nova = Nova(node.mover.state, node.mover.clock)
+        # Beside the configuration, which is not the one in force during a trial.
+        file = os.path.join(os.path.dirname(node.mover.config_file), os.path.basename(FILE))
+        nova = Nova(node.mover.state, node.mover.clock, file)
     except ConfigError as error:
         yield failure("fencing", str(error), PLAYBOOK)
         return
