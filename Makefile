@@ -13,9 +13,6 @@ SHELL := /bin/sh
 # Which of the lab's tests are run, by the markers of pyproject.toml.
 SELECT ?= not thorough and not long
 
-# When the last of the lab's tests may begin, in seconds since the epoch; it skips and lists those that come later.
-LAST ?=
-
 # Other targets that make test runs beside the unit tests.
 BESIDE ?=
 
@@ -61,7 +58,7 @@ lint:
 	ruff format --check .
 	mypy
 	vermin --no-tips --quiet --target=3.6- --violations --eval-annotations roles/vip_agent/files/lib lab/echo.py \
-	  plugins/modules/[!o]*.py plugins/module_utils/_record $(addprefix plugins/module_utils/_,cib.py cib_groups.py firewalld.py host.py l2.py neighbours.py openstack_server.py packet_filter.py vnics.py)
+	  plugins/modules/[!o]*.py plugins/module_utils/_record $(addprefix plugins/module_utils/_,cib.py cib_groups.py cib_proof.py firewalld.py host.py l2.py neighbours.py openstack_server.py packet_filter.py vnics.py)
 	vermin --no-tips --quiet --target=3.10- --violations --eval-annotations plugins
 	yamllint --strict .
 	ansible-lint --offline
@@ -72,6 +69,7 @@ lint:
 	codespell
 
 unit: $(if $(shell command -v promtool),,.cache/prometheus)
+	@tools/bootstrap --browser
 	pytest --numprocesses 2 --dist worksteal --durations 20 tests/unit tests/collection
 
 # The tests of the alerts need promtool. Its package is only unpacked: installed, it would start a server.
@@ -82,7 +80,7 @@ unit: $(if $(shell command -v promtool),,.cache/prometheus)
 	  || { rm -rf $(CURDIR)/$@.partial; echo 'no promtool: the tests of the alerts are left out'; }
 
 lab-test:
-	pytest --tb=short -ra --no-fold-skipped --durations 20 -m '$(SELECT)' $(if $(LAST),--last $(LAST)) tests/lab
+	pytest --tb=short -ra --no-fold-skipped --durations 20 -m '$(SELECT)' tests/lab
 
 # All on the default release, and those of the engines on every Debian release.
 molecule: setup

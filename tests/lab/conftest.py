@@ -35,7 +35,7 @@ _ORDER = [
     "campaign", "sdk_and_cli", "engine_switch", "keepalived", "network_managers", "upgrade", "openstack",
     "fencing_openstack", "pair", "l2", "release", "collection", "checks", "drill", "fencing", "fence_agent",
     "pair_failures", "services", "share", "keepalived_pair", "external", "hosts", "life", "quorum_device", "update",
-    "other_engines",
+    "other_engines", "sabotage", "canary",
 ]  # fmt: skip
 # What the playbook is told beyond the lab's inventories, which are for Pacemaker.
 ENGINES = {"pacemaker": (), "keepalived": ("-e", "cloudvip_engine=keepalived")}
@@ -49,14 +49,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     items.sort(key=lambda i: _ORDER.index(i.path.stem.removeprefix("test_")) if i.path.parent == here else -1)
 
 
-def pytest_runtest_setup(item: pytest.Item) -> None:
-    last: float = item.config.getoption("--last")
-    if last and time.time() > last:
-        pytest.skip("no time left")
-
-
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--last", type=float, help="begin no test after this time, in seconds since the epoch")
     parser.addoption("--outage", type=int, default=10, help="seconds that an outage of the cloud's services lasts")
     parser.addoption("--flaps", type=int, default=100, help="how many random flaps of VRRP adverts there are")
     parser.addoption("--freezes", type=int, default=3, help="how many times a node stands still, up to a minute each")

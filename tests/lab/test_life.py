@@ -1,8 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The bad days of a cluster: nodes die, are replaced, come back and leave; it is updated, and one day it goes."""
+"""The whole life of a cluster, with each engine, on hosts where other things live.
+
+It gets a service, a hook and a VIP; a run goes wrong; nodes die, come back and leave; it is updated, and one day it
+goes. Each test builds on the ones before it.
+"""
 
 from __future__ import annotations
 
+import contextlib
 import json
 import shutil
 from collections.abc import Iterator
@@ -12,9 +17,12 @@ from pathlib import Path
 import pytest
 
 from lab.probe import Probe, Target, plan_targets
+from tests.lab import bystanders
+from tests.lab.canary import traces
 from tests.lab.conftest import ENGINES, ROOT, Lab, Play, wait_until
+from tests.lab.inventories import extra
+from tests.lab.web import SECRET, WANTED, install_service, listening, pid
 
-pytestmark = pytest.mark.long
 # Room for one more machine than the cluster has.
 TOPOLOGY = str(Path(__file__).with_name("pairs.yml"))
 MACHINES = {"n1": "10.10.1.11", "n2": "10.10.1.12", "n3": "10.10.1.13", "n4": "10.10.1.14"}
@@ -30,13 +38,18 @@ ALONE = {
 
 @dataclass
 class Life:
-    """A cluster and its inventory, which changes. `hosts`: the machine of each node."""
+    """A cluster and its inventory, which changes.
+
+    hosts: the machine of each node. untouched: what each machine was like before the first run.
+    """
 
     lab: Lab
     engine: str
     inventory: Path
     hosts: dict[str, str] = field(default_factory=lambda: {"n1": "n1", "n2": "n2", "n3": "n3"})
-    vips: tuple[str, ...] = (STAYING, LEAVING)
+    vips: tuple[str, ...] = (STAYING,)
+    variables: dict = field(default_factory=dict)
+    untouched: dict = field(default_factory=dict)
 
     def play(self, *arguments: str, playbook: str = "site.yml", absent: str = "") -> Play:
         """Run a playbook with the inventory as it is now. absent: a VIP that is to go."""
@@ -45,13 +58,17 @@ class Life:
         vips = [{"name": f"vip{a.rpartition('.')[2]}", "address": a, "prefix": 24} for a in self.vips]
         if absent:
             vips.append({"name": "leaving", "address": absent, "prefix": 24, "state": "absent"})
-        given = (*ENGINES[self.engine], "-e", json.dumps({"cloudvip_vips": vips}), *arguments)
-        return self.lab.play(str(self.inventory), *given, playbook=playbook)
+        variables = {"cloudvip_engine": self.engine, "cloudvip_vips": vips, **self.variables}
+        (self.inventory / "group_vars/pair.yml").write_text(json.dumps({"cloudvip_profile": "fast", **variables}))
+        play = self.lab.play(str(self.inventory), "--diff", "-vv", *arguments, playbook=playbook)
+        assert [line for line in play.output.splitlines() if SECRET in line] == []
+        return play
 
-    def run(self, *arguments: str, playbook: str = "site.yml", absent: str = "") -> None:
+    def run(self, *arguments: str, playbook: str = "site.yml", absent: str = "") -> Play:
         """The same, and insist that it succeeds."""
         play = self.play(*arguments, playbook=playbook, absent=absent)
         assert play.returncode == 0, play.output[-8000:]
+        return play
 
     def holder(self) -> str:
         """The node that serves all VIPs."""
@@ -62,45 +79,131 @@ class Life:
         """What a probe asks for the VIP that stays all the time."""
         return next(t for t in plan_targets(self.lab.control.status()) if t.address == STAYING)
 
+    @contextlib.contextmanager
+    def undisturbed(self) -> Iterator[None]:
+        """Insist that the VIP that stays neither moves nor loses a packet meanwhile."""
+        target, holder = self.target(), self.lab.holders()[STAYING]
+        with Probe([target]) as probe:
+            yield
+        measured = probe.measure(target)
+        assert measured.sent > 100
+        assert (measured.lost, self.lab.holders()[STAYING]) == (0, holder)
 
-def is_empty(lab: Lab, machine: str) -> None:
-    """Insist that a machine has nothing of a cluster."""
-    assert lab.sh(machine, "ip -4 -brief address | grep -e 10.10.1.5", check=False) == ""
-    # The certificate is the lab's own.
-    named = "-name '*cloudvip*' -not -name cloudvip-lab.pem"
-    assert lab.sh(machine, f"find /etc /usr/lib /usr/sbin /var/lib /run -xdev {named}") == ""
-    assert "active" not in lab.sh(machine, "systemctl is-active corosync keepalived", check=False).split()
+    def is_as_before(self, machine: str, removal: Play) -> None:
+        """Insist that a machine differs from what it was only in packages, and in what the removal has listed."""
+        assert (
+            bystanders.unexplained(self.untouched[machine], bystanders.snapshot(self.lab, machine), removal.output)
+            == []
+        )
+        assert traces(self.lab, machine, SECRET) == []
 
 
 @pytest.fixture(params=ENGINES, scope="module")
 def life(lab: Lab, request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Life]:
-    """A cluster of three that serves two VIPs. Each test leaves one that is well."""
+    """A cluster of three that serves a VIP. Each test leaves one that is well."""
     inventory = tmp_path_factory.mktemp("inventory")
     shutil.copytree(ROOT / "inventory/lab-pair/group_vars", inventory / "group_vars")
+    lab.down()
     lab.up(TOPOLOGY)
-    lab.reset()
     life = Life(lab, request.param, inventory)
+    for machine in MACHINES:
+        install_service(lab, machine)
+        bystanders.furnish(lab, machine)
+        life.untouched[machine] = bystanders.snapshot(lab, machine)
     life.run()
     yield life
     lab.down()
 
 
+def test_a_service_is_taken_over_as_it_runs_and_a_second_run_changes_nothing(life: Life) -> None:
+    lab, holder = life.lab, life.holder()
+    process = pid(lab, holder)
+    life.variables = WANTED
+
+    with life.undisturbed():
+        life.run()
+        again = life.run()
+
+    assert {node: pid(lab, node) for node in life.hosts} == {**dict.fromkeys(life.hosts, 0), holder: process}
+    assert set(again.changed.values()) == {0}, again.output[-8000:]
+
+
+def test_a_vip_is_added(life: Life) -> None:
+    life.vips = (STAYING, LEAVING)
+
+    with life.undisturbed():
+        life.run(playbook="playbooks/vips.yml")
+
+    assert life.lab.holders() == dict.fromkeys(life.vips, life.holder())
+
+
+def test_a_setting_that_cannot_work_is_not_switched_to(life: Life) -> None:
+    """The power cut of the next test shows that the nodes can still take over."""
+    with life.undisturbed():
+        failed = life.play(*extra(vip_agent_oci_ca_bundle="/etc/ssl/certs/ISRG_Root_X1.pem"))
+
+    assert failed.returncode != 0
+    assert "CERTIFICATE_VERIFY_FAILED" in failed.output
+    assert "waiting" not in failed.output
+    assert set(failed.changed.values()) == {0}
+
+
+def test_a_power_cut_is_survived_and_told_and_the_cluster_is_changed_without_the_dead_node(life: Life) -> None:
+    lab, dead = life.lab, life.holder()
+    with listening() as hook:
+        lab.control.nemesis("kill", dead)
+        wait_until("a takeover", lambda: not {dead, None} & set(lab.holders().values()), 60)
+        holder = life.holder()
+        wait_until("the service to follow", lambda: pid(lab, holder))
+        wait_until("the hook to hear of it", lambda: f"moved {holder}" in hook.words())
+
+    with life.undisturbed():
+        status = life.play(playbook="playbooks/status.yml")
+        assert (status.returncode != 0, "All is well" in status.output) == (True, False)
+
+        life.vips = (STAYING, COMING)
+        life.run("-e", f"cloudvip_absent_nodes={dead}", absent=LEAVING, playbook="playbooks/vips.yml")
+        assert set(lab.holders()) == {STAYING, COMING}
+
+        lab.control.nemesis("start", dead)
+        wait_until(f"{dead} to boot", lambda: lab.sh(dead, "systemctl is-active ssh", check=False) == "active\n", 60)
+        life.run()
+    # Its unit is enabled, but systemd leaves it to the cluster.
+    assert pid(lab, dead) == 0
+
+
+def test_the_playbooks_that_look_say_what_has_happened_and_that_all_is_well(life: Life) -> None:
+    assert f"main moved to {life.holder()}" in life.run(playbook="playbooks/history.yml").output
+    for name in ("status", "doctor"):
+        assert "All is well" in life.run(playbook=f"playbooks/{name}.yml").output
+
+
+def test_a_drill_moves_the_vips_and_reports_it(life: Life, tmp_path: Path) -> None:
+    holder, report = life.holder(), tmp_path / "drill.html"
+
+    life.run(*extra(drill_report=str(report)), playbook="playbooks/drill.yml")
+
+    assert life.holder() != holder
+    assert STAYING in report.read_text()
+
+
+@pytest.mark.long
 def test_a_dead_node_is_replaced_and_stays_quiet_when_it_comes_back(life: Life) -> None:
     lab, dead = life.lab, life.holder()
     old = life.hosts[dead]
     lab.control.nemesis("kill", old)
     wait_until("a takeover", lambda: lab.holders()[STAYING] not in (old, None), 60)
-    life.vips = (STAYING, COMING)
+    life.vips = (STAYING, LEAVING)
 
-    refused = life.play(absent=LEAVING)
+    refused = life.play(absent=COMING)
     assert refused.returncode != 0
     assert f"-e cloudvip_absent_nodes={dead}" in refused.output
     assert set(refused.changed.values()) == {0}
 
     target = life.target()
     with Probe([target]) as probe:
-        life.run("-e", f"cloudvip_absent_nodes={dead}", absent=LEAVING)
-        assert set(lab.holders()) == {STAYING, COMING}
+        life.run("-e", f"cloudvip_absent_nodes={dead}", absent=COMING)
+        assert set(lab.holders()) == {STAYING, LEAVING}
 
         life.hosts[dead] = next(machine for machine in MACHINES if machine not in life.hosts.values())
         life.run()
@@ -113,6 +216,7 @@ def test_a_dead_node_is_replaced_and_stays_quiet_when_it_comes_back(life: Life) 
     assert probe.measure(target).lost == 0
 
 
+@pytest.mark.long
 def test_a_node_that_has_missed_a_change_and_taken_over_catches_up(life: Life) -> None:
     if life.engine != "pacemaker":
         pytest.skip("only Pacemaker is told of a change once, for all nodes")
@@ -140,32 +244,6 @@ def test_a_node_that_has_missed_a_change_and_taken_over_catches_up(life: Life) -
     life.run(playbook="playbooks/vips.yml", absent=MISSED)
 
 
-def test_a_node_is_removed_for_good(life: Life) -> None:
-    lab, leaving, target = life.lab, life.holder(), life.target()
-    everyone = dict(life.hosts)
-
-    # The typical mistake.
-    del life.hosts[leaving]
-    refused = life.play()
-    assert refused.returncode != 0
-    assert f"-e cloudvip_removed_node={leaving}" in refused.output
-    assert set(refused.changed.values()) == {0}
-
-    life.hosts = everyone
-    with Probe([target]) as probe:
-        life.run("-e", f"cloudvip_removed_node={leaving}", playbook="playbooks/remove_node.yml")
-    machine = life.hosts.pop(leaving)
-
-    outages = probe.measure(target).outages
-    assert len(outages) <= 1
-    assert max((outage.ms for outage in outages), default=0) < HANDOVER_MS
-    is_empty(lab, machine)
-    again = life.play()
-    assert (again.returncode, set(again.changed.values())) == (0, {0}), again.output[-8000:]
-    for machine in life.hosts.values():
-        lab.sh(machine, "cloudvip doctor")
-
-
 def test_the_nodes_are_updated_one_after_the_other(life: Life) -> None:
     holder = life.holder()
     for machine in life.hosts.values():
@@ -183,16 +261,52 @@ def test_the_nodes_are_updated_one_after_the_other(life: Life) -> None:
         life.lab.sh(machine, "cloudvip doctor")
 
 
-def test_a_removed_cluster_leaves_nothing_and_can_be_built_again(life: Life) -> None:
-    lab = life.lab
+def test_a_node_is_removed_for_good(life: Life) -> None:
+    lab, leaving, target = life.lab, life.holder(), life.target()
+    everyone = dict(life.hosts)
+
+    # The typical mistake.
+    del life.hosts[leaving]
+    refused = life.play()
+    assert refused.returncode != 0
+    assert f"-e cloudvip_removed_node={leaving}" in refused.output
+    assert set(refused.changed.values()) == {0}
+
+    life.hosts = everyone
+    with Probe([target]) as probe:
+        removal = life.run("-e", f"cloudvip_removed_node={leaving}", playbook="playbooks/remove_node.yml")
+    machine = life.hosts.pop(leaving)
+
+    outages = probe.measure(target).outages
+    assert len(outages) <= 1
+    assert max((outage.ms for outage in outages), default=0) < HANDOVER_MS
+    life.is_as_before(machine, removal)
+    for machine in life.hosts.values():
+        lab.sh(machine, "cloudvip doctor")
+
+
+def test_a_removed_cluster_leaves_the_hosts_as_they_were(life: Life) -> None:
     mistaken = life.play("-e", "cloudvip_teardown=other", playbook="playbooks/teardown.yml")
     assert "expected the name of the cluster to remove, pair" in mistaken.output
     assert set(mistaken.changed.values()) <= {0}
 
-    life.run("-e", "cloudvip_teardown=pair", playbook="playbooks/teardown.yml")
+    removal = life.run("-e", "cloudvip_teardown=pair", playbook="playbooks/teardown.yml")
 
-    assert lab.holders() == {}
+    assert life.lab.holders() == {}
     for machine in life.hosts.values():
-        is_empty(lab, machine)
+        life.is_as_before(machine, removal)
+
+
+@pytest.mark.long
+def test_it_can_be_built_again(life: Life) -> None:
     life.run()
-    assert set(lab.holders()) == set(life.vips)
+
+    assert set(life.lab.holders()) == set(life.vips)
+
+
+def test_the_fence_agent_can_be_installed_alone(life: Life) -> None:
+    node, machine = next(iter(life.hosts.items()))
+
+    life.run("--limit", node, playbook="playbooks/fence_agent.yml")
+
+    assert "fence_cloudvip" in life.lab.sh(machine, "fence_cloudvip -o metadata")

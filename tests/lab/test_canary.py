@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A marked secret is set, changed, misspelt and removed, and shows nowhere."""
+
+import json
+
+import pytest
+
+from tests.lab.canary import traces, watching
+from tests.lab.web import HOOK
+
+pytestmark = pytest.mark.thorough
+NODES = ("n1", "n2")
+SECRET = "canary-91c4"
+LOOKING = ("status", "doctor", "history")
+
+
+def secrets(version):
+    """Each variable of a cluster in Oracle Cloud that takes a secret."""
+    word = f"{SECRET}-{version}"
+    return {
+        "cloudvip_notify": [{"url": f"http://{HOOK[0]}:{HOOK[1]}/{word}"}, {"command": f"/bin/true --token {word}"}],
+        "pacemaker_pcs_password": word,
+    }
+
+
+MISSPELT = (
+    {"cloudvip_notify": [{"uri": f"https://hooks.example.com/{SECRET}"}]},
+    {"cloudvip_notify": [f"https://hooks.example.com/{SECRET}"]},
+    {"cloudvip_notfy": [{"url": f"https://hooks.example.com/{SECRET}"}]},
+)
+
+
+def play(lab, inventory, file, variables, secret=SECRET, playbook="site.yml", good=True):
+    """Run a playbook as verbosely as people do, and insist that it does not print the secret."""
+    # In a file, because Ansible's own command line is no place for a secret.
+    file.write_text(json.dumps(variables))
+    played = lab.play(inventory, "--diff", "-vv", "-e", f"@{file}", playbook=playbook)
+    assert [line for line in played.output.splitlines() if secret in line] == []
+    assert (played.returncode == 0) == good, played.output[-6000:]
+
+
+def test_hooks_and_the_password_of_pcs(lab, tmp_path):
+    inventory, file = "inventory/lab-pair", tmp_path / "secrets.json"
+    lab.cluster("pair", inventory)
+    lab.standing = ""
+    with watching(NODES, SECRET):
+        play(lab, inventory, file, secrets(1))
+        play(
+            lab,
+            inventory,
+            file,
+            {**secrets(1), "cloudvip_notify": secrets(2)["cloudvip_notify"]},
+            playbook="playbooks/vips.yml",
+        )
+        play(lab, inventory, file, secrets(3))
+        for variables in MISSPELT:
+            play(lab, inventory, file, variables, good=False)
+        # Nothing listens at the hook, so the node has failures to report.
+        report = {"drill_report": str(tmp_path / "drill.html")}
+        for name in (*LOOKING, "drill", "update"):
+            play(lab, inventory, file, {**secrets(3), **report}, playbook=f"playbooks/{name}.yml")
+        assert SECRET not in (tmp_path / "drill.html").read_text()
+        assert [trace for node in NODES for trace in traces(lab, node, SECRET)] == []
+        play(lab, inventory, file, {})
+        play(lab, inventory, file, {**secrets(3), "cloudvip_teardown": "pair"}, playbook="playbooks/teardown.yml")
+    assert [trace for node in NODES for trace in traces(lab, node, SECRET)] == []
+
+
+def test_the_credential_for_fencing_in_openstack(lab, tmp_path):
+    inventory, file = "inventory/lab-openstack", tmp_path / "fencing.json"
+    # The lab's secret is a common word, so this looks for it together with its key.
+    secret = '"secret": "power"'
+    fencing = {"cloudvip_fencing": "openstack", "cloudvip_fencing_cloud": "power"}
+    lab.down()
+    lab.run("up", "--cloud", "openstack")
+    lab.converge(inventory)
+    with watching(NODES, secret):
+        play(lab, inventory, file, fencing, secret)
+        assert secret in lab.sh("n1", "cat /etc/cloudvip/fencing.json")
+        play(lab, inventory, file, {**fencing, "cloudvip_fencing_cloud": "power2"}, secret, good=False)
+        # A credential that may not stop servers is tried beside the one in force.
+        play(lab, inventory, file, {**fencing, "cloudvip_fencing_cloud": "limited"}, '"secret": ', good=False)
+        assert secret in lab.sh("n1", "cat /etc/cloudvip/fencing.json")
+        play(lab, inventory, file, {}, secret)
+    assert [trace for node in NODES for trace in traces(lab, node, secret)] == []
