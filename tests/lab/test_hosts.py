@@ -131,7 +131,7 @@ def test_the_leader_keeps_its_vips_while_a_paused_elector_is_stopped(hosts: Host
     assert hosts.serving() == "n1"
 
 
-@pytest.mark.parametrize("engine", ["keepalived", "pacemaker"])
+@pytest.mark.parametrize("engine", ["pacemaker", "keepalived"])
 def test_the_group_moves_when_the_vlan_of_its_holder_disappears(
     hosts: Hosts, engine: str, tell: Callable[[str], None]
 ) -> None:
@@ -151,10 +151,8 @@ def test_the_group_moves_when_the_vlan_of_its_holder_disappears(
 
 def test_clients_in_both_networks_follow_a_power_cut(hosts: Hosts, tell: Callable[[str], None]) -> None:
     old = wait_until("a holder", hosts.serving)
-    hosts.lab.sh(old, "crm_resource --cleanup")
     status = "cloudvip status --json"
     wait_until("a standby", lambda: json.loads(hosts.lab.sh(other(old), status, check=False))["would_take_over"])
-    old = wait_until("a holder", hosts.serving)
     began = time.monotonic()
 
     hosts.lab.control.nemesis("kill", old)

@@ -14,11 +14,12 @@
     cmd: "! systemctl is-active --quiet cloudvip-vrrp.service || systemctl reload cloudvip-vrrp.service"
   changed_when: true
 
-# So does the guard of an external election on a restart.
+# So does the guard of an external election on a restart. One whose unit has just been removed cannot start again, and ends by itself.
 - name: Vip_agent | Restart the guard
   listen: Vip_agent | Reload the consumer
   ansible.builtin.shell:
     cmd: "! systemctl is-active --quiet cloudvip-elector.service || systemctl restart cloudvip-elector.service"
+    removes: /etc/systemd/system/cloudvip-elector.service
   changed_when: true
 
 # It may be trying an address that has just been corrected.
