@@ -31,17 +31,10 @@
     tasks_from: preflight
     rolespec_validate: false
 
-- name: Try new health checks where VIPs are served
+- name: Try the health checks
   ansible.builtin.include_role:
     name: cloudvip.ha.vip_agent
     tasks_from: try
     apply:
       become: true
-  when: >-
-    cloudvip_model.checks | default([])
-    | difference(ansible_facts['cloudvip_vnic'].health_checks.checks | default([])) | length > 0
-
-# Last, because it changes the cloud. Until here, the model predicts these interfaces.
-- name: Give new PODs their interfaces
-  ansible.builtin.include_tasks: pods.yml
-  when: cloudvip_pods | default([]) is truthy
+  when: (cloudvip_model.checks | default([]) or cloudvip_model.services | default([]) | selectattr('check', 'defined') | list) is truthy

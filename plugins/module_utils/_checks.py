@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shlex
 from collections.abc import Callable, Mapping
@@ -82,6 +83,8 @@ _OF_TYPE: Mapping[str, Mapping[str, _Key]] = {
     "process": {"process": _Key(_matching(PROGRAM), "the name of an executable, without its path")},
     "script": {"command": _Key(_command, "the absolute path of a program, with its arguments in the same text")},
 }
+# The engine runs the check of a service whenever it looks at the service. Pacemaker's monitor has to end in time.
+_OF_SERVICE = {"timeout": _number(1, 20, 5), "fall": _number(1, 255, 2), "start_period": _number(1, 3600, 60)}
 _KEYS = ("name", "type")
 _EXAMPLE = "{name: web, type: tcp, port: 80}"
 
@@ -118,12 +121,46 @@ def _parse_check(entry: object, label: str, problems: Problems) -> dict[str, Any
     check: dict[str, Any] = {"name": None, "type": kind}
     if "name" in given:
         check["name"] = read_name(f"{label}.name", given["name"], problems)
-    for key, option in known.items():
-        value = given.get(key, option.default)
-        check[key] = None if value is None else option.parse(value)
-        if value is not None and check[key] is None:
-            problems.add(f"{label}.{key}", value, option.expectation)
+    check.update(_values(label, given, known, problems))
     if len(problems.messages) == before and check["timeout"] > check["interval"]:
         expectation = f"at most the interval, {check['interval']}; write interval: {check['timeout']} too"
         problems.add(f"{label}.timeout", check["timeout"], expectation)
     return check if len(problems.messages) == before else None
+
+
+def parse_service_check(entry: object, label: str, problems: Problems) -> dict[str, Any] | None:
+    """Return the check of a service with its defaults. Report every problem if it is not usable."""
+    if not isinstance(entry, Mapping):
+        problems.add(label, entry, "one check, such as check: {type: tcp, port: 80}")
+        return None
+    before = len(problems.messages)
+    kind = read_choice(f"{label}.type", entry.get("type"), _OF_TYPE, problems)
+    if kind is None:
+        return None
+    known = {**_OF_SERVICE, **_OF_TYPE[kind]}
+    required = {key: option.expectation for key, option in known.items() if option.default is None}
+    label, given = given_values(entry, label, ("type", *known), required, problems)
+    check = {"type": kind, **_values(label, given, known, problems)}
+    return check if len(problems.messages) == before else None
+
+
+def _values(label: str, given: Mapping[str, Any], known: Mapping[str, _Key], problems: Problems) -> dict[str, Any]:
+    values = {}
+    for key, option in known.items():
+        value = given.get(key, option.default)
+        values[key] = None if value is None else option.parse(value)
+        if value is not None and values[key] is None:
+            problems.add(f"{label}.{key}", value, option.expectation)
+    return values
+
+
+def as_service_check(check: Mapping[str, Any], service: Mapping[str, Any] | None) -> str:
+    """Return the entry of ``cloudvip_services`` in which a check of the cluster is a service's own."""
+    options = _OF_TYPE[check["type"]]
+    values = {key: check[key] for key in options if check[key] != options[key].default}
+    if "url" in values:
+        # The query may have a secret.
+        values["url"] = re.sub(r"\?.*", "?...", values["url"])
+    keys = "".join(f", {key}: {json.dumps(value)}" for key, value in values.items())
+    name, unit = (service["name"], service["unit"]) if service else ("NAME", "UNIT")
+    return f"{{name: {name}, unit: {unit}, check: {{type: {check['type']}{keys}}}}}"

@@ -69,6 +69,9 @@ def _resource(
 ) -> dict[str, Any]:
     unit = service["unit"]
     times = timeouts.get(unit, _UNIT_SECONDS) if unit else _AGENT_SECONDS
+    # A start ends when the service's own check passes.
+    check = service.get("check")
+    waiting = check["start_period"] + 2 * check["timeout"] if check else 0
     return {
         "id": _id(service),
         "state": "present",
@@ -77,7 +80,7 @@ def _resource(
         # Written for both, because the module leaves meta attributes that it is not given.
         "meta": {**META, "critical": str(service["essential"]).lower(), **requires},
         "operations": [
-            _operation("start", "0s", times["start"]),
+            _operation("start", "0s", times["start"] + waiting),
             _operation("stop", "0s", times["stop"]),
             _operation("monitor", "10s" if unit else "20s", 30 if unit else 60),
         ],

@@ -9,6 +9,7 @@ import re
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
+from ._checks import as_service_check, parse_service_check
 from ._problems import Problems, given_values, read_entries, read_name, suggest
 from ._values import shown, switch, text
 
@@ -17,7 +18,7 @@ AGENT = re.compile(r"ocf:[A-Za-z0-9_-]+:[A-Za-z0-9_.-]+")
 # What the cluster itself consists of would stop with the group.
 _CLUSTER = ("corosync", "pacemaker", "pcsd", "keepalived", "sshd", "ssh")
 _SECRET = re.compile(r"passw|secret|token|private_?key", re.IGNORECASE)
-_KEYS = ("name", "unit", "agent", "options", "group", "essential")
+_KEYS = ("name", "unit", "agent", "options", "group", "essential", "check")
 _EXAMPLE = "{name: web, unit: nginx}"
 _UNIT_EXPECTED = "the name of a systemd service, such as unit: nginx"
 _AGENT_EXPECTED = 'an OCF agent, such as agent: "ocf:heartbeat:Filesystem"'
@@ -54,6 +55,7 @@ def parse_services(
             "agent": _agent(label, given.get("agent"), engine, fencing, cloud, problems),
             "options": _options(label, given, problems),
             "essential": _essential(label, given.get("essential"), problems),
+            **_check(label, given, problems),
         }
         if (entry.get("unit") is None) is (entry.get("agent") is None):
             problems.say(
@@ -143,6 +145,15 @@ def _essential(label: str, value: object, problems: Problems) -> bool:
     return essential is not False
 
 
+def _check(label: str, given: Mapping[str, Any], problems: Problems) -> dict[str, Any]:
+    if "check" not in given:
+        return {}
+    if "agent" in given:
+        problems.add(f"{label}.check", given["check"], "none, as only a unit has a check; an agent has its own monitor")
+        return {}
+    return {"check": parse_service_check(given["check"], f"{label}.check", problems)}
+
+
 def _compare(label: str, service: Mapping[str, Any], others: Iterable[Mapping[str, Any]], problems: Problems) -> None:
     """Refuse a second service with the same name or unit."""
     for other in others:
@@ -156,11 +167,13 @@ def _refuse_deadlocks(
     services: Iterable[Mapping[str, Any]], checks: Iterable[Mapping[str, Any]], problems: Problems
 ) -> None:
     """Refuse checks of what only runs beside the VIPs: they fail on every standby, so no node could take over."""
-    units = {str(service["unit"]).partition("@")[0]: service["name"] for service in services if service["unit"]}
+    units = {str(service["unit"]).partition("@")[0]: service for service in services if service["unit"]}
     for check in checks:
         if check["type"] == "process" and check["process"] in units:
+            service = units[check["process"]]
             problems.say(
                 f"cloudvip_checks: {check['name']} looks for the process {check['process']}, which cloudvip_services "
-                f"starts after the VIPs ({units[check['process']]}): expected no such check, because no node without "
-                "the VIPs could pass it and take over. The cluster watches its services itself; remove the check"
+                f"starts after the VIPs ({service['name']}): expected no such check, because no node without "
+                "the VIPs could pass it and take over. The cluster watches its services itself; remove the check, or "
+                f"give it to the service: {as_service_check(check, service)}"
             )

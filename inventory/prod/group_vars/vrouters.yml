@@ -59,18 +59,19 @@ cloudvip_vips:
 #     prefix: 28
 #     subnet_id: ocid1.subnet.oc1.iad.bbbb
 
-# What has to work on a node that holds the VIPs. If a check fails there, they move to a node on
-# which all checks pass.
+# What has to work on every node, the standbys included. If a check fails on the holder, the VIPs
+# move to a node on which all checks pass. Do not check a service of cloudvip_services here: it
+# does not run on a standby.
 # cloudvip_checks:
 #   - {name: proxy, type: process, process: haproxy}
-#   - {name: web, type: http, url: "http://127.0.0.1:8080/health"}      # status: 200
+#   - {name: stats, type: http, url: "http://127.0.0.1:8404/health"}    # status: 200
 #   - {name: dns, type: tcp, port: 53}                                  # host: 127.0.0.1
 #   - {name: disk, type: script, command: /usr/local/bin/disk-ok /srv}  # no shell
 #     # All of them take: interval: 2, timeout: 1 (seconds), fall: 2, rise: 2 (times in a row)
 
-# What runs on the node that serves the VIPs.
+# What runs only on the node that serves the VIPs. The check of a service counts only there.
 # cloudvip_services:
-#   - {name: web, unit: nginx}
+#   - {name: web, unit: nginx, check: {type: http, url: "http://127.0.0.1:8080/health"}}
 #   - {name: reports, unit: reports, essential: false}  # if it fails, the VIPs stay
 
 # Who is told when VIPs have moved.

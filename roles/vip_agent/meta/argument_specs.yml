@@ -113,8 +113,8 @@ argument_specs:
   try:
     short_description: Try new health checks before they can take a VIP away
     description:
-      - Runs each check that is new to the node, as the user that will run it later.
-      - If a check fails on a node that serves VIPs, the run fails. On other nodes, the run only reports it.
+      - Runs the checks as the user that will run them later, and new checks of services where these run.
+      - The run fails if a new check fails on a node that serves VIPs or leaves no standby, and if root would run a script that others may change.
       - Changes nothing. C(main) does the same with checks that this entry point has not tried.
     author: The cloudvip authors
     version_added: "0.1.0"

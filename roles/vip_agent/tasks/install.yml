@@ -15,6 +15,8 @@
           - cloudvip/adopting.py
           - cloudvip/alerts.py
           - cloudvip/audit.py
+          - cloudvip/check_subject.py
+          - cloudvip/check_trial.py
           - cloudvip/clouds/oci/examine.py
           - cloudvip/clouds/oci/fencing.py
           - cloudvip/clouds/oci/lookup.py
@@ -43,6 +45,7 @@
           - cloudvip/power.py
           - cloudvip/proof.py
           - cloudvip/quorum.py
+          - cloudvip/script_rights.py
           - cloudvip/status.py
           - cloudvip/trial.py
           - cloudvip/verdict.py

@@ -1,11 +1,11 @@
 ---
-# Only if `tasks_from: try` has not run, or could not: a new node has no program until `install`.
+# Only if `tasks_from: try` has not run, or has run before `install` on a new node: keepalived's user must be able to start the program.
 - name: Rare | Try new health checks
   ansible.builtin.include_tasks: try.yml
   when:
     - not ansible_check_mode
-    - __vip_agent_checks_new | length > 0
-    - __vip_agent_tried.rc | default(2) == 2
+    - __vip_agent_checks_new | length > 0 or __vip_agent_checked_units | length > 0
+    - __vip_agent_tried.report is not defined or (__vip_agent_checks_user != 'root' and not __vip_agent_tried.report.installed)
 
 - name: Rare | Let services follow their VIPs
   ansible.builtin.include_tasks: services.yml

@@ -5,11 +5,32 @@
     role: vip_agent
     lasting_units: "{{ __vip_agent_units | map('regex_replace', '$', '.service') | list }}"
 
+# Nobody can tell from outside what a script checks. So the nodes show that they pass the checks without the services that they will lose.
+- name: Services | Try the health checks without new services
+  when:
+    - __vip_agent_checks | length > 0
+    - not ansible_check_mode
+  block:
+    - name: Services | Stop new ones on trial on nodes without their VIPs
+      cloudvip.ha.check_trial:
+        stage: without_services
+        model: "{{ vip_agent_model }}"
+      register: __vip_agent_stopped
+
+    - name: Services | Start them again and refuse if a check needs them
+      cloudvip.ha.check_review:
+        stage: without_services
+        model: "{{ vip_agent_model }}"
+        registered: __vip_agent_stopped
+
 - name: Services | Leave it to the cluster to start them
   cloudvip.ha.files:
     record: vip_agent
     files: "{{ __vip_agent_service_files }}"
-    absent: "{{ __vip_agent_retired_units | map('regex_replace', '^(.+)$', __vip_agent_service_path) | list }}"
+    absent: >-
+      {{ __vip_agent_retired_units | map('regex_replace', '^(.+)$', __vip_agent_service_path) | list
+         + __vip_agent_unchecked_units | map('regex_replace', '^(.+)$', __vip_agent_service_check_path) | list
+         + __vip_agent_reviewed.outdated | default([]) }}
   register: __vip_agent_services_written
   notify: Vip_agent | Reload systemd
 

@@ -27,3 +27,9 @@
   when:
     - not ansible_check_mode
     - inventory_hostname == __vip_agent_hosts | first
+
+- name: Verify | Prove new checks of services, and put them into force
+  ansible.builtin.include_tasks: service_checks.yml
+  when:
+    - __vip_agent_checked_units | length > 0
+    - __vip_agent_reviewed.pending | default(true)

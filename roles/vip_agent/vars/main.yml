@@ -75,6 +75,10 @@ __vip_agent_has_rare: >-
 __vip_agent_units: "{{ vip_agent_model.services | default([]) | map(attribute='unit') | select }}"
 __vip_agent_retired_units: "{{ vip_agent_vnic.site.units | default([]) | difference(__vip_agent_units) }}"
 __vip_agent_service_path: /etc/systemd/system/\1.service.d/50-cloudvip.conf
+# The units that have a check of their own, and those that have none or no longer follow a group.
+__vip_agent_checked_units: "{{ vip_agent_model.services | default([]) | selectattr('check', 'defined') | map(attribute='unit') }}"
+__vip_agent_unchecked_units: "{{ __vip_agent_units | union(__vip_agent_retired_units) | difference(__vip_agent_checked_units) }}"
+__vip_agent_service_check_path: /etc/cloudvip/check-\1.service.json
 __vip_agent_service_files: >-
   {{ dict(__vip_agent_units | map('regex_replace', '^(.+)$', __vip_agent_service_path)
           | product([lookup('cloudvip.ha.template', 'service.conf.j2')]))

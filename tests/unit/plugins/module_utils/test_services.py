@@ -54,6 +54,11 @@ def test_services_keep_their_order_and_get_their_defaults() -> None:
         (DISK, {"fencing": "none", "cloud": "openstack"}, "expected cloudvip_fencing: openstack beside it"),
         (DISK, {"engine": "keepalived"}, "both nodes run a service while it moves"),
         (WEB, {"checks": [PROCESS]}, "no node without the VIPs could pass it"),
+        (WEB, {"checks": [PROCESS]}, '{name: web, unit: nginx, check: {type: process, process: "nginx"}}'),
+        ({**WEB, "check": [{"type": "tcp", "port": 80}]}, {}, "one check, such as"),
+        ({**WEB, "check": {"type": "tcp"}}, {}, "check.port"),
+        ({**WEB, "check": {"type": "tcp", "port": 80, "rise": 2}}, {}, "check.rise: there is no such key"),
+        ({**DISK, "check": {"type": "tcp", "port": 80}}, {}, "an agent has its own monitor"),
     ],
 )
 def test_what_cannot_work_is_refused(entry: dict[str, Any], given: dict[str, Any], message: str) -> None:
@@ -131,3 +136,13 @@ def test_only_vips_with_a_disk_wait_until_a_silent_node_is_off() -> None:
 
     assert [resource["meta"]["requires"] for resource in fenced] == ["fencing", "fencing", "quorum"]
     assert all("requires" not in resource["meta"] for resource in _service_plan.plan(services[2:], {})["resources"])
+
+
+def test_a_check_changes_only_the_time_for_a_start_so_pacemaker_restarts_nothing() -> None:
+    check = {"type": "tcp", "port": 80, "start_period": 300}
+    plain, checked = (_service_plan.plan(parsed([entry])[0], {}) for entry in (WEB, {**WEB, "check": check}))
+
+    starts = [plan["resources"][0]["operations"][0]["attributes"].pop("timeout") for plan in (plain, checked)]
+
+    assert starts == ["100s", "410s"]
+    assert plain == checked

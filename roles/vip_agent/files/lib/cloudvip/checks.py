@@ -10,11 +10,15 @@ import math
 import os
 import re
 import threading
-from typing import Callable, Dict, Iterable, List, NamedTuple, Sequence, Tuple
+from types import MappingProxyType
+from typing import Any, Callable, Dict, Iterable, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.clock import Clock, Deadline
 from cloudvip.config import Reader, is_group_name, read
 
+PROGRAM = "/usr/sbin/cloudvip"
+# A check fails with a reason that begins so if its user may not even start the program.
+LOCKED_OUT = "the program that runs the checks does not start"
 _ROOT = "root"
 # Stands for a user that is yet to be made: it may do as little.
 _NOBODY = "nobody"
@@ -23,6 +27,8 @@ _Run = Callable[[float], str]
 
 # Seconds after its time for a check to say how far it got, and to end its script.
 _GRACE = 0.5
+# Seconds for the program to start on a busy node.
+_START = 10.0
 _PROC = "/proc"
 # So much of a program's name the kernel keeps.
 _COMM = 15
@@ -33,13 +39,17 @@ _STATUS = re.compile(rb"HTTP/1\.[0-9] ([0-9]{3})\b")
 
 
 class Check(NamedTuple):
-    """timeout: seconds. fall: how many failures in a row are one too many. run: see _Run. user: who runs it later."""
+    """timeout: seconds. fall: how many failures in a row are one too many. run: see _Run. user: who runs it later.
+
+    definition: the check as the playbook has written it.
+    """
 
     name: str
     timeout: int
     fall: int
     run: _Run
     user: str = _ROOT
+    definition: Mapping[str, Any] = MappingProxyType({})
 
 
 def _why(error: Exception) -> str:
@@ -70,6 +80,14 @@ def _split(url: str) -> Tuple[str, str, int, str]:
         raise ValueError(url)
     authority, host, port, path = found.groups("")
     return authority, host.strip("[]"), int(port or 80), path if path.startswith("/") else "/" + path
+
+
+def target(check: Check) -> Optional[Tuple[str, int]]:
+    """The host and the port to which a check connects, if it does."""
+    definition = check.definition
+    if definition["type"] == "http":
+        return _split(definition["url"])[1:3]
+    return (definition["host"], definition["port"]) if definition["type"] == "tcp" else None
 
 
 def _is_url(value: str) -> bool:
@@ -107,7 +125,7 @@ def _http(reader: Reader) -> _Run:
     return run
 
 
-def _is_called(pid: str, name: str) -> bool:
+def is_called(pid: str, name: str) -> bool:
     """Whether a process is that program. One that has ended and was not waited for has no command line any more."""
     try:
         with open(f"{_PROC}/{pid}/cmdline", "rb") as stream:
@@ -125,7 +143,7 @@ def _process(reader: Reader) -> _Run:
 
     def run(seconds: float) -> str:
         del seconds
-        found = any(_is_called(pid, name) for pid in os.listdir(_PROC) if pid.isdigit())
+        found = any(is_called(pid, name) for pid in os.listdir(_PROC) if pid.isdigit())
         return "" if found else f"no process is called {name}"
 
     return run
@@ -155,7 +173,8 @@ def _script(reader: Reader) -> _Run:
 _TYPES: Dict[str, Callable[[Reader], _Run]] = {"tcp": _tcp, "http": _http, "process": _process, "script": _script}
 
 
-def _check(reader: Reader, user: str) -> Check:
+def parse(reader: Reader, user: str = _ROOT) -> Check:
+    """One check. Raises ConfigError."""
     kind = reader.text("type", lambda value: value in _TYPES, "one of: " + ", ".join(_TYPES))
     return Check(
         reader.text("name", is_group_name, "letters, digits, '.', '_' or '-'"),
@@ -163,6 +182,7 @@ def _check(reader: Reader, user: str) -> Check:
         reader.number("fall", 1, 255),
         _TYPES[kind](reader),
         user,
+        reader.values(),
     )
 
 
@@ -173,7 +193,7 @@ def load(path: str) -> List[Check]:
     top = Reader(read(path), path)
     # A file that was written by an earlier version names no user.
     user = top.optional_text("user") or _ROOT
-    return [_check(reader, user) for reader in top.objects("checks")]
+    return [parse(reader, user) for reader in top.objects("checks")]
 
 
 def failing(checks: Iterable[Check], seconds: float = math.inf) -> Dict[str, str]:
@@ -204,9 +224,10 @@ def failing(checks: Iterable[Check], seconds: float = math.inf) -> Dict[str, str
 
 
 def failing_later(checks: Sequence[Check], seconds: float = math.inf) -> Dict[str, str]:
-    """failing() as the node's engine will see it: root lends a process the rights of the checks' user, and no others.
+    """failing() as the node's engine will see it: root starts the program with the rights of the checks' user.
 
     Who may see everything does not notice that a check sees nothing: a process that /proc hides, a file, a socket.
+    And fapolicyd lets root start a program that it forbids to all others.
     """
     name = checks[0].user if checks else _ROOT
     if os.geteuid() != 0 or name == _ROOT:
@@ -230,7 +251,7 @@ def failing_later(checks: Sequence[Check], seconds: float = math.inf) -> Dict[st
             os.setgid(account.pw_gid)
             os.setuid(account.pw_uid)
             with os.fdopen(writer, "w") as stream:
-                json.dump(failing(checks, seconds), stream)
+                json.dump(_failing_in_program(checks, seconds, account.pw_name), stream)
         finally:
             os._exit(0)
     os.close(writer)
@@ -241,3 +262,31 @@ def failing_later(checks: Sequence[Check], seconds: float = math.inf) -> Dict[st
         return {check.name: f"cannot be run as {account.pw_name}" for check in checks}
     reasons: Dict[str, str] = json.loads(said)
     return reasons
+
+
+def _failing_in_program(checks: Sequence[Check], seconds: float, user: str) -> Dict[str, str]:
+    """failing(), by the installed program. This process does it on a node that has no program yet."""
+    import subprocess
+
+    if not os.path.lexists(PROGRAM):
+        return failing(checks, seconds)
+    limited = [dict(check.definition, timeout=math.ceil(min(check.timeout, max(1, seconds)))) for check in checks]
+    argv, pipe = [PROGRAM, "check", "--json", "--file", "/dev/stdin"], subprocess.PIPE
+    try:
+        program = subprocess.Popen(argv, stdin=pipe, stdout=pipe, stderr=pipe, cwd="/")
+        output, errors = program.communicate(
+            json.dumps({"checks": limited}).encode("ascii"), max(check["timeout"] for check in limited) + _START
+        )
+    except subprocess.TimeoutExpired:
+        program.kill()
+        return {check.name: "no result in time" for check in checks}
+    except OSError as error:
+        why = _why(error)
+    else:
+        try:
+            reasons: Dict[str, str] = json.loads(output.decode("utf-8"))["failing"]
+        except ValueError:
+            why = errors.decode("utf-8", "replace").strip().rpartition("\n")[2] or f"status {program.returncode}"
+        else:
+            return reasons
+    return {check.name: f"{LOCKED_OUT} for the user {user}: {PROGRAM}: {why}" for check in checks}

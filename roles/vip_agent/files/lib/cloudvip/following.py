@@ -10,7 +10,9 @@ from typing import Dict, List, NamedTuple, Optional
 from cloudvip.config import ConfigError, Reader
 from cloudvip.mover import Mover
 from cloudvip.process import ProcessError
-from cloudvip.unit import RUNNING, Systemctl, Unit, systemctl
+from cloudvip.service_check import Health, Watch, last_failure
+from cloudvip.state import State
+from cloudvip.unit import CHECK_PAUSE, RUNNING, Systemctl, Unit, systemctl
 
 # Seconds: how long systemctl may take to answer, and between two looks at a unit that is about to change.
 _ANSWER = 10.0
@@ -44,7 +46,7 @@ def configured(file: Reader, group: str) -> List[Service]:
 
 
 def states(file: Reader, group: str, run: Systemctl = systemctl) -> Dict[str, str]:
-    """What systemd says of each unit of a group: `active`, `inactive` and so on, or why it cannot be used."""
+    """What systemd says of each unit of a group: `active`, `inactive` and so on, or why it is of no use."""
     found = {}
     for service in configured(file, group):
         try:
@@ -55,6 +57,9 @@ def states(file: Reader, group: str, run: Systemctl = systemctl) -> Dict[str, st
         properties = dict(line.split("=", 1) for line in shown.decode("utf-8").splitlines() if "=" in line)
         loaded = properties.get("LoadState", "")
         found[service.unit] = properties.get("ActiveState", "") if loaded == "loaded" else loaded
+        failure = last_failure(State(), service.unit) if found[service.unit] in RUNNING else ""
+        if failure:
+            found[service.unit] += f", but {failure}"
     return found
 
 
@@ -134,7 +139,11 @@ class Follower:
             self._started.pop(name, None)
         failed = ""
         for service in services if wanted else []:
+            known = service.unit in self._started
             reached = self._reach(service.unit, True)
+            if reached:
+                # An essential service first has to be reported as failed, so that another node gets its turn.
+                reached = self._check(service, restart=not (known and service.essential))
             if reached is None or (not reached and self._wanted is False):
                 return False
             if not reached and service.essential:
@@ -144,6 +153,40 @@ class Follower:
         with self._changed:
             self._failed = failed
         return True
+
+    def _check(self, service: Service, restart: bool) -> Optional[bool]:
+        """Whether a running service is well by its own check; None if that is not known.
+
+        Waits for an essential one that is starting, because those after it may need it. restart: if it is not well.
+        """
+        name = service.unit
+        watch = self._watch(name)
+        try:
+            health = watch.look()
+            while health is Health.STARTING and service.essential:
+                if self._wanted is False or Unit(name, _ANSWER, self._run).look() not in RUNNING:
+                    return None
+                self._mover.clock.sleep(CHECK_PAUSE)
+                health, restart = watch.look(), False
+        except ProcessError as error:
+            self._mover.log.warning(f"service {name}: {error}")
+            return None
+        if health is not Health.FAILED:
+            return True
+        self._mover.log.decision("service", self._group, "failed", unit=name, problem=watch.reason)
+        if not restart:
+            return False
+        if not self._reach(name, False):
+            return None
+        # A stop may leave it as failed, which is no reason not to start it.
+        self._started.pop(name, None)
+        return self._reach(name, True) and self._check(service, restart=False)
+
+    def _watch(self, name: str) -> Watch:
+        def started() -> float:
+            return Unit(name, _ANSWER, self._run).started()
+
+        return Watch(name + ".service", started, self._mover.state, self._mover.clock)
 
     def _reach(self, name: str, running: bool) -> Optional[bool]:
         """Start or stop a unit, and return whether it is so; None if systemd does not tell, which is no failure.
@@ -164,6 +207,7 @@ class Follower:
                 unit.forbid()
             if (state in RUNNING) is not running and (running or state != "failed"):
                 self._mover.log.decision("service", self._group, "start" if running else "stop", unit=name)
+                self._watch(name).forget()
                 unit.do("start" if running else "stop")
             while self._wanted is not opposite:
                 # systemctl may have given up on a slow service, not systemd.

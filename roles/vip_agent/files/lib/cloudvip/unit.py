@@ -12,6 +12,7 @@ import time
 from typing import Callable, Mapping, Sequence, TextIO, Tuple
 
 from cloudvip import VERSION, process
+from cloudvip.service_check import Health, Watch
 
 OCF_SUCCESS = 0
 OCF_ERR_GENERIC = 1
@@ -24,6 +25,8 @@ PERMITS = "/run/cloudvip/units"
 # Seconds that are left for reporting, and between two looks at a unit that is about to change.
 _MARGIN = 2.0
 _PAUSE = 0.1
+# Seconds between two runs of the check of a service that is starting.
+CHECK_PAUSE = 0.5
 _UNIT = re.compile(r"[A-Za-z0-9][A-Za-z0-9:_.@\\-]*\Z")
 # What systemd calls the state of a service that does its work.
 RUNNING = ("active", "reloading", "refreshing")
@@ -73,7 +76,7 @@ class Unit:
     def do(self, verb: str) -> str:
         """Have systemd start or stop it, and return what went wrong."""
         try:
-            self._run([verb, *self._mode(verb), self.name], self._left())
+            self._run([verb, *self._mode(verb), self.name], self.left())
         except process.ProcessError as error:
             return str(error)
         return ""
@@ -82,23 +85,29 @@ class Unit:
         """While the node shuts down, systemd is to stop the unit after the cluster, which waits for it to stop."""
         if verb != "stop":
             return ()
-        state = self._run(["show", "--property=SystemState", "--value"], self._left()).decode("utf-8", "replace")
+        state = self._run(["show", "--property=SystemState", "--value"], self.left()).decode("utf-8", "replace")
         return ["--job-mode=ignore-dependencies"] if state.strip() == "stopping" else ()
 
     def look(self) -> str:
         """What systemd calls its state now. Raises ProcessError."""
-        shown = self._run(["show", "--property=ActiveState", "--value", self.name], self._left())
+        shown = self._run(["show", "--property=ActiveState", "--value", self.name], self.left())
         return shown.decode("utf-8", "replace").strip()
+
+    def started(self) -> float:
+        """When it last became active, in seconds of the monotonic clock. Raises ProcessError."""
+        shown = self._run(["show", "--property=ActiveEnterTimestampMonotonic", "--value", self.name], self.left())
+        return int(shown.strip() or 0) / 1e6
 
     def state(self) -> str:
         """What systemd calls its state, as soon as that lasts. Raises ProcessError."""
         while True:
             state = self.look()
-            if state not in _CHANGING or self._left() <= _PAUSE:
+            if state not in _CHANGING or self.left() <= _PAUSE:
                 return state
             time.sleep(_PAUSE)
 
-    def _left(self) -> float:
+    def left(self) -> float:
+        """The seconds that are left."""
         return max(_PAUSE, self._end - time.monotonic())
 
 
@@ -149,8 +158,10 @@ def main(
 
 def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:
     """Do it, and return the OCF code and the reason. once: a look that the cluster does not repeat."""
+    watch = Watch(unit.name, unit.started)
     if action == "start":
         unit.permit(resource)
+        watch.forget()
     elif action == "stop":
         unit.forbid()
     problem = unit.do(action) if action in ("start", "stop") else ""
@@ -160,7 +171,8 @@ def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:
     if action == "validate-all":
         return OCF_SUCCESS, ""
     if action == "start":
-        return (OCF_SUCCESS, "") if running else (OCF_ERR_GENERIC, problem or trouble)
+        problem = _wait_for_check(unit, watch) if running else problem or trouble
+        return (OCF_ERR_GENERIC, problem) if problem else (OCF_SUCCESS, "")
     if action == "stop":
         # A unit that systemd does not know is not running either.
         return (OCF_SUCCESS, "") if state in ("inactive", "failed") else (OCF_ERR_GENERIC, problem or trouble)
@@ -168,7 +180,20 @@ def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:
         if not once:
             # The cluster has taken over a service that ran already.
             unit.permit(resource)
+            if watch.look(max(_PAUSE, unit.left() - _MARGIN)) is Health.FAILED:
+                return OCF_ERR_GENERIC, watch.reason
         return OCF_SUCCESS, ""
     if state == "inactive" or (state == "failed" and once):
         return OCF_NOT_RUNNING, ""
     return OCF_ERR_GENERIC, trouble
+
+
+def _wait_for_check(unit: Unit, watch: Watch) -> str:
+    """Wait until the check of a service that has just started passes: the next one may need it. Return why not."""
+    while True:
+        health = watch.look(max(_PAUSE, unit.left() - _MARGIN))
+        if health is Health.WELL:
+            return ""
+        if health is Health.FAILED or unit.left() < 2 * _MARGIN or unit.state() not in RUNNING:
+            return watch.reason
+        time.sleep(CHECK_PAUSE)

@@ -1,0 +1,32 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Action check_trial; its documentation is in the module of the same name."""
+
+from __future__ import annotations
+
+import base64
+import json
+from typing import Any
+
+from ..plugin_utils import _check_trial
+from ..plugin_utils._action import Action
+
+
+class ActionModule(Action):
+    """Sends the code of a trial to the node, with what it is to try."""
+
+    def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
+        """Return the node's report."""
+        # As one text, it can be kept out of the node's journal: the URL of a check may have a secret.
+        request = json.dumps(_check_trial.request(arguments["model"])).encode("ascii")
+        result = self.module(
+            "cloudvip.ha.check_trial",
+            {
+                "stage": arguments["stage"],
+                "request": base64.b64encode(request).decode("ascii"),
+                "code": base64.b64encode(_check_trial.archive()).decode("ascii"),
+            },
+        )
+        if "report" in result:
+            result["report"]["new_checks"] = _check_trial.new_checks(arguments["model"], arguments["in_force"])
+        return result

@@ -1,0 +1,98 @@
+#!/usr/bin/python
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Module check_trial; see DOCUMENTATION."""
+
+DOCUMENTATION = r"""
+module: check_trial
+short_description: Try health checks on a node (internal)
+version_added: "0.2.0"
+author: The cloudvip authors
+description:
+  - Internal to the role C(vip_agent); it may change in any release.
+  - Brings its own code, so it also works on a node without the program. M(cloudvip.ha.check_review) judges the reports.
+  - Needs root.
+extends_documentation_fragment: cloudvip.ha.attributes.info
+options:
+  stage:
+    description:
+      - V(before) runs the checks as things are, and changes nothing.
+      - V(without_services) stops the new services that are not to run on the node, and runs the checks again.
+      - V(by_engine) has the engine run new checks of services, without acting on the result.
+      - Check mode skips the last two.
+    type: str
+    choices: [before, without_services, by_engine]
+    required: true
+  model:
+    description: The model of the cluster, see P(cloudvip.ha.vip_model#filter).
+    type: dict
+  in_force:
+    description: The health checks that the node has, see M(cloudvip.ha.vnic_facts).
+    type: dict
+    default: {}
+  request:
+    description: What the node is to try, as JSON in Base64. The action takes it from O(model).
+    type: str
+  code:
+    description: The code of the trial, a zip file in Base64. The action sets it.
+    type: str
+"""
+
+EXAMPLES = r"""
+- name: Run the health checks
+  cloudvip.ha.check_trial:
+    stage: before
+    model: "{{ cloudvip_model }}"
+  register: tried
+"""
+
+RETURN = r"""
+stage:
+  description: The stage that has run.
+  returned: unless check mode skips the stage
+  type: str
+report:
+  description: What the checks gave.
+  returned: unless check mode skips the stage
+  type: dict
+"""
+
+import base64
+import importlib
+import json
+import os
+import sys
+
+from ansible.module_utils.basic import AnsibleModule
+
+
+def main() -> None:
+    """Run the module."""
+    module = AnsibleModule(
+        argument_spec={
+            "stage": {"type": "str", "choices": ["before", "without_services", "by_engine"], "required": True},
+            "model": {"type": "dict"},
+            "in_force": {"type": "dict", "default": {}},
+            "request": {"type": "str", "no_log": True},
+            "code": {"type": "str", "no_log": True},
+        },
+        supports_check_mode=True,
+    )
+    stage, request = module.params["stage"], json.loads(base64.b64decode(module.params["request"]).decode("ascii"))
+    if module.check_mode and stage != "before":
+        module.exit_json(changed=False)
+    archive = os.path.join(module.tmpdir, "trial.zip")
+    with open(archive, "wb") as stream:
+        stream.write(base64.b64decode(module.params["code"]))
+    sys.path.insert(0, archive)
+    trial = importlib.import_module("cloudvip.check_trial")
+    try:
+        report = getattr(trial.Trial(request["user"], request["checks"], request["services"]), stage)()
+    except trial.ERRORS as error:
+        module.fail_json(msg=f"The health checks could not be tried: {error}")
+        return
+    module.exit_json(changed=bool(report.get("stopped")), stage=stage, report=report)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,117 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a node finds out about health checks before they count."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import socket
+import tempfile
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+
+import pytest
+from cloudvip import check_subject
+from cloudvip.check_trial import Trial
+from cloudvip.checks import LOCKED_OUT, failing_later, load, parse
+from cloudvip.config import Reader
+from cloudvip.script_rights import problem
+from cloudvip.state import State
+
+from tests.unit.roles.vip_agent.checking import exists, http, script, tcp
+
+needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root has files of root, and can be another user")
+NOBODY = 65534
+
+
+@pytest.fixture
+def program() -> Iterator[Path]:
+    """A script that everybody may run, in a directory of its own."""
+    directory = Path(tempfile.mkdtemp(dir="/tmp"))
+    directory.chmod(0o755)
+    file = directory / "ready"
+    file.write_text(f"#!/bin/sh\ntouch {directory}/ran\n")
+    file.chmod(0o755)
+    yield file
+    shutil.rmtree(directory)
+
+
+@needs_root
+@pytest.mark.parametrize("command", ["{} --quiet", "/bin/sh -e {}", "/usr/bin/env A=/b sh {}", "/bin/sh -c '{} now'"])
+def test_others_than_root_must_not_be_able_to_change_a_script(program: Path, command: str) -> None:
+    command = command.format(program)
+    assert problem(command) == ""
+    program.parent.chmod(0o777)
+    assert problem(command) == f"everybody may write to {program.parent}"
+    program.parent.chmod(0o755)
+    os.chown(program, NOBODY, 0)
+    assert problem(command) == f"{program} belongs to the user nobody"
+
+
+@needs_root
+def test_links_groups_and_missing_files_count_and_data_does_not(program: Path) -> None:
+    link = program.with_name("link")
+    link.symlink_to(f"../{program.parent.name}/ready")
+    program.chmod(0o775)
+    assert problem(str(link)) == ""
+    os.chown(program, 0, NOBODY)
+
+    assert f"may write to {program}, through its group" in problem(str(link))
+    assert problem(f"/usr/bin/test -e {program}") == ""
+    assert problem(f"{program.parent}-missing") == f"everybody may create {program.parent}-missing"
+
+
+@needs_root
+def test_a_trial_does_not_run_such_a_script_and_a_check_in_force_goes_on(program: Path, tmp_path: Path) -> None:
+    program.chmod(0o777)
+    check = script("ready", str(program))
+
+    assert list(Trial("root", [check], [], State(str(tmp_path))).before()["unsafe"]) == ["ready"]
+    assert not program.with_name("ran").exists()
+    assert Trial("keepalived_script", [check], [], State(str(tmp_path))).before()["unsafe"] == {}
+    assert failing_later([parse(Reader(check, "check"))]) == {}
+
+
+@needs_root
+def test_the_user_of_the_checks_really_starts_the_program(
+    program: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("cloudvip.checks.PROGRAM", str(program), raising=False)
+    program.write_text("""#!/bin/sh\ngrep -q /bin/true "$4" && echo '{"failing": {"ready": "'$(id -un)'"}}'\n""")
+    file = tmp_path / "checks.json"
+    file.write_text(json.dumps({"user": "nobody", "checks": [script("ready", "/bin/true")]}))
+    assert failing_later(load(str(file))) == {"ready": "nobody"}
+
+    program.chmod(0o700)
+
+    assert failing_later(load(str(file))) == {
+        "ready": f"{LOCKED_OUT} for the user nobody: {program}: Permission denied"
+    }
+
+
+@pytest.mark.parametrize("bound", ["127.0.0.1", "127.0.0.2"])
+def test_a_check_is_traced_to_the_process_that_answers_it(monkeypatch: pytest.MonkeyPatch, bound: str) -> None:
+    monkeypatch.setattr("cloudvip.check_subject._unit", lambda pid: "web" if int(pid) == os.getpid() else "")
+    with socket.create_server((bound, 0)) as listener:
+        port = listener.getsockname()[1]
+        for check in (tcp("line", port), http("page", f"http://localhost:{port}/")):
+            assert check_subject.units(parse(Reader(check, "check"))) == ["web"] * (bound == "127.0.0.1")
+
+
+@pytest.mark.parametrize("needs_service", [True, False])
+def test_a_standby_shows_whether_its_checks_pass_without_a_new_service(tmp_path: Path, *, needs_service: bool) -> None:
+    running = tmp_path / "running"
+    running.touch()
+
+    def systemctl(arguments: Sequence[str], _seconds: float) -> bytes:
+        if arguments[0] == "stop":
+            running.unlink()
+        return b"active"
+
+    checks = [exists("ready", running if needs_service else tmp_path), script("sick", "/bin/false")]
+    trial = Trial("root", checks, [{"unit": "web", "group": "main"}], State(str(tmp_path)), systemctl)
+
+    report = trial.without_services()
+
+    assert (report["stopped"], list(report["broken"])) == (["web"], ["ready"] * needs_service)

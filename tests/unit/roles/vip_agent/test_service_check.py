@@ -1,0 +1,183 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The check of a service, with Pacemaker's agent and with the follower of the other engines."""
+
+from __future__ import annotations
+
+import io
+import json
+import time
+from collections.abc import Sequence
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+from cloudvip import unit
+from cloudvip.check_trial import Trial
+from cloudvip.config import Reader
+from cloudvip.following import Follower, states
+
+from tests.unit.roles.vip_agent.checking import exists
+from tests.unit.roles.vip_agent.conftest import Bench
+
+
+class Web:
+    """systemd with one running service, whose check passes while the file `page` is there."""
+
+    def __init__(self, bench: Bench, directory: Path) -> None:
+        self.bench = bench
+        self.page = directory / "page"
+        self.page.touch()
+        self.check = exists("web", self.page, start_period=3, timeout=10)
+        self.file = directory / "check-web.service.json"
+        self.file.write_text(json.dumps(self.check))
+        self.state, self.starts = "active", 0
+        self.done: list[str] = []
+        # Seconds after a start until the page is there.
+        self.needs: float | None = None
+        self._ready = float("inf")
+
+    def __call__(self, arguments: Sequence[str], _seconds: float) -> bytes:
+        if arguments[0] == "show":
+            return str(self.starts if "Timestamp" in arguments[1] else self.state).encode()
+        self.done.append(arguments[0])
+        self.state = "active" if arguments[0] == "start" else "inactive"
+        self.starts += 1
+        if self.needs is not None:
+            self._ready = self.bench.clock.monotonic() + self.needs
+        return b""
+
+    def pause(self, seconds: float) -> None:
+        type(self.bench.clock).sleep(self.bench.clock, seconds)
+        if self.bench.clock.monotonic() >= self._ready:
+            self.page.touch()
+
+    def agent(self, action: str, interval: str = "10000") -> tuple[int, str]:
+        errors = io.StringIO()
+        environment = {"OCF_RESKEY_unit": "web", "OCF_RESKEY_CRM_meta_interval": interval}
+        return unit.main(["unit", action], environment, io.StringIO(), errors, self), errors.getvalue()
+
+    def follower(self, *, essential: bool = True) -> Follower:
+        config = json.loads(self.bench.config_file.read_text())
+        config["services"] = {"main": [{"unit": "web", "essential": essential}]}
+        self.bench.config_file.write_text(json.dumps(config))
+        return Follower(self.bench.mover, "main", self)
+
+
+@pytest.fixture
+def web(bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Web:
+    web = Web(bench, tmp_path)
+    monkeypatch.setattr("cloudvip.unit.PERMITS", str(tmp_path / "units"))
+    monkeypatch.setattr("cloudvip.service_check.IN_FORCE", str(tmp_path / "check-{}.json"))
+    monkeypatch.setattr("cloudvip.service_check.State", lambda: bench.state)
+    monkeypatch.setattr("cloudvip.following.State", lambda: bench.state)
+    monkeypatch.setattr("cloudvip.service_check.Clock", lambda: bench.clock)
+    monkeypatch.setattr("cloudvip.unit.time", SimpleNamespace(monotonic=time.monotonic, sleep=web.pause))
+    monkeypatch.setattr(bench.clock, "sleep", web.pause)
+    return web
+
+
+def test_a_monitor_fails_when_the_check_has_failed_twice_in_a_row(web: Web) -> None:
+    assert web.agent("monitor") == (0, "")
+    web.page.unlink()
+    assert web.agent("monitor") == (0, "")
+
+    code, reason = web.agent("monitor")
+
+    assert (code, "the check of web.service fails: /usr/bin/test" in reason) == (1, True)
+    file = Reader({"services": {"main": [{"unit": "web"}]}}, "config.json")
+    shown = states(file, "main", lambda *_: b"LoadState=loaded\nActiveState=active")
+    assert shown["web"].startswith("active, but the check of web.service fails")
+    # A probe only says whether it runs.
+    assert web.agent("monitor", "0") == (0, "")
+
+
+def test_the_check_does_not_count_where_the_service_does_not_run(web: Web) -> None:
+    web.page.unlink()
+    web.state = "inactive"
+
+    assert web.agent("monitor", "0") == (7, "")
+    assert web.agent("stop") == (0, "")
+
+
+@pytest.mark.parametrize(("needs", "code"), [(2, 0), (5, 1)])
+def test_a_start_waits_for_the_check_as_long_as_its_start_period(web: Web, needs: float, code: int) -> None:
+    web.page.unlink()
+    web.needs = needs
+
+    assert web.agent("start")[0] == code
+
+
+def test_a_restart_by_systemd_gives_it_time_again_unless_it_never_passed(web: Web) -> None:
+    web.agent("monitor")
+    web.page.unlink()
+    codes = []
+    for _ in range(5):
+        web.starts += 1
+        codes.append(web.agent("monitor")[0])
+        web.pause(1)
+
+    assert codes == [0, 0, 0, 1, 1]
+
+
+def test_a_check_that_cannot_be_read_moves_nothing(web: Web) -> None:
+    web.file.write_text("{")
+
+    assert web.agent("monitor") == (0, "")
+
+
+def test_another_node_gets_its_turn_and_where_the_group_stays_the_service_restarts(web: Web) -> None:
+    follower = web.follower()
+    follower.settle(True)
+    web.page.unlink()
+    follower.settle(True)
+    assert follower.failed() == ""
+    follower.settle(True)
+    follower.settle(True)
+    assert (follower.failed(), web.done) == ("web", [])
+
+    web.needs = 2
+    follower.settle(True)
+
+    assert (follower.failed(), web.done) == ("", ["stop", "start"])
+
+
+@pytest.mark.parametrize(("needs", "failed"), [(2, ""), (5, "web")])
+def test_a_follower_gives_it_its_start_period(web: Web, needs: float, failed: str) -> None:
+    web.page.unlink()
+    web.state, web.needs = "inactive", needs
+    follower = web.follower()
+
+    follower.settle(True)
+
+    assert (follower.failed(), web.done) == (failed, ["start"])
+
+
+def test_a_service_that_is_not_essential_only_restarts(web: Web) -> None:
+    follower = web.follower(essential=False)
+    follower.settle(True)
+    web.page.unlink()
+
+    for _ in range(4):
+        follower.settle(True)
+
+    assert (follower.failed(), web.done) == ("", ["stop", "start"])
+
+
+@pytest.mark.parametrize("passes", [True, False])
+def test_the_engine_tries_a_new_check_and_does_not_act_on_it(
+    web: Web, monkeypatch: pytest.MonkeyPatch, *, passes: bool
+) -> None:
+    web.file.unlink()
+    if not passes:
+        web.page.unlink()
+    web.bench.mover.claim("main", 10)
+    monitors = []
+    clock = SimpleNamespace(monotonic=lambda: 100.0, sleep=lambda _: monitors.append(web.agent("monitor")))
+    monkeypatch.setattr("cloudvip.check_trial.time", clock)
+    trial = Trial("root", [], [{"unit": "web", "group": "main", "check": web.check}], web.bench.state, web)
+
+    tried = trial.by_engine()["tried"]
+
+    assert tried == {"web": "" if passes else "/usr/bin/test failed with status 1"}
+    assert (monitors, web.done) == ([(0, "")], [])
+    assert not [name for name in web.bench.state.names() if name.startswith("candidate")]
