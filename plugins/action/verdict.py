@@ -26,7 +26,7 @@ class ActionModule(Action):
         verdicts = [judge(cluster) for cluster in self._clusters(arguments["hosts"], arguments["answers"])]
         healing = [verdict for verdict in verdicts if verdict.may_heal(waited, timeout)]
         if healing:
-            awaited = "; ".join(p.text for verdict in healing for p in verdict.problems if p.is_temporary)
+            awaited = "; ".join(p.text for verdict in healing for p in verdict.problems)
             self._display.display(f"Waiting, {waited:.0f} of at most {timeout} s: {awaited[:300]}")
             time.sleep(_PAUSE)
         judged = {verdict.cluster.name for verdict in verdicts}

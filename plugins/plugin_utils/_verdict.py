@@ -27,6 +27,8 @@ _NO_MEMBER = "no member"
 _RUNNING = ("active", "reloading", "Started")
 # Seconds. A problem that does not fail the run is only given the time that a node or a service needs to start.
 _SETTLING = 15
+# Seconds. A run does not fail on a single look, which may have caught a node in the middle of a change.
+_CONFIRMING = 4
 
 
 class Problem(NamedTuple):
@@ -85,7 +87,9 @@ class Verdict(NamedTuple):
     def may_heal(self, waited: float, timeout: float) -> bool:
         """Tell whether it is worth asking the nodes again, after so many seconds."""
         limit = timeout if self.is_harmed else min(timeout, _SETTLING)
-        return waited < limit and any(problem.is_temporary for problem in self.problems)
+        if not any(problem.is_temporary for problem in self.problems):
+            limit = min(limit, _CONFIRMING) if self.is_harmed else 0
+        return waited < limit
 
     def lines(self) -> list[str]:
         """Return the problems, each with its remedy."""

@@ -120,7 +120,7 @@ def test_only_what_may_heal_is_waited_for_and_by_the_clock() -> None:
     starting, lasting = (judge(cluster(HOLDER, node(kind="", temporary=flag))) for flag in (True, False))
 
     assert [starting.may_heal(waited, 120) for waited in (0, 119, 120)] == [True, True, False]
-    assert not lasting.may_heal(0, 120)
+    assert [lasting.may_heal(waited, 120) for waited in (0, 5)] == [True, False]
     assert not judge(TOLERATED["standby"]).may_heal(0, 120)
     assert not judge(TOLERATED["a service is down"]).may_heal(20, 120)
 

@@ -85,6 +85,17 @@ def test_so_is_an_interface_without_ipv6(node: Node, tmp_path: Path, monkeypatch
     assert "failure ens5: IPv6 is disabled" in node.run("doctor")[1]
 
 
+@pytest.mark.parametrize(("state", "temporary"), [("deactivating", True), ("not-found", False)])
+def test_a_service_that_is_stopping_is_waited_for_and_a_missing_one_is_not(
+    node: Node, monkeypatch: pytest.MonkeyPatch, state: str, temporary: bool
+) -> None:
+    monkeypatch.setattr("cloudvip.doctor.states", lambda *_: {"nginx": state})
+
+    (reason,) = json.loads(node.run("status", "--json")[1])["reasons"]
+
+    assert reason["temporary"] is temporary
+
+
 def test_a_wrong_setting_and_its_repair_show_at_once(node: Node) -> None:
     assert answers(node) == {True}
     assert ready(node)

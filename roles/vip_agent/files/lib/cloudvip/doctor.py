@@ -174,6 +174,8 @@ def _services(node: Node) -> Iterator[Finding]:
                 yield ok(subject, state)
             elif claim:
                 yield warning(subject, f"{state}, although this node serves {name}", f"journalctl -u {unit}")
+            elif state in ("activating", "deactivating") or state.startswith("unknown"):
+                yield failure(subject, state, f"wait for it; systemctl status {unit}", temporary=True)
             else:
                 yield failure(subject, f"cannot run here: {state}", "install it, as on the other nodes")
 
