@@ -121,6 +121,14 @@ ports:
       pairs: [192.0.2.50]
       added: [192.0.2.50]
       removed: []
+notices:
+  description:
+    - A text for each subnet of the present addresses that has a distributed router (DVR). Such a router does not notice
+      when an address moves to another port.
+  returned: success
+  type: list
+  elements: str
+  sample: []
 """
 
 from collections.abc import Callable, Sequence
@@ -129,7 +137,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._cloud_errors import CloudError, PlanError, reported
 from ..module_utils._openstack import session
-from ..module_utils._openstack.address_pair import Change, Plan, Request, parse, plan
+from ..module_utils._openstack.address_pair import Change, Plan, Request, notices, parse, plan
 from ..module_utils._openstack.neutron import Neutron
 from ..module_utils._openstack.settle import settle
 
@@ -213,10 +221,12 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
             module.check_mode,
         )
         done = {key: {k: port[k] for k in ("added", "removed")} for key, port in first.results.items()}
+        routers = neutron.distributed_routers(port["network_id"] for port in last.results.values())
         module.exit_json(
             changed=bool(first.actions),
             diff={"before": first.before, "after": first.after},
             ports={key: {**port, **done.get(key, {})} for key, port in last.results.items()},
+            notices=notices(requests, routers),
         )
 
 

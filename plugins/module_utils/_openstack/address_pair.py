@@ -11,7 +11,7 @@ from ipaddress import ip_network
 from typing import Any, Literal
 
 from .._cloud_errors import PlanError
-from .port import NodePort, Pair, Port, canonical
+from .port import NodePort, Pair, Port, Subnet, canonical
 
 
 @dataclass(frozen=True)
@@ -111,6 +111,25 @@ def merge(port: Port, present: Iterable[str], absent: Iterable[str]) -> Change:
     removed = tuple(address for address in absent if address in there)
     kept = [pair for pair, address in own.items() if address not in removed]
     return Change(port, (*kept, *(Pair(address, port.mac_address) for address in added)), added, removed)
+
+
+def notices(requests: Iterable[Request], routers: Mapping[Subnet, str]) -> list[str]:
+    """Say which addresses only fail over within their subnet.
+
+    A distributed router gets a permanent neighbour entry for each pair (Neutron's bug 1774459). That is no reason to
+    refuse, because clients in the subnet do not use the router.
+
+    :param routers: the IDs of distributed routers, by their subnets
+    """
+    present = [request.address for request in requests if request.state == "present"]
+    return [
+        f"The subnet of {', '.join(addresses)} has the distributed router {router} (DVR). With ML2/OVS, such a router "
+        "ignores the announcement of a new holder: after a failover, clients in other subnets, and probably floating "
+        f"IPs, may not reach a VIP. Clients in {subnet.cidr} are not affected. If there are others, have the operator "
+        "give the subnet a router that is not distributed. See docs/assumptions.md#openstack"
+        for subnet, router in routers.items()
+        if (addresses := [address for address in present if address in subnet])
+    ]
 
 
 def result(port: Port) -> dict[str, Any]:

@@ -23,12 +23,9 @@ T = TypeVar("T")
 # No object ever has this revision. So Neutron checks a change for it, and never makes it.
 _NEVER = -1
 
-# The device owners of a router's ports: an ordinary one, a distributed one and a redundant one.
-_ROUTER_INTERFACES = [
-    "network:router_interface",
-    "network:router_interface_distributed",
-    "network:ha_router_replicated_interface",
-]
+# The device owners of a router's ports: a distributed one, an ordinary one and a redundant one.
+_DISTRIBUTED = "network:router_interface_distributed"
+_ROUTER_INTERFACES = [_DISTRIBUTED, "network:router_interface", "network:ha_router_replicated_interface"]
 
 
 class Neutron:
@@ -193,6 +190,13 @@ class Neutron:
         ports = self.ports(fixed_ips=f"subnet_id={subnet_id}", device_owner=_ROUTER_INTERFACES)
         routers = [self._router(router_id) for router_id in sorted({port.device_id for port in ports})]
         return [(router.external_gateway_info or {}).get("network_id") for router in routers if router]
+
+    def distributed_routers(self, network_ids: Iterable[str]) -> dict[Subnet, str]:
+        """Return the subnets of networks that have a visible port of a distributed router, with the router's ID."""
+        wanted = sorted(set(network_ids))
+        ports = self.ports(network_id=wanted, device_owner=_DISTRIBUTED) if wanted else []
+        routers = {subnet_id: port.device_id for port in ports for subnet_id in port.addresses.values()}
+        return {s: routers[s.id] for s in self.subnets(port.network_id for port in ports) if s.id in routers}
 
     def _router(self, router_id: str) -> Any:
         try:

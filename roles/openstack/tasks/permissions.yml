@@ -22,6 +22,11 @@
       failed_when: false
       register: __openstack_pairs_found
 
+    - name: Permissions | Warn of distributed routers
+      ansible.builtin.debug:
+        msg: "{{ __openstack_pairs_found.notices }}"
+      when: __openstack_pairs_found.notices | default([]) | length > 0
+
     - name: Permissions | Find the nodes that are not in the security group
       cloudvip.ha.openstack_security_group:
         name: "{{ openstack_security_group }}"

@@ -95,3 +95,8 @@
       - "{{ __openstack_floating_ips_planned }}"
       - "{{ __openstack_credential }}"
     __openstack_problems: "{{ __openstack_plans | map(attribute='problems', default=[]) | flatten | unique }}"
+
+- name: Preflight | Warn of distributed routers
+  ansible.builtin.debug:
+    msg: "{{ __openstack_pairs_planned.notices }}"
+  when: __openstack_pairs_planned.notices | length > 0

@@ -257,3 +257,20 @@ def test_the_info_module_returns_what_a_node_may_use(pairs: Pairs) -> None:
     answer = pairs.run(openstack_address_pair_info.main, ports=[pairs.node], **pairs.tenant.access())
 
     assert answer["ports"][pairs.port.id]["pairs"] == [VIP]
+
+
+@pytest.mark.parametrize("distributed", [True, False])
+def test_a_distributed_router_is_named_and_refuses_nothing(tenant: Tenant, run: Run, distributed: bool) -> None:
+    pairs = Pairs(tenant, run, tenant.network({"cidr": "172.16.0.0/24"}, {"cidr": "172.16.1.0/24"}))
+    admin = tenant.plane.connect("admin").network
+    router = admin.create_router(is_distributed=distributed, project_id=tenant.project_id)
+    (subnet,) = admin.subnets(network_id=pairs.network.id, cidr="172.16.0.0/24")
+    admin.add_interface_to_router(router, subnet=subnet.id)
+
+    notices = pairs(VIP, "172.16.1.100")["notices"]
+
+    assert sorted(pairs.addresses) == [VIP, "172.16.1.100"]
+    assert [text.partition(" (DVR)")[0] for text in notices] == [
+        f"The subnet of {VIP} has the distributed router {router.id}"
+    ] * distributed
+    assert pairs(state="absent")["notices"] == []

@@ -270,6 +270,18 @@ def test_an_address_of_an_instance_is_refused_before_anything_is_created(player:
     assert BLOG not in player.reserved()
 
 
+def test_a_run_and_doctor_warn_of_a_distributed_router(built: Player) -> None:
+    admin = built.plane.connect("admin").network
+    router = admin.create_router(is_distributed=True, project_id=built.me.current_project_id)
+    admin.add_interface_to_router(router, subnet=built.subnet.id)
+
+    played = built.play(vip("shop", SHOP), vip("blog", BLOG), tasks=("main", "permissions"))
+
+    assert (played.good, played.changes) == (True, 0), played.output
+    assert played.output.count("| Warn of distributed routers") == 2
+    assert f"has the distributed router {router.id}" in played.output
+
+
 def test_an_account_that_the_nodes_must_not_have_is_refused_before_anything_is_created(player: Player) -> None:
     played = player.play(vip("shop", SHOP), fencing="member")
 
