@@ -24,6 +24,7 @@ _PLACE: dict[str, tuple[str, type]] = {
     "vnicId": ("vnic_id", str),
     "lifetime": ("lifetime", str),
 }
+_MOST_TAGS = 10
 _RESERVATION = ("subnetId", "lifetime")
 """The attributes that an API without reserved private IPs does not know."""
 
@@ -154,6 +155,8 @@ def _given(call: Call, *names: str) -> dict[str, Any]:
     lifetime = typed(body, "lifetime", str)
     if lifetime is not None and lifetime not in get_args(Lifetime):
         raise invalid(f"The attribute lifetime must be one of {', '.join(get_args(Lifetime))}.")
+    if len(typed(body, "freeformTags", dict) or ()) > _MOST_TAGS:
+        raise invalid(f"A resource can have at most {_MOST_TAGS} free-form tags.")
     return body
 
 

@@ -15,7 +15,7 @@ from starlette.types import ASGIApp
 
 from lab.cloud.faults import FaultMiddleware, Faults
 from lab.cloud.http import CALLER, Events, caller_by_address
-from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
+from lab.cloud.names import COMPARTMENT_ID
 from lab.cloud.pki import Pki
 from lab.cloud.state import Cloud, Instance, Subnet
 from lab.topology import REALM_DOMAIN, REALM_KEY, REGION, REGION_KEY
@@ -34,7 +34,6 @@ def document(cloud: Cloud, pki: Pki, instance: Instance) -> dict[str, Any]:
             "ociAdName": domain.split(":")[1].lower(),
             "faultDomain": "FAULT-DOMAIN-1",
             "compartmentId": COMPARTMENT_ID,
-            "tenantId": TENANCY_ID,
             "displayName": instance.name,
             "hostname": instance.name,
             "id": instance.id,

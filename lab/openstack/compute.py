@@ -79,6 +79,7 @@ class Compute:
     def __init__(self, servers: Iterable[Server], power: Callable[[str, PowerAction], Awaitable[None]]) -> None:
         self._servers = {server.id: server for server in servers}
         self._states: dict[str, State] = {server.name: "RUNNING" for server in self._servers.values()}
+        self._statuses: dict[str, str] = {}
         self._power = power
         self.slow = SlowPower()
 
@@ -86,10 +87,18 @@ class Compute:
         """Hear what became of a machine."""
         self._states[name] = state
 
+    def set_status(self, name: str, status: str) -> None:
+        """Give a server a status in which Nova refuses both actions, such as PAUSED or SHELVED."""
+        self._statuses[name] = status
+
+    def _described(self, name: str) -> tuple[str, str, str | None]:
+        status = self._statuses.get(name)
+        return (status, status.lower(), None) if status else _STATES[self._states[name]]
+
     def show(self, caller: Caller, server_id: str) -> dict[str, Any]:
         """A server as Nova describes it. Raises RefusedError."""
         server = self._find(caller, server_id)
-        status, vm_state, task = _STATES[self._states[server.name]]
+        status, vm_state, task = self._described(server.name)
         return {
             "id": server.id,
             "name": server.name,
@@ -111,9 +120,8 @@ class Compute:
             text = f"Policy doesn't allow os_compute_api:servers:{short} to be performed."
             raise RefusedError(403, "forbidden", text)
         needed, next_state, action = _ACTIONS[name]
-        state = self._states[server.name]
-        if state != needed:
-            _, vm_state, task = _STATES[state]
+        if self._states[server.name] != needed or server.name in self._statuses:
+            _, vm_state, task = self._described(server.name)
             where = f"task_state {task}" if task else f"vm_state {vm_state}"
             text = f"Cannot '{short}' instance {server.id} while it is in {where}"
             raise RefusedError(409, "conflictingRequest", text)
@@ -150,8 +158,13 @@ def create_compute(
         except RefusedError as refusal:
             return refusal.response
 
+    def versions(request: Request) -> Response:
+        links = [{"rel": "self", "href": f"{str(request.base_url).rstrip('/')}{VERSION}/"}]
+        return JSONResponse({"versions": [{"id": VERSION[1:], "status": "CURRENT", "links": links}]})
+
     path = f"{VERSION}/servers/{{id}}"
-    app = Starlette(routes=[Route(path, server), Route(f"{path}/action", server, methods=["POST"])])
+    routes = [Route("/", versions), Route(path, server), Route(f"{path}/action", server, methods=["POST"])]
+    app = Starlette(routes=routes)
     return Events(FaultMiddleware(app, faults, _service_of), report, _service_of, caller_by_address(identify, USER))
 
 

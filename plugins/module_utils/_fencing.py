@@ -11,9 +11,12 @@ from typing import Any
 
 AGENT = "stonith:fence_cloudvip"
 # What the nodes need in OpenStack. Access rules know the methods and paths of calls, and not which server is meant.
+# To show a server, Nova asks Neutron for its ports and security groups with the caller's token.
 RULES = (
     {"service": "compute", "method": "GET", "path": "/**/servers/*"},
     {"service": "compute", "method": "POST", "path": "/**/servers/*/action"},
+    {"service": "network", "method": "GET", "path": "/**/ports"},
+    {"service": "network", "method": "GET", "path": "/**/security-groups"},
 )
 CREATE = (
     "To create it, run: openstack application credential create cloudvip-fencing --role member "

@@ -20,6 +20,10 @@ options:
     description: The IDs of the servers that the nodes are, by the names of the nodes.
     type: dict
     required: true
+  require_access_rules:
+    description: Whether to refuse a credential without access rules. Some clouds accept none that has any.
+    type: bool
+    default: true
 """
 
 EXAMPLES = r"""
@@ -74,12 +78,15 @@ from ..module_utils._retry import Patience
 def main() -> None:
     """Run the module."""
     module = AnsibleModule(
-        argument_spec=session.argument_spec(servers={"type": "dict", "required": True}), supports_check_mode=True
+        argument_spec=session.argument_spec(
+            servers={"type": "dict", "required": True}, require_access_rules={"type": "bool", "default": True}
+        ),
+        supports_check_mode=True,
     )
     with reported(module):
         try:
             credential = Credential(session.connection(module), Patience(module.params["timeout"]))
-            found = credential.read()
+            found = credential.read(module.params["require_access_rules"])
             credential.check(found["endpoint"], module.params["servers"])
             ca_file = found.pop("ca_file")
             found["ca"] = Path(ca_file).read_text(encoding="utf-8") if ca_file else ""

@@ -18,7 +18,7 @@ from .._notify import parse_hooks
 from .._problems import ModelError, Problems, check_placeholders
 from .._services import parse_services
 from .addresses import Network
-from .fencing import check_fencing, fencing
+from .fencing import check_fencing, check_tie_break, fencing
 from .ports import Port, bind, check_capacity, check_ipv6, is_unattached, read_ports
 from .quorum import check_quorum_device
 from .settings import Settings, check_elector, check_names, check_switches, read_settings
@@ -51,6 +51,7 @@ def build(raw: object, settings: Settings) -> dict[str, Any]:
     vips = parse_vips(raw, settings, problems)
     all_read = len(problems.messages) == before
     check_duplicates(vips, problems)
+    check_tie_break(settings, vips, problems)
     preferred = preferred_nodes(vips, settings.nodes, problems)
     checks = parse_checks(settings.checks, problems)
     hooks = parse_hooks(settings.notify, settings.cloud, problems)

@@ -6,17 +6,20 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from .._fencing import CREATE
 from .._problems import Problems
 from .settings import Settings
+from .vips import Vip
 
 # A defined tag, as policies name it. A quote would end the value in the statement.
 TAG = re.compile(r"([A-Za-z0-9_-]+)\.([A-Za-z0-9_-]+)=([^'\"{},]+)")
 # The clouds that can switch off a node.
 NAMES = {"oci": "Oracle Cloud", "openstack": "OpenStack"}
+# Oracle Cloud permits 10 free-form tags. One names the cluster, and one decides which node of a pair fences the other.
+_OWN_TAGS = 8
 
 
 def check_fencing(settings: Settings, problems: Problems) -> None:
@@ -48,6 +51,18 @@ def check_fencing(settings: Settings, problems: Problems) -> None:
                     f"cloudvip_fencing = 'openstack': expected {node} to know which server it is, from the metadata "
                     "service, a config drive or its firmware"
                 )
+
+
+def check_tie_break(settings: Settings, vips: Sequence[Vip], problems: Problems) -> None:
+    """Report a pair in Oracle Cloud that has no VIP with room for the tag that decides which node fences."""
+    present = [vip for vip in vips if vip.state == "present"]
+    is_needed = settings.fencing == "oci" and len(settings.nodes) == 2 and not settings.quorum_device
+    if is_needed and present and all(len(vip.tags) > _OWN_TAGS for vip in present):
+        problems.say(
+            f"cloudvip_fencing = 'oci': expected a VIP with at most {_OWN_TAGS} tags, as two nodes use a tag of a VIP "
+            f"to decide which one fences the other, and the cloud permits 10. {present[0].name} has "
+            f"{len(present[0].tags)}: remove some, in the inventory and in the cloud"
+        )
 
 
 def fencing(settings: Settings) -> dict[str, Any]:

@@ -31,11 +31,14 @@ VARIABLES = (
     *("oci_auth_type", "oci_ca_bundle", "oci_cli", "oci_config_file", "oci_config_profile", "oci_domain"),
     *("oci_endpoint", "oci_identity_endpoint", "oci_metadata_url", "oci_region", "oci_security", "oci_timeout"),
     *("oci_whole_verbs", "openstack_cloud", "openstack_config_file", "openstack_metadata_url", "openstack_region"),
-    *("openstack_security", "virtual_router_ids", "metrics", "metrics_directory"),
+    *("openstack_access_rules", "openstack_security", "virtual_router_ids", "metrics", "metrics_directory"),
 )
 
 # Those of them that are on or off.
-SWITCHES = ("metrics", "oci_cli", "oci_security", "oci_whole_verbs", "openstack_security", "secure_logging")
+SWITCHES = (
+    *("metrics", "oci_cli", "oci_security", "oci_whole_verbs", "openstack_access_rules", "openstack_security"),
+    "secure_logging",
+)
 
 MIN_NODES = 2
 MAX_NODES = 16

@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Mapping
 from functools import partial
 from typing import Any, TypeVar
+from urllib.parse import urlsplit
 
 from .._cloud_errors import CloudError, PlanError
 from .._fencing import CREATE
@@ -17,6 +19,10 @@ from .errors import classify
 T = TypeVar("T")
 
 _EXPECTED = "expected an application credential that may only read servers and switch them off and on"
+_WITHOUT_RULES = (
+    "If the cloud accepts no access rules, use a credential without any, in a project that has only this cluster, and "
+    "set cloudvip_openstack_access_rules: false"
+)
 
 
 class Credential:
@@ -41,8 +47,8 @@ class Credential:
 
         return self._patience.call(once, lambda error: error.kind == "retryable")
 
-    def read(self) -> dict[str, Any]:
-        """Return what a node needs to know of it. Refuse one that may do more than switch servers off and on."""
+    def read(self, require_access_rules: bool) -> dict[str, Any]:
+        """Return what a node needs to know of it. Refuse a password, and if told so a credential without limits."""
         region, session = self._connection.config, self._connection.session
         access = self._call("Authentication", lambda: session.auth.get_access(session))
         auth = region.config["auth"]
@@ -50,11 +56,9 @@ class Credential:
             raise PlanError(
                 [f"it is no application credential, and the nodes would get a password: {_EXPECTED}. {CREATE}"]
             )
-        if not access.application_credential_access_rules:
-            text = (
-                f"the credential has no access rules, so the nodes may do all that its user may: {_EXPECTED}. {CREATE}"
-            )
-            raise PlanError([text])
+        if require_access_rules and not access.application_credential_access_rules:
+            text = "the credential has no access rules, so the nodes may do all that its user may"
+            raise PlanError([f"{text}: {_EXPECTED}. {CREATE}. {_WITHOUT_RULES}"])
         verify, _ = region.get_requests_verify_args()
         if not verify:
             raise PlanError(
@@ -66,11 +70,25 @@ class Credential:
         auth_url = str(auth["auth_url"]).rstrip("/")
         return {
             "auth_url": auth_url if auth_url.endswith("/v3") else f"{auth_url}/v3",
-            "endpoint": str(endpoint).rstrip("/"),
+            "endpoint": self._versioned(str(endpoint)).rstrip("/"),
             "id": access.application_credential_id,
             "secret": auth["application_credential_secret"],
             "ca_file": verify if isinstance(verify, str) else None,
         }
+
+    def _versioned(self, endpoint: str) -> str:
+        """Return the URL of Nova's API v2. The catalogue may only have the one at which Nova lists its versions."""
+        # Only a call of the SDK can fail, so it is there.
+        from keystoneauth1.discover import Discover
+        from keystoneauth1.exceptions import ClientException
+
+        if re.search(r"/v\d[\d.]*(/|$)", urlsplit(endpoint).path):
+            return endpoint
+        try:
+            return str(Discover(self._connection.session, endpoint).url_for("2") or endpoint)
+        except ClientException:
+            # A proxy may serve the API itself there. `check` finds out.
+            return endpoint
 
     def check(self, endpoint: str, servers: Mapping[str, str]) -> None:
         """Refuse a credential that cannot read all of these servers."""
@@ -82,12 +100,16 @@ class Credential:
             answer = self._connection.session.get(f"{endpoint}/servers/{server_id}", raise_exc=False)
             raise_from_response(answer)
 
-        problems = []
+        problems, is_refused = [], False
         for name, server_id in servers.items():
             try:
                 self._call("Show server", partial(show, server_id))
             except CloudError as error:
                 cause = f"it is not in the credential's project, or does not exist any more. {error}"
                 problems.append(f"{name}: {cause if error.status == 404 else error}")
+                is_refused |= error.status == 401
+        if is_refused:
+            problems.append(f"Nova asks Neutron with the same credential, so it needs rules for both. {CREATE}")
+            problems.append(_WITHOUT_RULES)
         if problems:
             raise PlanError(problems)

@@ -26,7 +26,8 @@ class CloudError(AnyCloudError):
         if self.status == 401:
             return (
                 "Keystone accepts the credentials, so it is probably the access rules of the application credential "
-                "that do not permit this call."
+                "that do not permit this call. A service without service_type in its [keystone_authtoken] refuses "
+                "every credential that has access rules; only the cloud's operator can set that."
             )
         if self.status == 403:
             return "The cloud's policy does not permit this to your role in the project; a reader may change nothing."

@@ -56,6 +56,7 @@ argument_specs:
         description:
           - A defined tag that the instances of all nodes have, as C(NAMESPACE.KEY=VALUE). The nodes may then stop only instances with this tag.
           - Without it, they may stop every instance in their compartment.
+          - Oracle's documentation says that a tag cannot limit this permission. A compartment for the cluster alone is the sure way.
         type: str
         default: ""
         version_added: "0.2.0"

@@ -18,6 +18,9 @@ openstack_region: "{{ cloudvip_openstack_region | default(none) }}"
 # The cloud of clouds.yaml with the credential that the nodes get to switch each other off. Needed only for that.
 openstack_fencing_cloud: "{{ cloudvip_fencing_cloud | default('') }}"
 
+# Whether that credential must have access rules. Some clouds accept none that has any.
+openstack_access_rules: "{{ cloudvip_openstack_access_rules | default(true) }}"
+
 # Keep this credential out of Ansible's output.
 openstack_secure_logging: "{{ cloudvip_secure_logging | default(true) }}"
 

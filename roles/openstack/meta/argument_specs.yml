@@ -53,6 +53,13 @@ argument_specs:
         type: str
         default: ""
         version_added: "0.2.0"
+      openstack_access_rules:
+        description:
+          - Whether that credential must have access rules.
+          - Set it to V(false) in a cloud that accepts none. The nodes may then do all that the credential's role may do in the project.
+        type: bool
+        default: true
+        version_added: "0.2.0"
       openstack_secure_logging:
         description: Keep this credential out of Ansible's output.
         type: bool

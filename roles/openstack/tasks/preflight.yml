@@ -68,6 +68,7 @@
   cloudvip.ha.openstack_credential_info:
     cloud: "{{ openstack_fencing_cloud }}"
     servers: "{{ openstack_model.instances }}"
+    require_access_rules: "{{ openstack_access_rules | bool }}"
   no_log: "{{ openstack_secure_logging | bool }}"
   register: __openstack_credential
   failed_when: __openstack_credential.msg is defined and __openstack_credential.problems is undefined

@@ -793,3 +793,23 @@ def test_every_documented_variable_is_known() -> None:
     reference = (ROOT / "docs/reference.md").read_text(encoding="utf-8")
 
     assert sorted(VARIABLES) == re.findall(r"^\| `cloudvip_(\w+)` ", reference, re.MULTILINE)
+
+
+@pytest.mark.parametrize(
+    ("counts", "inputs", "refused"),
+    [
+        ((9, 9), {}, True),
+        ((9, 8), {}, False),
+        ((9, 9), {"fencing": "none"}, False),
+        ((9, 9), {"nodes": NODES}, False),
+        ((9, 9), {"quorum_device": "qd1"}, False),
+    ],
+)
+def test_a_pair_with_fencing_needs_a_vip_with_room_for_a_tag(
+    counts: tuple[int, int], inputs: dict[str, Any], refused: bool
+) -> None:
+    vips = [{**v, "tags": {f"t{n}": "x" for n in range(count)}} for v, count in zip((POD1, POD2), counts, strict=True)]
+
+    found = problems(*vips, **{"fencing": "oci", "nodes": NODES[:2], **inputs})
+
+    assert ["expected a VIP with at most 8 tags" in text for text in found] == [True] * refused

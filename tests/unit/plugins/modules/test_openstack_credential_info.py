@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 from collections.abc import Callable
 from pathlib import Path
@@ -10,9 +11,12 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.cloudvip.ha.plugins.module_utils._fencing import RULES
 from ansible_collections.cloudvip.ha.plugins.modules.openstack_credential_info import main
 
+from lab.openstack import clouds
 from tests.unit.hypervisor import SERVERS, Hypervisor
+from tests.unit.interpreter import ROOT
 from tests.unit.plugins.modules.conftest import Run
 
 Read = Callable[..., dict[str, Any]]
@@ -79,3 +83,41 @@ def test_it_knows_keystone_by_the_url_of_its_version(read: Read, hypervisor: Hyp
     found = read("power", config_file=str(tmp_path / "clouds.yaml"))["credential"]
 
     assert found["auth_url"] == hypervisor.credential("power")["auth_url"]
+
+
+def test_a_credential_without_access_rules_is_accepted_if_a_person_says_so(read: Read) -> None:
+    assert "cloudvip_openstack_access_rules: false" in read("member")["problems"][0]
+    assert read("member", require_access_rules=False)["credential"]["secret"] == "member"
+    assert "no application credential" in read("admin", require_access_rules=False)["problems"][0]
+
+
+def test_a_refusal_by_nova_names_the_setting_that_access_rules_need(read: Read) -> None:
+    assert "service_type" in read("limited")["problems"][0]
+
+
+def test_the_rules_of_the_manual_let_nova_ask_neutron_about_a_server(hypervisor: Hypervisor) -> None:
+    written = (ROOT / "docs/fencing.md").read_text().partition("--access-rules '")[2].partition("'")[0]
+    assert json.loads(written) == list(RULES)
+    known = yaml.safe_load(hypervisor.plane.clouds.read_text())["clouds"]["member"]
+    auth_url = known["auth"]["auth_url"]
+    user = clouds.connect(clouds.password(auth_url.removesuffix("/v3"), "member", "member", clouds.PROJECT))
+    made = user.identity.create_application_credential(user.current_user_id, name="manual", access_rules=list(RULES))
+    auth = {"auth_url": auth_url, "application_credential_id": made.id, "application_credential_secret": made.secret}
+    session, neutron = clouds.connect({**known, "auth": auth}).session, user.endpoint_for("network")
+
+    def status(method: str, path: str) -> int:
+        return session.request(f"{neutron}/v2.0/{path}", method, raise_exc=False).status_code
+
+    # A new Neutron cannot list ports before it has read something else from its database.
+    assert [status("GET", "security-groups?id=x"), status("GET", "ports?device_id=x")] == [200, 200]
+    assert status("POST", "ports") == 401
+
+
+def test_the_version_of_nova_is_discovered_if_its_url_has_none(
+    read: Read, hypervisor: Hypervisor, tmp_path: Path
+) -> None:
+    known = yaml.safe_load(hypervisor.plane.clouds.read_text())["clouds"]["power"]
+    entry = {**known, "compute_endpoint_override": hypervisor.url.removesuffix("/v2.1")}
+    (tmp_path / "clouds.yaml").write_text(yaml.safe_dump({"clouds": {"power": entry}}))
+
+    assert read("power", config_file=str(tmp_path / "clouds.yaml"))["credential"]["endpoint"] == hypervisor.url

@@ -23,10 +23,10 @@ from cloudvip.process import ProcessError
 from cloudvip.transport import Endpoint, Response
 
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
-from lab.cloud.state import NullEffects
+from lab.cloud.state import PRIVATE_IP, NullEffects
 from lab.cloud.testing import Running
 from lab.topology import ocid
-from tests.unit.roles.vip_agent.emulated import SUBNETS, Node, allow, holders
+from tests.unit.roles.vip_agent.emulated import SUBNETS, Node, allow, holders, private_ip
 from tests.unit.roles.vip_agent.fakes import FakeClock
 
 VICTIM = ocid("instance", "vr2")
@@ -428,3 +428,89 @@ def test_doctor_tries_the_permission_to_stop_a_node(lab: Running, tmp_path: Path
 
     assert [(f.level, f.permissions) for f in found] == [(Level.FAILURE, ("INSTANCE_POWER_ACTIONS",))] * 2
     assert agent.clock.actions == []
+
+
+def test_a_node_that_is_being_stopped_gently_is_sent_one_hard_stop(agent: Agent) -> None:
+    agent.lab.call(agent.lab.cloud.set_instance_state, "vr2", "STOPPING")
+    agent.clock.after(20, "vr2", "STOPPED")
+
+    assert agent.run("off") == (0, "", "")
+
+    assert agent.node.calls("POST", VICTIM) == 1
+
+
+def test_a_node_that_is_being_stopped_itself_sends_no_hard_stop(agent: Agent) -> None:
+    for name in ("vr1", "vr2"):
+        agent.lab.call(agent.lab.cloud.set_instance_state, name, "STOPPING")
+    agent.clock.after(5, "vr2", "STOPPED")
+
+    assert agent.run("off")[0] == 0
+
+    assert agent.node.calls("POST", VICTIM) == 0
+
+
+def vip_ids(agent: Agent) -> list[str]:
+    """In the order in which the nodes try them for the tie-break."""
+    return sorted(private_ip(agent.lab, vip).id for vip in agent.node.vips)
+
+
+def fill_with_tags(agent: Agent, *ids: str) -> None:
+    for private_ip_id in ids:
+        tags = {f"tag{number}": "x" for number in range(10)}
+        agent.lab.do(agent.lab.cloud.update_address(PRIVATE_IP, private_ip_id, {"freeform_tags": tags}))
+
+
+@pytest.mark.parametrize("first_is", ["full of tags", "deleted"])
+def test_the_tie_break_uses_the_first_vip_that_can_take_its_tag(agent: Agent, first_is: str) -> None:
+    first, second = vip_ids(agent)
+    if first_is == "deleted":
+        agent.lab.fault(effect="status", status=404, path=first)
+    else:
+        fill_with_tags(agent, first)
+
+    assert agent.run("off") == (0, "", "")
+
+    # It takes the turn, and gives it back.
+    assert agent.node.calls("PUT", second) == 2
+
+
+@pytest.mark.parametrize("all_are", ["full of tags", "deleted"])
+def test_a_node_that_fences_without_the_tie_break_says_so(agent: Agent, all_are: str) -> None:
+    if all_are == "deleted":
+        agent.lab.fault(effect="status", status=404, path="privateIps/")
+    else:
+        fill_with_tags(agent, *vip_ids(agent))
+
+    assert agent.run("off") == (0, "", "")
+
+    assert sum("both nodes may switch each other off" in line for line in agent.node.log.lines) == 1
+
+
+def test_doctor_says_that_no_vip_has_room_for_the_tie_break(agent: Agent) -> None:
+    def warned() -> list[str]:
+        return [f.text for f in doctor(agent.node.mover) if f.level is Level.WARNING and f.subject == "fencing"]
+
+    first, second = vip_ids(agent)
+    fill_with_tags(agent, first)
+    assert warned() == []
+
+    fill_with_tags(agent, second)
+
+    (text,) = warned()
+    assert "has 10 free-form tags" in text
+
+
+def test_an_instance_without_our_cluster_finds_its_tenancy_in_its_certificate(agent: Agent) -> None:
+    agent.file.unlink()
+
+    agent.connect()
+
+    assert agent.node.state.read("instance")["tenancy_id"] == TENANCY_ID
+
+
+def test_a_refused_stop_names_the_doubt_about_tags(lab: Running, tmp_path: Path) -> None:
+    permit(lab, "INSTANCE_READ")
+
+    found = next(f for f in doctor(Agent(lab, tmp_path).node.mover) if f.operation == "InstanceAction")
+
+    assert "Oracle lists INSTANCE_POWER_ACTIONS among the permissions that a tag cannot limit" in found.text

@@ -105,6 +105,7 @@ def test_a_server_that_never_stops_is_not_off(agent: Agent) -> None:
 
     assert code == 1
     assert "not known to be off: it is powering-off" in errors
+    assert "its hypervisor may be down" in errors
     # The cluster's own limit is 180 s.
     assert agent.clock.monotonic() <= 150
 
@@ -162,6 +163,7 @@ def test_a_credential_that_may_do_something_else_is_named_as_the_cause(hyperviso
 
     assert code == 1
     assert "its access rules do not permit this call" in errors
+    assert "service_type" in errors
 
 
 def test_a_credential_that_was_deleted_is_named_as_the_cause(hypervisor: Hypervisor, tmp_path: Path) -> None:
@@ -203,3 +205,39 @@ def test_doctor_says_why_nobody_could_be_fenced(agent: Agent, status: int, messa
     assert [finding.level for finding in found] == [Level.FAILURE] * 2
     assert said in found[0].text
     assert not found[0].temporary
+
+
+@pytest.mark.parametrize("status", ["SHELVED", "SHELVED_OFFLOADED"])
+def test_a_shelved_server_is_off(agent: Agent, status: str) -> None:
+    agent.hypervisor.compute.set_status("n2", status)
+
+    assert agent.run("reboot") == (0, "")
+
+    assert agent.clock.monotonic() < 5
+
+
+@pytest.mark.parametrize(
+    ("status", "command"),
+    [("PAUSED", "unpause"), ("SUSPENDED", "resume"), ("RESCUE", "unrescue"), ("VERIFY_RESIZE", "resize confirm")],
+)
+def test_a_server_that_nova_cannot_stop_is_named_at_once_with_the_command(
+    agent: Agent, status: str, command: str
+) -> None:
+    agent.hypervisor.compute.set_status("n2", status)
+
+    code, errors = agent.run("off")
+
+    assert (code, agent.clock.monotonic() < 5) == (1, True)
+    assert f"openstack server {command} {SERVERS['n2']}" in errors
+    found = findings(agent)[-1]
+    assert found.level is Level.WARNING
+    assert f"openstack server {command} {SERVERS['n2']}" in found.remedy
+
+
+def test_doctor_says_that_a_server_stays_on_while_its_hypervisor_is_down(agent: Agent) -> None:
+    agent.hypervisor.set_state("n2", "STOPPING")
+
+    found = findings(agent)[-1]
+
+    assert found.level is Level.WARNING
+    assert "its hypervisor may be down" in found.remedy

@@ -28,7 +28,10 @@ def look(instances: Instances, nodes: Dict[str, str], deadline: Deadline) -> Ite
             wait = failure(subject, text, "the cluster would try again", temporary=True)
             yield instances.refused(subject, error) or wait
             continue
-        if state in instances.off.done:
+        advice = instances.advice(instance_id, state)
+        if advice:
+            yield warning(subject, f"{instance_id} is {state}, and cannot be fenced while it stays so", advice)
+        elif state in instances.off.done:
             yield warning(subject, f"{instance_id} is {state}", f"start it, or if it was replaced, {PLAYBOOK}")
         else:
             yield ok(subject, f"allowed; {instance_id} is {state}")

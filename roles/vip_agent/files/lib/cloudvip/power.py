@@ -2,6 +2,7 @@
 """The power of instances, whichever the cloud: switched off and proved to be off, or switched on."""
 
 import abc
+import contextlib
 from typing import TYPE_CHECKING, Callable, NamedTuple, Optional, Tuple
 
 from cloudvip.clock import Clock, Deadline
@@ -19,13 +20,15 @@ class Goal(NamedTuple):
     """A power action, the states that prove that it is done, and those in which to wait for it.
 
     In all other states the action is sent, again and again: a refused one may be accepted later. lost: the states from
-    which there is no way to the goal.
+    which there is no way to the goal. gentle: states under way that may belong to a slower action of somebody else, in
+    which the action is sent once.
     """
 
     action: str
     done: Tuple[str, ...]
     under_way: Tuple[str, ...]
     lost: Tuple[str, ...] = ()
+    gentle: Tuple[str, ...] = ()
 
 
 class Instances(abc.ABC):
@@ -58,6 +61,10 @@ class Instances(abc.ABC):
     def refused(self, subject: str, error: CloudError) -> "Optional[Finding]":
         """What to do about an error of these methods; None if the cloud has only not answered."""
 
+    @abc.abstractmethod
+    def advice(self, instance_id: str, state: str) -> str:
+        """What a person can do about an instance that stays in this state when it should stop; empty for most."""
+
     def reach(
         self,
         instance_id: str,
@@ -75,7 +82,7 @@ class Instances(abc.ABC):
         does not find the instance proves nothing: it may be running.
         """
         problem = CloudError(ErrorKind.RETRYABLE, "no time left")
-        pause = _PAUSE
+        pause, is_sent = _PAUSE, False
         while deadline.remaining() > 0:
             try:
                 found = self.state(instance_id, deadline)
@@ -84,11 +91,19 @@ class Instances(abc.ABC):
                     refusal = may_act()
                     if refusal:
                         raise CloudError(ErrorKind.FATAL, refusal)
-                    found = self.act(instance_id, goal.action, deadline, may_send)
+                    found, is_sent = self.act(instance_id, goal.action, deadline, may_send), True
+                elif found in goal.gentle and not is_sent:
+                    is_sent = True
+                    # If the cloud refuses, the action that is under way still leads to the goal.
+                    with contextlib.suppress(CloudError):
+                        if not may_act():
+                            self.act(instance_id, goal.action, deadline, may_send)
                 tell(found)
                 if is_done:
                     return
-                problem = CloudError(ErrorKind.FATAL if found in goal.lost else ErrorKind.RETRYABLE, f"it is {found}")
+                advice = self.advice(instance_id, found) if goal is self.off else ""
+                kind = ErrorKind.FATAL if found in goal.lost else ErrorKind.RETRYABLE
+                problem = CloudError(kind, f"it is {found}{advice and '; ' + advice}")
                 pause = _PAUSE
             except CloudError as error:
                 problem = error

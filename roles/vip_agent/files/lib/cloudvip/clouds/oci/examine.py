@@ -97,10 +97,12 @@ def examine(client: Oci, node: Node) -> Iterator[Finding]:
         yield from _allowed(client, vip, node.held[vip.address], deadline)
     if client.instances:
         # Imported here: few clusters have fencing.
+        from cloudvip.clouds.oci import turn
         from cloudvip.clouds.oci.power import OciInstances
         from cloudvip.doctor_fencing import look
 
         yield from look(OciInstances(client), client.instances, deadline)
+        yield from turn.look(client, node.vips, deadline)
     yield _clock(client.skew)
     # A server may forward for its containers, which the cloud does not see.
     if node.config.router and sysctl("ip_forward") == "1":

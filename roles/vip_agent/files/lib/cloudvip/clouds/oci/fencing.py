@@ -2,9 +2,10 @@
 """What the fence agent does in Oracle Cloud, as one of a cluster's nodes or on an instance that has only the agent."""
 
 import json
+import ssl
 from typing import Any, Dict, Optional
 
-from cloudvip.clouds.oci import Oci, ids
+from cloudvip.clouds.oci import Oci
 from cloudvip.clouds.oci.metadata import Metadata
 from cloudvip.clouds.oci.power import OciInstances, names
 from cloudvip.clouds.oci.turn import OciTurn
@@ -17,6 +18,8 @@ METADATA_URL = "http://169.254.169.254/opc/v2"
 _CLAIM_SECONDS = 10.0
 # Where an instance without a configuration remembers what the metadata service has said of it.
 _FILE = "instance"
+# What precedes the tenancy in the subject of an instance's certificate.
+_TENANT = b"opc-tenant:"
 
 
 class OciFencing(Fencing):
@@ -37,7 +40,7 @@ class OciFencing(Fencing):
         vips = [vip for group in groups for vip in group.vips]
         if len(self._client.instances) != 2 or not vips:
             return None
-        return OciTurn(self._client, min(vips, key=lambda vip: ids(vip).private_ip_id))
+        return OciTurn(self._client, vips, lambda text: self.mover.log.warning(f"fencing: {text}"))
 
     def regain(self, instance_id: str, state: str) -> None:
         """Claim again what it has claimed."""
@@ -77,12 +80,13 @@ class OciFencing(Fencing):
 
     def _ask(self, mover: Mover) -> Reader:
         """What the metadata service says of this instance, as the settings of a node."""
+        service = Metadata(self._metadata_url)
         try:
-            instance: Any = json.loads(Metadata(self._metadata_url).get("instance/"))
+            instance: Any = json.loads(service.get("instance/"))
             region = instance["regionInfo"]
             where = "{}.{}".format(region["regionIdentifier"], region["realmDomainComponent"])
             settings = {
-                "tenancy_id": instance["tenantId"],
+                "tenancy_id": instance.get("tenantId") or _tenancy(service.get("identity/cert.pem")),
                 "compartment_id": instance["compartmentId"],
                 "instance_id": instance["id"],
                 "endpoint": f"https://iaas.{where}",
@@ -94,3 +98,11 @@ class OciFencing(Fencing):
             raise CloudError(ErrorKind.RETRYABLE, text) from error
         mover.state.write(_FILE, settings)
         return Reader(settings, _FILE)
+
+
+def _tenancy(certificate: str) -> str:
+    """The tenancy that an instance's certificate (PEM) names. Raises ValueError."""
+    der = ssl.PEM_cert_to_DER_cert(certificate.strip())
+    start = der.index(_TENANT)
+    # The standard library has no X.509 parser. In DER, the byte before a text is its length.
+    return der[start + len(_TENANT) : start + der[start - 1]].decode("ascii")

@@ -11,9 +11,15 @@ from cloudvip.power import Goal, Instances
 if TYPE_CHECKING:
     from cloudvip.findings import Finding
 
-# The API says STOPPING as soon as it has accepted the action, while the instance still runs.
-OFF = Goal("STOP", ("STOPPED", "TERMINATED"), ("STOPPING", "TERMINATING"))
+# The API says STOPPING as soon as it has accepted the action, while the instance still runs. After a SOFTSTOP or a
+# SOFTRESET, it waits in that state for up to 15 minutes.
+OFF = Goal("STOP", ("STOPPED", "TERMINATED"), ("STOPPING", "TERMINATING"), gentle=("STOPPING",))
 ON = Goal("START", ("RUNNING",), ("STARTING", "PROVISIONING", "STOPPING"), ("TERMINATING", "TERMINATED"))
+_TAG_DOUBT = (
+    "if cloudvip_fencing_tag is set, the instance needs that tag. If it has the tag, remove cloudvip_fencing_tag and "
+    "give the cluster a compartment of its own: Oracle lists INSTANCE_POWER_ACTIONS among the permissions that a tag "
+    "cannot limit (docs.oracle.com/en-us/iaas/Content/Tagging/Tasks/managingaccesswithtags.htm)"
+)
 
 
 class OciInstances(Instances):
@@ -40,8 +46,12 @@ class OciInstances(Instances):
             self._client.call("InstanceAction", "POST", path, deadline, if_match="none")
         except CloudError as error:
             if error.kind is ErrorKind.PERMISSION:
-                text = f"{error}; if cloudvip_fencing_tag is set, the instance needs that tag"
-                raise CloudError(error.kind, text) from error
+                raise CloudError(error.kind, f"{error}; {_TAG_DOUBT}") from error
+
+    def advice(self, instance_id: str, state: str) -> str:
+        """None: every state ends by itself."""
+        del instance_id, state
+        return ""
 
     def refused(self, subject: str, error: CloudError) -> "Optional[Finding]":
         """What the policy lacks."""

@@ -9,7 +9,7 @@ of the object that it has seen.
 import contextlib
 import math
 import os
-from typing import Dict, Tuple
+from typing import TYPE_CHECKING, Callable, Dict, Iterable, Iterator, NamedTuple, Optional, Sequence
 
 from cloudvip.clock import Deadline
 from cloudvip.clouds.oci import Oci, ids, kind_of, quote
@@ -17,47 +17,83 @@ from cloudvip.errors import CloudError, ErrorKind
 from cloudvip.fencing import Turn
 from cloudvip.model import Vip
 
+if TYPE_CHECKING:
+    from cloudvip.findings import Finding
+
 TAG = "cloudvip-fencing"
+# Oracle's limit for the free-form tags of a resource.
+_MOST_TAGS = 10
 # Seconds within which a node has to use its turn, and after which the other one may take it away. What is sent in the
 # last moment may be under way for eight more. Each node counts by its own clock, because the two may differ.
 _USE = 8.0
 _RESPECT = 20.0
 
 
-class OciTurn(Turn):
-    """vip: the same for both."""
+class _Tagged(NamedTuple):
+    """A VIP with the free-form tags of its object, and the version of the object."""
 
-    def __init__(self, client: Oci, vip: Vip) -> None:
+    vip: Vip
+    tags: Dict[str, str]
+    etag: str
+
+
+class OciTurn(Turn):
+    """Both nodes use the same VIP: the first by its OCID that exists and has room for the tag.
+
+    warn: gets the reason if there is no such VIP.
+    """
+
+    def __init__(self, client: Oci, vips: Iterable[Vip], warn: Callable[[str], None]) -> None:
         self._client = client
-        self._kind = kind_of(vip).name
-        self._path = f"{kind_of(vip).path}/{quote(ids(vip).private_ip_id)}"
+        self._vips = sorted(vips, key=lambda vip: ids(vip).private_ip_id)
+        self._warn = warn
         own = client.settings.instance_id
         self._node = next((name for name, instance_id in client.instances.items() if instance_id == own), own)
+        self._taken: Optional[Vip] = None
         self._seen = ("", 0.0)
         self._end = 0.0
 
     def take(self, deadline: Deadline) -> None:
         """By writing this node's name."""
-        try:
-            self._take(deadline)
-        except CloudError as error:
-            if error.kind is not ErrorKind.PERMISSION:
-                raise
-            # Somebody has deleted the VIP. That must not keep a silent node running.
+        obstacle = self._use_first(lambda found: self._take(found, deadline), deadline)
+        if obstacle and self._end != math.inf:
+            self._warn(obstacle)
+            # A deleted or full VIP must not keep a silent node running.
             self._end = math.inf
 
-    def _take(self, deadline: Deadline) -> None:
+    def obstacle(self, deadline: Deadline) -> str:
+        """Why no VIP can take the tag, if so. Changes nothing. Raises CloudError."""
+        return self._use_first(lambda _: None, deadline)
+
+    def _use_first(self, use: Callable[[_Tagged], None], deadline: Deadline) -> str:
+        """Use the first VIP that can take the tag, or return why none can."""
+        reasons = []
+        for vip in self._vips:
+            try:
+                found = self._read(vip, deadline)
+                if len(found.tags.keys() - {TAG}) < _MOST_TAGS:
+                    use(found)
+                    return ""
+                reasons.append(f"{vip.address} has {_MOST_TAGS} free-form tags, and can have no more")
+            except CloudError as error:
+                if error.kind is not ErrorKind.PERMISSION:
+                    raise
+                reasons.append(f"{vip.address}: {error}")
+        return f"no VIP can take the tag {TAG}, so in a split both nodes may switch each other off: {reasons[0]}"
+
+    def _take(self, found: _Tagged, deadline: Deadline) -> None:
         clock = self._client.clock
-        tags, etag = self._read(deadline)
-        found = tags.get(TAG, "")
-        if found != self._seen[0]:
-            self._seen = (found, clock.monotonic())
-        owner = found.partition(" ")[0]
+        value = found.tags.get(TAG, "")
+        if value != self._seen[0]:
+            self._seen = (value, clock.monotonic())
+        owner = value.partition(" ")[0]
         if owner not in ("", self._node) and clock.monotonic() - self._seen[1] < _RESPECT:
             raise CloudError(ErrorKind.RETRYABLE, f"it is the turn of {owner}")
         end = clock.uptime() + _USE
         # The other node has to see that this is a new turn.
-        self._write({**tags, TAG: f"{self._node} {os.urandom(4).hex()}"}, etag, deadline)
+        found.tags[TAG] = f"{self._node} {os.urandom(4).hex()}"
+        self._taken = found.vip
+        self._write(found, deadline)
         self._end = end
 
     def over(self) -> str:
@@ -67,16 +103,35 @@ class OciTurn(Turn):
     def end(self, deadline: Deadline) -> None:
         """Let the next one, whoever that is, take its turn without waiting."""
         with contextlib.suppress(CloudError):
-            tags, etag = self._read(deadline)
-            if tags.pop(TAG, "").startswith(self._node + " "):
-                self._write(tags, etag, deadline)
+            found = self._read(self._taken or self._vips[0], deadline)
+            if found.tags.pop(TAG, "").startswith(self._node + " "):
+                self._write(found, deadline)
 
-    def _read(self, deadline: Deadline) -> Tuple[Dict[str, str], str]:
-        answer = self._client.send("Get" + self._kind, "GET", self._path, deadline)
+    def _read(self, vip: Vip, deadline: Deadline) -> _Tagged:
+        operation = "Get" + kind_of(vip).name
+        answer = self._client.send(operation, "GET", _path(vip), deadline)
         data = answer.json()
         if not isinstance(data, dict) or not answer.headers.get("etag"):
-            raise CloudError(ErrorKind.RETRYABLE, f"Get{self._kind}: the answer has no version")
-        return dict(data.get("freeformTags") or {}), answer.headers["etag"]
+            raise CloudError(ErrorKind.RETRYABLE, f"{operation}: the answer has no version")
+        return _Tagged(vip, dict(data.get("freeformTags") or {}), answer.headers["etag"])
 
-    def _write(self, tags: Dict[str, str], etag: str, deadline: Deadline) -> None:
-        self._client.call("Update" + self._kind, "PUT", self._path, deadline, {"freeformTags": tags}, etag)
+    def _write(self, found: _Tagged, deadline: Deadline) -> None:
+        operation, body = "Update" + kind_of(found.vip).name, {"freeformTags": found.tags}
+        self._client.call(operation, "PUT", _path(found.vip), deadline, body, found.etag)
+
+
+def _path(vip: Vip) -> str:
+    return f"{kind_of(vip).path}/{quote(ids(vip).private_ip_id)}"
+
+
+def look(client: Oci, vips: Sequence[Vip], deadline: Deadline) -> "Iterator[Finding]":
+    """What `cloudvip doctor` says of the turn."""
+    from cloudvip.findings import warning
+
+    if len(client.instances) != 2 or not vips:
+        return
+    # Other findings say why the API does not answer.
+    with contextlib.suppress(CloudError):
+        obstacle = OciTurn(client, vips, lambda _: None).obstacle(deadline)
+        if obstacle:
+            yield warning("fencing", obstacle, "the nodes need one VIP that they may update, with at most 9 other tags")

@@ -23,9 +23,16 @@ if TYPE_CHECKING:
 FILE = "/etc/cloudvip/fencing.json"
 # Seconds for one call, and for all that `cloudvip doctor` asks.
 _TIMEOUT, _LOOK = 5.0, 30.0
+# Nova refuses to stop a server with one of these statuses, until a person runs this command of `openstack server`.
+_UNSTOPPABLE = {"PAUSED": "unpause", "SUSPENDED": "resume", "RESCUE": "unrescue", "VERIFY_RESIZE": "resize confirm"}
 # A server that was deleted is usually not found, which proves nothing.
-_OFF = Goal("os-stop", ("SHUTOFF", "DELETED"), ("powering-off",))
-_ON = Goal("os-start", ("ACTIVE",), ("powering-on", "powering-off"), ("DELETED",))
+_GONE = ("DELETED", "SHELVED", "SHELVED_OFFLOADED")
+_OFF = Goal("os-stop", ("SHUTOFF", *_GONE), ("powering-off",), tuple(_UNSTOPPABLE))
+_ON = Goal("os-start", ("ACTIVE",), ("powering-on", "powering-off"), _GONE)
+_RULES = (
+    "Keystone accepts the credential, and Nova does not: its access rules do not permit this call, or Nova or Neutron "
+    "has no service_type in [keystone_authtoken] and so refuses all access rules"
+)
 
 
 class Nova(Instances):
@@ -80,7 +87,22 @@ class Nova(Instances):
 
         if error.kind in (ErrorKind.RETRYABLE, ErrorKind.CONFLICT):
             return None
+        if _RULES in str(error):
+            remedy = (
+                "compare the rules with docs/fencing.md. If they are right, have the operator set service_type, or use "
+                "a credential without rules and set cloudvip_openstack_access_rules: false"
+            )
+            return failure(subject, str(error), remedy)
         return failure(subject, str(error), "create the credential again, as docs/fencing.md says; run the playbook")
+
+    def advice(self, server_id: str, state: str) -> str:
+        """For a status in which Nova stops no server, and for a task that only the server's hypervisor can end."""
+        confirm = "make sure that the server is off, and then: stonith_admin --confirm NODE"
+        if state in _UNSTOPPABLE:
+            return f"Nova only stops it after: openstack server {_UNSTOPPABLE[state]} {server_id}"
+        if state == "powering-off":
+            return f"if that lasts for minutes, its hypervisor may be down: have the operator evacuate it, or {confirm}"
+        return ""
 
     def _send(
         self,
@@ -102,8 +124,7 @@ class Nova(Instances):
             if response.status != 401 or is_new:
                 break
         if response.status == 401:
-            text = "Keystone accepts the credential, and Nova does not: its access rules do not permit this call"
-            raise CloudError(ErrorKind.AUTH, f"{what}: {text}")
+            raise CloudError(ErrorKind.AUTH, f"{what}: {_RULES}")
         self.asked, self.answered = asked, _seconds(response)
         return _checked(response, what)
 
