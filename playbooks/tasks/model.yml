@@ -38,3 +38,8 @@
     apply:
       become: true
   when: (cloudvip_model.checks | default([]) or cloudvip_model.services | default([]) | selectattr('check', 'defined') | list) is truthy
+
+# Last, because it changes the cloud. Until here, the model predicts these interfaces.
+- name: Give new PODs their interfaces
+  ansible.builtin.include_tasks: pods.yml
+  when: cloudvip_pods | default([]) is truthy
