@@ -76,7 +76,7 @@ cloudvip_vips:
 
 # Who is told when VIPs have moved.
 # cloudvip_notify:
-#   - url: "https://hooks.example.com/x"     # gets JSON, which Slack and Teams show
+#   - url: "https://hooks.example.com/x"     # gets JSON, which Slack and Mattermost show
 #   - topic: ocid1.onstopic.oc1.iad.bbbb     # OCI Notifications: mail, PagerDuty and others
 #   - command: /usr/local/bin/after-move     # runs on the node, as the user cloudvip-notify
 #     "on": [moved, released, let_go, lost]  # by default [moved, lost]
