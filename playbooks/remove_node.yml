@@ -128,9 +128,12 @@
     pacemaker_leaving_node: "{{ cloudvip_removed_node }}"
 
 - name: Say the result
-  hosts: cloudvip_serving
+  hosts: cloudvip
   gather_facts: false
   tasks:
+    - name: Go on with the first node of each cluster
+      ansible.builtin.import_tasks: tasks/first_nodes.yml
+
     - name: Say what became of the node, and what is left to do
       ansible.builtin.debug:
         msg: >-

@@ -86,26 +86,27 @@
         tasks_from: verify
         rolespec_validate: false
 
-    - name: Note the clusters that serve their VIPs
-      ansible.builtin.import_tasks: tasks/serving.yml
-
 - name: Update public IPs and routes, and delete absent VIPs
-  hosts: cloudvip_serving
+  hosts: cloudvip
   gather_facts: false
   tasks:
+    - name: Go on with the first node of each cluster that serves its VIPs
+      ansible.builtin.import_tasks: tasks/first_nodes.yml
+
     - name: In the cloud
       ansible.builtin.import_tasks: tasks/references.yml
 
-- name: Say where the VIPs are
-  hosts: cloudvip_serving
+- name: Say where the VIPs are, and whether they would fail over
+  hosts: cloudvip
   gather_facts: false
   tasks:
-    - name: Show which node has which VIP
-      ansible.builtin.debug:
-        msg: "{{ ansible_play_hosts_all | cloudvip.ha.vip_holders(hostvars) }}"
-      run_once: true
-      # In check mode, no node has been asked.
-      when: not ansible_check_mode
+    - name: Go on with whole clusters
+      ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Say which nodes this run has left out
       ansible.builtin.import_tasks: tasks/left_out.yml
+
+    - name: Give the verdict
+      ansible.builtin.import_tasks: tasks/verdict.yml
+      vars:
+        verdict_expected: "{{ ansible_play_hosts_all }}"

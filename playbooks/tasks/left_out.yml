@@ -6,4 +6,6 @@
       run site.yml without cloudvip_absent_nodes: until then, {{ 'it' if left_out | length == 1 else 'they' }} would serve the VIPs as they were before.
   vars:
     left_out: "{{ cloudvip_nodes | reject('in', cloudvip_present_nodes) | list }}"
-  when: left_out | length > 0
+  when:
+    - inventory_hostname == cloudvip_present_nodes | first
+    - left_out | length > 0
