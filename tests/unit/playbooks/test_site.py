@@ -200,4 +200,8 @@ def test_a_tag_that_chooses_nothing_is_refused(tmp_path: Path, playbook: str, ta
 def test_new_pods_get_their_interfaces_after_all_refusals_of_the_first_play(tmp_path: Path) -> None:
     listed = play(tmp_path, ROOT / "playbooks/site.yml", inventory(tmp_path), "--list-tasks").output
 
-    assert "Give new PODs their interfaces" in listed.partition("play #2")[0].strip().splitlines()[-1]
+    before, step, after = listed.partition("play #2")[0].partition("Give new PODs their interfaces")
+
+    assert step
+    assert "Read the state of the cluster" in before
+    assert "Refuse" not in after
