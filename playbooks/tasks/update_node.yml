@@ -82,7 +82,7 @@
           changed_when: false
           until:
             - (update_back.stdout | default('{}', true) | from_json).would_take_over | default(false, true)
-            - (update_back.stdout | from_json).quorum_problem | default('') | length == 0
+            - update_engine != 'pacemaker' or (update_back.stdout | from_json).quorum_problem | default('') | length == 0
           retries: 30
           delay: 2
   rescue:
