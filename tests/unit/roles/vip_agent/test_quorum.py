@@ -3,8 +3,11 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
 import pytest
-from cloudvip.quorum import Votes, read
+from cloudvip.config import Reader
+from cloudvip.quorum import Votes, quorum, read
 
 SHOWN = """Quorum information
 ------------------
@@ -54,3 +57,11 @@ def test_what_the_next_loss_means(
 
 def test_without_votes_nothing_is_said() -> None:
     assert read("Cannot initialize QUORUM service\n", "qd1") == Votes()
+
+
+@pytest.mark.parametrize(("engine", "counts"), [("pacemaker", True), ("keepalived", False), ("external", False)])
+def test_the_votes_of_a_corosync_beside_another_engine_do_not_count(monkeypatch, engine, counts):
+    monkeypatch.setattr("cloudvip.quorum.run", lambda *_, **__: b"Total votes: 2\nQuorum: 2\n")
+    config = SimpleNamespace(file=Reader({"site": {"engine": engine}}, "config"))
+
+    assert bool(quorum(config).remedy) is counts

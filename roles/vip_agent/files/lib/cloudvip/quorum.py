@@ -30,11 +30,14 @@ class Votes(NamedTuple):
 
 def quorum(config: Config) -> Votes:
     """What corosync says of the votes."""
+    site = config.file.object("site").values() if "site" in config.file.names() else {}
+    # Beside another engine, a corosync is somebody else's, as on a Proxmox host.
+    if site.get("engine", "pacemaker") != "pacemaker":
+        return Votes()
     try:
         shown = run(["corosync-quorumtool", "-s"], timeout=_SECONDS).decode("utf-8", "replace")
     except ProcessError:
         return Votes()
-    site = config.file.object("site").values() if "site" in config.file.names() else {}
     return read(shown, site.get("quorum_device") or "")
 
 
