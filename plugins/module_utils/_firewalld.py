@@ -113,12 +113,13 @@ def _change(name: str, wanted: Sequence[str], now: Sequence[str]) -> List[List[s
     return [[f"--policy={name}", *options] for options in (added, removed) if options]
 
 
-def lost(running: str, permanent: str) -> List[str]:
-    """Return what a reload would close: settings of zones that are active now but not permanent."""
+def lost(running: str, permanent: str, ignored: Sequence[str] = ()) -> List[str]:
+    """Return what a reload would close: settings of zones or policies that are active now but not permanent."""
     kept = _zones(permanent)
     return [
         f"zone {zone}, {setting}: {value}"
         for zone, settings in _zones(running).items()
+        if zone not in ignored
         for setting, values in settings.items()
         for value in values
         if value not in kept.get(zone, {}).get(setting, [])

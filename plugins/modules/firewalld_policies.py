@@ -125,11 +125,11 @@ class Firewalld:
                 found.append(f"{count} rules that others, such as Docker or podman, have made with iptables")
         return found
 
-    def is_as_saved(self) -> bool:
-        """Tell whether a reload would change nothing but the policies that have no file any more."""
-        for question in (("--list-all-zones",), ("--list-all-policies",)):
-            running, saved = (self.run("firewall-cmd", *kind, *question) for kind in ((), ("--permanent",)))
-            if firewalld.lost(running, saved) or firewalld.lost(saved, running):
+    def is_as_saved(self, removed: List[str]) -> bool:
+        """Tell whether a reload would change nothing but the removed policies."""
+        for question in ("--list-all-zones", "--list-all-policies"):
+            running, saved = (self.run("firewall-cmd", *kind, question) for kind in ((), ("--permanent",)))
+            if firewalld.lost(running, saved, removed) or firewalld.lost(saved, running, removed):
                 return False
         direct = {self.run("firewall-cmd", *kind, "--direct", "--get-all-rules") for kind in ((), ("--permanent",))}
         return len(direct) == 1 and not self.lost()
@@ -179,7 +179,7 @@ def main() -> None:
     empty = [
         name for name, text in texts.items() if module.params["unload"] and not text and in_force[name] is not None
     ]
-    if empty and node.is_as_saved():
+    if empty and node.is_as_saved(empty):
         empty, commands = [], [*commands, ["--reload"]]
         if not module.check_mode:
             node.run("firewall-cmd", "--reload")

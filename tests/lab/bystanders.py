@@ -40,8 +40,11 @@ FILES = {
 # What the system writes by itself, and what the scripts and daemons of the installed packages write.
 _CHURN = re.compile(
     r"""/etc/(ld\.so\.cache|(passwd|group|g?shadow|sub[ug]id)-?|rc.\.d/.*|alternatives/.*|\.pwd\.lock)
-    |/etc/firewalld/.*\.old
-    |/var/lib/(apt|dpkg|dnf|rpm|ucf|systemd|dbus|sudo|polkit-1|pcsd|python|NetworkManager|sgml-base|xml-core)(/.*)?
+    |/etc/(firewalld/.*\.old|.*\.(dpkg-dist|rpmnew)|pacemaker/authkey|pam\.d/common-session)
+    |/(etc|usr/local/share)/(sgml|xml)(/.*)?
+    |/usr/share/polkit-1/.*
+    |/var/lib/(apt|dpkg|dnf|rpm|ucf|systemd|dbus|pam|sudo|polkit-1|pcsd|python|NetworkManager)(/.*)?
+    |/var/lib/(sgml-base|xml-core)(/.*)?
     |.*/(__pycache__|\.ansible|\.cache)(/.*)?""",
     re.VERBOSE,
 )

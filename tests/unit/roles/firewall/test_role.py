@@ -37,7 +37,11 @@ if arguments[0] == "call":
 if "--list-all-zones" in arguments:
     print("public (default)\\n  ports: 22/tcp", "" if "--permanent" in arguments else (home / "ports").read_text())
     sys.exit()
-if "--list-all-policies" in arguments or "--direct" in arguments:
+if "--list-all-policies" in arguments:
+    for policy in files.glob("*.xml") if "--permanent" in arguments else home.glob("cloudvip-*"):
+        print(policy.stem, "(active)\\n  masquerade: no")
+    sys.exit()
+if "--direct" in arguments:
     sys.exit()
 if arguments[0] == "--version":
     print("2.1.0")
