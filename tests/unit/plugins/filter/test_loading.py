@@ -28,6 +28,6 @@ def test_a_task_that_uses_a_filter_loads_the_files_of_filters_and_little_else() 
 
     files = {file.stem for file in (ROOT / "plugins" / "filter").glob("*.py")}
     assert {*done} - files <= {
-        "module_utils", "_clusters", "_corosync", "_problems", "_values",
+        "module_utils", "_clusters", "_corosync", "_problems", "_secrets", "_service_plan", "_values",
         "plugin_utils", "_corosync_owner", "_keepalived_lines",
     }  # fmt: skip
