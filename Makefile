@@ -7,13 +7,13 @@ export MOLECULE_GLOB := molecule/*/molecule.yml
 unexport PYTHONDONTWRITEBYTECODE
 SHELL := /bin/sh
 
-.PHONY: help setup demo down test test-all lint unit lab-test molecule bench campaign reference format ee matrix
+.PHONY: help setup demo down test test-all lint unit checks life lab-test molecule bench campaign reference format ee matrix
 .DEFAULT_GOAL := help
 
 # Which of the lab's tests are run, by the markers of pyproject.toml.
 SELECT ?= not thorough and not long
 
-# Other targets that make test runs beside the unit tests.
+# Other targets that make test runs after the unit tests, beside the life of a cluster.
 BESIDE ?=
 
 # How many random faults a campaign has. SEED, if set, says which.
@@ -27,7 +27,7 @@ help:
 	@echo 'make bench     against the OCI CLI, ocivip and a tutorial, in the lab (most of an hour; BENCH=--help for options)'
 	@echo 'make campaign  the long tests, many flaps and freezes, then random faults (hours; COUNT=50: so many, SEED=7: the same again)'
 	@echo 'make down      remove the lab'
-	@echo 'also: setup lint unit lab-test matrix ee reference format'
+	@echo 'also: setup lint unit life lab-test matrix ee reference format'
 
 setup:
 	@tools/bootstrap
@@ -43,11 +43,22 @@ demo: setup
 
 down: setup
 	lab down
+	lab --name life down
 
-# Each of the first ones leaves a core idle for minutes. The lab's tests measure outages, so nothing runs beside them.
+# One lab leaves most of a core idle, so the life of a cluster has one of its own, beside the checks. It starts first,
+# because that builds the image of the nodes. The other tests in the lab measure outages, so nothing runs beside them.
 test: setup
-	$(MAKE) --no-print-directory --jobs 2 unit lint $(BESIDE)
-	$(MAKE) --no-print-directory lab-test SELECT='$(SELECT)'
+	lab --name life up --topology pair
+	$(MAKE) --no-print-directory --jobs 2 life checks SELECT='$(SELECT)'
+	$(MAKE) --no-print-directory lab-test SELECT='($(SELECT)) and not life'
+
+checks:
+	$(MAKE) --no-print-directory --jobs 1 lint unit $(BESIDE)
+
+life:
+	lab --name life up --topology pair
+	lab --name life run -- pytest --tb=short -ra --durations 20 -m '($(SELECT)) and life' tests/lab
+	lab --name life down
 
 test-all: SELECT = not long
 test-all: SCENARIOS = --every

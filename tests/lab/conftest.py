@@ -43,9 +43,17 @@ KEEPALIVED = ENGINES["keepalived"]
 _RECAP = re.compile(r"^(\S+)\s*: ok=(\d+)\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)", re.MULTILINE)
 
 
+def _is_for_its_engine(item: pytest.Item) -> bool:
+    """Whether a test of a cluster's life is for the engine that it has got; most are for both."""
+    marker = item.get_closest_marker("life")
+    engine = marker.kwargs.get("engine") if marker else None
+    return engine is None or item.callspec.params["life"] == engine
+
+
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     # Those of other directories may be among them: they come first, as they are.
     here = Path(__file__).parent
+    items[:] = filter(_is_for_its_engine, items)
     items.sort(key=lambda i: _ORDER.index(i.path.stem.removeprefix("test_")) if i.path.parent == here else -1)
 
 

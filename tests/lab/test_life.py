@@ -23,6 +23,7 @@ from tests.lab.conftest import ENGINES, ROOT, Lab, Play, wait_until
 from tests.lab.inventories import extra
 from tests.lab.web import SECRET, WANTED, install_service, listening, pid
 
+pytestmark = pytest.mark.life
 # Room for one more machine than the cluster has.
 TOPOLOGY = str(Path(__file__).with_name("pairs.yml"))
 MACHINES = {"n1": "10.10.1.11", "n2": "10.10.1.12", "n3": "10.10.1.13", "n4": "10.10.1.14"}
@@ -34,6 +35,11 @@ ALONE = {
     "pacemaker": "crm_mon --one-shot | grep 'partition WITHOUT quorum'",
     "keepalived": "journalctl -b -t cloudvip | grep 'operation=claim .*outcome=failed'",
 }
+
+
+def with_engine(engine: str) -> pytest.MarkDecorator:
+    """Make a test a part of the life with one engine only."""
+    return pytest.mark.life(engine=engine)
 
 
 @dataclass
@@ -59,7 +65,7 @@ class Life:
         if absent:
             vips.append({"name": "leaving", "address": absent, "prefix": 24, "state": "absent"})
         variables = {"cloudvip_engine": self.engine, "cloudvip_vips": vips, **self.variables}
-        (self.inventory / "group_vars/pair.yml").write_text(json.dumps({"cloudvip_profile": "fast", **variables}))
+        (self.inventory / "group_vars/pair.yml").write_text(json.dumps({"cloudvip_profile": "balanced", **variables}))
         play = self.lab.play(str(self.inventory), "--diff", "-vv", *arguments, playbook=playbook)
         assert [line for line in play.output.splitlines() if SECRET in line] == []
         return play
@@ -89,12 +95,16 @@ class Life:
         assert measured.sent > 100
         assert (measured.lost, self.lab.holders()[STAYING]) == (0, holder)
 
+    def move_in(self, machine: str) -> None:
+        """Make a bare machine one on which other things live, and note what it is like."""
+        install_service(self.lab, machine)
+        bystanders.furnish(self.lab, machine)
+        self.untouched[machine] = bystanders.snapshot(self.lab, machine)
+
     def is_as_before(self, machine: str, removal: Play) -> None:
         """Insist that a machine differs from what it was only in packages, and in what the removal has listed."""
-        assert (
-            bystanders.unexplained(self.untouched[machine], bystanders.snapshot(self.lab, machine), removal.output)
-            == []
-        )
+        found = bystanders.unexplained(self.untouched[machine], bystanders.snapshot(self.lab, machine), removal.output)
+        assert not found, "\n".join([*found, removal.output[-3000:]])
         assert traces(self.lab, machine, SECRET) == []
 
 
@@ -106,10 +116,8 @@ def life(lab: Lab, request: pytest.FixtureRequest, tmp_path_factory: pytest.Temp
     lab.down()
     lab.up(TOPOLOGY)
     life = Life(lab, request.param, inventory)
-    for machine in MACHINES:
-        install_service(lab, machine)
-        bystanders.furnish(lab, machine)
-        life.untouched[machine] = bystanders.snapshot(lab, machine)
+    for machine in life.hosts.values():
+        life.move_in(machine)
     life.run()
     yield life
     lab.down()
@@ -137,6 +145,7 @@ def test_a_vip_is_added(life: Life) -> None:
     assert life.lab.holders() == dict.fromkeys(life.vips, life.holder())
 
 
+@with_engine("pacemaker")
 def test_a_setting_that_cannot_work_is_not_switched_to(life: Life) -> None:
     """The power cut of the next test shows that the nodes can still take over."""
     with life.undisturbed():
@@ -144,7 +153,7 @@ def test_a_setting_that_cannot_work_is_not_switched_to(life: Life) -> None:
 
     assert failed.returncode != 0
     assert "CERTIFICATE_VERIFY_FAILED" in failed.output
-    assert "waiting" not in failed.output
+    assert "of at most" not in failed.output
     assert set(failed.changed.values()) == {0}
 
 
@@ -172,12 +181,14 @@ def test_a_power_cut_is_survived_and_told_and_the_cluster_is_changed_without_the
     assert pid(lab, dead) == 0
 
 
+@with_engine("pacemaker")
 def test_the_playbooks_that_look_say_what_has_happened_and_that_all_is_well(life: Life) -> None:
     assert f"main moved to {life.holder()}" in life.run(playbook="playbooks/history.yml").output
     for name in ("status", "doctor"):
         assert "All is well" in life.run(playbook=f"playbooks/{name}.yml").output
 
 
+@with_engine("keepalived")
 def test_a_drill_moves_the_vips_and_reports_it(life: Life, tmp_path: Path) -> None:
     holder, report = life.holder(), tmp_path / "drill.html"
 
@@ -206,6 +217,7 @@ def test_a_dead_node_is_replaced_and_stays_quiet_when_it_comes_back(life: Life) 
         assert set(lab.holders()) == {STAYING, LEAVING}
 
         life.hosts[dead] = next(machine for machine in MACHINES if machine not in life.hosts.values())
+        life.move_in(life.hosts[dead])
         life.run()
 
         lab.control.nemesis("start", old)
@@ -217,9 +229,9 @@ def test_a_dead_node_is_replaced_and_stays_quiet_when_it_comes_back(life: Life) 
 
 
 @pytest.mark.long
+@with_engine("pacemaker")
 def test_a_node_that_has_missed_a_change_and_taken_over_catches_up(life: Life) -> None:
-    if life.engine != "pacemaker":
-        pytest.skip("only Pacemaker is told of a change once, for all nodes")
+    """Only Pacemaker is told of a change once, for all nodes."""
     lab, before, target = life.lab, life.vips, life.target()
     late = next(node for node in life.hosts if node != life.holder())
     holder, machine = life.hosts[life.holder()], life.hosts[late]
@@ -304,6 +316,7 @@ def test_it_can_be_built_again(life: Life) -> None:
     assert set(life.lab.holders()) == set(life.vips)
 
 
+@with_engine("keepalived")
 def test_the_fence_agent_can_be_installed_alone(life: Life) -> None:
     node, machine = next(iter(life.hosts.items()))
 

@@ -11,7 +11,7 @@ from openstack.network.v2.port import Port
 
 from lab import paths
 from lab.openstack import clouds
-from tests.lab.conftest import ENGINES, Asker, Lab, wait_until
+from tests.lab.conftest import Asker, Lab, wait_until
 from tests.lab.test_failover import check
 from tests.lab.test_l2 import Cluster, announce
 
@@ -117,7 +117,7 @@ def test_a_reset_gives_the_project_back_as_it_was(bare: Lab, project: Project) -
     assert port.revision_number < before
 
 
-@pytest.fixture(scope="module", params=list(ENGINES))
+@pytest.fixture(scope="module", params=[pytest.param("pacemaker", marks=pytest.mark.thorough), "keepalived"])
 def cluster(bare: Lab, request: pytest.FixtureRequest) -> Cluster:
     bare.reset()
     cluster = Cluster(bare, INVENTORY, request.param)

@@ -108,6 +108,7 @@ class TestConverged:
             assert scene.holder == new
             assert scene.moves(moved) == []
 
+    @pytest.mark.thorough
     def test_a_vip_comes_and_goes_and_the_others_lose_no_packet(self, lab: Lab) -> None:
         before = ids(lab)
         holder = lab.holders()[VIPS[0]["address"]]
@@ -183,6 +184,7 @@ class TestConverged:
         assert set(play.changed.values()) == {0}
         assert lab.control.raw_status()["private_ips"] == before
 
+    @pytest.mark.thorough
     @pytest.mark.parametrize(
         ("variables", "words"),
         [

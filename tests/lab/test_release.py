@@ -102,6 +102,7 @@ def history(lab: Lab, node: str) -> list[dict]:
     return json.loads(lab.sh(node, "cloudvip history --json"))
 
 
+@pytest.mark.thorough
 def test_the_clusters_of_the_first_release_are_taken_over(lab: Lab, tmp_path: Path) -> None:
     inventory = released("d1d1889", tmp_path)
     lab.down()
@@ -111,6 +112,7 @@ def test_the_clusters_of_the_first_release_are_taken_over(lab: Lab, tmp_path: Pa
     take_over(lab, inventory)
 
 
+@pytest.mark.life
 def test_so_are_those_with_a_service_a_hook_fencing_and_a_history(lab: Lab, tmp_path: Path) -> None:
     inventory = released("766c948", tmp_path)
     for cluster, variables in LATER.items():
