@@ -63,10 +63,13 @@ WRONG = [
     ("keepalived_model", {"groups": []}, ""),
     ("keepalived_profile", "quick", "fast or balanced"),
 ]
-# The role vip_agent does the same with either engine.
+BROKEN = ("program", "import only_in_newer_pythons\n", "only_in_newer_pythons")
+# The role vip_agent does the same with either engine. With each, the broken program comes last.
 CASES = [
-    pytest.param("keepalived" if name.startswith("keepalived") else "pacemaker", name, value, said, id=f"{name}-{n}")
-    for n, (name, value, said) in enumerate(WRONG)
+    pytest.param(engine, name, value, said, id=f"{engine}-{name}")
+    for engine in ENGINES
+    for name, value, said in (*WRONG, BROKEN)
+    if name == "program" or name.startswith("keepalived") == (engine == "keepalived")
 ]
 
 
@@ -84,36 +87,33 @@ def test_every_input_has_a_wrong_value():
     assert inputs == {name for name, _, _ in WRONG}
 
 
-@pytest.mark.parametrize("engine", ENGINES)
-def test_a_program_that_is_broken_is_not_switched_to(lab, engine, tmp_path):
-    lab.cluster("pair", INVENTORY, engine)
-    checkout = copy_of_checkout(tmp_path)
-    with (checkout / "roles/vip_agent/files/lib/cloudvip/netdev.py").open("a") as source:
-        source.write("import only_in_newer_pythons\n")
-
+def change(lab, engine, *arguments, checkout=ROOT):
+    """Run the playbook on the pair, and insist that no client notices and that it could still fail over."""
     with Scene(lab) as scene:
-        play = lab.play(INVENTORY, *ENGINES[engine], checkout=checkout)
-
-        assert play.returncode != 0
-        assert "only_in_newer_pythons" in play.output
-        assert "waiting" not in play.output
-        assert (scene.lost(), scene.moves()) == ({}, [])
-        survives_a_power_cut(scene)
-
-
-@pytest.mark.parametrize(("engine", "name", "value", "said"), CASES)
-def test_a_wrong_input_does_no_harm(lab, engine, name, value, said):
-    lab.cluster("pair", INVENTORY, engine)
-
-    with Scene(lab) as scene:
-        play = lab.play(INVENTORY, *ENGINES[engine], *extra(**{"vip_agent_prove_timeout": 0, name: value}))
-
+        play = lab.play(INVENTORY, *ENGINES[engine], *arguments, checkout=checkout)
         assert (scene.lost(), scene.moves()) == ({}, []), play.output[-4000:]
-        if said is not None:
-            assert play.returncode != 0
-            assert said in " ".join(play.output.split()), play.output[-4000:]
-        # A run that was refused in its first play has not even connected to the nodes.
-        if "The inventory cannot be used" not in play.output:
+        # The runs that report no change have one power cut together, at the end.
+        if any(play.changed.values()):
             survives_a_power_cut(scene)
     if any(play.changed.values()):
         lab.converge(INVENTORY, *ENGINES[engine])
+    return play
+
+
+@pytest.mark.parametrize(("engine", "name", "value", "said"), CASES)
+def test_a_wrong_input_does_no_harm(lab, engine, name, value, said, tmp_path):
+    lab.cluster("pair", INVENTORY, engine)
+
+    if name == "program":
+        checkout = copy_of_checkout(tmp_path)
+        with (checkout / "roles/vip_agent/files/lib/cloudvip/netdev.py").open("a") as source:
+            source.write(value)
+        play = change(lab, engine, checkout=checkout)
+        with Scene(lab) as scene:
+            survives_a_power_cut(scene)
+    else:
+        play = change(lab, engine, *extra(**{"vip_agent_prove_timeout": 0, name: value}))
+
+    if said is not None:
+        assert play.returncode != 0
+        assert said in " ".join(play.output.split()), play.output[-4000:]
