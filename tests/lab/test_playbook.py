@@ -36,6 +36,7 @@ def interfaces_with(lab: Lab, address: str) -> list[str]:
     return [n for n in ("vr1", "vr2", "vr3") if f"inet {address}/" in lab.sh(n, "ip -o -4 address")]
 
 
+@pytest.mark.thorough
 def test_check_mode_runs_clean_on_bare_nodes_and_changes_nothing(lab: Lab) -> None:
     lab.up("vrouters")
     lab.reset()
@@ -67,6 +68,7 @@ class TestConverged:
         finally:
             lab.sh("vr1", "systemctl stop stranger")
 
+    @pytest.mark.thorough
     def test_a_second_run_changes_nothing(self, lab: Lab) -> None:
         play = lab.converge(INVENTORY)
         assert play.changed == {"vr1": 0, "vr2": 0, "vr3": 0}, play.output
@@ -90,6 +92,7 @@ class TestConverged:
 
         assert {node: lab.sh(node, look) for node in before} == before
 
+    @pytest.mark.thorough
     def test_check_mode_on_a_converged_cluster_predicts_nothing(self, lab: Lab) -> None:
         play = lab.converge(INVENTORY, "--check", "--diff")
         assert play.changed == {"vr1": 0, "vr2": 0, "vr3": 0}, play.output
@@ -166,10 +169,22 @@ class TestConverged:
         ("extra", "words"),
         [
             ({"name": "x", "address": "192.0.2.9", "prefix": 28}, ["192.0.2.9", "subnet"]),
-            ({"name": "pod1", "address": "10.0.0.12", "prefix": 28}, ["pod1", "name"]),
-            ({"name": "x", "address": "10.0.0.4", "prefix": 28}, ["10.0.0.4", "address"]),
-            ({"name": "x", "address": "10.0.0.12", "prefix": 28, "adress": 1}, ["adress", "address"]),
-            ({"name": "x", "address": "10.0.0.6", "prefix": 28}, ["10.0.0.6", "this one is vr2's"]),
+            pytest.param(
+                {"name": "pod1", "address": "10.0.0.12", "prefix": 28}, ["pod1", "name"], marks=pytest.mark.thorough
+            ),
+            pytest.param(
+                {"name": "x", "address": "10.0.0.4", "prefix": 28}, ["10.0.0.4", "address"], marks=pytest.mark.thorough
+            ),
+            pytest.param(
+                {"name": "x", "address": "10.0.0.12", "prefix": 28, "adress": 1},
+                ["adress", "address"],
+                marks=pytest.mark.thorough,
+            ),
+            pytest.param(
+                {"name": "x", "address": "10.0.0.6", "prefix": 28},
+                ["10.0.0.6", "this one is vr2's"],
+                marks=pytest.mark.thorough,
+            ),
             ({"name": "x", "address": "10.0.0.10", "prefix": 28}, ["10.0.0.10"]),
         ],
     )
