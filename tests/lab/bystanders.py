@@ -44,7 +44,7 @@ _CHURN = re.compile(
     |/(etc|usr/local/share)/(sgml|xml)(/.*)?
     |/usr/share/polkit-1/.*
     |/var/lib/(apt|dpkg|dnf|rpm|ucf|systemd|dbus|pam|sudo|polkit-1|pcsd|python|NetworkManager)(/.*)?
-    |/var/lib/(sgml-base|xml-core)(/.*)?
+    |/var/lib/(sgml-base|xml-core|heartbeat)(/.*)?
     |.*/(__pycache__|\.ansible|\.cache)(/.*)?""",
     re.VERBOSE,
 )
