@@ -6,7 +6,6 @@ import json
 import pytest
 
 from tests.lab.canary import traces, watching
-from tests.lab.web import HOOK
 
 pytestmark = pytest.mark.thorough
 NODES = ("n1", "n2")
@@ -15,10 +14,10 @@ LOOKING = ("status", "doctor", "history")
 
 
 def secrets(version):
-    """Each variable of a cluster in Oracle Cloud that takes a secret."""
+    """Each variable of a cluster outside of OpenStack that takes a secret."""
     word = f"{SECRET}-{version}"
     return {
-        "cloudvip_notify": [{"url": f"http://{HOOK[0]}:{HOOK[1]}/{word}"}, {"command": f"/bin/true --token {word}"}],
+        "cloudvip_notify": [{"url": f"http://127.0.0.1:9/{word}"}, {"command": f"/bin/true --token {word}"}],
         "pacemaker_pcs_password": word,
     }
 
@@ -40,9 +39,10 @@ def play(lab, inventory, file, variables, secret=SECRET, playbook="site.yml", go
 
 
 def test_hooks_and_the_password_of_pcs(lab, tmp_path):
-    inventory, file = "inventory/lab-pair", tmp_path / "secrets.json"
-    lab.cluster("pair", inventory)
-    lab.standing = ""
+    # In a plain network, because the cloud's security groups do not let pcs through.
+    inventory, file = "inventory/lab-l2", tmp_path / "secrets.json"
+    lab.down()
+    lab.run("up", "--cloud", "none")
     with watching(NODES, SECRET):
         play(lab, inventory, file, secrets(1))
         play(
@@ -62,7 +62,7 @@ def test_hooks_and_the_password_of_pcs(lab, tmp_path):
         assert SECRET not in (tmp_path / "drill.html").read_text()
         assert [trace for node in NODES for trace in traces(lab, node, SECRET)] == []
         play(lab, inventory, file, {})
-        play(lab, inventory, file, {**secrets(3), "cloudvip_teardown": "pair"}, playbook="playbooks/teardown.yml")
+        play(lab, inventory, file, {**secrets(3), "cloudvip_teardown": "lan"}, playbook="playbooks/teardown.yml")
     assert [trace for node in NODES for trace in traces(lab, node, SECRET)] == []
 
 
