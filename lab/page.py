@@ -1,1 +1,1 @@
-../plugins/module_utils/_failover_page.py
+../plugins/plugin_utils/_reports/page.py

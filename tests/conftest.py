@@ -4,6 +4,13 @@
 import os
 
 import pytest
+from hypothesis import HealthCheck, settings
+
+# Every run tries the same examples, and a slow machine fails no test.
+settings.register_profile(
+    "seeded", derandomize=True, database=None, deadline=None, suppress_health_check=[HealthCheck.too_slow]
+)
+settings.load_profile("seeded")
 
 
 @pytest.hookimpl(wrapper=True)

@@ -25,7 +25,7 @@ TESTS = (
     "tests/unit/roles",
 )  # fmt: skip
 # Of the development tools, those that these tests need. Others want an ansible-core of their own choice.
-TOOLS = ("ansible-builder", "ansible-runner", "oci-cli", "pytest", "pytest-xdist")
+TOOLS = ("ansible-builder", "ansible-runner", "hypothesis", "oci-cli", "pytest", "pytest-xdist")
 
 
 class Release(NamedTuple):

@@ -7,10 +7,11 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from ..filter.file_tree import file_tree
-from ..filter.node_reports import doctor_report
-from ..plugin_utils import _trial
-from ..plugin_utils._action import Action, RefusalError
+from ..plugin_utils._action import Action
+from ..plugin_utils._agent import trial
+from ..plugin_utils._files import file_tree
+from ..plugin_utils._problems import RefusalError
+from ..plugin_utils._reports.nodes import doctor_report
 
 # Seconds between two rounds.
 _PAUSE = 3
@@ -21,7 +22,7 @@ class ActionModule(Action):
 
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
         """Fail unless the candidate works."""
-        if not _trial.INTERPRETER.fullmatch(arguments["python"]):
+        if not trial.INTERPRETER.fullmatch(arguments["python"]):
             raise RefusalError(
                 f"vip_agent_python = {arguments['python']!r}: expected an absolute path without spaces, such as "
                 "/usr/bin/python3. Nothing was switched."
@@ -32,7 +33,7 @@ class ActionModule(Action):
         try:
             failures = self._stage(arguments) or self._examine(arguments["python"], arguments["timeout"])
         finally:
-            self.command(["rm", "-rf", _trial.DIRECTORY])
+            self.command(["rm", "-rf", trial.DIRECTORY])
         if failures:
             raise RefusalError(
                 f"The new program or configuration does not work on {self.node}. Nothing was switched: all nodes "
@@ -45,22 +46,22 @@ class ActionModule(Action):
         planned = self.module("cloudvip.ha.files", {"files": files}, check_mode=True)
         if planned.get("failed"):
             raise RefusalError(planned["msg"])
-        return bool(planned["changed"]) and self.command(["test", "-e", _trial.CONFIG_IN_FORCE])["rc"] == 0
+        return bool(planned["changed"]) and self.command(["test", "-e", trial.CONFIG_IN_FORCE])["rc"] == 0
 
     def _stage(self, arguments: dict[str, Any]) -> list[dict[str, Any]]:
         sources = {file["path"]: file["content"] for file in file_tree(arguments["sources"], "cloudvip", False)}
-        program = {"path": _trial.ARCHIVE, "python": arguments["python"], "sources": sources}
+        program = {"path": trial.ARCHIVE, "python": arguments["python"], "sources": sources}
         staged = self.module(
             "cloudvip.ha.files",
-            {"files": _trial.candidate(arguments["files"]), "programs": [program], "exact": [_trial.DIRECTORY]},
+            {"files": trial.candidate(arguments["files"]), "programs": [program], "exact": [trial.DIRECTORY]},
         )
-        return [_trial.broken(staged["msg"])] if staged.get("failed") else []
+        return [trial.broken(staged["msg"])] if staged.get("failed") else []
 
     def _examine(self, python: str, timeout: int) -> list[dict[str, Any]]:
         began = time.monotonic()
         while True:
-            answer = self.command([python, "-IS", f"{_trial.DIRECTORY}/cloudvip", "trial", _trial.DIRECTORY])
-            failures = _trial.failures(answer)
+            answer = self.command([python, "-IS", f"{trial.DIRECTORY}/cloudvip", "trial", trial.DIRECTORY])
+            failures = trial.failures(answer)
             waited = time.monotonic() - began
             if not failures or waited >= timeout or not all(failure["temporary"] for failure in failures):
                 return failures

@@ -6,13 +6,14 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..plugin_utils import _check_trial
-from ..plugin_utils._action import Action, RefusalError
+from ..plugin_utils._action import Action
+from ..plugin_utils._agent import check_trial
+from ..plugin_utils._problems import RefusalError
 
 _STAGES = {
-    "before": _check_trial.before,
-    "without_services": _check_trial.without_services,
-    "by_engine": _check_trial.by_engine,
+    "before": check_trial.before,
+    "without_services": check_trial.without_services,
+    "by_engine": check_trial.by_engine,
 }
 
 

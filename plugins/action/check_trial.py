@@ -8,8 +8,8 @@ import base64
 import json
 from typing import Any
 
-from ..plugin_utils import _check_trial
 from ..plugin_utils._action import Action
+from ..plugin_utils._agent import check_trial
 
 
 class ActionModule(Action):
@@ -18,15 +18,15 @@ class ActionModule(Action):
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
         """Return the node's report."""
         # As one text, it can be kept out of the node's journal: the URL of a check may have a secret.
-        request = json.dumps(_check_trial.request(arguments["model"])).encode("ascii")
+        request = json.dumps(check_trial.request(arguments["model"])).encode("ascii")
         result = self.module(
             "cloudvip.ha.check_trial",
             {
                 "stage": arguments["stage"],
                 "request": base64.b64encode(request).decode("ascii"),
-                "code": base64.b64encode(_check_trial.archive()).decode("ascii"),
+                "code": base64.b64encode(check_trial.archive()).decode("ascii"),
             },
         )
         if "report" in result:
-            result["report"]["new_checks"] = _check_trial.new_checks(arguments["model"], arguments["in_force"])
+            result["report"]["new_checks"] = check_trial.new_checks(arguments["model"], arguments["in_force"])
         return result

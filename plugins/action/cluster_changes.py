@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..filter.vip_agent import program
 from ..plugin_utils._action import Action
-from ..plugin_utils._changes import changes
+from ..plugin_utils._agent.config import program
+from ..plugin_utils._reports.changes import changes
 
 
 class ActionModule(Action):

@@ -7,8 +7,9 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from ..plugin_utils._action import Action, RefusalError
+from ..plugin_utils._action import Action
 from ..plugin_utils._handover import judge
+from ..plugin_utils._problems import RefusalError
 
 
 class ActionModule(Action):

@@ -6,8 +6,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..plugin_utils import _hooks
-from ..plugin_utils._action import Action, RefusalError
+from ..plugin_utils._action import Action
+from ..plugin_utils._agent import hooks
+from ..plugin_utils._problems import RefusalError
 
 
 class ActionModule(Action):
@@ -15,11 +16,11 @@ class ActionModule(Action):
 
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
         """Look for the programs on the node."""
-        programs = _hooks.programs(arguments["notify"])
+        programs = hooks.programs(arguments["notify"])
         if programs:
-            answer = self.command(_hooks.command(programs))
+            answer = self.command(hooks.command(programs))
             if answer["rc"] != 0:
                 raise RefusalError(f"The programs of cloudvip_notify could not be looked for: {answer['stderr']}")
-            if problems := _hooks.problems(self.node, programs, answer["stdout"]):
+            if problems := hooks.problems(self.node, programs, answer["stdout"]):
                 raise RefusalError("\n- ".join(["A hook would never run; nothing was touched.", *problems]))
         return {"programs": programs}

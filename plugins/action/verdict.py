@@ -7,9 +7,9 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from ..module_utils._clusters import nodes_of
 from ..plugin_utils._action import Action
-from ..plugin_utils._verdict import Cluster, judge, report
+from ..plugin_utils._inventory.clusters import nodes_of
+from ..plugin_utils._reports.verdict import Cluster, judge, report
 
 # Seconds between two rounds.
 _PAUSE = 2

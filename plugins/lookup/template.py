@@ -41,12 +41,7 @@ from typing import Any
 from ansible.plugins.loader import lookup_loader
 from ansible.plugins.lookup import LookupBase
 
-
-class _Shared(dict[str, Any]):
-    """Variables whose copies share their values."""
-
-    def __deepcopy__(self, _memo: object) -> dict[str, Any]:
-        return dict(self)
+from ..plugin_utils._action import SharedVariables
 
 
 class LookupModule(LookupBase):
@@ -55,4 +50,4 @@ class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: dict[str, Any] | None = None, **options: object) -> list[str]:
         """Return the text of each template."""
         builtin = lookup_loader.get("ansible.builtin.template", loader=self._loader, templar=self._templar)
-        return list(builtin.run(terms, _Shared(variables or {}), **options))
+        return list(builtin.run(terms, SharedVariables(variables or {}), **options))

@@ -5,41 +5,42 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
-from typing import Any
+from collections.abc import Collection, Iterable, Mapping
+from typing import Any, NamedTuple
 
 SELF = "self"
 """The peer that stands for the group itself."""
 
-# The traffic between the nodes of each engine: protocol, ports and description. Corosync uses one port per link, and
-# has at most eight links.
-_PEERS = {
-    "pacemaker": (("udp", "5405-5412", "Corosync"),),
-    "keepalived": (("vrrp", None, "VRRP"),),
-    # Whoever elects has ports of its own, which are its owner's business.
-    "external": (),
-}
+
+class Traffic(NamedTuple):
+    """What the nodes of a cluster send to each other."""
+
+    protocol: str
+    ports: str | None
+    description: str
 
 
-def peer_rules(engine: str) -> list[dict[str, Any]]:
-    """Return the traffic between a cluster's nodes as the option `rules`, limited to members of the group.
+# Corosync uses one port per link, and has at most eight links.
+COROSYNC = Traffic("udp", "5405-5412", "Corosync")
+VRRP = Traffic("vrrp", None, "VRRP")
+_ALL = (COROSYNC, VRRP)
 
-    :param engine: `pacemaker`, `keepalived` or `external`
-    """
+
+def peer_rules(traffic: Collection[Traffic]) -> list[dict[str, Any]]:
+    """Return the traffic of an engine as the option `rules`, limited to members of the group."""
     return [
         {"direction": direction, "protocol": protocol, "peer": SELF, "ports": ports, "description": description}
         for direction in ("ingress", "egress")
-        for protocol, ports, description in _PEERS[engine]
+        for protocol, ports, description in traffic
     ]
 
 
-def old_rules(engine: str, rules: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
+def old_rules(traffic: Collection[Traffic], rules: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
     """Return the rules that only another engine needs, as entries of the option `rules` that remove them.
 
     :param rules: the rules of a group, as the cloud's module returns them
     """
-    needed = peer_rules(engine)
-    others = [rule for other in _PEERS for rule in peer_rules(other) if rule not in needed]
+    others = [rule for other in _ALL if other not in traffic for rule in peer_rules([other])]
     found = [{key: rule[key] for key in others[0]} for rule in rules]
     return [{**rule, "state": "absent"} for rule in others if rule in found]
 
@@ -49,4 +50,4 @@ def is_peer_rule(rule: Mapping[str, Any]) -> bool:
 
     :param rule: as the cloud's module returns it
     """
-    return any(all(rule[key] == value for key, value in ours.items()) for e in _PEERS for ours in peer_rules(e))
+    return any(all(rule[key] == value for key, value in ours.items()) for ours in peer_rules(_ALL))

@@ -32,6 +32,18 @@ options:
     type: list
     elements: str
     default: []
+  checksums:
+    description: Internal to the collection. Files of which to return the checksum and the mode, whoever may read them.
+    type: list
+    elements: path
+    default: []
+  programs:
+    description: Internal to the collection. The interpreter of each archive that M(cloudvip.ha.files) has packed.
+    type: dict
+    default: {}
+  role:
+    description: Internal to the collection. The role whose version to look up in the node's record.
+    type: str
 """
 
 EXAMPLES = r"""
@@ -81,15 +93,32 @@ in_force:
   description: Whether the kernel has all of O(settings).
   returned: success
   type: bool
+checksums:
+  description: The C(sha256) and C(mode) of each of O(checksums). Null if it does not exist, empty if it is no file.
+  returned: success
+  type: dict
+programs:
+  description: A fingerprint of the sources in each of O(programs). Null unless they are compiled for its interpreter.
+  returned: success
+  type: dict
+converged:
+  description: The version of O(role) that has last run to its end on the node.
+  returned: success
+  type: str
 """
 
 import glob
+import hashlib
+import os
 import stat
 import time
 from pathlib import Path
-from typing import Dict, List, Optional, Sequence
+from typing import Any, Dict, List, Optional, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils._program import installed
+from ..module_utils._record.store import converged
 
 APT = Path("/var/lib/apt")
 
@@ -139,6 +168,13 @@ def texts(paths: Sequence[str]) -> Dict[str, Optional[str]]:
     return found
 
 
+def checksum(path: Path) -> Optional[Dict[str, Any]]:
+    """Return the checksum and the mode of a regular file, None for a missing one, and nothing for anything else."""
+    if path.is_symlink() or not os.access(path, os.R_OK) or not path.is_file():
+        return {} if os.path.lexists(path) else None
+    return {"sha256": hashlib.sha256(path.read_bytes()).hexdigest(), "mode": stat.S_IMODE(path.stat().st_mode)}
+
+
 def main() -> None:
     """Run the module."""
     module = AnsibleModule(
@@ -147,6 +183,9 @@ def main() -> None:
             "units": {"type": "list", "elements": "str", "default": []},
             "files": {"type": "list", "elements": "path", "default": []},
             "settings": {"type": "list", "elements": "str", "default": []},
+            "checksums": {"type": "list", "elements": "path", "default": []},
+            "programs": {"type": "dict", "default": {}},
+            "role": {"type": "str"},
         },
         supports_check_mode=True,
     )
@@ -164,9 +203,10 @@ def main() -> None:
     elif module.params["package_manager"]:
         packages = ask("rpm", "--query", "--all", "--nodigest", "--nosignature", "--queryformat=%{NAME}\n").split()
     units = module.params["units"]
-    shown = ask("systemctl", "show", "--property=ActiveState,UnitFileState", "--", *units)
+    shown = ask("systemctl", "show", "--property=ActiveState,UnitFileState", "--", *units) if units else ""
     settings = module.params["settings"]
-    in_force = ask("sysctl", "--ignore", "--", *(setting.partition("=")[0].strip() for setting in settings))
+    names = [setting.partition("=")[0].strip() for setting in settings]
+    in_force = ask("sysctl", "--ignore", "--", *names) if names else ""
     module.exit_json(
         changed=False,
         packages=packages,
@@ -176,6 +216,9 @@ def main() -> None:
         states={unit: found["ActiveState"] for unit, found in zip(units, paragraphs(shown, "=")) if found},
         files=texts(module.params["files"]),
         in_force=set(settings) <= set(in_force.splitlines()),
+        checksums={path: checksum(Path(path)) for path in module.params["checksums"]},
+        programs={path: installed(Path(path), python) for path, python in module.params["programs"].items()},
+        converged=converged(module.params["role"]) if module.params["role"] else None,
     )
 
 

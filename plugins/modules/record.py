@@ -71,6 +71,9 @@ options:
     description: Paths that another program changes for the role, each with the words in which a removal reports it.
     type: dict
     default: {}
+  converged:
+    description: The version of the role, from M(cloudvip.ha.drift), whose tasks have just run to their end.
+    type: str
 """
 
 EXAMPLES = r"""
@@ -129,6 +132,8 @@ def note(record: Record, given: Dict[str, Any]) -> None:
         record.note_setting(role, key)
     for name, what in given["watched"].items():
         record.note_watched(role, Path(name), what)
+    if given.get("converged"):
+        record.entries["converged"][role] = {"role": role, "version": given["converged"]}
     record.save()
 
 
@@ -143,6 +148,7 @@ def main() -> None:
             **dict.fromkeys(("files", "written", "trees", "contents"), paths),
             **dict.fromkeys(("units", "lasting_units", "users", "settings"), names),
             "watched": {"type": "dict", "default": {}},
+            "converged": {"type": "str"},
         },
         supports_check_mode=True,
     )

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The base of the collection's action plugins: their arguments, calls to the node, and refusals.
+"""The base of the collection's action plugins, and the only code of the controller that uses Ansible's internals.
 
 An action `NAME` is a subclass of `Action` called `ActionModule` in `plugins/action/NAME.py`. The file of the same
 name in `plugins/modules/` has only its documentation, whose options are the arguments that the action accepts.
@@ -10,17 +10,29 @@ name in `plugins/modules/` has only its documentation, whose options are the arg
 from __future__ import annotations
 
 import importlib
-from collections.abc import Mapping, Sequence
+import time
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible.module_utils.common.yaml import yaml_load
 from ansible.plugins.action import ActionBase
+from ansible.release import __version__
+
+from ._problems import RefusalError
 
 _SPEC_KEYS = ("type", "elements", "required", "default", "choices")
+# Before ansible-core 2.19, the lookup turns a text that looks like JSON into data.
+_AS_TEXT = {"convert_data": False} if tuple(map(int, __version__.split(".")[:2])) < (2, 19) else {}
+# A task that waits says so this often, in seconds.
+_PROGRESS_INTERVAL = 10
 
 
-class RefusalError(Exception):
-    """Fails the task with a message for the user."""
+class SharedVariables(dict[str, Any]):
+    """Variables whose copies share their values. The lookup `template` would take longer to copy than to render."""
+
+    def __deepcopy__(self, _memo: object) -> dict[str, Any]:
+        """Return a shallow copy."""
+        return dict(self)
 
 
 def argument_spec(name: str) -> dict[str, dict[str, Any]]:
@@ -59,9 +71,30 @@ class Action(ActionBase):
         """Whether the task may only say what it would change."""
         return bool(self._task.check_mode)
 
+    @property
+    def hostvars(self) -> Mapping[str, Mapping[str, Any]]:
+        """The variables of each host. Ansible combines them again for each look-up."""
+        found: Mapping[str, Mapping[str, Any]] = self.variables["hostvars"]
+        return found
+
+    def in_play(self, nodes: Iterable[str]) -> list[str]:
+        """Return those of the nodes that the play has, and that have not failed."""
+        return [node for node in nodes if node in self.variables["ansible_play_hosts"]]
+
+    def variable(self, name: str) -> Any:
+        """Return the value of a variable of the task, such as an input of its role. None if it is not set."""
+        return self._templar.template(self.variables.get(name))
+
     def variable_of(self, host: str, name: str, default: Any = None) -> Any:
         """Return a variable or a fact of another host."""
-        return self.variables["hostvars"][host].get(name, default)
+        return self.hostvars[host].get(name, default)
+
+    def render(self, template: str, **variables: Any) -> str:
+        """Return the text of a template of the role, rendered with the task's variables and with these."""
+        lookups = self._shared_loader_obj.lookup_loader
+        lookup = lookups.get("ansible.builtin.template", loader=self._loader, templar=self._templar)
+        text: str = lookup.run([template], SharedVariables({**self.variables, **variables}), **_AS_TEXT)[0]
+        return text
 
     def module(self, name: str, arguments: Mapping[str, Any], check_mode: bool | None = None) -> dict[str, Any]:
         """Run a module on the node, and return its result, also if it has failed.
@@ -75,6 +108,13 @@ class Action(ActionBase):
         finally:
             self._task.check_mode = of_task
 
+    def ask(self, name: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
+        """Run a module on the node, and return its result. Raises RefusalError if it has failed."""
+        result = self.module(name, arguments)
+        if result.get("failed"):
+            raise RefusalError("\n".join(filter(None, (result.get("msg"), result.get("module_stderr")))))
+        return result
+
     def command(self, argv: Sequence[str], stdin: str | None = None) -> dict[str, Any]:
         """Run a command on the node, and return `rc`, `stdout` and `stderr`. It also runs in check mode."""
         result = self.module("ansible.builtin.command", {"argv": list(argv), "stdin": stdin}, check_mode=False)
@@ -84,3 +124,12 @@ class Action(ActionBase):
     def progress(self, line: str) -> None:
         """Tell the user what a task that takes long is waiting for."""
         self._display.display(f"{self.node}: {line}")
+
+    def wait(self, awaited: Callable[[], str], timeout: float, pause: float = 1) -> None:
+        """Call `awaited` until it returns no text or the time is up, and tell the user what it says meanwhile."""
+        began, told = time.monotonic(), -_PROGRESS_INTERVAL
+        while (reason := awaited()) and (waited := int(time.monotonic() - began)) < timeout:
+            if waited - told >= _PROGRESS_INTERVAL:
+                self.progress(f"waiting, {waited} of at most {timeout:g} s: {reason}"[:300])
+                told = waited
+            time.sleep(pause)

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
-from ..module_utils._units import seconds
+from ._units import seconds
 
 Groups = Mapping[str, Mapping[str, Any]]
 Seen = Mapping[str, Mapping[str, Any]]

@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cloudvip.ha.plugins.filter import compat
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._action import argument_spec
 
 from tests.unit.interpreter import ENVIRONMENT, ROOT, interpreter
@@ -21,7 +22,7 @@ from tests.unit.interpreter import ENVIRONMENT, ROOT, interpreter
 PLUGINS = "ansible_collections.cloudvip.ha.plugins"
 NAMES = sorted(p.stem for p in ROOT.glob("plugins/modules/[a-z]*.py"))
 FILTERS: dict[str, Callable[..., Any]] = {
-    name: function
+    name: compat.target(name) if path.stem == "compat" else function
     for path in sorted(ROOT.glob("plugins/filter/[a-z]*.py"))
     for name, function in importlib.import_module(f"{PLUGINS}.filter.{path.stem}").FilterModule().filters().items()
 }

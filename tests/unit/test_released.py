@@ -19,7 +19,7 @@ from typing import Any, NoReturn
 import pytest
 import typer
 import yaml
-from ansible_collections.cloudvip.ha.plugins.filter.vip_model import vip_problems
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import vip_problems
 from cloudvip import checks, history
 from cloudvip import cli as cloudvip
 from cloudvip.config import load

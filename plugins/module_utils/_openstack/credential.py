@@ -12,8 +12,8 @@ from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
 from .._cloud_errors import CloudError, PlanError
-from .._fencing import CREATE
 from .._retry import Patience
+from .access_rules import CREATE
 from .errors import classify
 
 T = TypeVar("T")

@@ -19,7 +19,7 @@ from . import disk, marks
 
 VERSION = 1
 DIRECTORY = "/var/lib/cloudvip-record"
-KINDS = ("files", "directories", "trees", "contents", "blocks", "units", "users", "settings", "watched")
+KINDS = ("files", "directories", "trees", "contents", "blocks", "units", "users", "settings", "watched", "converged")
 
 
 def unit_state(unit: str) -> Dict[str, bool]:
@@ -40,6 +40,13 @@ def has_user(name: str) -> bool:
     with suppress(KeyError):
         return bool(pwd.getpwnam(name))
     return False
+
+
+def converged(role: str) -> Optional[str]:
+    """Return the version of a role that has last run to its end. None if the record does not say."""
+    with suppress(OSError, ValueError, KeyError, TypeError):
+        return str(json.loads((disk.local(DIRECTORY) / "record.json").read_text())["converged"][role]["version"])
+    return None
 
 
 class Record:

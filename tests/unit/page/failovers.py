@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.cloudvip.ha.plugins.module_utils._failover_page import Failover, Held, Lane, Line, Outage
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.page import Failover, Held, Lane, Line, Outage
 
 HOSTILE = "<script>alert(1)</script><img src=x onerror=alert(1)> \"'&"
 

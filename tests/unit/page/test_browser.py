@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._failover_page import page
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.page import page
 
 from tests.unit.page.failovers import failover
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 from html.parser import HTMLParser
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._failover_page import (
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.page import (
     Failover,
     Held,
     Lane,

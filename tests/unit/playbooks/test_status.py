@@ -12,7 +12,7 @@ import pytest
 
 from tests.unit.interpreter import ROOT
 from tests.unit.playing import play
-from tests.unit.plugins.plugin_utils.test_verdict import node
+from tests.unit.plugins.plugin_utils._reports.test_verdict import node
 
 HOSTS = """
 cloudvip:

@@ -11,8 +11,8 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.cloudvip.ha.plugins.module_utils._clouds import CLOUDS
-from ansible_collections.cloudvip.ha.plugins.module_utils._model.settings import CHOICES
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.settings import CHOICES
 from jinja2 import Environment, StrictUndefined, TemplateError, nodes
 from jinja2.nativetypes import NativeEnvironment
 

@@ -12,12 +12,14 @@ import oci
 import pytest
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.cloudvip.ha.plugins.filter.vip_model import vip_problems
-from ansible_collections.cloudvip.ha.plugins.module_utils import _clusters, _inventory, _role_inputs
 from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import ModuleError
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.session import Session
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.session import connection
 from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory import clusters as _clusters
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory import files as _inventory
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory import role_inputs as _role_inputs
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import vip_problems
 
 from tests.unit.interpreter import ROOT
 

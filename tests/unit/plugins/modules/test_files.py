@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils import _program
 from ansible_collections.cloudvip.ha.plugins.modules import files
 
 ROOT = Path(__file__).parents[4]
@@ -324,7 +325,7 @@ def interpreter(path: Path, script: str) -> files.Program:
 
 
 def test_an_interpreter_that_hangs_is_named(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(files, "_TIMEOUT", 0.2)
+    monkeypatch.setattr(_program, "_TIMEOUT", 0.2)
     hanging = interpreter(tmp_path / "python", "exec sleep 30")
 
     with pytest.raises(OSError, match=r"did not finish within 0\.2 s") as raised:

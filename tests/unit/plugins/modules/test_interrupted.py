@@ -23,6 +23,7 @@ from ansible_collections.cloudvip.ha.plugins.modules import (
     oci_vnic,
     oci_vnic_attachment,
 )
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
 
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.state import Ipv6, PrivateIp
@@ -75,7 +76,7 @@ class Cluster:
         texts = statements(group_id, COMPARTMENT_ID, {"move", "ipv6"})
         self.do(oci_policy, name="move", compartment_id=COMPARTMENT_ID, statements=texts)
         found = self.do(oci_private_ip, private_ips=self._addresses("present"))["private_ips"]
-        self.do(oci_network_security_group, **self._group("present"), rules=peer_rules("pacemaker"))
+        self.do(oci_network_security_group, **self._group("present"), rules=peer_rules(ENGINES["pacemaker"].traffic))
         public = {"display_name": "web", "private_ip_id": found[VIP]["id"]}
         self.do(oci_public_ip, compartment_id=COMPARTMENT_ID, public_ips=[public])
         self.do(oci_vnic, vnic_ids=self.vnics, skip_source_dest_check=True)

@@ -12,6 +12,7 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._oci.network_security_
 from ansible_collections.cloudvip.ha.plugins.module_utils._peers import peer_rules
 from ansible_collections.cloudvip.ha.plugins.modules.oci_network_security_group import main
 from ansible_collections.cloudvip.ha.plugins.modules.oci_network_security_group_info import main as info
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
 
 from lab.cloud.names import COMPARTMENT_ID
 from tests.unit.plugins.modules.conftest import Run
@@ -34,7 +35,7 @@ def place(world: World) -> dict[str, str]:
 
 @pytest.fixture
 def wanted(place: dict[str, str], vnic_ids: list[str]) -> dict[str, Any]:
-    return {**place, "name": "web", "rules": peer_rules("pacemaker"), "vnic_ids": vnic_ids}
+    return {**place, "name": "web", "rules": peer_rules(ENGINES["pacemaker"].traffic), "vnic_ids": vnic_ids}
 
 
 def listed(world: World, run: Run, place: dict[str, str]) -> Any:
@@ -89,11 +90,11 @@ def test_the_rules_of_one_engine_make_way_for_those_of_the_other_in_two_steps(
     world: World, run: Run, wanted: dict[str, Any]
 ) -> None:
     run(main, world.connect, **wanted)
-    switched = {**wanted, "rules": peer_rules("keepalived")}
+    switched = {**wanted, "rules": peer_rules(ENGINES["keepalived"].traffic)}
 
     both = run(main, world.connect, **switched, purge_rules=False)
     again = run(main, world.connect, **switched, purge_rules=False)
-    old = [{**rule, "state": "absent"} for rule in peer_rules("pacemaker")]
+    old = [{**rule, "state": "absent"} for rule in peer_rules(ENGINES["pacemaker"].traffic)]
     one = run(main, world.connect, **{**switched, "rules": old}, purge_rules=False)
 
     assert (both["changed"], again["changed"], one["changed"]) == (True, False, True)

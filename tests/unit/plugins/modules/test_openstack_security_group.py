@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._peers import peer_rules
 from ansible_collections.cloudvip.ha.plugins.modules.openstack_security_group import main
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
 
 from tests.unit.plugins.modules.conftest import Run
 from tests.unit.plugins.tenant import Tenant
@@ -25,7 +26,7 @@ class Group:
         self.neutron = tenant.plane.connect("member").network
 
     def __call__(self, cloud: str = "member", check: bool = False, **options: Any) -> dict[str, Any]:
-        given = {"rules": peer_rules("pacemaker"), "ports": self.nodes, **options}
+        given = {"rules": peer_rules(ENGINES["pacemaker"].traffic), "ports": self.nodes, **options}
         return self.run(
             main, check=check, name=self.name, cluster=self.tenant.cluster, **given, **self.tenant.access(cloud)
         )
@@ -56,7 +57,9 @@ def test_the_nodes_may_talk_to_each_other_and_keep_their_other_groups(group: Gro
     rules = list(group.neutron.security_group_rules(security_group_id=made.id))
     assert predicted["diff"] == answer["diff"]
     assert predicted["security_group"] == {**answer["security_group"], "id": None}
-    assert answer["security_group"]["rules"] == sorted(peer_rules("pacemaker"), key=lambda rule: rule["direction"])
+    assert answer["security_group"]["rules"] == sorted(
+        peer_rules(ENGINES["pacemaker"].traffic), key=lambda rule: rule["direction"]
+    )
     assert {(r.direction, r.protocol, r.port_range_min, r.port_range_max, r.remote_group_id) for r in rules} == {
         ("ingress", "17", 5405, 5412, made.id),
         ("egress", "17", 5405, 5412, made.id),
@@ -76,8 +79,8 @@ def test_a_second_run_changes_nothing(group: Group) -> None:
 def test_the_rules_of_another_engine_are_added_and_the_old_ones_removed_on_request(group: Group) -> None:
     group()
 
-    both = group(rules=peer_rules("keepalived"), purge_rules=False)
-    old = [{**rule, "state": "absent"} for rule in peer_rules("pacemaker")]
+    both = group(rules=peer_rules(ENGINES["keepalived"].traffic), purge_rules=False)
+    old = [{**rule, "state": "absent"} for rule in peer_rules(ENGINES["pacemaker"].traffic)]
     one = group(rules=old, purge_rules=False, ports=None)
 
     assert {rule["protocol"] for rule in both["security_group"]["rules"]} == {"udp", "vrrp"}

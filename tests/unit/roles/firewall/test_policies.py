@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.cloudvip.ha.plugins.filter.firewall import rich_rules
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._firewall import rich_rules
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from jinja2.nativetypes import NativeEnvironment
 

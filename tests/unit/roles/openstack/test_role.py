@@ -16,7 +16,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.cloudvip.ha.plugins.filter.vip_model import vip_model
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import vip_model
 from openstack.connection import Connection
 
 from lab.openstack import clouds

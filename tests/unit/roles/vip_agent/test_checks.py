@@ -16,8 +16,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._checks import parse_checks
-from ansible_collections.cloudvip.ha.plugins.module_utils._problems import Problems
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.checks import parse_checks
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import Problems
 from cloudvip.checks import Check, failing, failing_later, load
 from cloudvip.config import ConfigError
 

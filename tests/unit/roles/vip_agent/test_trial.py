@@ -7,9 +7,9 @@ import subprocess
 import sys
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.filter.file_tree import file_tree
 from ansible_collections.cloudvip.ha.plugins.modules.files import Program, pack
-from ansible_collections.cloudvip.ha.plugins.plugin_utils import _trial
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import trial as _trial
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._files import file_tree
 from cloudvip.doctor import doctor
 from cloudvip.findings import Level
 from cloudvip.trial import configuration

@@ -16,6 +16,7 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._oci.foreign import (
 )
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.permissions import FEATURES, statements
 from ansible_collections.cloudvip.ha.plugins.module_utils._peers import peer_rules
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
 
 OURS = "The nodes of the cluster web"
 NODES = {"web1": "ocid1.instance.oc1.a", "web2": "ocid1.instance.oc1.b"}
@@ -97,7 +98,7 @@ def test_only_a_cluster_s_own_security_group_loses_vnics() -> None:
     theirs = {"rules": [], "vnic_ids": ["a", "db"]}
 
     assert security_problems("g", {}, after) == security_problems("g", {"rules": [], "vnic_ids": ["a"]}, after) == []
-    assert security_problems("g", {**theirs, "rules": peer_rules("keepalived")}, after) == []
+    assert security_problems("g", {**theirs, "rules": peer_rules(ENGINES["keepalived"].traffic)}, after) == []
     (problem,) = security_problems("g", theirs, after)
     assert "somebody else has made it, and would lose 1 VNICs from it, db." in problem
 

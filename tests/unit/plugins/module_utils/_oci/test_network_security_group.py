@@ -19,6 +19,7 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._oci.network_security_
     plan,
 )
 from ansible_collections.cloudvip.ha.plugins.module_utils._peers import old_rules, peer_rules
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
 
 SSH = SecurityRule("INGRESS", "6", "0.0.0.0/0", (22, 22))
 PCSD = SecurityRule("INGRESS", "6", "self", (2224, 2224), "pcsd")
@@ -221,7 +222,7 @@ def test_rules_that_are_to_be_absent_go_and_no_others_do() -> None:
 def test_the_nodes_of_a_cluster_reach_each_other_and_nobody_else_reaches_them(
     engine: str, needed: set[tuple[str, tuple[int, int] | None]]
 ) -> None:
-    rules = parse(peer_rules(engine))
+    rules = parse(peer_rules(ENGINES[engine].traffic))
 
     assert {rule.peer for rule in rules} == {"self"}
     for direction in ("INGRESS", "EGRESS"):
@@ -229,8 +230,14 @@ def test_the_nodes_of_a_cluster_reach_each_other_and_nobody_else_reaches_them(
 
 
 def test_of_the_rules_of_a_group_those_are_old_that_only_another_engine_needs() -> None:
-    shown = [{**rule.shown(), "is_stateless": False} for rule in (SSH, *parse(peer_rules("pacemaker")))]
+    shown = [
+        {**rule.shown(), "is_stateless": False} for rule in (SSH, *parse(peer_rules(ENGINES["pacemaker"].traffic)))
+    ]
 
-    assert old_rules("keepalived", shown) == [{**rule, "state": "absent"} for rule in peer_rules("pacemaker")]
-    assert old_rules("pacemaker", shown) == []
-    assert old_rules("external", shown) == [{**rule, "state": "absent"} for rule in peer_rules("pacemaker")]
+    assert old_rules(ENGINES["keepalived"].traffic, shown) == [
+        {**rule, "state": "absent"} for rule in peer_rules(ENGINES["pacemaker"].traffic)
+    ]
+    assert old_rules(ENGINES["pacemaker"].traffic, shown) == []
+    assert old_rules(ENGINES["external"].traffic, shown) == [
+        {**rule, "state": "absent"} for rule in peer_rules(ENGINES["pacemaker"].traffic)
+    ]

@@ -1,0 +1,19 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Action templates; its documentation is in the module of that name."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..plugin_utils._action import Action
+from ..plugin_utils._drift import rendered
+
+
+class ActionModule(Action):
+    """Renders templates on the controller, and writes them on the node."""
+
+    def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
+        """Return the result of the module `files`."""
+        declared = rendered(arguments["files"], self.render)
+        return self.module("cloudvip.ha.files", {**declared._asdict(), "record": arguments["record"]})

@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The filters that the playbooks and roles use. Their documentation is in files beside this one."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from ansible.errors import AnsibleFilterError
+
+from ..plugin_utils._clouds import cloud_name, cloud_named
+from ..plugin_utils._engines import engine_name, engine_named
+from ..plugin_utils._inventory import clusters, files
+from ..plugin_utils._problems import RefusalError
+
+
+def cluster_of(
+    group_names: Sequence[str],
+    groups: Mapping[str, Sequence[str]],
+    root: str = "cloudvip",
+    hostvars: Mapping[str, Mapping[str, Any]] | None = None,
+) -> str:
+    """Return the name of the cluster that a host belongs to."""
+    try:
+        return clusters.cluster_of(group_names, groups, root, hostvars)
+    except RefusalError as error:
+        raise AnsibleFilterError(str(error)) from error
+
+
+def cluster_hosts(
+    groups: Mapping[str, Sequence[str]], root: str = "cloudvip", sources: Sequence[str] | None = None
+) -> str:
+    """Return the hosts for a first play. Without clusters, it is a host that can report the problem."""
+    # Ansible reads the variables of hosts next, and would fail without the name of the file.
+    if unreadable := files.unreadable_variables(sources or [], groups):
+        raise AnsibleFilterError("; ".join(unreadable))
+    return root if groups.get(root) else "localhost"
+
+
+def cloud_record(written: object) -> dict[str, Any]:
+    """Return the name of a cloud, and what its record says."""
+    return {"name": cloud_name(written), **_as_data(cloud_named(written))}
+
+
+def engine_record(written: object) -> dict[str, Any]:
+    """Return the name of an engine, and what its record says."""
+    return {"name": engine_name(written), **_as_data(engine_named(engine_name(written)))}
+
+
+def _as_data(record: object) -> dict[str, Any]:
+    """Return the fields that Jinja can use: texts, switches, and lists of texts."""
+    return {
+        name: list(value) if isinstance(value, tuple) else value
+        for name, value in vars(record).items()
+        if isinstance(value, (str, bool)) or (isinstance(value, tuple) and all(isinstance(v, str) for v in value))
+    }
+
+
+def for_platform(table: Mapping[str, Any], facts: Mapping[str, Any]) -> Any:
+    """Return the most specific entry of a table for a platform."""
+    version = facts["distribution_major_version"]
+    names = [key for name in (facts["distribution"], facts["os_family"]) for key in (f"{name} {version}", name)]
+    return next((table[name] for name in names if name in table), table["default"])
+
+
+class FilterModule:
+    """The class that Ansible looks for in a filter file."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        """Return the filters of this file by name."""
+        functions = (cloud_record, cluster_hosts, cluster_of, engine_record, for_platform)
+        return {function.__name__: function for function in functions}

@@ -1,0 +1,74 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The released filters that the roles do not use. Each forwards to the function of its name in `plugin_utils`."""
+
+from __future__ import annotations
+
+import importlib
+from collections.abc import Callable
+from typing import Any
+
+from ansible.errors import AnsibleFilterError
+from jinja2 import pass_context
+
+from ..plugin_utils._problems import RefusalError
+
+# The names of the filters, by the module that has their functions.
+_FILTERS = {
+    "_agent.config": "agent_config notify_hooks site_changes vip_interfaces vip_revisions",
+    "_clouds.oci.requests": """
+        oci_features oci_foreign_group oci_foreign_members oci_foreign_policy oci_foreign_references
+        oci_foreign_routes oci_forwarding_vnics oci_is_own oci_model oci_new_addresses oci_new_vnics oci_old_rules
+        oci_old_vnics oci_peer_rules oci_permissions oci_private_ip_requests oci_public_ip_requests oci_route_rules
+        oci_shared_addresses oci_statements oci_unlisted_vips
+    """,
+    "_clouds.openstack.requests": """
+        openstack_failures openstack_model openstack_needed openstack_old_rules openstack_requests
+        openstack_shared_addresses openstack_unlisted_vips
+    """,
+    "_engines.keepalived.instances": "keepalived_first_groups keepalived_instances keepalived_own_lines",
+    "_engines.pacemaker.membership": "pacemaker_membership",
+    "_engines.pacemaker.resources": "corosync_ids pacemaker_resources unit_problems",
+    "_files": "file_tree is_written",
+    "_firewall": "rich_rules",
+    "_model.review": """
+        absent_nodes absent_problems cluster_conflicts cluster_differences former_nodes
+        inventory_problems role_input_problems silent_nodes vip_model vip_problems vip_review virtual_router_conflicts
+        virtual_routers
+    """,
+    "_reports.drill": "drill_plan drill_result",
+    "_reports.history": "cluster_history",
+    "_reports.nodes": """
+        checks_report doctor_awaited doctor_report update_order vip_disagreements vip_holders vip_unsettled
+    """,
+    "_reports.removal": "belongings removal_plan without_vips",
+    "_reports.status": "cluster_status",
+}
+# These get the variables of the task as their first argument.
+_WITH_CONTEXT = ("role_input_problems",)
+
+
+def target(name: str) -> Callable[..., Any]:
+    """Return the function behind a filter."""
+    module = next(module for module, names in _FILTERS.items() if name in names.split())
+    function: Callable[..., Any] = getattr(importlib.import_module(f"..plugin_utils.{module}", __package__), name)
+    return function
+
+
+def _forwarder(name: str) -> Callable[..., Any]:
+    # Ansible loads all filters of a collection when a task uses one, so the import waits for the call.
+    def forward(*arguments: Any, **options: Any) -> Any:
+        try:
+            return target(name)(*arguments, **options)
+        except RefusalError as refusal:
+            raise AnsibleFilterError(str(refusal)) from refusal
+
+    return pass_context(forward) if name in _WITH_CONTEXT else forward
+
+
+class FilterModule:
+    """The class that Ansible looks for in a filter file."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        """Return the filters of this file by name."""
+        return {name: _forwarder(name) for names in _FILTERS.values() for name in names.split()}

@@ -1,0 +1,19 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""The access rules of the application credential with which the nodes switch each other off."""
+
+import json
+
+# Access rules know the methods and paths of calls, and not which server is meant.
+# To show a server, Nova asks Neutron for its ports and security groups with the caller's token.
+RULES = (
+    {"service": "compute", "method": "GET", "path": "/**/servers/*"},
+    {"service": "compute", "method": "POST", "path": "/**/servers/*/action"},
+    {"service": "network", "method": "GET", "path": "/**/ports"},
+    {"service": "network", "method": "GET", "path": "/**/security-groups"},
+)
+CREATE = (
+    "To create it, run: openstack application credential create cloudvip-fencing --role member "
+    f"--access-rules '{json.dumps(RULES)}'. Then write its ID and its secret into clouds.yaml, as docs/fencing.md shows"
+)

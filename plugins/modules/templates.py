@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The documentation of the action templates."""
+
+DOCUMENTATION = r"""
+module: templates
+short_description: Render the files that a role declares, and write them in one call (internal)
+version_added: "0.2.0"
+author: The cloudvip authors
+description:
+  - Internal to the collection. It may change in any release.
+  - Does for a list of templates what M(ansible.builtin.template) does for one, through M(cloudvip.ha.files).
+extends_documentation_fragment: cloudvip.ha.attributes
+options:
+  files:
+    description:
+      - The files. Each has C(src), a template of the role, C(dest), a path or a list of paths, and C(mode), 0644 by
+        default.
+      - With C(wanted=false), the file is deleted if a role has written it, and C(src) is not rendered.
+    type: list
+    elements: dict
+    required: true
+  record:
+    description: The role in whose name the node's record notes the files.
+    type: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Write the files of the role
+  cloudvip.ha.templates:
+    record: pacemaker
+    files:
+      - {src: corosync.service.conf.j2, dest: /etc/systemd/system/corosync.service.d/cloudvip.conf}
+"""
+
+RETURN = r"""
+files:
+  description: The paths that were (or would be) written or removed.
+  returned: success
+  type: list
+  elements: str
+"""

@@ -1,0 +1,256 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Compare what health checks gave on the nodes of a cluster, and refuse those that would keep it from failing over.
+
+The reports come from `check_trial.py` of the nodes' program, by the node's name.
+"""
+
+from __future__ import annotations
+
+import io
+import ipaddress
+import json
+import zipfile
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from .._engines import engine_of
+from .._model.checks import as_service_check
+from .._paths import ROLES
+
+Model = Mapping[str, Any]
+Reports = Mapping[str, Mapping[str, Any]]
+
+_LIBRARY = ROLES / "vip_agent" / "files" / "lib"
+_MODULES = (
+    *("__init__", "check_subject", "checks", "clock", "config", "model", "process", "script_rights"),
+    *("service_check", "state", "check_trial", "unit"),
+)
+_FILE = "/etc/cloudvip/check-{}.service.json"
+_WAY = "Move it from cloudvip_checks to the service in cloudvip_services, where it counts only while the service runs"
+
+
+@dataclass
+class Review:
+    """What follows from the reports.
+
+    :param pending: whether a service has a check that is not in force on every node
+    :param outdated: files of checks to take out of force, because they may keep their service from starting, or
+        because another engine runs them from now on
+    :param files: files of checks that have passed, for the module `files`
+    """
+
+    refusals: list[str] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
+    pending: bool = False
+    outdated: list[str] = field(default_factory=list)
+    files: list[dict[str, str]] = field(default_factory=list)
+
+
+def archive() -> bytes:
+    """Return the part of the nodes' program that a trial needs, as a zip file."""
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w") as target:
+        for name in _MODULES:
+            target.writestr(f"cloudvip/{name}.py", (_LIBRARY / "cloudvip" / f"{name}.py").read_bytes())
+    return packed.getvalue()
+
+
+def request(model: Model) -> dict[str, Any]:
+    """Return what a node is to try."""
+    return {
+        "user": engine_of(model).check_user,
+        "checks": list(model.get("checks", ())),
+        "services": [
+            {"unit": unit, "group": service["group"], "check": _own_check(model, service)}
+            for unit, service in _units(model).items()
+        ],
+    }
+
+
+def new_checks(model: Model, in_force: Mapping[str, Any]) -> list[str]:
+    """Return the checks that a node does not have, and all of them if another user runs them from now on."""
+    known = in_force.get("checks", []) if in_force.get("user", "root") == request(model)["user"] else []
+    return [check["name"] for check in model.get("checks", ()) if check not in known]
+
+
+def _units(model: Model) -> dict[str, Mapping[str, Any]]:
+    return {service["unit"]: service for service in model.get("services", ()) if service["unit"]}
+
+
+def _own_check(model: Model, service: Mapping[str, Any]) -> dict[str, Any] | None:
+    """The engines run a check with different rights, so it has passed only for one of them."""
+    check = service.get("check")
+    return {"name": service["name"], "engine": model.get("engine"), **check} if check else None
+
+
+def before(model: Model, reports: Reports) -> Review:
+    """Judge the checks before the run changes anything."""
+    review = Review(refusals=[*_unsafe(model, reports), *_locked_out(reports)])
+    if review.refusals:
+        return review
+    for check in model.get("checks", ()):
+        refusal = _trap(model, check, reports) or _failure(model, check, reports)
+        review.refusals += [refusal] if refusal else []
+    review.refusals = review.refusals or _no_standby(model, reports)
+    review.warnings = [
+        f"cloudvip_checks: {name} fails on {node}: {why}. {node} cannot hold a group until it passes."
+        for node, report in reports.items()
+        for name, why in _new_failures(report).items()
+    ]
+    tried = {unit for report in reports.values() for unit in report["tried"]}
+    pending = {unit for report in reports.values() for unit in report["pending"]}
+    review.refusals += [
+        f"{_fails(model, unit, node, why)} The cluster would restart the service and move its VIPs. Correct the check."
+        for node, report in reports.items()
+        for unit, why in report["tried"].items()
+        if why
+    ]
+    review.pending = bool(pending)
+    outdated = {unit for unit in pending - tried if all(unit in report["pending"] for report in reports.values())}
+    outdated.update(unit for report in reports.values() for unit in report["of_other_engine"])
+    review.outdated = [_FILE.format(unit) for unit in sorted(outdated)]
+    return review
+
+
+def without_services(model: Model, reports: Reports) -> Review:
+    """Judge the checks of the cluster after the nodes have stopped the new services that are not to run on them."""
+    review = Review()
+    for check in model.get("checks", ()):
+        node = next((node for node, report in reports.items() if check["name"] in report["broken"]), None)
+        if node:
+            stopped = reports[node]["stopped"]
+            service = _units(model)[stopped[0]] if len(stopped) == 1 else None
+            review.refusals.append(
+                f"cloudvip_checks: {check['name']} fails on {node} without {' and '.join(stopped)}, which "
+                f"cloudvip_services runs only beside the VIPs: {reports[node]['broken'][check['name']]}. Expected a "
+                f"check that a standby passes, or no node could take over. What was stopped for this trial runs again. "
+                f"{_WAY}: {as_service_check(check, service)}"
+            )
+    return review
+
+
+def by_engine(model: Model, reports: Reports) -> Review:
+    """Judge the checks of services after the engine has run them where the services are."""
+    review = Review()
+    for unit, service in _units(model).items():
+        check = _own_check(model, service)
+        if not check:
+            continue
+        results = {node: report["tried"][unit] for node, report in reports.items() if unit in report["tried"]}
+        problems = [_fails(model, unit, node, why) for node, why in results.items() if why]
+        if not results:
+            problems = [f"cloudvip_services: no node serves {service['group']}, where {service['name']} is to run."]
+        review.refusals += [
+            f"{problem} The run has not put this check into force. Correct the check or the service (journalctl -u "
+            f"{unit}), and run the playbook again."
+            for problem in problems
+        ]
+        content = json.dumps(check, indent=4, sort_keys=True) + "\n"
+        review.files.append({"path": _FILE.format(unit), "content": content, "mode": "0600"})
+    return review
+
+
+def _fails(model: Model, unit: str, node: str, why: str) -> str:
+    return f"cloudvip_services: the check of {_units(model)[unit]['name']} fails on {node}: {why}."
+
+
+def _new_failures(report: Mapping[str, Any]) -> dict[str, str]:
+    return {name: why for name, why in report["failing"].items() if name in report["new_checks"]}
+
+
+def _unsafe(model: Model, reports: Reports) -> Iterator[str]:
+    for node, report in reports.items():
+        found = {f"cloudvip_checks: root runs the script of {name}": why for name, why in report["unsafe"].items()}
+        for unit, why in report["unsafe_services"].items():
+            found[f"cloudvip_services: root runs the script that checks {_units(model)[unit]['name']}"] = why
+        for subject, why in found.items():
+            yield (
+                f"{subject}, and on {node} {why}: expected a path that only root may change, because whoever may "
+                "change it can become root. Use chown root and chmod go-w, or move the script to /usr/local/sbin."
+            )
+
+
+def _locked_out(reports: Reports) -> Iterator[str]:
+    for node, report in reports.items():
+        if report["locked_out"] and report["new_checks"]:
+            yield (
+                f"cloudvip_checks: on {node}, {report['locked_out']}. keepalived would find every check failed. If "
+                "fapolicyd runs there, write `allow perm=any all : path=/usr/sbin/cloudvip` into "
+                "/etc/fapolicyd/rules.d/31-cloudvip.rules and run fagenrules --load."
+            )
+
+
+def _trap(model: Model, check: Mapping[str, Any], reports: Reports) -> str:
+    """Refuse a check that passes now, but only thanks to what a standby will not have."""
+    name, units = check["name"], _units(model)
+    vips = {ipaddress.ip_address(vip["address"]) for group in model["groups"] for vip in group["vips"]}
+    for node, report in reports.items():
+        is_new = name in report["new_checks"]
+        asked = [address.partition("%")[0] for address in report["addresses"].get(name, [])]
+        if is_new and asked and all(ipaddress.ip_address(address) in vips for address in asked):
+            return (
+                f"cloudvip_checks: {name} asks the VIP {asked[0]}: expected an address of the node itself, such as "
+                "127.0.0.1. When the holder is lost, the check fails on all nodes, and none takes over. The check of "
+                f"a service in cloudvip_services may ask a VIP: {as_service_check(check, None)}"
+            )
+        answering = set(report["answered_by"].get(name, []))
+        if answering and answering <= set(units) and (is_new or answering & set(report["new_units"])):
+            service = units[min(answering)]
+            return (
+                f"cloudvip_checks: {name} passes on {node} only because {service['unit']} runs there, which "
+                f"cloudvip_services runs only beside the VIPs ({service['name']}): expected a check that a standby "
+                f"passes, or no node could take over. {_WAY}: {as_service_check(check, service)}"
+            )
+    return ""
+
+
+def _failure(model: Model, check: Mapping[str, Any], reports: Reports) -> str:
+    """Refuse a new check that fails on a holder, or that waits on all nodes for what the cluster has to start."""
+    name = check["name"]
+    failures = {node: why for node, report in reports.items() if (why := _new_failures(report).get(name))}
+    holders = [node for node in failures if reports[node]["serves"]]
+    if holders:
+        fails = "\n".join(f"cloudvip_checks: {name} fails on {node}: {failures[node]}" for node in holders)
+        return (
+            f"{fails}\n{holders[0]} serves {', '.join(reports[holders[0]]['serves'])} and would release it. Start the "
+            f"checked service there, or correct the check; then run the playbook again.{_hint(model, check)}"
+        )
+    if model.get("services") and failures and len(failures) == len(reports):
+        node = next(iter(failures))
+        return (
+            f"cloudvip_checks: {name} fails on every node, on {node} with: {failures[node]}. Expected it to pass "
+            "before the cluster starts its services, because no node gets the VIPs otherwise. Start what it checks, "
+            f"or correct it.{_hint(model, check)}"
+        )
+    return ""
+
+
+def _no_standby(model: Model, reports: Reports) -> list[str]:
+    """Refuse new checks that leave one node able to serve. A sick standby beside a healthy one is no reason."""
+    able = [node for node, report in reports.items() if not _new_failures(report)]
+    if len(able) != 1 or not reports[able[0]]["serves"]:
+        return []
+    refusals = []
+    for check in model.get("checks", ()):
+        name = check["name"]
+        failures = [f"{node}: {why}" for node, report in reports.items() if (why := _new_failures(report).get(name))]
+        # A node that joins with a check that the cluster has already takes nothing away.
+        if failures and name in reports[able[0]]["new_checks"]:
+            refusals.append(
+                f"cloudvip_checks: {name} passes on {able[0]}, which serves the VIPs, and fails on "
+                f"{'; on '.join(failures)}. Expected a standby that passes all checks, or no node could take over. "
+                f"If a standby is sick, repair it first.{_hint(model, check, always=True)}"
+            )
+    return refusals
+
+
+def _hint(model: Model, check: Mapping[str, Any], always: bool = False) -> str:
+    """Show how the check would be a service's own."""
+    units = list(_units(model).values())
+    if not units and not always:
+        return ""
+    entry = as_service_check(check, units[0] if len(units) == 1 else None)
+    return f" Does it check a service that runs only beside the VIPs? {_WAY}: {entry}"

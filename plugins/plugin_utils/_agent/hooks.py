@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Find out whether a node could run the programs of its hooks."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Sequence
+
+from .._model.notify import parse_hooks
+from .._problems import Problems
+
+USER = "cloudvip-notify"
+
+# Prints a word for each program. Before the first run the user does not exist, and will have the rights of nobody.
+_LOOK = f"""
+PATH=/usr/sbin:/usr/bin:/sbin:/bin
+id {USER} >/dev/null 2>&1 && user={USER} || user=nobody
+for program; do
+  if ! test -f "$program"; then echo missing
+  elif runuser -u "$user" -- test -x "$program"; then echo runs
+  else echo forbidden
+  fi
+done
+"""
+_EXPECTED = {
+    "missing": "a program that exists on {node}. Install it on every node first",
+    "forbidden": f"a program that the user {USER} may run on {{node}}. Give it and its directories the mode 0755",
+    "temporary": "a program outside of /tmp and /var/tmp, which hooks do not see. Move it to /usr/local/bin",
+}
+
+
+def programs(notify: object) -> list[str]:
+    """Return the programs of ``cloudvip_notify``, without their arguments, which may be secret."""
+    hooks = parse_hooks(notify, None, Problems())
+    return list(dict.fromkeys(shlex.split(hook["target"])[0] for hook in hooks if hook["kind"] == "command"))
+
+
+def command(paths: Sequence[str]) -> list[str]:
+    """Return the command that looks for the programs on a node."""
+    return ["/bin/sh", "-c", _LOOK, "sh", *paths]
+
+
+def problems(node: str, paths: Sequence[str], output: str) -> list[str]:
+    """Return why programs would not run, from the output of `command`."""
+    found = Problems()
+    for path, word in zip(paths, output.split(), strict=True):
+        verdict = "temporary" if word == "runs" and path.startswith(("/tmp/", "/var/tmp/")) else word
+        if verdict in _EXPECTED:
+            found.add("cloudvip_notify.command", path, _EXPECTED[verdict].format(node=node))
+    return found.messages

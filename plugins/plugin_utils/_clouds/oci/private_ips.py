@@ -1,0 +1,53 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""What the model and the nodes know about the private IP of each VIP."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+# The id of an object that check mode only predicts.
+_PREDICTED = "known after creation"
+
+
+def objects(
+    vips: Iterable[Mapping[str, Any]], private_ips: Mapping[str, Mapping[str, Any]], predicted: bool
+) -> dict[str, dict[str, str | None]]:
+    """Return what the nodes need to know about each VIP's private IP, by the VIP's address.
+
+    :param private_ips: by address, as ``cloudvip.ha.oci_private_ip`` returns them
+    :param predicted: whether private IPs may be missing, as in check mode
+    :raises ValueError: if a private IP is missing
+    """
+    found: dict[str, dict[str, str | None]] = {}
+    for vip in vips:
+        private_ip = private_ips.get(vip["address"]) or {}
+        own = {key: private_ip.get(key) or (_PREDICTED if predicted else None) for key in ("id", "subnet_id")}
+        _require("id", vip, own)
+        found[vip["address"]] = own
+    return found
+
+
+def on_node(vip: Mapping[str, Any], binding: Mapping[str, Any]) -> dict[str, str]:
+    """Return what a node needs to move a VIP to itself.
+
+    :raises ValueError: if the model lacks it
+    """
+    own = vip.get("cloud") or {}
+    return {
+        "vnic_id": binding["vnic_id"],
+        "private_ip_id": _require("id", vip, own),
+        "subnet_id": _require("subnet_id", vip, own),
+    }
+
+
+def _require(key: str, vip: Mapping[str, Any], own: Mapping[str, str | None]) -> str:
+    value = own.get(key)
+    if not value:
+        raise ValueError(
+            f"private_ips has no {key} for {vip['address']} (VIP {vip['name']!r}): "
+            "expected one for each VIP of the model"
+        )
+    return value

@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The record of OpenStack. Neutron reserves the addresses, and a node takes one over by announcing it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ....module_utils._openstack.access_rules import CREATE
+from ..._problems import Problems
+from ..._settings import Settings
+from ..record import Cloud, Inputs, Tags
+
+
+def _check_fencing(settings: Settings, _tags: Tags, problems: Problems) -> None:
+    cloud = settings.fencing_cloud
+    if settings.fencing != "openstack":
+        if cloud:
+            problems.add("cloudvip_fencing_cloud", cloud, "cloudvip_fencing: openstack beside it, or no such line")
+        return
+    if not cloud:
+        expected = "the cloud of clouds.yaml with the credential that the nodes get to switch each other off"
+        problems.add("cloudvip_fencing_cloud", None, f"{expected}. {CREATE}")
+    for node, fact in (settings.vnics or {}).items():
+        if fact and not fact.get("instance_id"):
+            problems.say(
+                f"cloudvip_fencing = 'openstack': expected {node} to know which server it is, from the metadata "
+                "service, a config drive or its firmware"
+            )
+
+
+def _identity(inputs: Inputs) -> tuple[str, dict[str, Any]]:
+    return "cloudvip.ha.vnic_facts", {"cloud": "openstack", "metadata_url": inputs("node_openstack_metadata_url")}
+
+
+CLOUD = Cloud(
+    title="OpenStack",
+    role="openstack",
+    variables=("openstack_cloud", "openstack_config_file", "openstack_metadata_url", "openstack_region"),
+    switches=("openstack_access_rules", "openstack_security"),
+    vip_keys=("display_name", "tags", "public_ip"),
+    check=_check_fencing,
+    identity=_identity,
+    # Nodes that only announce an address need not know its object.
+    on_node=lambda _vip, _binding: {},
+    fences=True,
+    fencing_credential=True,
+    standby_is_blind=True,
+    objects="the VIPs' ports, address pairs and floating IPs, and the security group 'cloudvip-{cluster}'",
+)

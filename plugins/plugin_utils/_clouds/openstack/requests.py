@@ -1,0 +1,146 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The filters of the role `openstack`. Their documentation is in files beside this one.
+
+As in vip_model.py, only the filters that need slow modules import them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from ipaddress import ip_network
+from typing import Any
+
+from ....module_utils._peers import old_rules, peer_rules
+from ..._engines import ENGINES
+from ..._inventory.clusters import shared_addresses
+from ..._model import build_part, complete
+from ..._problems import RefusalError
+from ..._settings import Settings
+
+Vnics = Mapping[str, Mapping[str, Any]]
+
+
+def openstack_model(model: Mapping[str, Any], ports: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
+    """Return the model of a cluster with its VIPs' Neutron ports and the revisions of its groups."""
+
+    # Check mode creates no port, and Neutron has none for an address in a subnet with SLAAC.
+    return complete(model, {address: {"id": port["id"]} for address, port in ports.items() if port["id"]})
+
+
+def openstack_requests(
+    model: Mapping[str, Any],
+    vnics: Vnics,
+    state: str | None = None,
+    ports: Mapping[str, Mapping[str, Any]] | None = None,
+) -> dict[str, Any]:
+    """Return the options of the OpenStack modules for a cluster."""
+    if state not in (None, "present", "absent"):
+        raise RefusalError(f"state = {state!r}: expected present, absent or nothing")
+    vips = [vip for group in model["groups"] for vip in group["vips"]] + list(model["absent"])
+    vips = [vip for vip in vips if state in (None, vip["state"])]
+    return {
+        "vips": [_vip(model, vip, vnics) for vip in vips],
+        "pairs": [_pair(vip, vnics) for vip in vips],
+        "floating_ips": [_floating_ip(vip, ports or {}) for vip in vips if vip["public_ip"] is not None],
+        "rules": peer_rules(ENGINES[model["engine"]].traffic),
+        # The nodes talk to each other through their first interface.
+        "members": [_port(fact, fact["vnics"][0]) for fact in (vnics[node] for node in model["nodes"])],
+    }
+
+
+def openstack_needed(vips: object, cluster: str, engine: str, vnics: Vnics) -> dict[str, Any]:
+    """Return the same for the nodes that answer, when some do not and the model cannot be built."""
+    settings = Settings(cluster=cluster, nodes=list(vnics), engine=engine, cloud="openstack", vnics=vnics)
+    return openstack_requests(build_part(vips, settings), vnics)
+
+
+def _vip(model: Mapping[str, Any], vip: Mapping[str, Any], vnics: Vnics) -> dict[str, Any]:
+    # A port that a person has made keeps its name, unless the inventory has one.
+    named = vip["display_name"] != f"{model['cluster']}-{vip['name']}"
+    return {
+        **_pair(vip, vnics),
+        "name": vip["name"],
+        "display_name": vip["display_name"] if named else None,
+        "tags": [f"{key}={value}" for key, value in vip["tags"].items()],
+    }
+
+
+def _pair(vip: Mapping[str, Any], vnics: Vnics) -> dict[str, Any]:
+    return {
+        "address": vip["address"],
+        "ports": [
+            _port(vnics[node], {"private_ip": binding["primary"], "mac": binding["mac"]})
+            for node, binding in vip["bindings"].items()
+        ],
+        "state": vip["state"],
+        "label": f"cloudvip_vips ({vip['name']}).address",
+    }
+
+
+def _floating_ip(vip: Mapping[str, Any], ports: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
+    port = ports.get(vip["address"], {})
+    return {
+        "name": vip["name"],
+        "address": vip["address"],
+        "port_id": port.get("id"),
+        "subnet_id": port.get("subnet_id"),
+        "state": "present" if vip["public_ip"] and vip["state"] == "present" else "absent",
+        "label": f"cloudvip_vips ({vip['name']}).public_ip",
+    }
+
+
+def _port(fact: Mapping[str, Any], vnic: Mapping[str, Any]) -> dict[str, Any]:
+    """Return how to find the Neutron port of a node's interface."""
+    return {"instance_id": fact["instance_id"], "address": vnic["private_ip"], "mac_address": vnic["mac"]}
+
+
+def openstack_failures(
+    pairs: Mapping[str, Any], security: Mapping[str, Any], vnics: Vnics
+) -> dict[str, list[dict[str, Any]]]:
+    """Return what each node lacks in the cloud, in the form in which `cloudvip doctor` describes failures."""
+    failures: dict[str, list[dict[str, Any]]] = {node: [] for node in vnics}
+    # If the cloud cannot be asked, that is no problem of a single node. The first one reports it.
+    unknown = list(dict.fromkeys(found["msg"] for found in (pairs, security) if found.get("msg")))
+    failures[next(iter(vnics))] += [_failure("OpenStack", text, "") for text in unknown]
+    lacking = []
+    for port_id, port in pairs.get("ports", {}).items():
+        text = f"Neutron drops what this node sends from it: its port {port_id} has no allowed address pair for it"
+        lacking += [(port, address, text) for address in port["added"]]
+    for port_id, port in security.get("joined", {}).items():
+        text = f"this node's port {port_id} is not in it, so other nodes may not reach the node"
+        lacking.append((port, "security group", text))
+    for port, subject, text in lacking:
+        for node, fact in vnics.items():
+            if _is_of(port, fact):
+                failures[node].append(_failure(subject, text, "run the site playbook"))
+    return failures
+
+
+def _is_of(port: Mapping[str, Any], fact: Mapping[str, Any]) -> bool:
+    """Tell whether a port is that of a node. Nodes that do not know their instance are found by their addresses."""
+    own = {vnic["private_ip"] for vnic in fact.get("vnics", [])}
+    return fact.get("instance_id") in ("", port["instance_id"]) and not own.isdisjoint(port["addresses"])
+
+
+def _failure(subject: str, text: str, remedy: str) -> dict[str, Any]:
+    return {"subject": subject, "text": text, "remedy": remedy, "permissions": []}
+
+
+def openstack_old_rules(rules: Iterable[Mapping[str, Any]], engine: str) -> list[dict[str, Any]]:
+    """Return the option `rules` of `cloudvip.ha.openstack_security_group` that removes rules of other engines."""
+    return old_rules(ENGINES[engine].traffic, rules)
+
+
+def openstack_shared_addresses(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) -> list[str]:
+    """List the addresses that two clusters of a run both want to use."""
+    return shared_addresses(hosts, hostvars, "__openstack_planned", "vips")
+
+
+def openstack_unlisted_vips(ports: Mapping[str, Mapping[str, Any]]) -> list[str]:
+    """Return a line for `cloudvip_vips` that deletes each of the ports."""
+    return [
+        f"- {{name: {port['name']}, address: {address!r}, prefix: {ip_network(port['cidr']).prefixlen}, state: absent}}"
+        for address, port in ports.items()
+    ]

@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""What the rest of the collection knows about a cloud."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from .._problems import Problems
+from .._settings import Settings
+
+# Returns the value of a variable by its name.
+Inputs = Callable[[str], Any]
+# The tags of each VIP that is present, by the VIP's name.
+Tags = Mapping[str, Mapping[str, str]]
+
+
+@dataclass(frozen=True)
+class Cloud:
+    """A network in which addresses can move. The defaults are those of a plain network.
+
+    :param title: its name in a sentence
+    :param role: the role that manages its objects; empty if there are none. See docs/architecture.md, 'Add a cloud'
+    :param variables: what an inventory may set for it, without the prefix `cloudvip_`
+    :param switches: more such variables, which are on or off
+    :param exclusive: whether it delivers an address to one node only, whatever several nodes believe
+    :param vip_keys: the keys of ``cloudvip_vips`` that only some clouds have
+    :param pods: whether the playbook can attach interfaces for ``cloudvip_pods``
+    :param most_vips: how many VIPs an interface can hold, by the version of IP
+    :param check: reports the settings that are wrong for it. Every cloud is asked about every cluster
+    :param identity: returns the module from which a node learns who it is, and the module's arguments
+    :param on_node: returns what a node needs to know about a VIP's object; None if VIPs are no objects
+    :param node_settings: returns what a node needs to reach the cloud, from the inputs and its ``cloudvip_vnic`` fact
+    :param topic_settings: returns what more it needs to publish to a topic; None if there are no topics
+    :param units: the units that run on every node
+    :param fences: whether nodes can switch each other off
+    :param fencing_credential: whether they need the fact `NAME_fencing_credential` of the cloud's role for that
+    :param standby_is_blind: whether only the controller can see what a standby lacks in the cloud
+    :param checks_removal: whether the role has the entry point `removable`, which may refuse a teardown
+    :param objects: what teardown deletes there, for the person who confirms it; `{cluster}` is the cluster's name
+    """
+
+    title: str
+    role: str = ""
+    variables: tuple[str, ...] = ()
+    switches: tuple[str, ...] = ()
+    exclusive: bool = False
+    vip_keys: tuple[str, ...] = ()
+    pods: bool = False
+    most_vips: Mapping[int, int] = field(default_factory=dict)
+    check: Callable[[Settings, Tags, Problems], None] = lambda _settings, _tags, _problems: None
+    identity: Callable[[Inputs], tuple[str, dict[str, Any]]] = lambda _: ("cloudvip.ha.vnic_facts", {"cloud": "none"})
+    on_node: Callable[[Mapping[str, Any], Mapping[str, Any]], dict[str, str]] | None = None
+    node_settings: Callable[[Inputs, Mapping[str, Any]], dict[str, Any]] = lambda _inputs, _vnic: {}
+    topic_settings: Callable[[Inputs], dict[str, Any]] | None = None
+    units: tuple[str, ...] = ()
+    fences: bool = False
+    fencing_credential: bool = False
+    standby_is_blind: bool = False
+    checks_removal: bool = False
+    objects: str = ""

@@ -1,0 +1,65 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Render the files that a role declares, and compare what it declares with what a node has."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Callable, Iterable, Mapping
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ._problems import RefusalError
+from ._values import switch
+
+_KEYS = ("src", "dest", "mode", "wanted")
+
+
+class Files(NamedTuple):
+    """Files as the module `files` takes them: those to write, and the paths of those to delete."""
+
+    files: list[dict[str, str]]
+    absent: list[str]
+
+    @property
+    def paths(self) -> list[str]:
+        """The paths of both."""
+        return [*(file["path"] for file in self.files), *self.absent]
+
+
+def rendered(entries: Iterable[Mapping[str, Any]], render: Callable[[str], str]) -> Files:
+    """Return the files of a role's list: see the action `templates`. Raises RefusalError."""
+    found = Files([], [])
+    for entry in entries:
+        is_wanted = switch(entry.get("wanted", True))
+        if set(entry) - set(_KEYS) or "dest" not in entry or is_wanted is None or (is_wanted and "src" not in entry):
+            raise RefusalError(f"files: {dict(entry)}: expected src and dest, and perhaps mode and wanted")
+        paths = [entry["dest"]] if isinstance(entry["dest"], str) else list(entry["dest"])
+        if not is_wanted:
+            found.absent.extend(paths)
+        elif paths:
+            content = render(entry["src"])
+            found.files.extend({"path": path, "content": content, "mode": entry.get("mode", "0644")} for path in paths)
+    return found
+
+
+def differing(declared: Files, checksums: Mapping[str, Mapping[str, Any] | None]) -> list[str]:
+    """Return the paths at which a node does not have what is declared.
+
+    :param checksums: what the module `node_info` has found
+    """
+    wanted = {
+        file["path"]: {"sha256": hashlib.sha256(file["content"].encode()).hexdigest(), "mode": int(file["mode"], 8)}
+        for file in declared.files
+    }
+    return [path for path in declared.paths if checksums[path] != wanted.get(path)]
+
+
+def role_version(role: Path) -> str:
+    """Return a fingerprint of a role's tasks, so that a new or changed one also runs on nodes that have not drifted."""
+    digest = hashlib.sha256()
+    for part in ("tasks", "handlers", "vars"):
+        for path in sorted(role.glob(f"{part}/*.yml")):
+            digest.update(path.read_bytes())
+    return digest.hexdigest()[:16]

@@ -1,0 +1,34 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The engines by name. Only the code in this directory compares these names."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from .._settings import TABLE
+from . import external, keepalived, pacemaker
+from .record import Engine
+
+ENGINES: Mapping[str, Engine] = {
+    "pacemaker": pacemaker.ENGINE,
+    "keepalived": keepalived.ENGINE,
+    "external": external.ENGINE,
+}
+
+
+def engine_name(written: object) -> str:
+    """Return the name of the engine that a person means by a value of ``cloudvip_engine``."""
+    return str(written or TABLE["engine"].default).strip().lower()
+
+
+def engine_named(name: object) -> Engine:
+    """Return the record of an engine. A misspelt one, and a cluster that is being removed, have an empty record."""
+    return ENGINES.get(str(name), Engine())
+
+
+def engine_of(values: Mapping[str, Any]) -> Engine:
+    """Return the record of the engine that a model or a node's status names."""
+    return engine_named(values.get("engine"))

@@ -1,0 +1,8 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The record of an election by another program, such as Patroni. Its owner opens the ports that it needs."""
+
+from .record import Engine
+
+ENGINE = Engine(units=("cloudvip-elector.service",), preflights=("pacemaker",), has_elector=True)

@@ -1,0 +1,22 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The record of keepalived."""
+
+from ....module_utils._peers import VRRP
+from ..record import Engine, Range
+
+ENGINE = Engine(
+    units=("keepalived.service",),
+    traffic=(VRRP,),
+    preflights=("keepalived", "pacemaker"),
+    timers={
+        "keepalived_advert_int": Range(0.01, 40.95, "seconds"),
+        # With 1, each advert that is late makes a second master.
+        "keepalived_down_timer_adverts": Range(2, 100, "adverts"),
+        "keepalived_startup_delay": Range(0, 900, "seconds"),
+        "keepalived_preempt_delay": Range(0, 1000, "seconds"),
+    },
+    check_user="keepalived_script",
+    has_virtual_routers=True,
+)

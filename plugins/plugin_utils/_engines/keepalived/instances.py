@@ -1,0 +1,174 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The filters of the role ``keepalived``. Their documentation is in files beside this one."""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any
+
+from ..._problems import RefusalError
+from .lines import EVER_WRITTEN, MARK
+
+# The priority of a group's first node, and the largest step to the next one.
+_HIGHEST = 240
+_STEP = 80
+_SPAN = 200
+# RFC 5798: the others replace a master after three intervals, unless keepalived has a setting for it.
+_RFC_ADVERTS = 3
+# Separates the first line of a block from the lines in it.
+_WITHIN = " > "
+_VALUE = f"(?:(?!{_WITHIN}).)+"
+
+
+def keepalived_instances(
+    model: Mapping[str, Any],
+    node: str,
+    advert_int: float,
+    down_timer_adverts: int,
+    preempt_delay: int | None = None,
+    known: Iterable[Iterable[str]] = (),
+) -> list[dict[str, Any]]:
+    """Return the VRRP instance of each VIP group on one node.
+
+    :param advert_int: seconds between two adverts of a master
+    :param down_timer_adverts: after how many missing adverts the others replace it
+    :param preempt_delay: seconds after which a node takes a group back from a less preferred one; None for never
+    :param known: for each node, the optional keywords that its keepalived knows
+    """
+    if node not in model["nodes"]:
+        raise RefusalError(f"node {node!r}: expected one of the model's nodes, {model['nodes']}")
+    sets = [set(keywords) for keywords in known]
+    common = set.intersection(*sets) if sets else set()
+    interval, adverts = float(advert_int), int(down_timer_adverts)
+    shared: dict[str, Any] = {
+        "interface": model["interfaces"][node],
+        "source": model["addresses"][node],
+        "peers": [model["addresses"][other] for other in model["nodes"] if other != node],
+        "preempt_delay": None if preempt_delay is None else int(preempt_delay),
+    }
+    if "down_timer_adverts" in common:
+        shared.update(advert_int=interval, down_timer_adverts=adverts)
+    else:
+        # An advert contains its interval in steps of 10 ms. The inner rounding is for 0.1 * 12, which is slightly too
+        # large.
+        hundredths = math.ceil(round(interval * adverts / _RFC_ADVERTS * 100, 6))
+        shared.update(advert_int=hundredths / 100, down_timer_adverts=None)
+    return [_instance(model, group, node, shared) for group in model["groups"]]
+
+
+def _instance(
+    model: Mapping[str, Any], group: Mapping[str, Any], node: str, shared: Mapping[str, Any]
+) -> dict[str, Any]:
+    # In check mode, the interfaces of new PODs are missing.
+    bound = [vip["bindings"][node] for vip in group["vips"] if node in vip["bindings"]]
+    interfaces = dict.fromkeys(binding["interface"] for binding in bound)
+    # A master also needs these interfaces. keepalived always tracks the one on which it sends adverts.
+    tracked = [interface for interface in interfaces if interface != shared["interface"]]
+    definitions = _definitions(model, node)
+    return {
+        **shared,
+        "name": group["name"],
+        "virtual_router_id": group["virtual_router_id"],
+        "priority": _priorities(model["nodes"], group["preferred_node"])[node],
+        "tracked": tracked,
+        "definitions": {
+            shared["interface"]: f"$address_{shared['source'].replace('.', '_')}",
+            **{interface: definitions[interface] for interface in tracked},
+        },
+        "marker": f"192.0.2.{group['virtual_router_id']}/32",
+    }
+
+
+def _definitions(model: Mapping[str, Any], node: str) -> dict[str, str]:
+    """Return what the configuration calls each interface with VIPs, so that it is found again under another name."""
+    vips = (vip for group in model["groups"] for vip in group["vips"] if node in vip["bindings"])
+    bound = {vip["bindings"][node]["interface"]: vip["bindings"][node] for vip in vips}
+    macs = [binding["mac"] for binding in bound.values()]
+    # The VLANs of an interface share its MAC address, and only their own addresses tell them apart.
+    return {
+        interface: f"$mac_{binding['mac'].lower().replace(':', '')}"
+        if macs.count(binding["mac"]) == 1
+        else f"$address_{binding['primary'].replace('.', '_')}"
+        for interface, binding in bound.items()
+    }
+
+
+def _priorities(nodes: Sequence[str], preferred: str | None) -> dict[str, int]:
+    """Return priorities that are far apart, because a node with a higher one also takes over sooner."""
+    order = sorted(nodes, key=lambda node: node != preferred)
+    step = min(_STEP, _SPAN // (len(nodes) - 1))
+    return {node: _HIGHEST - index * step for index, node in enumerate(order)}
+
+
+def keepalived_first_groups(
+    model: Mapping[str, Any], node: str, statuses: Mapping[str, Mapping[str, Any]]
+) -> list[str]:
+    """Return the groups that get their first master on a node.
+
+    These are the groups that the node holds. If keepalived runs on no node yet, they include groups that no node holds
+    and that prefer this one.
+
+    :param statuses: node -> its ``cloudvip status --json``, for nodes on which keepalived does not run
+    """
+    held = {other: _held(status) for other, status in statuses.items()}
+    nobody_runs = set(model["nodes"]) <= set(statuses)
+    taken = {name for names in held.values() for name in names}
+    return [
+        group["name"]
+        for group in model["groups"]
+        if group["name"] in held.get(node, ())
+        or (nobody_runs and group["name"] not in taken and group["preferred_node"] == node)
+    ]
+
+
+def _held(status: Mapping[str, Any]) -> list[str]:
+    """Return the groups that a node has claimed, without those whose VIPs the cloud delivers elsewhere."""
+    return [
+        name
+        for name, group in status["groups"].items()
+        if group["claimed"] and not any(vip["cloud"] == "elsewhere" for vip in group["vips"])
+    ]
+
+
+def keepalived_own_lines(configurations: Mapping[str, str], template: str) -> list[str]:
+    """Return the lines that a person has added to configurations that the role has written.
+
+    Values may differ from the inventory. Only lines that no version of the role has written count.
+
+    :param configurations: for each node the text of its ``keepalived.conf``; one that is not from the role has no such
+        lines
+    :param template: the text of the role's template
+    """
+    # The template's line that says who manages the file becomes comments.
+    written = re.sub(r"{%.*?%}|{{ ansible_managed .*?}}", "", EVER_WRITTEN + template)
+    known = [
+        re.compile(_VALUE.join(map(re.escape, re.split(r"{{.*?}}", _WITHIN.join(line))))) for line in _lines(written)
+    ]
+    found: list[str] = []
+    for node, text in configurations.items():
+        unknown: tuple[str, ...] | None = None
+        for line in _lines(text) if MARK in text.splitlines() else ():
+            if unknown and line[: len(unknown)] == unknown:
+                # Skip lines of a block that is already in the result.
+                continue
+            unknown = None
+            if not any(pattern.fullmatch(_WITHIN.join(line)) for pattern in known):
+                unknown = line
+                found.append(f"{node}: {_WITHIN.join(word.rstrip(' {') for word in line)}")
+    return found
+
+
+def _lines(text: str) -> Iterator[tuple[str, ...]]:
+    """Return each line except comments and empty ones, after the first lines of the blocks that contain it."""
+    blocks: list[str] = []
+    for line in (line.strip() for line in text.splitlines()):
+        if line == "}":
+            del blocks[-1:]
+        elif line and line[0] not in "#!":
+            yield (*blocks, line)
+            if line.endswith("{"):
+                blocks.append(line)

@@ -1,0 +1,21 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The record of Pacemaker."""
+
+from ....module_utils._peers import COROSYNC
+from ..record import Engine, Range
+
+ENGINE = Engine(
+    units=("corosync.service", "pacemaker.service"),
+    traffic=(COROSYNC,),
+    preflights=("pacemaker",),
+    timers={
+        "pacemaker_token": Range(200, 300_000, "milliseconds"),
+        # corosync's own join timeout is 50 ms.
+        "pacemaker_consensus": Range(51, 360_000, "milliseconds"),
+        "pacemaker_dc_deadtime": Range(1, 900, "seconds"),
+    },
+    fences=True,
+    has_quorum=True,
+)

@@ -1,0 +1,221 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The filter that compares what the nodes of a Pacemaker cluster know about it, documented beside this file."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+from ..._problems import RefusalError
+from . import corosync, owner
+from .resources import AGENT, FENCE, corosync_ids
+from .services import PREFIX
+
+Look = Mapping[str, Any]
+
+
+def pacemaker_membership(
+    looks: Mapping[str, Look], model: Mapping[str, Any], mark: str, leaving: str = ""
+) -> dict[str, Any]:
+    """Return the members, the nodes that they have removed, those that Pacemaker controls, and reasons to refuse a run.
+
+    :param looks: node -> the result of ``pacemaker_info``
+    :param mark: a text in every ``corosync.conf`` that the role has written
+    :param leaving: a node that the same run removes
+    """
+    own = [node for node, look in looks.items() if owner.is_own(look, mark, model.get("cluster", ""))]
+    deciding = {node: looks[node] for node in own if _decides(looks[node])}
+    keyed = {node: look for node, look in looks.items() if look["key"]}
+    if model["engine"] != "pacemaker":
+        return _answer(keyed, [], own, deciding, _without_keeper(deciding, model["engine"]))
+    # Alone, because the advice for the other problems would destroy such a cluster.
+    if foreign := list(owner.refusals(looks, mark, model["cluster"])):
+        return _answer({}, [], own, deciding, foreign)
+    views = {node: _view(look) for node, look in keyed.items()}
+    outdated = corosync.outdated(
+        {node: view for node, view in views.items() if view}, {node: model["addresses"][node] for node in looks}
+    )
+    members = {node: look for node, look in keyed.items() if node not in outdated}
+    problems = [
+        *_different_keys(keyed),
+        *_of_somebody_else(looks, mark),
+        *_new_names(members, model, mark),
+        *_new_addresses(looks, members, model["addresses"]),
+        *_forgotten(members, model["addresses"], leaving),
+        *_lost_references(members, model),
+    ]
+    if not problems:
+        try:
+            corosync_ids(
+                list(looks), device="quorum_device" in model, addresses=model["addresses"], **_settings(members)
+            )
+        except RefusalError as error:
+            problems.append(str(error))
+    return _answer(members, outdated, own, deciding, problems)
+
+
+def _answer(
+    members: Mapping[str, Look], outdated: list[str], own: list[str], deciding: Iterable[str], problems: Iterable[str]
+) -> dict[str, Any]:
+    return {
+        "members": list(members),
+        "corosync": _settings(members),
+        "outdated": outdated,
+        "own": own,
+        "deciding": list(deciding),
+        "problems": list(problems),
+    }
+
+
+def _settings(members: Mapping[str, Look]) -> dict[str, dict[str, str]]:
+    """Return what ``corosync_ids`` needs to know of the members that have a ``corosync.conf``."""
+    files = {node: look["conf"] for node, look in members.items() if look["conf"]}
+    return {"files": files, "running": {node: members[node]["running"] for node in files}}
+
+
+def _view(look: Look) -> list[corosync.Member]:
+    """Return the nodes that a node knows as members of its cluster."""
+    return corosync.in_force(look["running"]) or corosync.in_file(look["conf"])
+
+
+def _ours(look: Look) -> list[str]:
+    return [resource["id"] for resource in look["resources"] if resource["agent"].startswith("ocf:cloudvip:")]
+
+
+def _others(look: Look) -> list[str]:
+    return [resource["id"] for resource in look["resources"] if resource["id"] not in (*_ours(look), FENCE)]
+
+
+def _decides(look: Look) -> bool:
+    """Tell whether Pacemaker has VIP groups on a node, and runs or starts at boot."""
+    states = look["services"].values()
+    return bool(_ours(look)) and any(s["enabled"] or s["state"] in ("active", "activating") for s in states)
+
+
+def _without_keeper(deciding: Mapping[str, Look], engine: str) -> Iterator[str]:
+    """Return resources that nothing would watch after Pacemaker has stopped."""
+    lost = {name: None for look in deciding.values() for name in _others(look)}
+    if engine == "none":
+        # The services of the inventory go with their cluster.
+        lost = {name: None for name in lost if not name.startswith(PREFIX)}
+    if lost:
+        wish = f"cloudvip_engine = '{engine}': expected 'pacemaker', as " if engine != "none" else ""
+        yield (
+            f"{wish}Pacemaker has resources of yours, which nothing would watch any more: {', '.join(lost)}. Delete "
+            "them first."
+        )
+
+
+def _different_keys(members: Mapping[str, Look]) -> Iterator[str]:
+    by_key: dict[str, list[str]] = {}
+    for node, look in members.items():
+        by_key.setdefault(look["key"], []).append(node)
+    if len(by_key) > 1:
+        yield (
+            "/etc/corosync/authkey: expected the same key on all nodes that have one; the keys of "
+            f"{' and of '.join(', '.join(nodes) for nodes in by_key.values())} differ, because these nodes were in "
+            "different clusters. On each node with the wrong key, run: systemctl disable --now pacemaker corosync; "
+            "rm -f /etc/corosync/authkey /etc/corosync/corosync.conf /var/lib/pacemaker/cib/cib*"
+        )
+
+
+def _of_somebody_else(looks: Mapping[str, Look], mark: str) -> Iterator[str]:
+    """Return resources of a cluster that somebody else has built.
+
+    pcs also gives its clusters a key, and removes the mark from a file that it changes. So a cluster with a key counts
+    as ours if it has VIPs of ours.
+    """
+    found = {
+        name: None
+        for look in looks.values()
+        if look["conf"] and not owner.is_marked(look, mark) and not (look["key"] and _ours(look))
+        for name in _others(look)
+    }
+    if found:
+        yield (
+            f"/var/lib/pacemaker/cib/cib.xml has the resources {', '.join(found)}: expected none, as this node is in "
+            "a cluster that somebody else has built. If they are not needed any more, stop pacemaker and corosync and "
+            "remove /var/lib/pacemaker/cib/cib*, /etc/corosync/corosync.conf and /etc/corosync/authkey on every node."
+        )
+
+
+def _new_names(current: Mapping[str, Look], model: Mapping[str, Any], mark: str) -> Iterator[str]:
+    """Return members and clusters whose name would change."""
+    marked = [look["conf"] for look in current.values() if owner.is_marked(look, mark)]
+    for name in dict.fromkeys(map(corosync.cluster_name, marked)):
+        if name != model["cluster"]:
+            yield (
+                f"cloudvip_cluster = '{model['cluster']}': expected '{name}', the name of these nodes' cluster, which "
+                "cannot change. To rename only its group in the inventory, write in "
+                f"group_vars/{model['cluster']}.yml: cloudvip_cluster: {name}"
+            )
+    known = {(node.address, node.name): None for look in current.values() for node in _view(look)}
+    for node in current:
+        address = model["addresses"][node]
+        for name in [name for at, name in known if at == address and name != node]:
+            yield (
+                f"node '{node}' at {address}: expected '{name}', its present name in the cluster. "
+                "How to change it: docs/operations.md, 'Rename a node'"
+            )
+
+
+def _new_addresses(
+    looks: Mapping[str, Look], current: Mapping[str, Look], addresses: Mapping[str, str]
+) -> Iterator[str]:
+    """Return members that have moved, and machines that are to replace a member that still runs."""
+    running = {node.name: node for look in current.values() for node in corosync.in_force(look["running"])}
+    online = {number for look in current.values() for number in corosync.online(look["running"])}
+    for node, address in addresses.items():
+        member = running.get(node)
+        if member is None or member.address == address:
+            continue
+        if node in looks and looks[node]["key"]:
+            yield (
+                f"node '{node}' at {address}: expected {member.address}, its address in the running cluster, as "
+                "corosync cannot change the address of a member. Give it a new name"
+            )
+        elif member.number in online:
+            yield (
+                f"node '{node}' at {address}: expected a machine that replaces one which is down, but the one at "
+                f"{member.address} still runs. Switch it off, or give the new one a name of its own"
+            )
+
+
+def _forgotten(current: Mapping[str, Look], addresses: Mapping[str, str], leaving: str) -> Iterator[str]:
+    """Return members that still run, and would go on as a cluster of their own if the others forgot them."""
+    running = {node.number: node for look in current.values() for node in corosync.in_force(look["running"])}
+    online = {number for look in current.values() for number in corosync.online(look["running"])}
+    for number, node in sorted(running.items()):
+        # One at a known address is to get another name, which is refused above.
+        if number in online and node.name not in (*addresses, leaving) and node.address not in addresses.values():
+            yield (
+                f"node '{node.name}' at {node.address} is not in the inventory, but still runs in the cluster, and "
+                "would go on to claim the VIPs. Put it back into hosts.yml, and run playbooks/remove_node.yml with "
+                f"-e cloudvip_removed_node={node.name}; or switch it off first"
+            )
+
+
+def _lost_references(current: Mapping[str, Look], model: Mapping[str, Any]) -> Iterator[str]:
+    """Return constraints that a person has written for a VIP group that is to be removed."""
+    staying = {f"cloudvip-{group['name']}" for group in model["groups"]}
+    for resource in dict.fromkeys(
+        resource["id"] for look in current.values() for resource in look["resources"] if resource["agent"] == AGENT
+    ):
+        lost = {
+            reference["id"]: None
+            for look in current.values()
+            for reference in look["references"]
+            if resource in reference["resources"]
+            # Constraints of commands such as crm_resource --move, and of this collection.
+            and not reference["id"].startswith(("cli-", PREFIX))
+            and reference["id"] != f"{resource}-prefers"
+        }
+        if lost and resource not in staying:
+            group = resource.partition("-")[2]
+            yield (
+                f"cloudvip_vips has no VIP group '{group}': expected one, as the cluster would lose constraints of "
+                f"yours that name it: {', '.join(lost)}. Keep the group, or delete them first with 'pcs constraint "
+                "delete'; after the run you can create them again for another group"
+            )

@@ -1,0 +1,91 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Plan the cluster resources of the services that follow VIP groups."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+# No VIP group's resource begins with it, because a group's name has no full stop.
+PREFIX = "cloudvip."
+UNIT_AGENT = "ocf:cloudvip:unit"
+# One restart in place, then another node. A service that is broken on all nodes moves the VIPs twice in ten minutes.
+META = {"migration-threshold": "2", "failure-timeout": "10min"}
+_AGENT_SECONDS = {"start": 120, "stop": 120}
+# Before the nodes have been asked, as in check mode on a new one: systemd's default, and a margin.
+_UNIT_SECONDS = {"start": 100, "stop": 100}
+
+
+def plan(
+    services: Sequence[Mapping[str, Any]], timeouts: Mapping[str, Mapping[str, int]], is_fencing: bool = False
+) -> dict[str, Any]:
+    """Return the options of ``pacemaker_cib`` for the services of a model.
+
+    Essential services of a VIP group are one group beside its resource: they start after it in their order, and a
+    change of the VIPs restarts none. The others stand alone, because a failure in a group moves all of it.
+
+    :param timeouts: unit -> seconds that its start and its stop may take
+    :param is_fencing: whether the cluster switches off silent nodes. Groups with an agent then wait for that, VIPs
+        included, because these stop after their services.
+    """
+    guarded = {service["group"] for service in services if service["agent"]}
+    groups: dict[str, list[str]] = {}
+    followers: dict[str, str] = {}
+    for service in services:
+        if service["essential"]:
+            groups.setdefault(service["group"], []).append(_id(service))
+        else:
+            followers[_id(service)] = service["group"]
+    followers.update({f"{PREFIX}services.{group}": group for group in groups})
+    return {
+        "resources": [
+            _resource(service, timeouts, _requires(service["group"] in guarded) if is_fencing else {})
+            for service in services
+        ],
+        "groups": [{"id": f"{PREFIX}services.{group}", "members": members} for group, members in groups.items()],
+        "colocations": [
+            {"id": f"{name}.with", "resource": name, "with_resource": f"cloudvip-{group}"}
+            for name, group in followers.items()
+        ],
+        "orders": [
+            {"id": f"{name}.after", "first": f"cloudvip-{group}", "then": name} for name, group in followers.items()
+        ],
+        "purge_prefix": PREFIX,
+    }
+
+
+def _id(service: Mapping[str, Any]) -> str:
+    return f"{PREFIX}service.{service['name']}"
+
+
+def _requires(is_guarded: bool) -> dict[str, str]:
+    return {"requires": "fencing" if is_guarded else "quorum"}
+
+
+def _resource(
+    service: Mapping[str, Any], timeouts: Mapping[str, Mapping[str, int]], requires: Mapping[str, str]
+) -> dict[str, Any]:
+    unit = service["unit"]
+    times = timeouts.get(unit, _UNIT_SECONDS) if unit else _AGENT_SECONDS
+    # A start ends when the service's own check passes.
+    check = service.get("check")
+    waiting = check["start_period"] + 2 * check["timeout"] if check else 0
+    return {
+        "id": _id(service),
+        "state": "present",
+        "agent": UNIT_AGENT if unit else service["agent"],
+        "params": {"unit": unit} if unit else dict(service["options"]),
+        # Written for both, because the module leaves meta attributes that it is not given.
+        "meta": {**META, "critical": str(service["essential"]).lower(), **requires},
+        "operations": [
+            _operation("start", "0s", times["start"] + waiting),
+            _operation("stop", "0s", times["stop"]),
+            _operation("monitor", "10s" if unit else "20s", 30 if unit else 60),
+        ],
+    }
+
+
+def _operation(name: str, interval: str, seconds: int) -> dict[str, Any]:
+    return {"name": name, "interval": interval, "attributes": {"timeout": f"{seconds}s"}, "params": {}}

@@ -1,0 +1,46 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""What the rest of the collection knows about an engine."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from ...module_utils._peers import Traffic
+
+
+class Range(NamedTuple):
+    """The values that a timer may have: the limits of the engine, or those beyond which a value has the wrong unit."""
+
+    low: float
+    high: float
+    unit: str
+
+
+@dataclass(frozen=True)
+class Engine:
+    """A program that decides which node serves a VIP group. Its role has its name.
+
+    :param units: the units that run while it is in charge. The first one is that which talks to the other nodes
+    :param traffic: what its nodes send to each other
+    :param preflights: the roles whose entry point `preflight` may refuse a run, its own and those that it replaces
+    :param timers: the inputs of its role that are times
+    :param check_user: the user that runs the health checks
+    :param fences: whether it can switch off a silent node, and so run services that must not run twice
+    :param has_quorum: whether it can use a quorum device
+    :param has_virtual_routers: whether each VIP group is a VRRP instance
+    :param has_elector: whether another program elects the holder, and may have elected nobody yet
+    """
+
+    units: tuple[str, ...] = ()
+    traffic: tuple[Traffic, ...] = ()
+    preflights: tuple[str, ...] = ()
+    timers: Mapping[str, Range] = field(default_factory=dict)
+    check_user: str = "root"
+    fences: bool = False
+    has_quorum: bool = False
+    has_virtual_routers: bool = False
+    has_elector: bool = False

@@ -1,0 +1,242 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Find the cluster of a host, and compare the nodes of a cluster and the clusters of an inventory."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any
+
+from ...module_utils._secrets import masked, masked_key
+from .._problems import ModelError, Problems
+
+# The playbooks put nodes into these groups.
+MADE_BY_PLAYBOOKS = {
+    *("cloudvip_serving", "cloudvip_leaving"),
+    *(f"cloudvip_turn_{turn:02}" for turn in range(16)),
+}
+
+
+def cluster_of(
+    group_names: Iterable[str],
+    groups: Mapping[str, Sequence[str]],
+    root: str = "cloudvip",
+    hostvars: object = None,
+) -> str:
+    """Return the inventory group below ``root`` that contains a host: the name of its cluster.
+
+    A group counts as "below" if ``root`` contains all its hosts. If several groups do, the innermost one counts.
+
+    :param hostvars: the hostvars of Ansible, which alone know the groups' parents
+    :raises ModelError: if there is no such group, or more than one
+    """
+    members = set(groups.get(root, ()))
+    mine = set(group_names) - {"all", "ungrouped", root} - MADE_BY_PLAYBOOKS
+    candidates = sorted(name for name in mine if set(groups[name]) <= members)
+    if len(candidates) > 1:
+        candidates = _innermost(candidates, root, hostvars)
+    if len(candidates) == 1:
+        return candidates[0]
+    problems = Problems()
+    if candidates:
+        name = min(candidates, key=lambda candidate: len(groups[candidate]))
+        # Variables in group_vars/all.yml have no effect, because the collection's own file of that name sets both.
+        expected = (
+            f"one group per cluster. If '{name}' is the cluster, write these two lines into group_vars/{name}.yml "
+            "beside the inventory (in group_vars/all.yml, and as the vars of a group in hosts.yml, they have no "
+            "effect):\n"
+            f"cloudvip_cluster: {json.dumps(name)}\n"
+            f'cloudvip_nodes: "{{{{ groups[{name!r}] }}}}"'
+        )
+    else:
+        expected = f"one group below '{root}' that holds the nodes of this host's cluster and nothing else"
+    problems.add(f"groups below '{root}'", candidates, expected)
+    raise ModelError(problems.messages)
+
+
+def _innermost(names: Sequence[str], root: str, hostvars: object) -> list[str]:
+    """Return the groups below ``root`` in the inventory that have no other of these groups below themselves."""
+    # Only the hostvars that Ansible passes know the parents of groups. If they do not, a person has to name the
+    # cluster.
+    known = getattr(getattr(hostvars, "_inventory", None), "groups", None) or {}
+    below = {name: {group.name for group in known[name].get_descendants()} for name in (root, *names) if name in known}
+    inside = [name for name in names if name in below.get(root, ())] or list(names)
+    return [name for name in inside if not below.get(name, set()) & set(inside)]
+
+
+def all_problems(
+    hostvars: Mapping[str, Mapping[str, Any]], groups: Mapping[str, Sequence[str]], root: str
+) -> list[str]:
+    """Return why the clusters of hosts cannot be found, with one text for all hosts with the same reason."""
+    found: dict[str, None] = {}
+    for host in groups.get(root, ()):
+        try:
+            nodes_of(host, hostvars, groups, root)
+        except ModelError as error:
+            found.update(dict.fromkeys(error.problems))
+    return list(found)
+
+
+def nodes_of(
+    host: str, hostvars: Mapping[str, Mapping[str, Any]], groups: Mapping[str, Sequence[str]], root: str = "cloudvip"
+) -> tuple[str, list[str]]:
+    """Return the name of another host's cluster, and its nodes.
+
+    :raises ModelError: if the host has no cluster, or several
+    """
+    variables = hostvars[host]
+    try:
+        return str(variables["cloudvip_cluster"]), list(variables["cloudvip_nodes"])
+    # An expression in the inventory may raise anything, and it cannot use the hostvars when Ansible evaluates it for
+    # another host.
+    except Exception:
+        name = cluster_of(variables["group_names"], groups, root, hostvars)
+        return name, list(groups[name])
+
+
+def differences(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], variables: Iterable[str]) -> list[str]:
+    """Return the settings in which a node differs from the first node of its cluster.
+
+    :param hostvars: the variables of each node
+    :param variables: those that must have the same value on all nodes
+    """
+    problems = Problems()
+    first, *others = nodes
+    # Look the hosts up once: Ansible combines the variables of a host again for each look-up.
+    settings = {node: hostvars[node] for node in nodes}
+    for variable in variables:
+        for node in others:
+            for path, value, expected in _differing(
+                variable, settings[node].get(variable), settings[first].get(variable)
+            ):
+                wanted = masked(path, expected)
+                same = repr(wanted) if wanted != masked(path, value) else "the same, also in the part that is hidden,"
+                expectation = f"{same} as on {first}: set it for all nodes of the cluster, not for a host"
+                if variable == "cloudvip_elector":
+                    # The URL of the first node may name that node, which the others must not ask.
+                    expectation = "one URL for all nodes by which each asks itself: http://127.0.0.1:8008/primary"
+                problems.add(f"{path} of {node}", value, expectation)
+    return problems.messages
+
+
+def conflicts(own: Mapping[str, Any], others: Iterable[Mapping[str, Any]]) -> list[str]:
+    """Return the virtual routers of a cluster that have the same id as one of another cluster in the same subnet.
+
+    :param own: the result of ``_model.virtual_routers`` for the cluster
+    :param others: the results for all clusters, which may include this one
+    """
+    problems = Problems()
+    for other in others:
+        subnet = None if other["cluster"] == own["cluster"] else _shared_subnet(own["vnics"], other["vnics"])
+        if subnet is None:
+            continue
+        owners = {number: group for group, number in other["ids"].items()}
+        for group, number in own["ids"].items():
+            if number in owners:
+                owner = f"group '{owners[number]}' of cluster '{other['cluster']}'"
+                expectation = (
+                    f"an id of its own in the subnet {subnet}: {owner} has this one; "
+                    "set another in cloudvip_virtual_router_ids of one of the clusters"
+                )
+                problems.add(f"cloudvip_virtual_router_ids.{group} of cluster '{own['cluster']}'", number, expectation)
+    return problems.messages
+
+
+def why_silent(answer: Mapping[str, Any]) -> str:
+    """Return why a task on a node has no result."""
+    said = str(answer.get("stderr") or answer.get("msg") or "no answer").strip()
+    # Ansible waits for sudo on an SSH connection that it has kept open since before the node died.
+    is_dead = "waiting for privilege escalation prompt" in said
+    return "its SSH connection has timed out. Is it down?" if is_dead else said
+
+
+def silent(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> list[str]:
+    """Return the nodes of a cluster that could not be asked for their interfaces, and what to do."""
+    answers = {node: hostvars[node].get("__node_asked") or {} for node in nodes}
+    # Ansible has already printed why a node failed.
+    problems = [
+        f"{node} does not answer: {why_silent(answer)}" if answer.get("unreachable") else f"{node} failed"
+        for node, answer in answers.items()
+        if answer.get("unreachable") or answer.get("failed")
+    ]
+    if not problems:
+        return []
+    lost = [node for node, answer in answers.items() if answer.get("unreachable") or answer.get("failed")]
+    advice = (
+        f"The cluster goes on serving. To change it without {' and '.join(lost)}, add "
+        f"-e cloudvip_absent_nodes={','.join(lost)}"
+    )
+    if len(lost) == len(nodes):
+        advice = (
+            "No node of the cluster answers, so nothing can be changed. Check the addresses in hosts.yml, "
+            "the SSH user and the key"
+        )
+    return [*problems, advice]
+
+
+def shared_addresses(
+    hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], planned: str, key: str
+) -> list[str]:
+    """List the addresses in a subnet that two clusters of a run both want to use.
+
+    :param planned: the variable in which the first node of a cluster has what the cloud's module has planned
+    :param key: what this module calls the objects, by address
+    """
+    variables = {host: hostvars[host] for host in hosts}
+    clusters = {
+        nodes_of(host, hostvars, own.get("groups", {}))[0]: own[planned][key]
+        for host, own in variables.items()
+        if key in own.get(planned, {})
+    }
+    owners: dict[tuple[str, str], str] = {}
+    problems = []
+    for cluster, objects in clusters.items():
+        for address, found in objects.items():
+            owner = owners.setdefault((found["subnet_id"], address), cluster)
+            if owner != cluster:
+                problems.append(
+                    f"VIP {address} of cluster '{cluster}': expected an address of its own; cluster '{owner}' has it "
+                    "too, and each would take it from the other. Remove it from cloudvip_vips of one of them"
+                )
+    return problems
+
+
+def _shared_subnet(own: Iterable[Mapping[str, str]], others: Iterable[Mapping[str, str]]) -> str | None:
+    """Return a subnet that two clusters share. The nodes do not know its OCID, so compare its network.
+
+    Two VCNs may have the same network. If both clusters have a node with the same address, they are in different VCNs.
+    """
+    mine, theirs = _addresses(own), _addresses(others)
+    return next((key[-1] for key in mine if key in theirs and not mine[key] & theirs[key]), None)
+
+
+def _addresses(vnics: Iterable[Mapping[str, str]]) -> dict[tuple[str, str, str], set[str]]:
+    found: dict[tuple[str, str, str], set[str]] = {}
+    for vnic in vnics:
+        found.setdefault((vnic["tenancy_id"], vnic["region"], vnic["subnet_cidr"]), set()).add(vnic["private_ip"])
+    return found
+
+
+def _differing(path: str, value: object, expected: object) -> Iterator[tuple[str, object, object]]:
+    """Find the parts in which two values differ. Yields the path, the value and the expected value of each."""
+    parts, wanted = _parts(value), _parts(expected)
+    if parts is None or wanted is None:
+        if value != expected:
+            yield path, value, expected
+        return
+    for key in dict.fromkeys([*wanted, *parts]):
+        yield from _differing(path + masked_key(key), parts.get(key), wanted.get(key))
+
+
+def _parts(value: object) -> dict[str, Any] | None:
+    """Return the parts of a list or mapping, the entries of a list by name if they have one; None for other values."""
+    if isinstance(value, Mapping):
+        return {f".{key}": part for key, part in value.items()}
+    if isinstance(value, (list, tuple)):
+        return {
+            f" ({part['name']})" if isinstance(part, Mapping) and "name" in part else f"[{index}]": part
+            for index, part in enumerate(value)
+        }
+    return None

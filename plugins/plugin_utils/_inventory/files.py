@@ -1,0 +1,143 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Find out why an inventory cannot be used.
+
+Ansible itself only warns about files that it cannot read, and then plays for no host.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
+
+import yaml
+
+from ...module_utils._secrets import without_lines
+
+# These directories may stand beside the files of an inventory.
+NO_INVENTORY = ("group_vars", "host_vars")
+# Ansible reads a file as YAML only if its name has one of these endings, in lower case, or none.
+ENDINGS = (".yml", ".yaml", ".json")
+_FENCE = re.compile(r"^```", re.MULTILINE)
+
+
+def problems(sources: Iterable[str], groups: Mapping[str, Sequence[str]], root: str = "cloudvip") -> list[str]:
+    """Return the reasons why an inventory has no usable clusters.
+
+    :param sources: the inventories from `--inventory` or the configuration
+    :param groups: the hosts of each group, as Ansible has read them
+    """
+    # A source with a comma is a list of hosts, not a path.
+    paths = [source for source in sources if "," not in source]
+    found = [problem for path in paths for problem in _unreadable(path, hosts=True)]
+    if not found and not groups.get(root):
+        found = [problem for path in paths for problem in _passed_over(path)]
+    if found or groups.get(root):
+        return found
+    if root in groups:
+        return [f"{_names(sources)}: expected hosts in the group '{root}', which is empty"]
+    others = ", ".join(name for name in groups if name not in ("all", "ungrouped")) or "no groups"
+    return [f"{_names(sources)}: expected a group '{root}' whose children are the clusters; there are: {others}"]
+
+
+def unreadable_variables(sources: Iterable[str], groups: Mapping[str, Sequence[str]]) -> list[str]:
+    """Return what is wrong with the files in ``group_vars`` and ``host_vars`` that Ansible will read."""
+    folders = {path if os.path.isdir(path) else os.path.dirname(path) for path in sources if "," not in path}
+    names = {"group_vars": groups, "host_vars": groups.get("all", ())}
+    paths = [
+        os.path.join(folder, kind, name + ending)
+        for folder in sorted(folders)
+        for kind in NO_INVENTORY
+        for name in names[kind]
+        for ending in ("", ".yml", ".yaml", ".json")
+    ]
+    return [problem for path in paths if os.path.exists(path) for problem in _unreadable(path)]
+
+
+def _names(sources: Iterable[str]) -> str:
+    return ", ".join(sources) or "inventory"
+
+
+def _passed_over(path: str) -> Iterator[str]:
+    """Find the files that are meant as YAML although their names do not say so to Ansible."""
+    for file in sorted(Path(path).iterdir()) if os.path.isdir(path) else [Path(path)]:
+        meant = re.fullmatch(r"(.+\.)(ya?ml|json)(\.txt)?", file.name, re.IGNORECASE)
+        if meant and not file.name.endswith(ENDINGS):
+            name = meant[1] + meant[2].lower()
+            yield f"{file}: expected a name that ends in .yml, .yaml or .json in lower case; rename it to {name}"
+        elif not file.suffix and _looks_like_yaml(file):
+            yield from _no_yaml(str(file), hosts=True)
+
+
+def _looks_like_yaml(file: Path) -> bool:
+    """Tell an inventory in YAML from one in the INI format, and from a program."""
+    text = file.read_text(errors="replace") if file.is_file() and os.access(file, os.R_OK) else ""
+    return bool(re.search(r"^\s+(children|hosts):", text, re.MULTILINE))
+
+
+def _unreadable(path: str, hosts: bool = False) -> Iterator[str]:
+    """Find what is wrong with a file, or with those of a directory. With `hosts`, the files list hosts."""
+    if os.path.isdir(path):
+        for name in sorted(os.listdir(path)):
+            # Ansible skips other files too, but their names do not say that they are YAML.
+            if not name.startswith(".") and name not in NO_INVENTORY:
+                inside = os.path.join(path, name)
+                if os.path.isdir(inside) or name.endswith(ENDINGS):
+                    yield from _unreadable(inside, hosts)
+    elif not os.path.exists(path):
+        yield f"{path}: expected an inventory; there is no such file"
+    elif not os.access(path, os.R_OK):
+        yield f"{path}: expected a file that you may read"
+    elif path.endswith(ENDINGS):
+        yield from _no_yaml(path, hosts)
+
+
+def _no_yaml(path: str, hosts: bool) -> Iterator[str]:
+    with open(path, encoding="utf-8", errors="replace") as file:
+        text = file.read()
+    # Ansible also reads a file in the INI format whose name ends in .yml.
+    if text.lstrip().startswith("[") and not path.endswith(".json"):
+        return
+    try:
+        # Do not load the values, which may have tags that only Ansible knows.
+        tree = yaml.compose(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+    except yaml.MarkedYAMLError as error:
+        lines = text.splitlines()
+        # The parser may fail some lines below a tab, which is the cause.
+        tab = next((number for number, line in enumerate(lines) if line.strip() and "\t" in _indentation(line)), None)
+        if fence := _FENCE.search(text):
+            line = text.count("\n", 0, fence.start()) + 1
+            yield f"{path}, line {line}: expected YAML; delete the code fence, the lines that begin with ```"
+        elif tab is not None:
+            # Only a key is named: a value may be a secret.
+            key = re.match(r"\s*([\w.-]+):(\s|$)", lines[tab])
+            yield f"{path}, line {tab + 1}: expected spaces; there is a tab{f' before {key[1]}' if key else ''}"
+        else:
+            mark = error.problem_mark
+            yield f"{path}, line {mark.line + 1 if mark else 1}: expected YAML; {without_lines(str(error.problem))}"
+        return
+    for name in _host_names(tree) if hosts else ():
+        if name.tag.rpartition(":")[2] in ("int", "float", "bool", "timestamp"):
+            where = f"{path}, line {name.start_mark.line + 1}"
+            yield f"{where}: expected a host name in quotes, '{name.value}'; without them, YAML reads no text there"
+
+
+def _host_names(groups: yaml.Node | None) -> Iterator[yaml.Node]:
+    """Find the names of the hosts in these groups and in their children."""
+    for _, group in _pairs(groups):
+        for key, part in _pairs(group):
+            if key.value == "hosts":
+                yield from (name for name, _ in _pairs(part))
+            elif key.value == "children":
+                yield from _host_names(part)
+
+
+def _pairs(node: yaml.Node | None) -> list[tuple[yaml.Node, yaml.Node]]:
+    return node.value if isinstance(node, yaml.MappingNode) else []
+
+
+def _indentation(line: str) -> str:
+    return line[: len(line) - len(line.lstrip())]

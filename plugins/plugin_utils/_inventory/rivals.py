@@ -1,0 +1,100 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Find conflicts between the clusters of an inventory."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from .._model import present_vips
+from .._model.vips import Vip
+from .._problems import Problems
+from .clusters import nodes_of
+
+
+@dataclass(frozen=True)
+class Cluster:
+    """The things of a cluster that no other cluster may use.
+
+    :param facts: the ``cloudvip_vnic`` fact of each node that has one
+    """
+
+    name: str
+    vips: Sequence[Vip]
+    facts: Mapping[str, Mapping[str, Any]]
+
+    @classmethod
+    def of(cls, name: str, nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> Cluster:
+        """Read the variables of a cluster's nodes. Those of the first node count for the cluster."""
+        variables = {node: hostvars[node] for node in nodes}
+        first = variables[nodes[0]]
+        vips = present_vips(first.get("cloudvip_vips") or [], first.get("cloudvip_pods") or [], name, nodes)
+        facts = {node: (own.get("ansible_facts") or {}).get("cloudvip_vnic") for node, own in variables.items()}
+        return cls(name, vips, {node: fact for node, fact in facts.items() if fact})
+
+
+def conflicts(
+    nodes: Sequence[str],
+    hostvars: Mapping[str, Mapping[str, Any]],
+    groups: Mapping[str, Sequence[str]],
+    hosts: Sequence[str],
+) -> list[str]:
+    """Compare each cluster of the nodes with those before it, so that each pair is compared once: see `rivals`.
+
+    :param hosts: the hosts of all clusters, in a fixed order
+    """
+    problems: list[str] = []
+    earlier: list[Cluster] = []
+    seen: set[str] = set()
+    for host in hosts:
+        if host in seen:
+            continue
+        name, members = nodes_of(host, hostvars, groups)
+        seen.update([host, *members])
+        cluster = Cluster.of(name, members, hostvars)
+        if any(member in nodes for member in (host, *members)):
+            problems += rivals(cluster, earlier)
+        earlier.append(cluster)
+    return problems
+
+
+def rivals(own: Cluster, earlier: Sequence[Cluster]) -> list[str]:
+    """Return the things that two clusters, or two nodes, both want to use."""
+    problems = Problems()
+    instances = {_machine(fact): node for other in earlier for node, fact in other.facts.items()}
+    for node, fact in own.facts.items():
+        twin = instances.setdefault(_machine(fact), node)
+        if twin != node:
+            expectation = f"a machine of its own; it is the same instance as {twin}: check ansible_host of both"
+            problems.add(f"instance of {node}", _machine(fact), expectation)
+    for other in earlier:
+        if other.name != own.name and other.name.lower() == own.name.lower():
+            expectation = f"a name that differs from '{other.name}' in more than its case, for the cloud ignores that"
+            problems.add("name of a cluster", own.name, expectation)
+        for vip in own.vips:
+            for rival in other.vips:
+                _compare(own, vip, other, rival, problems)
+    return problems.messages
+
+
+def _machine(fact: Mapping[str, Any]) -> str:
+    """Return what only one machine has. An OpenStack server may not know its id."""
+    return str(fact["instance_id"] or fact["vnics"][0]["mac"])
+
+
+def _compare(own: Cluster, vip: Vip, other: Cluster, rival: Vip, problems: Problems) -> None:
+    label, owner = f"VIP '{vip.name}' of cluster '{own.name}'", f"'{rival.name}' of cluster '{other.name}'"
+    # Skip other VIPs: only the cloud knows whether the subnets are the same, because two VCNs may have the same
+    # network.
+    if vip.address == rival.address and vip.subnet_id and vip.subnet_id == rival.subnet_id:
+        expectation = f"an address of its own; {owner} has it too, and each would take it from the other"
+        problems.add(f"address of {label}", str(vip.address), expectation)
+    if vip.public_ip and rival.public_ip and vip.display_name == rival.display_name:
+        expectation = f"a name of its own, by which its public IP is found; {owner} has it too"
+        problems.add(f"display_name of {label}", vip.display_name, expectation)
+    for route in set(vip.routes) & set(rival.routes):
+        expectation = f"one VIP per table and destination; {owner} has it too"
+        problems.add(f"routes of {label}", f"{route.destination} in {route.route_table_id}", expectation)

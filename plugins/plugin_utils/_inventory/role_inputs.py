@@ -1,0 +1,86 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Check the inputs of single roles, before any role changes something."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible.module_utils.common.yaml import yaml_load
+from jinja2 import Undefined, UndefinedError
+
+from .._paths import ROLES
+from .._problems import Problems, expected_choice
+
+_EXPECTED = {
+    "bool": "true or false",
+    "dict": "a mapping",
+    "float": "a number",
+    "int": "a whole number",
+    "list": "a list",
+}
+
+
+def problems(given: Sequence[Mapping[str, Any]], roles: Iterable[str], failure: type[Exception]) -> list[str]:
+    """Return the inputs that a role could not use.
+
+    :param given: the variables of each node, and those of the play
+    :param roles: the roles that the cluster needs; a variable of another one may be somebody else's
+    :param failure: what Ansible raises for a variable that it cannot work out yet
+    """
+    found = Problems()
+    for name, option in _inputs(roles).items():
+        for variables in given:
+            try:
+                value = variables.get(name)
+                shape = _shape(value)
+            except (failure, UndefinedError):
+                continue
+            if not _fits(name, option, shape):
+                found.add(_source(name, value, variables), value, _expectation(option, value))
+    return found.messages
+
+
+def _source(name: str, value: object, variables: Mapping[str, Any]) -> str:
+    """Return the variable that a person has to correct: the default of an input may be one of the whole collection."""
+    shared = re.sub(r"^(vip_agent|[a-z]+)_", "cloudvip_", name)
+    return shared if variables.get(shared) == value else name
+
+
+def _inputs(roles: Iterable[str]) -> dict[str, dict[str, Any]]:
+    """Return the inputs of all entry points. A misspelt engine or cloud, which others report, has none."""
+    paths = [path for role in roles if (path := ROLES / role / "meta" / "argument_specs.yml").exists()]
+    specs = [yaml_load(path.read_text(encoding="utf-8"))["argument_specs"] for path in paths]
+    return {
+        name: option
+        for entries in specs
+        for entry in entries.values()
+        for name, option in entry.get("options", {}).items()
+    }
+
+
+def _shape(value: object) -> object:
+    """Return the value with empty mappings. The validator would copy them, with all of Ansible's variables."""
+    if isinstance(value, Mapping):
+        return {}
+    return [_shape(entry) for entry in value] if isinstance(value, list) else value
+
+
+def _fits(name: str, option: Mapping[str, Any], value: object) -> bool:
+    # What depends on an undefined variable is undefined too; before ansible-core 2.19, it is the template itself.
+    unknown = isinstance(value, Undefined) or (isinstance(value, str) and "{{" in value)
+    if value is None or unknown:
+        return True
+    form = {key: option[key] for key in ("type", "elements", "choices") if key in option}
+    return not ArgumentSpecValidator({name: form}).validate({name: value}).error_messages
+
+
+def _expectation(option: Mapping[str, Any], value: object) -> str:
+    if "choices" in option:
+        return expected_choice(value, option["choices"])
+    expected = _EXPECTED.get(option["type"], "a text")
+    return f"{expected}, each entry {_EXPECTED.get(option['elements'], 'a text')}" if "elements" in option else expected

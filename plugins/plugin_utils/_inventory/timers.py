@@ -1,0 +1,44 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Refuse inputs of the engines that have the right type, and with which a cluster would split or not fail over."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from .._engines import engine_named
+from .._problems import Problems
+
+
+def names(engine: str) -> list[str]:
+    """Return the inputs that `problems` reads."""
+    timers = engine_named(engine).timers
+    return [*timers, f"{engine}_nodes"] if timers else []
+
+
+def problems(engine: str, nodes: Sequence[str], given: Mapping[str, Any]) -> list[str]:
+    """Return what is wrong with the inputs that a node has for its engine. Others report a wrong type."""
+    found = Problems()
+    ranges = engine_named(engine).timers
+    timers = {name: number for name in ranges if (number := _number(given.get(name))) is not None}
+    for name, number in timers.items():
+        low, high, unit = ranges[name]
+        if not low <= number <= high:
+            found.add(name, given[name], f"{low:g} to {high:g} {unit}; or remove it, and choose a cloudvip_profile")
+    token, consensus = timers.get("pacemaker_token"), timers.get("pacemaker_consensus")
+    if len(nodes) > 2 and token and consensus and consensus <= token:
+        expected = f"more than pacemaker_token, {token:g}: with less, three or more nodes may evict a healthy one"
+        found.add("pacemaker_consensus", given["pacemaker_consensus"], expected)
+    members = given.get(f"{engine}_nodes")
+    if isinstance(members, list) and set(map(str, members)) != set(nodes):
+        found.add(f"{engine}_nodes", members, f"the nodes of the cluster, {', '.join(nodes)}; remove it")
+    return found.messages
+
+
+def _number(value: Any) -> float | None:
+    try:
+        return float(value)
+    except (TypeError, ValueError):
+        return None

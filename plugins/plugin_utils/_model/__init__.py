@@ -1,0 +1,223 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Build the model that every role reads from ``cloudvip_vips`` and ``cloudvip_pods``."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Mapping, Sequence
+from ipaddress import ip_network
+from typing import Any
+
+from .._clouds import CLOUDS
+from .._engines import engine_named
+from .._problems import ModelError, Problems, check_placeholders
+from .._settings import Settings
+from .absence import memory
+from .addresses import Network
+from .checks import parse_checks
+from .fencing import check_fencing, fencing
+from .notify import parse_hooks
+from .ports import Port, bind, check_capacity, check_ipv6, is_unattached, read_ports
+from .quorum import check_quorum_device
+from .services import parse_services
+from .settings import check_elector, check_names, check_switches, plain_settings, read_settings
+from .vips import (
+    POD_KEYS,
+    POD_REQUIRED_KEYS,
+    Vip,
+    check_duplicates,
+    parse_vip,
+    parse_vips,
+    pod_entries,
+    preferred_nodes,
+)
+from .virtual_routers import virtual_router_ids
+
+
+def build(raw: object, settings: Settings) -> dict[str, Any]:
+    """Check the whole input and return the model.
+
+    :raises ModelError: listing every problem found
+    """
+    problems = Problems()
+    check_placeholders(settings.settings, problems)
+    check_names(raw, settings, problems)
+    check_switches(settings, problems)
+    settings = read_settings(settings, problems)
+    check_quorum_device(settings, problems)
+    before = len(problems.messages)
+    vips = parse_vips(raw, settings, problems)
+    all_read = len(problems.messages) == before
+    check_duplicates(vips, problems)
+    check_fencing(settings, vips, problems)
+    preferred = preferred_nodes(vips, settings.nodes, problems)
+    checks = parse_checks(settings.checks, problems)
+    hooks = parse_hooks(settings.notify, settings.cloud, problems)
+    names = list(dict.fromkeys(vip.group for vip in vips if vip.state == "present")) if all_read else []
+    services = parse_services(
+        settings.services, names, checks, settings.engine, settings.fencing, settings.cloud, problems
+    )
+    check_elector(settings, checks, services, problems)
+    # Include PODs that have no interfaces yet, so that a duplicate id is found before they get any.
+    router_ids = virtual_router_ids(vips, all_read, settings, problems)
+    ports = read_ports(settings, problems)
+    vips = [vip for vip in vips if not is_unattached(vip, ports, settings.predicted)]
+    bindings = {vip.name: bind(vip, ports, settings.predicted, problems) for vip in vips}
+    check_capacity(vips, bindings, settings, problems)
+    check_ipv6(vips, bindings, settings, problems)
+    if problems.messages:
+        raise ModelError(problems.messages)
+
+    present = [vip for vip in vips if vip.state == "present"]
+    groups = list(dict.fromkeys(vip.group for vip in present))
+    cloud = CLOUDS.get(settings.cloud)
+    model = {
+        "cluster": str(settings.cluster),
+        "engine": settings.engine,
+        "cloud": settings.cloud,
+        "exclusive": bool(cloud and cloud.exclusive),
+        **plain_settings(settings),
+        **fencing(settings),
+        **({"quorum_device": settings.quorum_device} if settings.quorum_device else {}),
+        **({"elector": settings.elector or ""} if engine_named(settings.engine).has_elector else {}),
+        "router": any(vip.routes for vip in present)
+        or any(
+            # Routes in a cloud cannot lead to an IPv6 address.
+            len({_network(vip) for vip in present if vip.group == group and vip.address.version == 4}) > 1
+            for group in groups
+        ),
+        "nodes": [str(node) for node in settings.nodes],
+        "addresses": {node: str(own[0].address) for node, own in ports.items()},
+        "interfaces": {node: own[0].interface for node, own in ports.items()},
+        # Kept on every node for a run in which others are down.
+        "members": memory(settings.vnics),
+        "checks": checks,
+        "services": services,
+        # Only the kinds: the address of a web hook is often a secret, and the model is shown to people.
+        "notify": sorted({hook["kind"] for hook in hooks}),
+        "groups": [
+            {
+                "name": group,
+                "preferred_node": preferred.get(group),
+                "virtual_router_id": router_ids[group],
+                "vips": [_as_data(vip, bindings[vip.name]) for vip in present if vip.group == group],
+            }
+            for group in groups
+        ],
+        "absent": [_as_data(vip, bindings[vip.name]) for vip in vips if vip.state == "absent"],
+    }
+    # In clouds where VIPs are objects, the cloud's role completes the model.
+    return model if cloud and cloud.on_node else complete(model, {})
+
+
+def complete(model: Mapping[str, Any], objects: Mapping[str, Mapping[str, str | None]]) -> dict[str, Any]:
+    """Return the model with what the cloud says about each VIP, and the revision of each group.
+
+    :param objects: VIP's address -> what the cloud says about the VIP. Only the cloud's own code reads it, except for
+        the `id`: a group with a new object gets a new revision.
+    """
+    groups = []
+    for group in model["groups"]:
+        vips = [{**vip, "cloud": dict(objects.get(vip["address"], {}))} for vip in group["vips"]]
+        groups.append({**group, "vips": vips, "revision": _revision(vips)})
+    return {**model, "groups": groups}
+
+
+def _revision(vips: Sequence[Mapping[str, Any]]) -> str:
+    """Return a fingerprint of a group's addresses and objects. When it changes, the holder applies the group again."""
+    text = json.dumps(sorted([vip["address"], vip["cloud"].get("id", "")] for vip in vips), separators=(",", ":"))
+    return hashlib.sha256(text.encode()).hexdigest()[:12]
+
+
+def virtual_routers(raw: object, settings: Settings) -> dict[str, Any]:
+    """Return a cluster's virtual routers and the interfaces on which they talk, for ``_clusters.conflicts``.
+
+    Bad input is ignored here; ``build`` reports it.
+    """
+    problems = Problems()
+    ids = virtual_router_ids(parse_vips(raw, settings, problems), False, settings, problems)
+    facts = [fact for fact in (settings.vnics or {}).values() if fact and fact["vnics"]]
+    return {
+        "cluster": str(settings.cluster),
+        "ids": ids,
+        "vnics": [
+            {
+                "tenancy_id": fact["tenancy_id"],
+                "region": fact["region"],
+                "subnet_cidr": fact["vnics"][0]["subnet_cidr"],
+                "private_ip": fact["vnics"][0]["private_ip"],
+            }
+            for fact in facts
+        ],
+    }
+
+
+def present_vips(raw: object, pods: object, cluster: str, nodes: Sequence[str]) -> list[Vip]:
+    """Return the VIPs and PODs with the state `present` that can be read; `build` reports the others."""
+    vips = parse_vips(raw, Settings(cluster=cluster, nodes=nodes, pods=pods), Problems())
+    return [vip for vip in vips if vip.state == "present"]
+
+
+def build_part(raw: object, settings: Settings) -> dict[str, Any]:
+    """Return the parts of the model that say which interfaces can carry the present VIPs, even if nodes are down.
+
+    Bad input is ignored here; ``build`` reports it.
+    """
+    problems = Problems()
+    settings = read_settings(settings, problems)
+    ports = read_ports(settings, problems)
+    vips = [vip for vip in parse_vips(raw, settings, problems) if vip.state == "present"]
+    return {
+        "cluster": str(settings.cluster),
+        "engine": settings.engine,
+        "nodes": list(ports),
+        "groups": [{"vips": [_as_data(vip, bind(vip, ports, False, problems)) for vip in vips]}],
+        "absent": [],
+    }
+
+
+def new_pods(raw: object, cluster: str, nodes: Sequence[str]) -> list[Vip]:
+    """Return the present PODs of ``cloudvip_pods``. They need no prefix before their interfaces exist.
+
+    :raises ModelError: listing every problem found
+    """
+    problems = Problems()
+    settings = Settings(cluster=cluster, nodes=nodes)
+    required = {key: expectation for key, expectation in POD_REQUIRED_KEYS.items() if key != "prefix"}
+    pods = [
+        parse_vip(entry, label, POD_KEYS, required, settings, problems) for label, entry in pod_entries(raw, problems)
+    ]
+    if problems.messages:
+        raise ModelError(problems.messages)
+    return [pod for pod in pods if pod is not None and pod.state == "present"]
+
+
+def _as_data(vip: Vip, bindings: Mapping[str, Port]) -> dict[str, Any]:
+    return {
+        "name": vip.name,
+        "address": str(vip.address),
+        "prefix": vip.prefix,
+        "state": vip.state,
+        "display_name": vip.display_name,
+        "tags": dict(vip.tags),
+        "public_ip": vip.public_ip,
+        "subnet_id": vip.subnet_id,
+        "routes": [{"route_table_id": r.route_table_id, "destination": str(r.destination)} for r in vip.routes],
+        "group": vip.group,
+        "bindings": {
+            node: {
+                "interface": port.interface,
+                "mac": port.mac,
+                "vnic_id": port.id,
+                "primary": str(port.address),
+            }
+            for node, port in bindings.items()
+        },
+    }
+
+
+def _network(vip: Vip) -> Network:
+    return ip_network((vip.address, vip.prefix), strict=False)

@@ -1,0 +1,147 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Change a cluster while some of its nodes are down, with what the other nodes remember of them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from ipaddress import ip_network
+from typing import Any
+
+from .._engines import engine_of
+from .._problems import Problems, suggest
+
+# What of a node's `cloudvip_vnic` fact stays the same while it is up, so that a second run remembers the same.
+_OF_NODE = ("instance_id", "tenancy_id", "compartment_id", "region", "realm_domain", "availability_domain")
+_OF_VNIC = (
+    *("vnic_id", "mac", "private_ip", "subnet_cidr", "ipv6_subnet_cidr", "virtual_router_ip", "ipv6_virtual_router_ip"),
+    "interface",
+)
+# The rest only matters for the configuration of the node itself, which a run without it does not write.
+_UNKNOWN = {
+    "addressed": True,
+    "network_file": None,
+    "permanent": True,
+    "owned": False,
+    "table": None,
+    "way_out": True,
+}
+
+VARIABLE = "cloudvip_absent_nodes"
+
+
+def memory(vnics: Mapping[str, Mapping[str, Any] | None] | None) -> dict[str, dict[str, Any]]:
+    """Return what each node keeps of all nodes of its cluster.
+
+    :param vnics: node -> its ``cloudvip_vnic`` fact
+    """
+    return {
+        str(node): {
+            **{key: fact[key] for key in _OF_NODE if key in fact},
+            "vnics": [{key: vnic.get(key) for key in _OF_VNIC} for vnic in fact["vnics"]],
+        }
+        for node, fact in (vnics or {}).items()
+        if fact
+    }
+
+
+def list_problems(nodes: Sequence[str], absent: Sequence[str], known: Iterable[str]) -> list[str]:
+    """Return what is wrong with the list of absent nodes, before anybody is asked.
+
+    :param nodes: the nodes of a cluster
+    :param known: the nodes of all clusters. One list may be for several of them
+    """
+    problems = Problems()
+    known = list(known)
+    for name in absent:
+        if name not in known:
+            problems.add(VARIABLE, name, f"one of {', '.join(known)}{suggest(name, known)}")
+    if nodes and not set(nodes) - set(absent):
+        expectation = "at least one node that is up; a cluster without any cannot be changed"
+        problems.add(VARIABLE, ", ".join(absent), expectation)
+    return problems.messages
+
+
+def recall(
+    nodes: Sequence[str],
+    absent: Sequence[str],
+    hostvars: Mapping[str, Mapping[str, Any]],
+    pods: Sequence[tuple[str, Any]],
+    engine: str,
+) -> tuple[dict[str, dict[str, Any]], list[str]]:
+    """Return the ``cloudvip_vnic`` facts of absent nodes, and the reasons not to go on without these nodes.
+
+    :param pods: the name and the address of each VIP that needs an interface of its own
+    """
+    problems = Problems()
+    present = {node: _fact(hostvars[node]) for node in nodes if node not in absent}
+    facts: dict[str, dict[str, Any]] = {}
+    for node in (node for node in nodes if node in absent):
+        units = (hostvars[node].get("__node_absent_units") or {}).get("stdout", "")
+        if running := re.findall(r"^([\w-]+)\.service", units, re.MULTILINE):
+            problems.add(
+                VARIABLE,
+                node,
+                f"a node that is down; {node} answers and runs {' and '.join(running)}, so it could take over VIPs as "
+                "they were before this run. Take it out of the list, or, if the run cannot have it, stop them there: "
+                f"systemctl disable --now {' '.join(running)}",
+            )
+            continue
+        witness = next((fact for fact in present.values() if node in fact.get("site", {}).get("members", {})), None)
+        if witness is None:
+            problems.add(
+                VARIABLE,
+                node,
+                f"a node that {' or '.join(present)} remembers from an earlier run. If {node} is new, take it out of "
+                "hosts.yml until it is up; if an older version of the playbook has set the cluster up, bring it back",
+            )
+            continue
+        kept = witness["site"]["members"][node]
+        facts[node] = {
+            **kept,
+            "vnics": [{**vnic, **_UNKNOWN} for vnic in kept["vnics"]],
+            "network_managers": [],
+            "health_checks": witness.get("health_checks", {}),
+            "site": witness["site"],
+        }
+        for name, address in pods:
+            if not any(address in ip_network(vnic["subnet_cidr"]) for vnic in kept["vnics"]):
+                problems.add(
+                    f"cloudvip_pods ({name})",
+                    str(address),
+                    f"no new POD while {node} is absent, which has no VNIC there",
+                )
+    former = {fact["site"]["engine"] for fact in present.values() if fact.get("site", {}).get("engine")}
+    if facts and former - {engine}:
+        problems.add(
+            "cloudvip_engine",
+            engine,
+            f"'{former.pop()}', as the cluster has: {', '.join(facts)} would come back with the old engine. Change it "
+            "when all nodes are up",
+        )
+    return facts, problems.messages
+
+
+def former(present: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], known: Iterable[str]) -> dict[str, str]:
+    """Return the address of each node of a cluster with keepalived that the inventory does not have there any more.
+
+    :param known: nodes that are missing for a known reason
+    """
+    # A node that did not answer has no facts.
+    facts = [fact for node in present if (fact := _fact(hostvars[node]))]
+    current = {fact["vnics"][0]["private_ip"] for fact in facts}
+    known = set(known)
+    return {
+        node: address
+        for fact in facts
+        if engine_of(fact.get("site", {})).has_virtual_routers
+        for node, address in fact["site"]["addresses"].items()
+        if node not in known and address not in current
+    }
+
+
+def _fact(variables: Mapping[str, Any]) -> Mapping[str, Any]:
+    found: Mapping[str, Any] = (variables.get("ansible_facts") or {}).get("cloudvip_vnic") or {}
+    return found

@@ -1,0 +1,166 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Check and complete the health checks that a user writes in ``cloudvip_checks``."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import Any
+from urllib.parse import urlsplit
+
+from .._problems import Problems, given_values, read_choice, read_entries, read_name
+from .._values import text, whole
+
+HOST = re.compile(r"[A-Za-z0-9.:_-]+")
+# keepalived.conf has the program's name without quotes.
+PROGRAM = re.compile(r"[A-Za-z0-9._+-]+")
+
+
+@dataclass(frozen=True)
+class _Key:
+    """A key of a check.
+
+    :param parse: returns the value, None for one that is not usable
+    :param default: None where the key is required
+    """
+
+    parse: Callable[[object], int | str | None]
+    expectation: str
+    default: int | str | None = None
+
+
+def _number(low: int, high: int, default: int | None = None) -> _Key:
+    return _Key(lambda value: whole(value, low, high), f"a whole number from {low} to {high}", default)
+
+
+def _matching(pattern: re.Pattern[str]) -> Callable[[object], str | None]:
+    return lambda value: read if (read := text(value)) and pattern.fullmatch(read) else None
+
+
+def http_url(value: object) -> str | None:
+    """Return a URL that the program on the nodes can ask without TLS, None for anything else."""
+    if not isinstance(value, str) or re.search(r"[^!-~]", value):
+        return None
+    try:
+        parts = urlsplit(value)
+        usable = parts.scheme == "http" and parts.hostname and parts.username is None and parts.port != 0
+    except ValueError:
+        return None
+    return value if usable else None
+
+
+def _command(value: object) -> str | None:
+    if not isinstance(value, str) or not value.startswith("/"):
+        return None
+    try:
+        shlex.split(value)
+    except ValueError:
+        return None
+    return value
+
+
+# keepalived counts in whole seconds.
+_OF_ALL = {
+    "interval": _number(1, 3600, 2),
+    "timeout": _number(1, 3600, 1),
+    "fall": _number(1, 255, 2),
+    "rise": _number(1, 255, 2),
+}
+_OF_TYPE: Mapping[str, Mapping[str, _Key]] = {
+    "tcp": {
+        "port": _number(1, 65535),
+        "host": _Key(_matching(HOST), "a host name or an IP address", "127.0.0.1"),
+    },
+    "http": {
+        "url": _Key(http_url, "a URL that begins with http://, such as http://127.0.0.1:8080/health"),
+        "status": _number(100, 599, 200),
+    },
+    "process": {"process": _Key(_matching(PROGRAM), "the name of an executable, without its path")},
+    "script": {"command": _Key(_command, "the absolute path of a program, with its arguments in the same text")},
+}
+# The engine runs the check of a service whenever it looks at the service. Pacemaker's monitor has to end in time.
+_OF_SERVICE = {"timeout": _number(1, 20, 5), "fall": _number(1, 255, 2), "start_period": _number(1, 3600, 60)}
+_KEYS = ("name", "type")
+_EXAMPLE = "{name: web, type: tcp, port: 80}"
+
+
+def parse_checks(raw: object, problems: Problems) -> list[dict[str, Any]]:
+    """Return the usable checks with their defaults. Report every problem of the others."""
+    labels: dict[str, str] = {}
+    checks = []
+    for label, entry in read_entries(
+        "cloudvip_checks", raw, _KEYS, f"a list of checks, such as [{_EXAMPLE}]", problems
+    ):
+        check = _parse_check(entry, label, problems)
+        if check is None:
+            continue
+        name = check["name"]
+        if labels.setdefault(name, label) != label:
+            problems.add(f"{label}.name", name, f"a name of its own: {labels[name]} has this one")
+        checks.append(check)
+    return checks
+
+
+def _parse_check(entry: object, label: str, problems: Problems) -> dict[str, Any] | None:
+    if not isinstance(entry, Mapping):
+        problems.add(label, entry, f"a mapping with the keys name and type, such as {_EXAMPLE}")
+        return None
+    before = len(problems.messages)
+    kind = read_choice(f"{label}.type", entry.get("type"), _OF_TYPE, problems)
+    if kind is None:
+        return None
+    known = {**_OF_ALL, **_OF_TYPE[kind]}
+    required = {"name": "a name of its own, such as name: web"}
+    required.update({key: option.expectation for key, option in known.items() if option.default is None})
+    label, given = given_values(entry, label, ("name", "type", *known), required, problems)
+    check: dict[str, Any] = {"name": None, "type": kind}
+    if "name" in given:
+        check["name"] = read_name(f"{label}.name", given["name"], problems)
+    check.update(_values(label, given, known, problems))
+    if len(problems.messages) == before and check["timeout"] > check["interval"]:
+        expectation = f"at most the interval, {check['interval']}; write interval: {check['timeout']} too"
+        problems.add(f"{label}.timeout", check["timeout"], expectation)
+    return check if len(problems.messages) == before else None
+
+
+def parse_service_check(entry: object, label: str, problems: Problems) -> dict[str, Any] | None:
+    """Return the check of a service with its defaults. Report every problem if it is not usable."""
+    if not isinstance(entry, Mapping):
+        problems.add(label, entry, "one check, such as check: {type: tcp, port: 80}")
+        return None
+    before = len(problems.messages)
+    kind = read_choice(f"{label}.type", entry.get("type"), _OF_TYPE, problems)
+    if kind is None:
+        return None
+    known = {**_OF_SERVICE, **_OF_TYPE[kind]}
+    required = {key: option.expectation for key, option in known.items() if option.default is None}
+    label, given = given_values(entry, label, ("type", *known), required, problems)
+    check = {"type": kind, **_values(label, given, known, problems)}
+    return check if len(problems.messages) == before else None
+
+
+def _values(label: str, given: Mapping[str, Any], known: Mapping[str, _Key], problems: Problems) -> dict[str, Any]:
+    values = {}
+    for key, option in known.items():
+        value = given.get(key, option.default)
+        values[key] = None if value is None else option.parse(value)
+        if value is not None and values[key] is None:
+            problems.add(f"{label}.{key}", value, option.expectation)
+    return values
+
+
+def as_service_check(check: Mapping[str, Any], service: Mapping[str, Any] | None) -> str:
+    """Return the entry of ``cloudvip_services`` in which a check of the cluster is a service's own."""
+    options = _OF_TYPE[check["type"]]
+    values = {key: check[key] for key in options if check[key] != options[key].default}
+    if "url" in values:
+        # The query may have a secret.
+        values["url"] = re.sub(r"\?.*", "?...", values["url"])
+    keys = "".join(f", {key}: {json.dumps(value)}" for key, value in values.items())
+    name, unit = (service["name"], service["unit"]) if service else ("NAME", "UNIT")
+    return f"{{name: {name}, unit: {unit}, check: {{type: {check['type']}{keys}}}}}"

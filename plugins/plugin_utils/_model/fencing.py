@@ -1,0 +1,38 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Check how a cluster switches off silent nodes, and say what the other parts need for that."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from .._clouds import CLOUDS
+from .._engines import engine_named
+from .._problems import Problems
+from .._settings import Settings
+from .vips import Vip
+
+
+def check_fencing(settings: Settings, vips: Sequence[Vip], problems: Problems) -> None:
+    """Report a fencing that the cluster cannot have."""
+    wanted = settings.fencing
+    if wanted in CLOUDS and CLOUDS[wanted].fences:
+        if settings.cloud != wanted:
+            expected = f"none, as the cluster is not in {CLOUDS[wanted].title} (cloudvip_cloud = {settings.cloud!r})"
+            problems.add("cloudvip_fencing", wanted, expected)
+        if not engine_named(settings.engine).fences:
+            problems.add("cloudvip_fencing", wanted, "none, as only Pacemaker fences; or cloudvip_engine: pacemaker")
+    tags = {vip.name: vip.tags for vip in vips if vip.state == "present"}
+    for cloud in CLOUDS.values():
+        cloud.check(settings, tags, problems)
+
+
+def fencing(settings: Settings) -> dict[str, Any]:
+    """Return what the model says about fencing: the instance of each node, and the tag that they all have."""
+    if settings.fencing == "none":
+        return {"fencing": "none"}
+    facts: Mapping[str, Any] = settings.vnics or {}
+    instances = {node: (facts.get(node) or {}).get("instance_id", "") for node in settings.nodes}
+    return {"fencing": settings.fencing, "instances": instances, "fencing_tag": str(settings.fencing_tag or "")}

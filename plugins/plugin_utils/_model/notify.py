@@ -1,0 +1,106 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Check and complete the hooks that a user writes in ``cloudvip_notify``."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections.abc import Mapping
+from typing import Any
+from urllib.parse import urlsplit
+
+from .._clouds import cloud_named
+from .._problems import Problems, given_values, read_entries, suggest
+from .._values import one_of, structure
+
+EVENTS = ("moved", "released", "let_go", "lost", "left", "fenced", "returned")
+DEFAULT = ["moved", "lost", "left", "fenced", "returned"]
+TOPIC = re.compile(r"ocid1\.onstopic\.\S+")
+_EXPECTED = {
+    "command": "the absolute path of a program, with its arguments in the same text",
+    "url": "a URL that begins with https:// or http://, without a user name in it",
+    "topic": "the OCID of a topic, which begins with ocid1.onstopic.",
+}
+_KEYS = (*_EXPECTED, "on")
+_EXAMPLE = "{url: https://hooks.example.com/x}"
+
+
+def parse_hooks(raw: object, cloud: str | None, problems: Problems) -> list[dict[str, Any]]:
+    """Return the usable hooks, each with its kind, its target and its events. Report every problem of the others.
+
+    :param cloud: the cluster's cloud; None if the model has accepted the hooks already
+    """
+    hooks: list[dict[str, Any]] = []
+    for label, entry in read_entries(
+        "cloudvip_notify", _with_on(structure(raw)), _KEYS, f"a list of hooks, such as [{_EXAMPLE}]", problems
+    ):
+        before = len(problems.messages)
+        hook = _parse_hook(entry, label, cloud, problems)
+        if len(problems.messages) > before or hook is None:
+            continue
+        if any((hook["kind"], hook["target"]) == (other["kind"], other["target"]) for other in hooks):
+            problems.say(f"{label}.{hook['kind']}: another entry has the same; write it once, with all events in `on`")
+        hooks.append(hook)
+    return hooks
+
+
+def _with_on(value: Any) -> Any:
+    """Return the value with the key that YAML takes for ``true``."""
+    if isinstance(value, list):
+        return [_with_on(part) for part in value]
+    if isinstance(value, Mapping):
+        return {"on" if key is True else key: part for key, part in value.items()}
+    return value
+
+
+def _parse_hook(entry: object, label: str, cloud: str | None, problems: Problems) -> dict[str, Any] | None:
+    if not isinstance(entry, Mapping):
+        problems.add(label, entry, f"a mapping with one of the keys command, url and topic, such as {_EXAMPLE}")
+        return None
+    label, given = given_values(entry, label, _KEYS, {}, problems)
+    kinds = [kind for kind in _EXPECTED if entry.get(kind) is not None]
+    if len(kinds) != 1:
+        found = " and ".join(kinds) or "none of them"
+        problems.say(f"{label} has {found}: expected one of the keys command, url and topic, such as {_EXAMPLE}")
+        return None
+    kind = kinds[0]
+    target = given.get(kind)
+    if target is not None and not _is_usable(kind, target):
+        problems.add(f"{label}.{kind}", target, _EXPECTED[kind])
+    if kind == "topic" and cloud is not None and not cloud_named(cloud).topic_settings:
+        problems.say(
+            f"{label}.topic: a cluster with cloudvip_cloud: {cloud} cannot reach topics of Oracle Cloud; expected a "
+            "url or a command"
+        )
+    return {"kind": kind, "target": target, "on": _events(f"{label}.on", given.get("on", DEFAULT), problems)}
+
+
+def _is_usable(kind: str, target: object) -> bool:
+    if not isinstance(target, str):
+        return False
+    try:
+        if kind == "command":
+            return target.startswith("/") and bool(shlex.split(target))
+        if kind == "topic":
+            return bool(TOPIC.fullmatch(target))
+        parts = urlsplit(target)
+        usable = parts.scheme in ("http", "https") and parts.hostname and parts.username is None and parts.port != 0
+        return bool(usable) and not re.search(r"[^!-~]|#", target)
+    except ValueError:
+        return False
+
+
+def _events(variable: str, value: object, problems: Problems) -> list[str]:
+    words = value if isinstance(value, list) else [value]
+    events = []
+    for word in words:
+        event = one_of(word, EVENTS)
+        if event is None:
+            problems.add(variable, word, f"some of {', '.join(EVENTS)}{suggest(word, EVENTS)}")
+        else:
+            events.append(event)
+    if not words:
+        problems.add(variable, value, f"some of {', '.join(EVENTS)}; without this line, {', '.join(DEFAULT)}")
+    return events

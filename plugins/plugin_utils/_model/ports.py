@@ -1,0 +1,204 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Find the interface that serves a VIP on each node: the one whose network contains the address."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from ipaddress import IPv4Address, IPv4Network, IPv6Network
+from typing import TYPE_CHECKING, Any
+
+from .._clouds import CLOUDS
+from .._engines import engine_named
+from .._problems import Problems
+from .addresses import Address, Network, octal
+from .interfaces import own_interfaces
+
+if TYPE_CHECKING:
+    from .._settings import Settings
+    from .vips import Vip
+
+
+@dataclass(frozen=True)
+class Port:
+    """An interface of a node in a network: its name in the cloud, and its Linux interface.
+
+    :param id: its name in the cloud
+    """
+
+    id: str
+    mac: str
+    address: IPv4Address
+    subnet: IPv4Network
+    gateway: IPv4Address | None
+    interface: str | None
+    ipv6_subnet: IPv6Network | None = None
+
+    def network_of(self, address: Address) -> Network | None:
+        """Return the port's network that contains the address, if there is one."""
+        network: Network | None = self.subnet if address.version == 4 else self.ipv6_subnet
+        return network if network is not None and address in network else None
+
+    @classmethod
+    def from_fact(cls, fact: Mapping[str, Any]) -> Port:
+        """Read one entry of the ``vnics`` list of the ``cloudvip_vnic`` fact."""
+        return cls(
+            id=str(fact["vnic_id"]),
+            mac=str(fact["mac"]),
+            address=IPv4Address(str(fact["private_ip"])),
+            subnet=IPv4Network(str(fact["subnet_cidr"])),
+            gateway=IPv4Address(str(fact["virtual_router_ip"])) if fact["virtual_router_ip"] else None,
+            interface=None if fact["interface"] is None else str(fact["interface"]),
+            ipv6_subnet=IPv6Network(fact["ipv6_subnet_cidr"]) if fact.get("ipv6_subnet_cidr") else None,
+        )
+
+
+def read_ports(settings: Settings, problems: Problems) -> dict[str, list[Port]]:
+    """Return the ports of each node that was asked for them."""
+    if settings.vnics is None:
+        return {}
+    found: dict[str, list[Port]] = {}
+    for node in settings.nodes:
+        fact = settings.vnics.get(node)
+        if not fact or not fact["vnics"]:
+            problems.say(f"The node {node} was not asked for its interfaces: run without --limit, with all nodes up")
+        else:
+            found[node] = [Port.from_fact(entry) for entry in fact["vnics"]]
+            if engine_named(settings.engine).has_virtual_routers:
+                _check_interface(node, found[node][0], "keepalived, which talks to the other nodes there", problems)
+    return found
+
+
+def is_unattached(vip: Vip, ports: Mapping[str, Sequence[Port]], predicted: bool) -> bool:
+    """Tell whether to leave a POD out because no node has its port yet.
+
+    Keep an absent POD, whose address may still exist in the cloud.
+    """
+    attached = any(port.network_of(vip.address) for own in ports.values() for port in own)
+    return vip.state == "present" and _may_lack_ports(vip, predicted) and not attached
+
+
+def _may_lack_ports(vip: Vip, predicted: bool) -> bool:
+    """Tell whether nodes may lack the port of a POD: an absent POD loses it, and check mode attaches none.
+
+    Only IPv4 PODs can get new ports, see `check_ipv6`.
+    """
+    return vip.subnet_id is not None and (vip.state == "absent" or (predicted and vip.address.version == 4))
+
+
+def bind(vip: Vip, ports: Mapping[str, Sequence[Port]], predicted: bool, problems: Problems) -> dict[str, Port]:
+    """Return the port that serves a VIP on each node: the one whose subnet contains the address."""
+    bindings: dict[str, Port] = {}
+    # Report the same problem on several nodes only once.
+    nodes_of: dict[tuple[str, str], list[str]] = {}
+    for node, own in ports.items():
+        candidates = [port for port in own if port.network_of(vip.address)]
+        if not candidates:
+            # An earlier removal may have stopped half-way, and a new node may lack a port that the others have.
+            if not _may_lack_ports(vip, predicted):
+                nodes_of.setdefault(("address", _subnets(own, vip.address.version)), []).append(node)
+            continue
+        names = " or ".join(str(port.interface) for port in candidates)
+        if vip.interface is not None:
+            candidates = [port for port in candidates if str(port.interface).lower() == vip.interface.lower()]
+            if not candidates:
+                expectation = f"{names}, the interface of {{}} in the subnet of {vip.address}"
+                nodes_of.setdefault(("interface", expectation), []).append(node)
+                continue
+        elif len(candidates) > 1:
+            expectation = f"{names}, as several interfaces of {{}} are in the subnet of {vip.address}"
+            nodes_of.setdefault(("interface", expectation), []).append(node)
+            continue
+        _check_address(vip, node, candidates[0], problems)
+        bindings[node] = candidates[0]
+    for (key, expectation), nodes in nodes_of.items():
+        expectation = expectation.format(", ".join(nodes))
+        if key == "address" and bindings:
+            expectation += f"; only {', '.join(bindings)} can serve this one"
+        if key == "address" and vip.subnet_id is not None and vip.address.version == 6:
+            expectation += "; cloudvip attaches and configures interfaces for IPv4 only"
+        problems.add(f"{vip.label}.{key}", vip.written.get(key), expectation)
+    for node, own in ports.items():
+        if any(vip.address == port.address for port in own):
+            expectation = f"an address that no node has for itself: this one is {node}'s"
+            problems.add(f"{vip.label}.address", vip.written["address"], expectation)
+    return bindings
+
+
+def _subnets(own: Sequence[Port], version: int) -> str:
+    subnets = ", ".join(
+        str(network)
+        for port in own
+        for network in (port.subnet, port.ipv6_subnet)
+        if network and network.version == version
+    )
+    return f"an address in a subnet of {{}}: {subnets or 'none has one for this version of IP'}"
+
+
+def _check_interface(node: str, port: Port, user: str, problems: Problems) -> None:
+    if port.interface is None:
+        problems.say(
+            f"The node {node} has no interface with the MAC address {port.mac} of {port.id}: expected one for {user}"
+        )
+
+
+def _check_address(vip: Vip, node: str, port: Port, problems: Problems) -> None:
+    subnet = port.network_of(vip.address)
+    if subnet is None:
+        return
+    right = subnet.prefixlen
+    if vip.prefix != right and "prefix" in vip.written:
+        expectation = f"{right}, that of its subnet {subnet}{octal(vip.prefix, right)}; write prefix: {right}"
+        problems.add(f"{vip.label}.prefix", vip.written["prefix"], expectation)
+    elif vip.prefix != right:
+        expectation = f"the prefix length of its subnet {subnet}; write address: {vip.address}/{right}"
+        problems.add(f"{vip.label}.address", vip.written["address"], expectation)
+    reserved: dict[Address | None, str] = {port.gateway: "the gateway", subnet.network_address: "the network address"}
+    if subnet.version == 4:
+        reserved[subnet.broadcast_address] = "the broadcast address"
+    if vip.address in reserved:
+        expectation = f"a free host address of {subnet}: this one is {reserved[vip.address]}"
+        problems.add(f"{vip.label}.address", vip.written["address"], expectation)
+    _check_interface(node, port, vip.label, problems)
+
+
+def check_capacity(
+    vips: Sequence[Vip], bindings: Mapping[str, Mapping[str, Port]], settings: Settings, problems: Problems
+) -> None:
+    """Refuse more VIPs on an interface than the cloud allows."""
+    cloud = CLOUDS.get(settings.cloud)
+    held: dict[tuple[str, Port, int], int] = {}
+    for vip in vips:
+        if vip.state == "present":
+            for node, port in bindings[vip.name].items():
+                key = node, port, vip.address.version
+                held[key] = held.get(key, 0) + 1
+    for (_, port, version), count in held.items():
+        most = cloud.most_vips.get(version, count) if cloud else count
+        if count > most:
+            subnet = port.subnet if version == 4 else port.ipv6_subnet
+            problems.say(
+                f"The cluster has {count} VIPs in {subnet}: expected at most {most}, all that one interface can hold"
+            )
+
+
+def check_ipv6(
+    vips: Sequence[Vip], bindings: Mapping[str, Mapping[str, Port]], settings: Settings, problems: Problems
+) -> None:
+    """Refuse IPv6 VIPs on interfaces that only cloudvip configures."""
+    for vip in vips:
+        if vip.state == "absent" or vip.address.version == 4:
+            continue
+        ours: dict[str, list[str]] = {}
+        for node, port in bindings[vip.name].items():
+            fact = (settings.vnics or {})[node]
+            if fact and port.id in [own["vnic_id"] for own in own_interfaces(fact["vnics"])]:
+                ours.setdefault(port.interface or port.mac, []).append(node)
+        for interface, nodes in ours.items():
+            expectation = (
+                f"an interface that something else configures: cloudvip configures {interface} of {', '.join(nodes)} "
+                "itself, which it can for IPv4 only"
+            )
+            problems.add(f"{vip.label}.address", vip.written["address"], expectation)

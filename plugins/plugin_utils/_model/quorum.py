@@ -1,0 +1,28 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Check the quorum device of a cluster."""
+
+from __future__ import annotations
+
+from .._engines import engine_named
+from .._problems import Problems
+from .._settings import Settings
+
+
+def check_quorum_device(settings: Settings, problems: Problems) -> None:
+    """Report a quorum device that the cluster cannot have, or that would be of no use."""
+    device = settings.quorum_device
+    if not device:
+        return
+    if not isinstance(device, str):
+        expected = "the name of one host of the inventory"
+    elif not engine_named(settings.engine).has_quorum:
+        expected = "none, as only Pacemaker has a quorum; or cloudvip_engine: pacemaker"
+    elif device in settings.nodes:
+        expected = "a host outside of the cluster, as it decides when nodes are lost"
+    elif len(settings.nodes) % 2:
+        expected = f"none, as one part of {len(settings.nodes)} nodes is always larger; remove the line"
+    else:
+        return
+    problems.add("cloudvip_quorum_device", device, expected)

@@ -1,0 +1,94 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Read the routes, tags and OCIDs of a VIP in ``cloudvip_vips``."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from ipaddress import IPv4Network
+
+from .._problems import Problems, check_keys, read_entries
+from .._values import quoted, shown, structure, text
+
+ROUTE_KEYS = {"route_table_id": "the OCID of a route table", "destination": "an IPv4 network, such as 192.0.2.0/24"}
+
+
+@dataclass(frozen=True)
+class Route:
+    """A rule of a VCN's route table whose next hop is a VIP."""
+
+    route_table_id: str
+    destination: IPv4Network
+
+
+def check_ocid(variable: str, value: object, kind: str, expectation: str, problems: Problems) -> None:
+    """Refuse a value that is no OCID of this kind."""
+    if not re.fullmatch(rf"ocid1\.{kind}\.\S+", str(value)):
+        problems.add(variable, value, f"{expectation}, which begins with ocid1.{kind}.")
+
+
+def read_tags(value: object, label: str, problems: Problems) -> dict[str, str]:
+    """Return the free-form tags for a VIP's objects."""
+    value = structure(value)
+    if not isinstance(value, Mapping):
+        problems.add(label, value, "a mapping, such as {team: network}")
+        return {}
+    tags = {}
+    for key, tag in value.items():
+        name, read = text(key), text(tag)
+        if name is None or read is None:
+            example = f"{quoted(key) if name is None else name}: {quoted(tag)}"
+            problems.add(f"{label}.{shown(key) if name is None else name}", tag, f"a text in quotes, such as {example}")
+        elif re.search(r"[.\s]", name):
+            problems.add(f"{label}.{name}", tag, "a key without dots and blanks, which the cloud refuses")
+        else:
+            tags[name] = read
+    return tags
+
+
+def parse_routes(value: object, label: str, problems: Problems) -> tuple[Route, ...]:
+    """Return the route rules whose next hop is a VIP."""
+    expectation = f"a list of rules, each with {' and '.join(ROUTE_KEYS)}"
+    routes = [
+        _parse_route(entry, where, problems)
+        for where, entry in read_entries(label, value, ROUTE_KEYS, expectation, problems)
+    ]
+    return tuple(route for route in routes if route)
+
+
+def _parse_route(entry: object, label: str, problems: Problems) -> Route | None:
+    if not isinstance(entry, Mapping):
+        problems.add(label, entry, f"a mapping with the keys {' and '.join(ROUTE_KEYS)}")
+        return None
+    before = len(problems.messages)
+    check_keys(entry, label, list(ROUTE_KEYS), ROUTE_KEYS, problems)
+    table, destination = entry.get("route_table_id"), entry.get("destination")
+    if table is not None:
+        check_ocid(f"{label}.route_table_id", table, "routetable", ROUTE_KEYS["route_table_id"], problems)
+    network = None
+    if destination is not None:
+        network = _parse_destination(destination, f"{label}.destination", problems)
+    if len(problems.messages) > before or network is None:
+        return None
+    return Route(str(table), network)
+
+
+def _parse_destination(value: object, variable: str, problems: Problems) -> IPv4Network | None:
+    address, slash, _ = str(value).partition("/")
+    try:
+        network = IPv4Network(str(value), strict=False)
+    except ValueError:
+        problems.add(variable, value, ROUTE_KEYS["destination"])
+        return None
+    if slash and str(network.network_address) != address:
+        expectation = f"a network or one address; write destination: {network} or destination: {address}/32"
+    elif not slash and address.endswith(".0"):
+        length = 0 if address == "0.0.0.0" else 24
+        expectation = f"the prefix length of the network too, such as {address}/{length}"
+    else:
+        return network
+    problems.add(variable, value, expectation)
+    return None

@@ -1,0 +1,181 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Check and complete the services that a user writes in ``cloudvip_services``."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Mapping
+from typing import Any
+
+from .._clouds import cloud_named
+from .._engines import engine_named
+from .._problems import Problems, given_values, read_entries, read_name, suggest
+from .._values import shown, switch, text
+from .checks import as_service_check, parse_service_check
+
+UNIT = re.compile(r"[A-Za-z0-9:_.\\-]+(@[A-Za-z0-9:_.\\-]+)?")
+AGENT = re.compile(r"ocf:[A-Za-z0-9_-]+:[A-Za-z0-9_.-]+")
+# What the cluster itself consists of would stop with the group.
+_CLUSTER = ("corosync", "pacemaker", "pcsd", "keepalived", "sshd", "ssh")
+_SECRET = re.compile(r"passw|secret|token|private_?key", re.IGNORECASE)
+_KEYS = ("name", "unit", "agent", "options", "group", "essential", "check")
+_EXAMPLE = "{name: web, unit: nginx}"
+_UNIT_EXPECTED = "the name of a systemd service, such as unit: nginx"
+_AGENT_EXPECTED = 'an OCF agent, such as agent: "ocf:heartbeat:Filesystem"'
+
+
+def parse_services(
+    raw: object,
+    groups: Collection[str],
+    checks: Iterable[Mapping[str, Any]],
+    engine: str,
+    fencing: str,
+    cloud: str,
+    problems: Problems,
+) -> list[dict[str, Any]]:
+    """Return the usable services in their order, with defaults. Report every problem of the others.
+
+    :param groups: the VIP groups
+    :param checks: the usable health checks
+    """
+    services: list[dict[str, Any]] = []
+    for label, entry in read_entries(
+        "cloudvip_services", raw, _KEYS, f"a list of services, such as [{_EXAMPLE}]", problems
+    ):
+        if not isinstance(entry, Mapping):
+            problems.add(label, entry, f"a mapping with the keys name and unit, such as {_EXAMPLE}")
+            continue
+        before = len(problems.messages)
+        required = {"name": "a name of its own, such as name: web"}
+        label, given = given_values(entry, label, _KEYS, required, problems)
+        service = {
+            "name": read_name(f"{label}.name", given["name"], problems) if "name" in given else None,
+            "group": _group(label, given.get("group"), groups, problems),
+            "unit": _unit(label, given.get("unit"), problems),
+            "agent": _agent(label, given.get("agent"), engine, fencing, cloud, problems),
+            "options": _options(label, given, problems),
+            "essential": _essential(label, given.get("essential"), problems),
+            **_check(label, given, problems),
+        }
+        if (entry.get("unit") is None) is (entry.get("agent") is None):
+            problems.say(
+                f"{label} has {'both' if entry.get('unit') else 'neither'} unit and agent: expected one of them"
+            )
+        if len(problems.messages) == before:
+            _compare(label, service, services, problems)
+            services.append(service)
+    _refuse_deadlocks(services, checks, problems)
+    return services
+
+
+def _group(label: str, value: object, groups: Collection[str], problems: Problems) -> str | None:
+    name = text(value if value is not None else "main" if "main" in groups or not groups else next(iter(groups)))
+    if value is None and len(groups) > 1 and "main" not in groups:
+        problems.say(f"{label}.group is not set: expected the VIP group that it follows, {' or '.join(groups)}")
+    elif groups and name not in groups:
+        problems.add(f"{label}.group", value, f"a group of cloudvip_vips, {' or '.join(groups)}{suggest(name, groups)}")
+    return name
+
+
+def _unit(label: str, value: object, problems: Problems) -> str | None:
+    if value is None:
+        return None
+    name = text(value)
+    short = name and name.removesuffix(".service")
+    if not short or not UNIT.fullmatch(short) or re.search(r"\.(socket|timer|mount|target|path|slice)$", short):
+        problems.add(f"{label}.unit", value, _UNIT_EXPECTED)
+    elif short in _CLUSTER or short.startswith("cloudvip"):
+        problems.add(f"{label}.unit", value, "a service of yours: the cluster needs this one on every node")
+    return short
+
+
+def _agent(label: str, value: object, engine: str, fencing: str, cloud: str, problems: Problems) -> str | None:
+    if value is None:
+        return None
+    name = text(value)
+    if not name or not AGENT.fullmatch(name) or name.startswith("ocf:cloudvip:"):
+        instead = f"; write unit: {name.partition(':')[2]}" if name and name.startswith("systemd:") else ""
+        problems.add(f"{label}.agent", value, f"{_AGENT_EXPECTED}{instead}")
+    elif not engine_named(engine).fences:
+        problems.add(
+            f"{label}.agent",
+            value,
+            f"a unit, as cloudvip_engine is {engine}: both nodes run a service while it moves, and after a split for "
+            "good, which destroys data",
+        )
+    elif fencing == "none":
+        choice = (
+            f"cloudvip_fencing: {cloud} beside it, or a unit"
+            if cloud_named(cloud).fences
+            else f"a unit, as nothing can fence in {cloud_named(cloud).title}"
+        )
+        problems.add(
+            f"{label}.agent",
+            value,
+            f"{choice}. Without fencing, a node that does not answer may still write to the same disk",
+        )
+    return name
+
+
+def _options(label: str, given: Mapping[str, Any], problems: Problems) -> dict[str, str]:
+    options = given.get("options", {})
+    if not isinstance(options, Mapping):
+        problems.add(f"{label}.options", options, "a mapping, such as options: {device: /dev/vg/data}")
+        return {}
+    if options and "agent" not in given:
+        problems.add(f"{label}.options", options, "none, as only an agent has options; a unit has its own files")
+    found = {}
+    for name, value in options.items():
+        if _SECRET.search(str(name)):
+            problems.say(
+                f"{label}.options.{name}: expected no secret, because everybody who may ask the cluster can read it. "
+                "Write it into a file on the nodes that only the service can read"
+            )
+        elif text(value) is None and not isinstance(value, (bool, float)):
+            problems.add(f"{label}.options.{name}", value, "a text or a number")
+        else:
+            found[str(name)] = shown(value) if isinstance(value, bool) else str(value)
+    return found
+
+
+def _essential(label: str, value: object, problems: Problems) -> bool:
+    essential = True if value is None else switch(value)
+    if essential is None:
+        problems.add(f"{label}.essential", value, "true, or false for a service whose failure is not to move the VIPs")
+    return essential is not False
+
+
+def _check(label: str, given: Mapping[str, Any], problems: Problems) -> dict[str, Any]:
+    if "check" not in given:
+        return {}
+    if "agent" in given:
+        problems.add(f"{label}.check", given["check"], "none, as only a unit has a check; an agent has its own monitor")
+        return {}
+    return {"check": parse_service_check(given["check"], f"{label}.check", problems)}
+
+
+def _compare(label: str, service: Mapping[str, Any], others: Iterable[Mapping[str, Any]], problems: Problems) -> None:
+    """Refuse a second service with the same name or unit."""
+    for other in others:
+        if other["name"] == service["name"]:
+            problems.add(f"{label}.name", service["name"], "a name of its own: another service has this one")
+        elif service["unit"] and other["unit"] == service["unit"]:
+            problems.add(f"{label}.unit", service["unit"], f"another unit: the service {other['name']} is this one")
+
+
+def _refuse_deadlocks(
+    services: Iterable[Mapping[str, Any]], checks: Iterable[Mapping[str, Any]], problems: Problems
+) -> None:
+    """Refuse checks of what only runs beside the VIPs: they fail on every standby, so no node could take over."""
+    units = {str(service["unit"]).partition("@")[0]: service for service in services if service["unit"]}
+    for check in checks:
+        if check["type"] == "process" and check["process"] in units:
+            service = units[check["process"]]
+            problems.say(
+                f"cloudvip_checks: {check['name']} looks for the process {check['process']}, which cloudvip_services "
+                f"starts after the VIPs ({service['name']}): expected no such check, because no node without "
+                "the VIPs could pass it and take over. The cluster watches its services itself; remove the check, or "
+                f"give it to the service: {as_service_check(check, service)}"
+            )

@@ -1,0 +1,134 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Read the settings of a cluster that are not ``cloudvip_vips``."""
+
+from __future__ import annotations
+
+import difflib
+import re
+import sys
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from ...module_utils._secrets import masked
+from .._clouds import CLOUDS
+from .._engines import ENGINES, engine_named
+from .._problems import Problems, read_choice
+from .._settings import TABLE, Settings
+from .._values import shown, switch, text, whole
+from .checks import http_url
+
+CHOICES = {
+    "engine": tuple(ENGINES),
+    "cloud": tuple(CLOUDS),
+    "fencing": ("none", *(name for name, cloud in CLOUDS.items() if cloud.fences)),
+    **{name: row.choices for name, row in TABLE.items() if row.choices},
+}
+
+# What an inventory may switch on or off besides the settings of the table, without the prefix `cloudvip_`.
+SWITCHES = ("metrics", "secure_logging", *(name for cloud in CLOUDS.values() for name in cloud.switches))
+# All that it may set.
+VARIABLES = (
+    *("absent_nodes", "cluster", "nodes", "vips", "metrics_directory"),
+    *TABLE,
+    *SWITCHES,
+    *(name for cloud in CLOUDS.values() for name in cloud.variables),
+)
+
+MIN_NODES = 2
+MAX_NODES = 16
+
+_TYPES: Mapping[type, tuple[Callable[[object], object], str]] = {
+    bool: (switch, "true or false"),
+    int: (lambda value: whole(value, 0, sys.maxsize), "a whole number"),
+    str: (text, "a text"),
+}
+
+CLUSTER = re.compile(r"[A-Za-z][A-Za-z0-9_-]{0,31}")
+NODE = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.-]{0,62}")
+
+
+def check_names(vips: object, settings: Settings, problems: Problems) -> None:
+    """Report misspelt variables, which would leave a default in force. People may have variables of their own."""
+    given = {name.removeprefix("cloudvip_"): value for name, value in settings.settings.items() if "cloudvip_" in name}
+    known = {"vips": vips, "cluster": True, "nodes": True}
+    known.update({name: getattr(settings, name) for name in ("pods", "checks", "notify", "services")})
+    missing = [name for name in VARIABLES if name not in given and not known.get(name)]
+    for name, value in given.items():
+        if name not in VARIABLES:
+            for meant in difflib.get_close_matches(name.lower(), missing, n=1, cutoff=0.8):
+                written = shown(masked(f"cloudvip_{name}", value))
+                problems.say(
+                    f"cloudvip_{name} = {written}: there is no such variable (did you mean 'cloudvip_{meant}'?)"
+                )
+
+
+def check_switches(settings: Settings, problems: Problems) -> None:
+    """Report what is neither on nor off. A role would only notice after others have changed the nodes."""
+    for name in SWITCHES:
+        value = settings.settings.get(f"cloudvip_{name}")
+        if value not in (None, "") and switch(value) is None:
+            problems.add(f"cloudvip_{name}", value, "true or false")
+
+
+def read_settings(settings: Settings, problems: Problems) -> Settings:
+    """Check the settings of a cluster and return them in their normal form."""
+    names = [name for name, row in TABLE.items() if name in CHOICES or not row.has_parser]
+    chosen = {name: _read(name, getattr(settings, name), problems) for name in names}
+    if not CLUSTER.fullmatch(str(settings.cluster)):
+        problems.say(
+            f"The cluster is called {shown(settings.cluster)}, by its group in the inventory or by cloudvip_cluster: "
+            "expected a letter, then up to 31 letters, digits, '_' or '-'"
+        )
+    nodes = settings.nodes
+    if isinstance(nodes, str):
+        nodes = re.findall(r"[^\s,]+", nodes)
+        problems.add("cloudvip_nodes", settings.nodes, f"a list; write cloudvip_nodes: [{', '.join(nodes)}]")
+    elif len(nodes) > MAX_NODES:
+        problems.say(f"Cluster '{settings.cluster}' has {len(nodes)} nodes: expected {MIN_NODES} to {MAX_NODES} nodes")
+    elif len(nodes) < MIN_NODES:
+        problems.say(
+            f"Cluster '{settings.cluster}' has {f'one node, {nodes[0]}' if nodes else 'no node'}: expected {MIN_NODES} "
+            f"to {MAX_NODES} hosts in its group of the inventory. If the other one is down, leave it there, "
+            "and add -e cloudvip_absent_nodes=ITS-NAME"
+        )
+    for node in nodes:
+        if not NODE.fullmatch(str(node)):
+            problems.say(f"The host {shown(node)} is a node: expected a name of letters, digits, '.', '_' or '-'")
+    return replace(settings, nodes=[str(node) for node in nodes], **chosen)
+
+
+def _read(name: str, value: object, problems: Problems) -> Any:
+    """Return a setting as a value of its type. One that is wrong is reported, and returned as it is."""
+    default = TABLE[name].default
+    # An empty value counts as none. Templates turn it into a text.
+    if value in (None, ""):
+        return default
+    if name in CHOICES:
+        return read_choice(f"cloudvip_{name}", value, CHOICES[name], problems) or value
+    parse, expected = _TYPES[type(default)]
+    if parse(value) is None:
+        problems.add(f"cloudvip_{name}", value, expected)
+        return value
+    return parse(value)
+
+
+def plain_settings(settings: Settings) -> dict[str, Any]:
+    """Return the settings that the model has as they are."""
+    return {name: getattr(settings, name) for name, row in TABLE.items() if not row.has_parser}
+
+
+def check_elector(settings: Settings, checks: Sequence[object], services: Sequence[object], problems: Problems) -> None:
+    """Refuse what nobody would do if somebody else elects."""
+    if not engine_named(settings.engine).has_elector:
+        return
+    if settings.elector and not http_url(settings.elector):
+        expected = "a URL that begins with http:// and answers 200 on the node that is to serve the VIPs"
+        example = "http://127.0.0.1:8008/primary, or /leader in a Patroni standby cluster"
+        problems.add("cloudvip_elector", settings.elector, f"{expected}, such as {example}")
+    if checks:
+        problems.say("cloudvip_checks: expected none, as cloudvip_engine is external: whoever elects has to check")
+    if services and not settings.elector:
+        problems.say("cloudvip_services: expected none, as cloudvip_elector is empty: nobody would start them")

@@ -1,0 +1,204 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Read the entries of ``cloudvip_vips`` and ``cloudvip_pods``."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from .._clouds import CLOUDS
+from .._problems import Entries, Problems, given_values, read_choice, read_entries, read_name, read_text, suggest
+from .._settings import Settings
+from .._values import node as meant_node
+from .._values import switch
+from .addresses import Address, read_address
+from .routes import Route, check_ocid, parse_routes, read_tags
+
+STATES = ("present", "absent")
+VIP_KEYS = (
+    "name",
+    "address",
+    "prefix",
+    "group",
+    "preferred_node",
+    "interface",
+    "state",
+    "display_name",
+    "tags",
+    "public_ip",
+    "routes",
+)
+REQUIRED_KEYS = {
+    "name": "a name of its own, such as name: shop",
+    "address": "an unused address of the subnet, such as address: 192.0.2.50",
+    "prefix": "the prefix length of the address's subnet, such as prefix: 24",
+}
+EXAMPLE = "{name: shop, address: 192.0.2.50, prefix: 24}"
+# Keys that only some clouds know.
+CLOUD_KEYS = ("display_name", "tags", "public_ip", "routes")
+# A POD is a VIP with interfaces that serve only it.
+POD_KEYS = (*VIP_KEYS, "subnet_id")
+POD_REQUIRED_KEYS = {**REQUIRED_KEYS, "subnet_id": "the OCID of the POD's subnet"}
+
+DEFAULT_GROUP = "main"
+
+
+@dataclass(frozen=True)
+class Vip:
+    """A VIP as the user has written it, with defaults.
+
+    :param prefix: 0 if it was not needed
+    :param written: what the user wrote, by key
+    """
+
+    label: str
+    name: str
+    address: Address
+    prefix: int
+    group: str
+    preferred_node: str | None
+    interface: str | None
+    state: str
+    display_name: str
+    tags: Mapping[str, str]
+    public_ip: bool | None
+    routes: tuple[Route, ...]
+    subnet_id: str | None
+    written: Mapping[str, Any]
+
+
+def parse_vips(raw: object, settings: Settings, problems: Problems) -> list[Vip]:
+    """Return the VIPs and PODs that can be read."""
+    before = len(problems.messages)
+    vips = read_entries("cloudvip_vips", raw, VIP_KEYS, f"a list of VIPs, such as [{EXAMPLE}]", problems)
+    pods = pod_entries(settings.pods, problems)
+    cloud = CLOUDS.get(settings.cloud)
+    if pods and cloud and not cloud.pods:
+        expectation = f"nothing, as nodes get no interfaces with cloudvip_cloud: {settings.cloud}; write cloudvip_vips"
+        problems.add("cloudvip_pods", settings.pods, expectation)
+    if not vips and not pods and len(problems.messages) == before:
+        expectation = f"at least one VIP, such as [{EXAMPLE}]; one to be removed stays listed with state: absent"
+        problems.add("cloudvip_vips", raw, expectation)
+    parsed = [parse_vip(entry, label, VIP_KEYS, REQUIRED_KEYS, settings, problems) for label, entry in vips]
+    parsed += [parse_vip(entry, label, POD_KEYS, POD_REQUIRED_KEYS, settings, problems) for label, entry in pods]
+    return [vip for vip in parsed if vip is not None]
+
+
+def pod_entries(raw: object, problems: Problems) -> Entries:
+    """Return the entries of ``cloudvip_pods``."""
+    expectation = "a list of PODs, each with name, address, prefix and subnet_id"
+    return read_entries("cloudvip_pods", raw, POD_KEYS, expectation, problems)
+
+
+def parse_vip(
+    entry: object,
+    label: str,
+    keys: Sequence[str],
+    required: Mapping[str, str],
+    settings: Settings,
+    problems: Problems,
+) -> Vip | None:
+    """Return a VIP, or None if it cannot be read.
+
+    :param label: its name in messages
+    :param keys: the keys that it may have
+    :param required: required key -> the expected value, for messages
+    """
+    if not isinstance(entry, Mapping):
+        problems.add(label, entry, f"a mapping with the keys {', '.join(required)}, such as {EXAMPLE}")
+        return None
+    before = len(problems.messages)
+    if "/" in str(entry.get("address")):
+        required = {key: expectation for key, expectation in required.items() if key != "prefix"}
+    label, given = given_values(entry, label, keys, required, problems)
+    names = {key: read_name(f"{label}.{key}", given[key], problems) for key in ("name", "group") if key in given}
+    texts = {
+        key: read_text(f"{label}.{key}", given[key], problems) for key in ("interface", "display_name") if key in given
+    }
+    _check_cloud_keys(given, label, settings, problems)
+    address, prefix = read_address(given, label, problems)
+    version = 4 if address is None else address.version
+    routes: tuple[Route, ...] = ()
+    if given.get("routes") and version == 6:
+        expectation = "[]: in OCI, a route rule for IPv6 cannot lead to an address"
+        problems.add(f"{label}.routes", given["routes"], expectation)
+    else:
+        routes = parse_routes(given.get("routes", []), f"{label}.routes", problems)
+    state = read_choice(f"{label}.state", given.get("state", "present"), STATES, problems)
+    public_ip = switch(given.get("public_ip"))
+    if "public_ip" in given and public_ip is None:
+        problems.add(f"{label}.public_ip", given["public_ip"], "true or false: the cloud chooses the address")
+    elif public_ip and version == 6:
+        problems.add(f"{label}.public_ip", True, "false: an IPv6 address needs no other one to be public")
+    if "subnet_id" in given:
+        check_ocid(f"{label}.subnet_id", given["subnet_id"], "subnet", POD_REQUIRED_KEYS["subnet_id"], problems)
+    preferred = meant_node(given.get("preferred_node"), settings.nodes)
+    if "preferred_node" in given and preferred not in settings.nodes:
+        expectation = f"one of the nodes {', '.join(settings.nodes)}{suggest(given['preferred_node'], settings.nodes)}"
+        problems.add(f"{label}.preferred_node", given["preferred_node"], expectation)
+    tags = read_tags(given.get("tags", {}), f"{label}.tags", problems)
+    if len(problems.messages) > before or address is None:
+        return None
+    return Vip(
+        label=label,
+        name=str(names["name"]),
+        address=address,
+        prefix=prefix or 0,
+        group=names.get("group") or DEFAULT_GROUP,
+        preferred_node=preferred,
+        interface=texts.get("interface"),
+        state=str(state),
+        display_name=texts.get("display_name") or f"{settings.cluster}-{names['name']}",
+        tags=tags,
+        public_ip=public_ip,
+        routes=routes,
+        subnet_id=given.get("subnet_id"),
+        written=given,
+    )
+
+
+def _check_cloud_keys(given: Mapping[str, Any], label: str, settings: Settings, problems: Problems) -> None:
+    cloud = CLOUDS.get(settings.cloud)
+    for key in CLOUD_KEYS:
+        if cloud and key not in cloud.vip_keys and given.get(key):
+            problems.add(
+                f"{label}.{key}",
+                given[key],
+                f"nothing, as there is no such thing with cloudvip_cloud: {settings.cloud}",
+            )
+
+
+def check_duplicates(vips: Sequence[Vip], problems: Problems) -> None:
+    """Refuse two VIPs of a cluster with the same name, address or other unique value."""
+    for index, vip in enumerate(vips):
+        for other in vips[:index]:
+            if vip.name == other.name:
+                problems.add(f"{vip.label}.name", vip.written["name"], f"a name of its own: {other.label} has this one")
+            if vip.address == other.address:
+                expectation = f"an address of its own: {other.label} has this one"
+                problems.add(f"{vip.label}.address", vip.written["address"], expectation)
+            if None not in (vip.public_ip, other.public_ip) and vip.display_name == other.display_name:
+                expectation = f"a name of its own, by which its public IP is found: {other.label} has this one"
+                problems.add(f"{vip.label}.display_name", vip.display_name, expectation)
+        routes = [(route, other.label) for other in vips[:index] for route in other.routes]
+        for position, route in enumerate(vip.routes):
+            taken = dict([*routes, *((r, vip.label) for r in vip.routes[:position])])
+            if route in taken:
+                expectation = f"one VIP per table and destination: {taken[route]} has this one"
+                problems.add(f"{vip.label}.routes", f"{route.destination} in {route.route_table_id}", expectation)
+
+
+def preferred_nodes(vips: Sequence[Vip], nodes: Sequence[str], problems: Problems) -> dict[str, str]:
+    """Return the preferred node of each VIP group that has one."""
+    preferred: dict[str, str] = {}
+    for vip in vips:
+        if vip.preferred_node is None or vip.preferred_node not in nodes:
+            continue
+        first = preferred.setdefault(vip.group, vip.preferred_node)
+        if first != vip.preferred_node:
+            expectation = f"'{first}' as for the other VIPs of group '{vip.group}', which move together"
+            problems.add(f"{vip.label}.preferred_node", vip.preferred_node, expectation)
+    return preferred

@@ -1,0 +1,59 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Choose the ids of keepalived's virtual routers. Each VIP group needs one that is unique in its subnet."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Mapping, Sequence
+
+from .._engines import engine_named
+from .._problems import Problems, suggest
+from .._settings import Settings
+from .._values import structure, whole
+from .vips import Vip
+
+VIRTUAL_ROUTER_IDS = 255
+
+
+def virtual_router_ids(vips: Sequence[Vip], complete: bool, settings: Settings, problems: Problems) -> dict[str, int]:
+    """Return the id of each group's virtual router: the user's, or one that does not depend on the other groups.
+
+    :param complete: whether all VIPs could be read, so that the list of groups is complete
+    """
+    ids = {vip.group: _derived_id(settings.cluster, vip.group) for vip in vips if vip.state == "present"}
+    given = structure(settings.virtual_router_ids) or {}
+    if not isinstance(given, Mapping):
+        expectation = "a mapping of VIP groups to whole numbers, such as {main: 51}"
+        problems.add("cloudvip_virtual_router_ids", given, expectation)
+        return ids
+    known = list(dict.fromkeys(vip.group for vip in vips))
+    for written, value in given.items():
+        variable, group = f"cloudvip_virtual_router_ids.{written}", str(written).lower()
+        number = whole(value, 1, VIRTUAL_ROUTER_IDS)
+        if number is None:
+            problems.add(variable, value, f"a whole number from 1 to {VIRTUAL_ROUTER_IDS}")
+        elif group in ids:
+            ids[group] = number
+        elif complete and group not in known:
+            problems.add(variable, value, f"one of the groups {', '.join(known)}{suggest(group, known)}")
+    if not engine_named(settings.engine).has_virtual_routers:
+        return ids
+    owners: dict[int, str] = {}
+    free = next((str(number) for number in range(1, VIRTUAL_ROUTER_IDS + 1) if number not in ids.values()), "…")
+    for group, number in ids.items():
+        owner = owners.setdefault(number, group)
+        if owner != group:
+            by_hand = group in [str(written).lower() for written in given]
+            variable = (
+                f"cloudvip_virtual_router_ids.{group}" if by_hand else f"The virtual router id of group '{group}'"
+            )
+            expectation = f"an id of its own: group '{owner}' has this one; write cloudvip_virtual_router_ids: "
+            problems.add(variable, number, f"{expectation}{{{group}: {free}}}")
+    return ids
+
+
+def _derived_id(cluster: str, group: str) -> int:
+    digest = hashlib.sha256(f"{cluster}/{group}".encode()).digest()
+    return int.from_bytes(digest[:4], "big") % VIRTUAL_ROUTER_IDS + 1

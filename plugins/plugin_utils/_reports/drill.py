@@ -1,0 +1,197 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The filters of the playbook ``drill``; their documentation is in files beside this one."""
+
+from __future__ import annotations
+
+import ipaddress
+import json
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from . import page as pages
+from .status import problems_of
+
+Answers = Mapping[str, Mapping[str, Any]]
+
+# Not the service that reads what keepalived says: systemd would start it anew, and it would claim the group back.
+_UNITS = {"pacemaker": "corosync pacemaker", "keepalived": "keepalived"}
+# What is done to the holder; for the report, and as the filter's documentation lists it.
+_WHAT = {
+    "move": "group {group} moved off {holder}",
+    "stop": "{engine} stopped on {holder}",
+    "freeze": "{engine} stood still on {holder}",
+    "reboot": "{holder} rebooted",
+    "assumptions": "group {group} moved off {holder}",
+}
+# Seconds until a node mends by itself what was done to it. The most tolerant profile notices a silent node after 22.
+_MOVED, _BROKEN = 10, 30
+
+
+def drill_plan(
+    hosts: Sequence[str],
+    hostvars: Answers,
+    answers: str,
+    kind: str = "move",
+    group: str = "",
+    prober: str = "",
+    flows: Sequence[str] | str = (),
+) -> dict[str, Any]:
+    """Return what a drill will do, or as ``problems`` why there will be none."""
+    clusters = sorted({str(hostvars[host]["cloudvip_cluster"]) for host in hosts})
+    if len(clusters) > 1:
+        return {"problems": [f"expected one cluster, not {', '.join(clusters)}: choose with --limit {clusters[0]}"]}
+    problems = []
+    if kind not in _WHAT:
+        problems.append(f"drill_kind = {kind!r}: expected {', '.join(_WHAT)}")
+    if prober in hosts:
+        problems.append(f"drill_prober = {prober!r}: expected a host outside the cluster, as clients are")
+    flows = flows.replace(",", " ").split() if isinstance(flows, str) else list(flows)
+    problems += [f"drill_flows = {flow!r}: expected an IP address" for flow in flows if not _is_address(flow)]
+    statuses = _statuses(hosts, hostvars, answers)
+    problems += [f"{host} does not answer; see playbooks/status.yml" for host in hosts if host not in statuses]
+    held = {name: node for node, said in statuses.items() for name, of in said["groups"].items() if of["claimed"]}
+    if group and group not in held:
+        problems.append(f"drill_group = {group!r}: expected a group that a node holds ({', '.join(held) or 'none'})")
+    elif not held:
+        problems.append("no node holds a VIP")
+    if problems:
+        return {"problems": problems}
+    group = group or min(held)
+    holder = held[group]
+    others = {node: said for node, said in statuses.items() if node != holder}
+    if not any(said["would_take_over"] and not said["failing_checks"] for said in others.values()):
+        return {"problems": [f"no node could take group {group} over from {holder}; see playbooks/status.yml"]}
+    if kind == "assumptions" and "instance_id" not in statuses[holder]:
+        return {"problems": [f"drill_kind = {kind!r}: expected a cluster in Oracle Cloud"]}
+    engine = statuses[holder]["engine"]
+    if engine not in _UNITS:
+        return {"problems": ["somebody else's election decides where the VIPs are: have it choose another node"]}
+    return {
+        "problems": [],
+        "cluster": clusters[0],
+        "kind": kind,
+        "group": group,
+        "holder": holder,
+        "engine": engine,
+        "what": _WHAT[kind].format(group=group, holder=holder, engine=engine),
+        "pinged": {
+            **{vip["address"]: vip["name"] for vip in statuses[holder]["groups"][group]["vips"] if vip["claimed"]},
+            **dict.fromkeys(flows, f"{prober} →"),
+        },
+        "command": _command(kind, engine, group),
+        "seconds": _MOVED if kind in ("move", "assumptions") else _BROKEN,
+    }
+
+
+def _is_address(text: str) -> bool:
+    try:
+        ipaddress.ip_address(text)
+    except ValueError:
+        return False
+    return True
+
+
+def _statuses(hosts: Sequence[str], hostvars: Answers, answers: str) -> dict[str, dict[str, Any]]:
+    """Return what ``cloudvip status --json`` says on each node that answers."""
+    found = {host: hostvars[host].get(answers) or {} for host in hosts}
+    return {host: json.loads(answer["stdout"]) for host, answer in found.items() if answer.get("rc") == 0}
+
+
+def _command(kind: str, engine: str, group: str) -> str:
+    """Return the shell command that says the time and disturbs the holder.
+
+    What mends it is left to the node beforehand, because nobody may be able to reach the node afterwards.
+    """
+
+    def later(seconds: int, command: str) -> str:
+        return f"systemd-run --quiet --on-active={seconds} --timer-property=AccuracySec=10ms {command}"
+
+    units, now = _UNITS[engine], "date +%s.%N"
+    resource = f"crm_resource --resource cloudvip-{group}"
+    if kind == "stop":
+        return f"{later(_BROKEN, f'systemctl start {units}')} && {now} && systemctl stop {units}"
+    if kind == "freeze":
+        thaw = later(_BROKEN, f"systemctl kill --signal=CONT {units}")
+        return f"{thaw} && {now} && systemctl kill --signal=STOP {units}"
+    if kind == "reboot":
+        # The answer has to get out first.
+        return f"{later(1, 'systemctl reboot')} && {now} --date='1 second'"
+    if engine == "keepalived":
+        return f"{now} && systemctl restart keepalived"
+    return f"{later(_MOVED, f'{resource} --clear')} && {now} && {resource} --move --lifetime=PT10M"
+
+
+def drill_result(
+    hosts: Sequence[str],
+    hostvars: Answers,
+    answers: str,
+    journals: str,
+    plan: Mapping[str, Any],
+    measured: Mapping[str, Any],
+    began: float,
+) -> dict[str, Any]:
+    """Return the verdict of a drill, its problems, and its page."""
+
+    def ms(at: float) -> float:
+        return (at - began) * 1000
+
+    def taken(at: float) -> float:
+        """Return when a node had the group that says so at this time: it answers a moment before."""
+        ends = [stop for outages in measured["outages"].values() for _, stop in outages if stop is not None]
+        return max((stop for stop in ends if at - 1 < stop <= at), default=at)
+
+    lines = sorted(line for host in hosts for line in _lines(host, hostvars[host].get(journals) or {}))
+    end, group = ms(measured["ended"]), plan["group"]
+    claimed = re.compile(rf"operation=claim group={re.escape(group)} outcome=success")
+    holders = [
+        (-2000.0, plan["holder"]),
+        *((ms(taken(at)), host) for at, host, _, text in lines if claimed.match(text)),
+    ]
+    ends = [*(at for at, _ in holders[1:]), end]
+    held = tuple(pages.Held(host, start, until) for (start, host), until in zip(holders, ends, strict=True))
+    statuses = _statuses(hosts, hostvars, answers)
+    problems = [f"{host} does not answer" for host in hosts if host not in statuses]
+    problems += [f"{host}: {text}" for host, said in statuses.items() for text in problems_of(said)]
+    if plan["kind"] in ("move", "assumptions") and holders[-1][1] == plan["holder"]:
+        problems.append(f"group {group} is on {plan['holder']}, where it was")
+    failover = pages.Failover(
+        what=plan["what"],
+        at=began,
+        lanes=tuple(
+            pages.Lane(
+                plan["pinged"][address],
+                address,
+                tuple(pages.Outage(ms(start), None if stop is None else ms(stop)) for start, stop in outages),
+                held,
+            )
+            for address, outages in measured["outages"].items()
+        ),
+        journal=tuple(
+            pages.Line(ms(at), host, program, text)
+            for at, host, program, text in lines
+            if pages.is_decision(program, text)
+        ),
+        end=end,
+        resolution=measured["resolution"] * 1000,
+        facts=(f"cluster {plan['cluster']}", plan["engine"]),
+        problems=tuple(problems),
+    )
+    return {
+        "verdict": pages.verdict(failover),
+        "well": not problems and pages.longest(failover) is not None,
+        "problems": problems,
+        "page": pages.page(f"Drill of cluster {plan['cluster']}", [failover]),
+    }
+
+
+def _lines(host: str, journal: Mapping[str, Any]) -> Iterator[tuple[float, str, str, str]]:
+    """Return the lines of ``journalctl --output=json`` on a node: when, where, by whom, and what."""
+    for text in str(journal.get("stdout", "")).splitlines():
+        line = json.loads(text)
+        # What is not UTF-8 comes as a list of numbers.
+        if isinstance(line.get("MESSAGE"), str):
+            at = int(line["__REALTIME_TIMESTAMP"]) / 1_000_000
+            yield at, host, str(line.get("SYSLOG_IDENTIFIER", "")), line["MESSAGE"]

@@ -1,0 +1,102 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The filter of the playbook ``history``; its documentation stands beside this file."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Mapping
+from time import gmtime, strftime
+from typing import Any
+
+from .._inventory.clusters import why_silent
+
+SHOWN = 100
+# Seconds within which a release belongs to the move that follows it, or just went before it: with keepalived, the next
+# node may be quicker than the one that lets go, and clocks differ a little.
+TOGETHER = 10.0
+WORDS = {"moved": "moved to", "released": "released by", "let_go": "let go by"}
+CLAIM = "CLAIM is the time in which a node took the addresses. Clients also waited for failure detection and services."
+
+
+def cluster_history(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], answers: str) -> list[str]:
+    """The lines of a table of what has moved on all nodes, the latest last, and below it which nodes did not answer."""
+    events: dict[str, list[dict[str, Any]]] = {}
+    problems = []
+    for host in hosts:
+        answer = hostvars[host].get(answers) or {}
+        known = events.setdefault(str(hostvars[host]["cloudvip_cluster"]), [])
+        if answer.get("rc") == 0:
+            known += [{**event, "node": host} for event in json.loads(answer["stdout"])]
+        else:
+            problems.append(f"{host}: {why_silent(answer)}")
+    found = sorted(
+        (
+            (event["at"], cluster, event)
+            for cluster, known in events.items()
+            for event in _explained(_merged(sorted(known, key=lambda event: float(event["at"]))))
+        ),
+        key=lambda row: row[:2],
+    )
+    rows = [("TIME (UTC)", "CLUSTER", "WHAT", "CLAIM", "REASON")]
+    rows += [(_time(at), cluster, _what(event), _claim(event), str(event["reason"])) for at, cluster, event in found]
+    rows[1:] = rows[1:][-SHOWN:]
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    lines = ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
+    lines += [CLAIM] * any(row[3] for row in rows[1:])
+    return [*lines, *(["Nothing has moved since the nodes keep a history."] * (not found)), *problems]
+
+
+def _merged(events: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
+    """Return the events, and what happened to a node once, although each of the others has noticed it."""
+    merged: list[dict[str, Any]] = []
+    seen: dict[tuple[str, str], float] = {}
+    for event in events:
+        if _peer(event):
+            key = (_peer(event), event["event"])
+            before, seen[key] = seen.get(key, -TOGETHER), event["at"]
+            if event["at"] - before < TOGETHER:
+                continue
+        merged.append(event)
+    return merged
+
+
+def _explained(events: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    """Add to the reason of a move that the node before has not let go, which only all histories together tell."""
+    holders: dict[str, str] = {}
+    explained = []
+    for event in events:
+        group, node = event.get("group", ""), event["node"]
+        if event["event"] == "moved":
+            before = holders.get(group)
+            holders[group] = node
+            if before not in (None, node) and not any(
+                other["event"] in ("released", "let_go")
+                and (other.get("group"), other["node"]) == (group, before)
+                and abs(other["at"] - event["at"]) < TOGETHER
+                for other in events
+            ):
+                event = {**event, "reason": f"{event['reason']}; {before} had not released it"}
+        elif event["event"] in ("released", "let_go") and holders.get(group) == node:
+            del holders[group]
+        explained.append(event)
+    return explained
+
+
+def _time(at: float) -> str:
+    return strftime("%Y-%m-%d %H:%M:%S", gmtime(at))
+
+
+def _peer(event: Mapping[str, Any]) -> str:
+    return str(event.get("peer") or event.get("lost") or "")
+
+
+def _what(event: Mapping[str, Any]) -> str:
+    if _peer(event):
+        return f"{_peer(event)} {event['event']}"
+    return f"{event['group']} {WORDS[event['event']]} {event['node']}"
+
+
+def _claim(event: Mapping[str, Any]) -> str:
+    return f"{event['outage_seconds']:.1f} s" if "outage_seconds" in event else ""

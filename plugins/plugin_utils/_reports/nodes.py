@@ -1,0 +1,196 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The filters that read the output of ``cloudvip status`` and ``cloudvip doctor``."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+from .._engines import engine_named
+
+
+def _vip_problems(
+    vip: Mapping[str, Any], seen: Mapping[str, Any], group: Mapping[str, Any], node: str, engine: str
+) -> list[str]:
+    """Return what is wrong with one configured VIP, as one node sees it."""
+    address, interface = vip["address"], seen["interface"]
+    if seen["cloud"] == "unknown":
+        return [f"{node}: where the cloud delivers {address} is unknown: {seen['detail']}"]
+    if seen["pending"]:
+        return [f"{node}: {address} is not claimed yet: {seen['pending']}"]
+    if engine_named(engine).has_elector and not seen["claimed"] and seen["local"] != "here":
+        # Whoever elects may have chosen nobody yet.
+        return []
+    owners = {binding["vnic_id"]: name for name, binding in vip["bindings"].items()}
+    owner = owners.get(seen["cloud_vnic_id"])
+    if owner is None:
+        found = f", but {seen['cloud_vnic_id']} has it" if seen["cloud_vnic_id"] else ""
+        return [f"{node}: no node of the cluster has {address}{found}"]
+    if owner != node:
+        return [f"{node}: {interface} has {address}, which {owner} serves"] * (seen["local"] == "here")
+    problems = []
+    if seen["local"] != "here":
+        problems.append(f"{node}: this node must serve {address}, but {interface} does not have it")
+    if not seen["claimed"]:
+        problems.append(f"{node}: this node has {address}, but has not claimed it")
+    elif group["claimed_revision"] != group["revision"]:
+        problems.append(f"{node}: serves {address} with an older configuration of the group")
+    return problems
+
+
+def vip_unsettled(status: Mapping[str, Any], model: Mapping[str, Any], node: str) -> list[str]:
+    """Return what is wrong according to one node's ``cloudvip status --json``."""
+    known = {group["name"] for group in model["groups"]}
+    problems = [
+        f"{node}: {entry['interface']} has {entry['address']} of group {name}, which is no longer configured"
+        for name, group in status["groups"].items()
+        if name not in known
+        for entry in group["vips"]
+        if entry["local"] == "here"
+    ]
+    for group in model["groups"]:
+        seen_group = status["groups"].get(group["name"])
+        if seen_group is None:
+            problems.append(f"{node}: group {group['name']} is not configured")
+            continue
+        wanted = {vip["address"]: vip for vip in group["vips"]}
+        seen = {entry["address"]: entry for entry in seen_group["vips"] if entry["wanted"]}
+        for address, vip in wanted.items():
+            if address in seen:
+                problems += _vip_problems(vip, seen[address], seen_group, node, model.get("engine", ""))
+            else:
+                problems.append(f"{node}: {address} is not configured")
+        problems += [
+            f"{node}: {entry['interface']} has {entry['address']}, which is no longer configured"
+            for entry in seen_group["vips"]
+            if not entry["wanted"] and entry["local"] == "here"
+        ]
+    return problems
+
+
+def vip_disagreements(statuses: Mapping[str, Mapping[str, Any]], model: Mapping[str, Any]) -> list[str]:
+    """Return what is wrong according to the ``cloudvip status --json`` of all nodes together."""
+    problems = [problem for node, status in statuses.items() for problem in vip_unsettled(status, model, node)]
+    for group in model["groups"]:
+        held: dict[str, list[str]] = {}
+        for node, status in statuses.items():
+            entries = status["groups"].get(group["name"], {"vips": []})["vips"]
+            here = [entry["address"] for entry in entries if entry["wanted"] and entry["cloud"] == "here"]
+            if here:
+                held[node] = here
+        if len(held) > 1:
+            parts = "; ".join(f"{node} has {', '.join(addresses)}" for node, addresses in sorted(held.items()))
+            problems.append(f"group {group['name']} is on more than one node: {parts}")
+    return problems
+
+
+def doctor_report(failures: Iterable[Mapping[str, Any]], missing: Iterable[str] | None = None) -> str:
+    """Describe the failures that ``cloudvip doctor --json`` has found.
+
+    :param missing: the needed permissions that no policy grants; None if nobody has read the policies
+    """
+    lines = []
+    refused: list[str] = []
+    for failure in failures:
+        lines.append(f"{failure['subject']}: {failure['text']}")
+        lines += [f"  -> {line}" for line in failure["remedy"].splitlines()]
+        refused += failure["permissions"]
+    if refused and missing is not None:
+        lacking = [permission for permission in missing if permission in refused]
+        if lacking:
+            lines.append(f"No policy grants the nodes' dynamic group {' and '.join(lacking)}; nothing else is lacking.")
+        else:
+            lines.append(
+                "The policies grant all of it. IAM may not have applied a change yet: a policy takes seconds to "
+                "minutes, the members of a dynamic group up to an hour. If this lasts longer, the tenancy may need "
+                "whole verbs: set cloudvip_oci_whole_verbs: true, and run the site playbook."
+            )
+    return "\n".join(lines)
+
+
+def _awaited(findings: Sequence[Mapping[str, Any]]) -> str:
+    """Return what one node waits for, as the end of a sentence that begins with its name."""
+    refused = dict.fromkeys(finding["operation"] for finding in findings if finding["operation"])
+    if refused:
+        return f" may not yet {', '.join(refused)}"
+    # This becomes the name of a task. The report at the end has the whole text.
+    return f": {findings[0]['subject']}: {findings[0]['text']}"[:150]
+
+
+def doctor_awaited(failures: Mapping[str, Sequence[Mapping[str, Any]]]) -> str:
+    """Say what the nodes wait for. Empty if nothing is wrong, or if waiting alone cannot help.
+
+    :param failures: node -> the failures that ``cloudvip doctor --json`` has found
+    """
+    if not all(finding["temporary"] for findings in failures.values() for finding in findings):
+        return ""
+    nodes: dict[str, list[str]] = {}
+    for node, findings in failures.items():
+        if findings:
+            nodes.setdefault(_awaited(findings), []).append(node)
+    return "; ".join(f"{', '.join(names)}{lacking}" for lacking, names in nodes.items())
+
+
+def _holder(places: Mapping[str, str]) -> str:
+    nobody = "nobody" if places and set(places.values()) == {"elsewhere"} else "unknown"
+    return next((node for node, place in places.items() if place == "here"), nobody)
+
+
+def vip_holders(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) -> list[str]:
+    """Return the lines of a table with each VIP and the node to which the cloud delivers it.
+
+    :param hosts: the hosts of all clusters. The first of each cluster has the model, and each has its status
+    """
+    rows = [("CLUSTER", "VIP", "ADDRESS", "NODE")]
+    for host in hosts:
+        model = hostvars[host].get("node_built_model")
+        if not model:
+            continue
+        # For each address, the answer of each node: here, elsewhere or unknown.
+        places: dict[str, dict[str, str]] = {}
+        for node in model["nodes"]:
+            answer = hostvars[node].get("__vip_agent_status") or {}
+            groups = json.loads(answer.get("stdout") or "{}").get("groups", {})
+            for vip in (vip for group in groups.values() for vip in group["vips"]):
+                places.setdefault(vip["address"], {})[node] = vip["cloud"]
+        rows += [
+            (model["cluster"], vip["name"], vip["address"], _holder(places.get(vip["address"], {})))
+            for group in model["groups"]
+            for vip in group["vips"]
+        ]
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
+
+
+def update_order(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], register: str) -> list[str]:
+    """Return the nodes of a cluster in the order in which to take them out of service: those that serve least first.
+
+    :param register: the variable with each node's ``cloudvip status --json``
+    """
+    held = {
+        node: sum(group["claimed"] for group in json.loads(hostvars[node][register]["stdout"])["groups"].values())
+        for node in nodes
+    }
+    return sorted(nodes, key=lambda node: held[node])
+
+
+def checks_report(tried: str, node: str, serving: bool) -> str:
+    """Describe the health checks that fail on a node.
+
+    :param tried: the output of ``cloudvip check --json``; empty if it could not run
+    :param serving: report only if the node serves a group; if false, only if it serves none
+    """
+    result = json.loads(tried or "{}")
+    serves = result.get("serves", [])
+    if not result.get("failing") or bool(serves) is not serving:
+        return ""
+    fails = "\n".join(f"cloudvip_checks: {name} fails on {node}: {why}" for name, why in result["failing"].items())
+    if not serving:
+        return f"{fails}\n{node} cannot hold a group until it passes."
+    return (
+        f"{fails}\n{node} serves {', '.join(serves)} and would release it. Start the checked service there, or "
+        "correct the check; then run the playbook again."
+    )

@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The filters of the playbooks that remove a cluster or a node, documented beside this file."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+from .._clouds import cloud_named
+from .._engines import engine_of
+from .._model import complete, present_vips
+from .._model.settings import MIN_NODES
+from .._problems import Problems
+
+
+def without_vips(model: Mapping[str, Any], node: str = "") -> dict[str, Any]:
+    """Return the model of a cluster that is to be removed, in which every VIP is absent.
+
+    :param node: a node that leaves the cluster. The model is then that of a cluster of its own.
+    """
+    if node:
+        return {**without_vips({**model, "groups": [], "absent": []}), "nodes": [node], "engine": "none"}
+    vips = [{**vip, "state": "absent"} for group in model["groups"] for vip in group["vips"]]
+    nothing: dict[str, Any] = {"checks": [], "services": [], "notify": [], "groups": [], "router": False}
+    return complete({**model, **nothing, "absent": [*model["absent"], *vips]}, {})
+
+
+def belongings(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) -> str:
+    """Return what belongs to each cluster, for the person who removes one."""
+    lines: dict[str, list[str]] = {}
+    for host in hosts:
+        own = hostvars[host]
+        name, nodes = str(own["cloudvip_cluster"]), list(own["cloudvip_nodes"])
+        if name in lines:
+            continue
+        vips = present_vips(own.get("cloudvip_vips") or [], own.get("cloudvip_pods") or [], name, nodes)
+        cloud = cloud_named(own.get("cloudvip_cloud")).objects
+        lines[name] = [
+            f"Cluster {name}:",
+            f"  VIPs: {', '.join(f'{vip.name} {vip.address}' for vip in vips) or 'none'}",
+            f"  on {', '.join(nodes)}: the cluster, its configuration and firewall rules, cloudvip and its history",
+            *([f"  in the cloud: {cloud.format(cluster=name)}"] if cloud else []),
+        ]
+    return "\n".join(line for found in lines.values() for line in found)
+
+
+def removal_plan(
+    nodes: Sequence[str], node: str, present: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], register: str
+) -> dict[str, Any]:
+    """Return how a node leaves its cluster, or as ``problems`` why it may not.
+
+    :param present: the nodes that the run does not leave out
+    :param register: the variable with what ``cloudvip status --json`` has said on each node
+    """
+    problems = Problems()
+    answers = {name: hostvars[name][register] for name in nodes}
+    silent = [name for name in nodes if name not in present or answers[name].get("unreachable")]
+    said = {name: json.loads(answer["stdout"]) for name, answer in answers.items() if answer.get("rc") == 0}
+    others = [name for name in said if name != node]
+    if len(nodes) <= MIN_NODES:
+        problems.add(
+            "cloudvip_removed_node",
+            node,
+            f"a node of a cluster that has {MIN_NODES} without it. If another machine is to replace it, add that to "
+            "hosts.yml first, under a name of its own. To remove the cluster, run playbooks/teardown.yml",
+        )
+    elif lost := [name for name in silent if name != node]:
+        advice = "Bring it back first" if len(lost) == 1 else "Bring them back first"
+        if node in silent:
+            advice = f"If they are dead as {node} is, delete them all from hosts.yml and run site.yml"
+        problems.say(f"{', '.join(lost)}: expected all other nodes of the cluster to answer. {advice}")
+    else:
+        for name in others:
+            if not said[name]["would_take_over"]:
+                why = "; ".join(said[name]["obstacles"]) or said[name]["engine_problem"]
+                problems.say(f"{name}: expected a node that would take over: {why}. See cloudvip doctor there")
+        if not others:
+            problems.say(f"{node}: expected another node that serves the cluster's VIPs without it")
+    serves = any(group["claimed"] for group in said.get(node, {"groups": {}})["groups"].values())
+    if serves and engine_of(said[node]).has_elector:
+        problems.say(f"{node} serves VIPs: have whoever elects the leader choose another node first")
+    return {"problems": problems.messages, "answers": node not in silent, "serves": serves, "others": others}

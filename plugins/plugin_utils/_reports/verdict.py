@@ -1,0 +1,350 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Judge clusters by what ``cloudvip status --json`` says on their nodes.
+
+Each node decides whether it would take over. This adds what no node knows alone: whether every VIP is served once,
+whether a second node is ready, and who does not hear whom. A node with an older program lacks some of the keys.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple
+
+from .._engines import engine_of
+from .._inventory.clusters import why_silent
+
+Status = Mapping[str, Any]
+
+ALL_IS_WELL = "All is well: each node would take over."
+_NOBODY = "nobody"
+# The kinds of a node's reasons that a person has asked for, and the one of an elector that does not run yet.
+_WANTED = ("standby", "maintenance")
+_NO_ELECTOR = "silent"
+_NO_MEMBER = "no member"
+_RUNNING = ("active", "reloading", "Started")
+# Seconds. A problem that does not fail the run is only given the time that a node or a service needs to start.
+_SETTLING = 15
+# Seconds. A run does not fail on a single look, which may have caught a node in the middle of a change.
+_CONFIRMING = 4
+
+
+class Problem(NamedTuple):
+    """One thing that is not well.
+
+    :param is_temporary: whether it may go away by itself
+    :param remedy: what to do about it
+    """
+
+    text: str
+    is_temporary: bool = True
+    remedy: str = ""
+
+
+@dataclass
+class Cluster:
+    """What the nodes of a cluster have answered.
+
+    :param absent: the nodes that a person has listed as absent
+    :param silent: node -> why it has no status
+    """
+
+    name: str
+    nodes: list[str]
+    absent: Sequence[str] = ()
+    statuses: dict[str, Status] = field(default_factory=dict)
+    silent: dict[str, str] = field(default_factory=dict)
+
+    def take(self, node: str, answer: Mapping[str, Any]) -> None:
+        """Store the result of the command on a node."""
+        if answer.get("rc") != 0:
+            self.silent[node] = why_silent(answer)
+        else:
+            try:
+                self.statuses[node] = json.loads(answer["stdout"])
+            except ValueError:
+                self.silent[node] = f"cloudvip status has printed no JSON: {answer['stdout'][:200]}"
+
+
+class Verdict(NamedTuple):
+    """The state of a cluster.
+
+    :param is_harmed: whether it does not serve its VIPs, or would not fail over, although nobody has asked for that
+    :param result: one sentence for a person
+    """
+
+    cluster: Cluster
+    problems: list[Problem]
+    is_harmed: bool
+    result: str
+
+    def fails(self, strict: bool) -> bool:
+        """Tell whether a playbook fails for the cluster. A strict one does for every problem."""
+        return self.is_harmed or (strict and bool(self.problems))
+
+    def may_heal(self, waited: float, timeout: float) -> bool:
+        """Tell whether it is worth asking the nodes again, after so many seconds."""
+        limit = timeout if self.is_harmed else min(timeout, _SETTLING)
+        if not any(problem.is_temporary for problem in self.problems):
+            limit = min(limit, _CONFIRMING) if self.is_harmed else 0
+        return waited < limit
+
+    def lines(self) -> list[str]:
+        """Return the problems, each with its remedy."""
+        return [
+            line
+            for problem in self.problems
+            for line in (problem.text, *(f"  -> {step}" for step in problem.remedy.splitlines()))
+        ]
+
+
+def judge(cluster: Cluster) -> Verdict:
+    """Say whether a cluster serves its VIPs, and whether another node would take them over."""
+    if not cluster.statuses:
+        result = f"No node of cluster '{cluster.name}' has said where the VIPs are."
+        return Verdict(cluster, list(_of_nodes(cluster)), True, result)
+    if _has_no_leader(cluster):
+        addresses = ", ".join(_holders(cluster))
+        problem = Problem(f"nobody serves {addresses}: the elector has chosen no node", False)
+        result = f"No node of cluster '{cluster.name}' has the VIPs yet. This is expected until a leader is elected."
+        return Verdict(cluster, [problem, *(p._replace(is_temporary=False) for p in _of_nodes(cluster))], False, result)
+    serving = list(_of_serving(cluster))
+    problems = [*serving, *_of_revisions(cluster), *_of_hearing(cluster), *_of_nodes(cluster), *_of_services(cluster)]
+    harm = ["does not have exactly one holder for each VIP"] if serving else []
+    holders = [node for node in cluster.nodes if any(node in nodes for nodes in _holders(cluster).values())]
+    alone = [holder for holder in holders if not _successors(cluster, holder)]
+    excused = [node for node in cluster.nodes if _is_excused(cluster, node)]
+    if stuck := [holder for holder in alone if set(cluster.nodes) - {holder, *excused}]:
+        harm.append(f"cannot fail over: no other node would take over from {' or '.join(stuck)}")
+    has_no_spare_vote = any(status.get("quorum_survives_loss") is False for status in cluster.statuses.values())
+    if has_no_spare_vote and not stuck and len(cluster.nodes) > 1 and not excused:
+        harm.append("cannot fail over: it would lose its quorum with the next node")
+    if harm:
+        result = " and ".join(harm)
+    elif excused and (alone or has_no_spare_vote):
+        result = f"serves its VIPs, but cannot fail over without {' and '.join(excused)}"
+    elif problems:
+        result = "serves its VIPs" + (" and would fail over" if not alone else "") + ", but not all is well"
+    else:
+        result = "is well"
+    return Verdict(cluster, list(dict.fromkeys(problems)), bool(harm), f"Cluster '{cluster.name}' {result}.")
+
+
+def _vips(status: Status) -> Iterator[Mapping[str, Any]]:
+    return (vip for group in status["groups"].values() for vip in group["vips"])
+
+
+def _holders(cluster: Cluster) -> dict[str, list[str]]:
+    """Return the nodes that have claimed each address."""
+    found: dict[str, list[str]] = {}
+    for node, status in cluster.statuses.items():
+        for vip in _vips(status):
+            found.setdefault(vip["address"], []).extend([node] if vip["claimed"] else [])
+    return found
+
+
+def _reasons(status: Status) -> list[Mapping[str, Any]]:
+    """Return why a node would not take over."""
+    older = [{"text": text, "remedy": "", "temporary": True, "kind": ""} for text in status.get("obstacles", [])]
+    return list(status.get("reasons", older))
+
+
+def _is_excused(cluster: Cluster, node: str) -> bool:
+    """Tell whether a person has taken the node out of service."""
+    return node in cluster.absent or any(r["kind"] in _WANTED for r in _reasons(cluster.statuses.get(node, {})))
+
+
+def _has_no_leader(cluster: Cluster) -> bool:
+    """Tell whether all that is missing is the word of an external elector, which may be set up after cloudvip."""
+    holders = _holders(cluster)
+    return (
+        bool(holders)
+        and not any(holders.values())
+        and not cluster.silent
+        and all(engine_of(status).has_elector for status in cluster.statuses.values())
+        and not any(status.get("master_of") for status in cluster.statuses.values())
+        and all(reason["kind"] == _NO_ELECTOR for status in cluster.statuses.values() for reason in _reasons(status))
+    )
+
+
+def _unheard(cluster: Cluster, node: str) -> list[str]:
+    """Return the nodes that a node does not hear, although their engine runs."""
+    own = cluster.statuses[node]
+    # Of two masters that hear each other, one gives way at once.
+    mastered = set(own.get("master_of", ())) if engine_of(own).has_virtual_routers else set()
+    return [
+        other
+        for other, status in cluster.statuses.items()
+        if other != node
+        and (other in own.get("unheard", ()) or mastered & set(status.get("master_of", ())))
+        and not any(reason["kind"] == _NO_MEMBER for reason in _reasons(status))
+    ]
+
+
+def _successors(cluster: Cluster, holder: str) -> list[str]:
+    """Return the nodes that would take over from a holder."""
+    return [
+        node
+        for node, status in cluster.statuses.items()
+        if node != holder
+        and status.get("would_take_over", True)
+        and not (_reasons(status) or status.get("failing_checks"))
+        and holder not in _unheard(cluster, node)
+    ]
+
+
+def _of_serving(cluster: Cluster) -> Iterator[Problem]:
+    vips = [vip for status in cluster.statuses.values() for vip in _vips(status)]
+    for address, holders in _holders(cluster).items():
+        seen = {vip.get("cloud_node") for vip in vips if vip["address"] == address}
+        unasked = [node for node in cluster.nodes if node in seen and node not in cluster.statuses]
+        if len(holders) > 1:
+            yield Problem(f"split brain: {' and '.join(holders)} serve {address}")
+        elif not holders and unasked:
+            yield Problem(f"{address} is on {unasked[0]}, which has not said that it serves it")
+        elif not holders:
+            yield Problem(f"nobody serves {address}")
+
+
+def _of_revisions(cluster: Cluster) -> Iterator[Problem]:
+    alike: dict[frozenset[tuple[str, str]], list[str]] = {}
+    for node, status in cluster.statuses.items():
+        revisions = {name: group["revision"] for name, group in status["groups"].items() if group.get("revision")}
+        alike.setdefault(frozenset(revisions.items()), []).append(node)
+    if len(alike) > 1:
+        sides = " than on ".join(", ".join(names) for names in alike.values())
+        text = f"cluster '{cluster.name}' has other VIPs on {sides}: a node has missed a change. Run site.yml."
+        yield Problem(text, False)
+
+
+def _of_hearing(cluster: Cluster) -> Iterator[Problem]:
+    for node, status in cluster.statuses.items():
+        if others := _unheard(cluster, node):
+            text = f"{node} does not hear {' and '.join(others)}, although the engine runs there"
+            yield Problem(text, True, status.get("hearing_remedy", ""))
+
+
+def _of_nodes(cluster: Cluster) -> Iterator[Problem]:
+    for node in cluster.nodes:
+        if node in cluster.absent:
+            yield Problem(f"{node}: is listed in cloudvip_absent_nodes", False)
+        elif node in cluster.silent:
+            yield Problem(f"{node}: {cluster.silent[node]}")
+        elif node not in cluster.statuses:
+            yield Problem(f"{node}: is not part of this run", False)
+        else:
+            may_heal = not _is_excused(cluster, node)
+            for text, is_temporary, remedy in of_node(cluster.statuses[node]):
+                yield Problem(f"{node}: {text}", is_temporary and may_heal, remedy)
+    for node, status in cluster.statuses.items() if len(cluster.nodes) > 1 else ():
+        if status.get("quorum_problem"):
+            yield Problem(f"{node}: {status['quorum_problem']}", not cluster.absent)
+
+
+def of_node(status: Status) -> Iterator[Problem]:
+    """Return what one node finds wrong with itself."""
+    for reason in _reasons(status):
+        yield Problem(f"would not take over: {reason['text']}", reason["temporary"], reason["remedy"])
+    if "reasons" not in status:
+        # A newer program has these among its reasons.
+        checks = status.get("failing_checks", {})
+        yield from (Problem(f"check {name} fails: {reason}") for name, reason in checks.items())
+        yield from (Problem(status[key]) for key in ("interfaces_problem", "engine_problem") if status.get(key))
+    if status.get("engine") == "":
+        yield Problem("has no engine that would have it take over", False, "run site.yml")
+    for vip in _vips(status):
+        if vip["cloud"] == "unknown":
+            if not status.get("reasons"):
+                yield Problem(f"who has {vip['address']} is unknown: {vip['detail']}")
+        elif vip["pending"]:
+            yield Problem(f"{vip['address']} is not served yet: {vip['pending']}")
+        elif vip["claimed"] and (vip["cloud"], vip["local"]) != ("here", "here"):
+            yield Problem(f"serves {vip['address']}, which {vip.get('cloud_node') or _NOBODY} has")
+        elif vip.get("rival"):
+            yield Problem(f"{vip['address']}: {vip['rival']}")
+
+
+def _services(cluster: Cluster) -> dict[str, tuple[str, str]]:
+    """Return for each service the node that is to run it, and its state there."""
+    found: dict[str, tuple[str, str]] = {}
+    for node, status in cluster.statuses.items():
+        for group in status["groups"].values():
+            for unit, state in group.get("services", {}).items():
+                if group["claimed"]:
+                    found[unit] = (node, state)
+                found.setdefault(unit, (_NOBODY, "inactive"))
+        for name, agent in status.get("agents", {}).items():
+            if agent["node"] or name not in found:
+                found[name] = (agent["node"] or _NOBODY, agent["state"])
+    return found
+
+
+def _of_services(cluster: Cluster) -> Iterator[Problem]:
+    for name, (node, state) in _services(cluster).items():
+        if state not in _RUNNING:
+            yield Problem(f"service {name} does not run" + ("" if node == _NOBODY else f" on {node}: {state}"))
+
+
+def tables(clusters: Sequence[Cluster]) -> list[str]:
+    """Return the lines of a table of all VIPs, and of one of all services if there are any."""
+    vips = [(cluster.name, *row) for cluster in clusters for row in _vip_rows(cluster)]
+    lines = _table([("CLUSTER", "VIP", "ADDRESS", "NODE", "SINCE"), *vips])
+    services = [(cluster.name, name, *place) for cluster in clusters for name, place in _services(cluster).items()]
+    return [*lines, "", *_table([("CLUSTER", "SERVICE", "NODE", "STATE"), *services])] if services else lines
+
+
+def _vip_rows(cluster: Cluster) -> list[tuple[str, ...]]:
+    found: dict[str, tuple[str, ...]] = {}
+    holders = _holders(cluster)
+    for status in cluster.statuses.values():
+        for vip in _vips(status):
+            name, address = vip["name"], vip["address"]
+            if vip["claimed"]:
+                found[address] = (name, address, ", ".join(holders[address]), _duration(vip["claimed_seconds_ago"]))
+            else:
+                is_unasked = vip.get("cloud_node") in set(cluster.nodes) - set(cluster.statuses)
+                found.setdefault(address, (name, address, "unknown" if is_unasked else _NOBODY, ""))
+    return list(found.values())
+
+
+def _table(rows: Sequence[Sequence[str]]) -> list[str]:
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
+
+
+def _duration(seconds: float | None) -> str:
+    """Return a length of time in the one unit that a person would use."""
+    if seconds is None:
+        return ""
+    for unit, size in (("d", 86400), ("h", 3600), ("min", 60)):
+        if seconds >= 2 * size:
+            return f"{seconds / size:.0f} {unit}"
+    return f"{seconds:.0f} s"
+
+
+def report(verdicts: Sequence[Verdict], strict: bool, unfinished: Sequence[str] = ()) -> list[str]:
+    """Return what a playbook ends with. The problems of a cluster for which it fails are left to that failure.
+
+    :param unfinished: the clusters for which the run has failed before
+    """
+    clusters = [verdict.cluster for verdict in verdicts]
+    lines = tables(clusters)
+    lines += [
+        f"{node}: warning: {text}"
+        for cluster in clusters
+        for node, status in cluster.statuses.items()
+        for text in status.get("warnings", ())
+    ]
+    if not unfinished and not any(verdict.problems or verdict.is_harmed for verdict in verdicts):
+        single = [cluster.name for cluster in clusters if len(cluster.nodes) == 1]
+        if single:
+            return [*lines, f"All is well, but a single node has no failover: {', '.join(single)}."]
+        return [*lines, ALL_IS_WELL]
+    passed = [verdict for verdict in verdicts if not verdict.fails(strict)]
+    if well := [verdict.cluster.name for verdict in passed if not verdict.problems]:
+        lines.append(f"These clusters are well: {', '.join(well)}.")
+    lines += [line for verdict in passed if verdict.problems for line in (*verdict.lines(), verdict.result)]
+    return lines + [f"The run has failed for cluster '{name}'." for name in unfinished]

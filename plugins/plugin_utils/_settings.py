@@ -1,0 +1,146 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The table of a cluster's settings.
+
+A row `NAME` of `Settings` is the variable `cloudvip_NAME`, the input `node_NAME` of the role `node`, and `NAME` in the
+model that every role reads. `make reference` writes the role's default and argument spec from it.
+"""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, fields
+from typing import Any, NamedTuple
+
+
+class Setting(NamedTuple):
+    """A row of the table.
+
+    :param default: its type, a text, a whole number or a switch, is the type of the setting
+    :param description: for the reference, in Ansible's markup
+    :param choices: the values that a text may have; any if there are none
+    :param has_parser: whether code of its own in `_model` checks the value and puts it into the model
+    """
+
+    default: Any
+    description: str
+    choices: tuple[str, ...] = ()
+    has_parser: bool = False
+
+
+def setting(default: Any, description: str, choices: tuple[str, ...] = (), has_parser: bool = False) -> Any:
+    """Return a field of `Settings` that is a row of the table."""
+    row = Setting(default, description, choices, has_parser)
+    return field(default_factory=lambda: copy.copy(default), metadata={"row": row})
+
+
+@dataclass(frozen=True)
+class Settings:
+    """The inputs of a cluster besides ``cloudvip_vips``.
+
+    :param vnics: node -> ``cloudvip_vnic`` fact; None checks only what can be checked without connecting to a node.
+    :param predicted: whether nodes may lack the interface of a POD, as in check mode. PODs without any are left out
+    :param settings: further variables, by name, that are searched for placeholders
+    """
+
+    cluster: str
+    nodes: Sequence[str]
+    vnics: Mapping[str, Mapping[str, Any] | None] | None = None
+    predicted: bool = False
+    settings: Mapping[str, Any] = field(default_factory=dict)
+
+    engine: str = setting(
+        "pacemaker",
+        "The program that decides which node serves a VIP group.",
+        has_parser=True,
+    )
+    cloud: str = setting(
+        "oci",
+        "The cloud in which the cluster runs, or V(none) for a plain network.",
+        has_parser=True,
+    )
+    profile: str = setting(
+        "balanced",
+        "How quickly the other nodes replace a silent one.",
+        choices=("fast", "balanced", "tolerant"),
+    )
+    pods: object = setting(
+        [],
+        "VIPs for which the playbook attaches VNICs. The same as O(node_vips), and each also has C(subnet_id), the "
+        "OCID of its subnet.",
+        has_parser=True,
+    )
+    fencing: str = setting(
+        "none",
+        "How the cluster switches off a node that does not answer. V(none) is for clusters that serve only VIPs. "
+        "With V(oci), the other nodes stop the instance in Oracle Cloud; with V(openstack), the server in "
+        "OpenStack.",
+        has_parser=True,
+    )
+    fencing_cloud: object = setting(
+        "",
+        "The cloud in C(clouds.yaml) with the application credential that the nodes get to switch each other off. "
+        "Only with C(cloudvip_fencing=openstack), which needs it.",
+        has_parser=True,
+    )
+    fencing_tag: object = setting(
+        "",
+        "A defined tag that the instances of all nodes have, as C(NAMESPACE.KEY=VALUE). The nodes may then stop "
+        "only instances with this tag. Without it, they may stop every instance in their compartment. Oracle's "
+        "documentation says that a tag cannot limit this permission. A compartment for the cluster alone is the "
+        "sure way.",
+        has_parser=True,
+    )
+    quorum_device: object = setting(
+        "",
+        "A host of the inventory, outside of the cluster, that decides which half goes on when the nodes lose sight "
+        "of each other. Only for clusters with an even number of nodes.",
+        has_parser=True,
+    )
+    elector: object = setting(
+        "http://127.0.0.1:8008/primary",
+        "Only for the engine V(external). A URL that answers 200 on the node that is to serve the VIPs, and "
+        "anything else on the others. It has to name the node itself. The default is Patroni's; in a standby "
+        "cluster, use C(/leader) in place of C(/primary). Empty if whoever elects calls C(cloudvip claim) and "
+        "C(cloudvip release) on the nodes.",
+        has_parser=True,
+    )
+    checks: object = setting(
+        [],
+        "Health checks that a node must pass to hold a VIP group. Each has a C(name) and a C(type), which decides "
+        "its other keys. C(tcp) needs C(port) and has C(host), 127.0.0.1 by default. C(http) needs C(url), which "
+        "begins with http://, and has C(status), 200 by default. C(process) needs C(process), the name of an "
+        "executable. C(script) needs C(command), an absolute path with arguments. It runs without a shell. All have "
+        "C(interval), 2 seconds by default, and C(timeout), 1 second by default. C(fall) and C(rise), 2 by default, "
+        "say how often in a row a check must fail or pass to count.",
+        has_parser=True,
+    )
+    notify: object = setting(
+        [],
+        "Whom the nodes tell of VIPs that have moved. Each entry has C(command), an absolute path with arguments, "
+        "C(url), to which the node sends JSON, or C(topic), the OCID of a topic of OCI Notifications. C(on) lists "
+        "the events, some of C(moved), C(released), C(let_go), C(lost), C(left), C(fenced) and C(returned). By "
+        "default all but C(released) and C(let_go).",
+        has_parser=True,
+    )
+    services: object = setting(
+        [],
+        "What runs on the node that serves a VIP group. The services start in this order after the VIPs, and stop "
+        "in the reverse before them. Each has a C(name) and a C(unit) of systemd. With fencing, an OCF C(agent) "
+        "with C(options) can take the place of a unit. C(group) is the VIP group, by default C(main). With "
+        "C(essential=false), the VIPs stay where they are if the service fails. A unit may have a C(check), a "
+        "health check that counts only where the service runs.",
+        has_parser=True,
+    )
+    virtual_router_ids: object = setting(
+        {},
+        "For each VIP group by name, the id of its virtual router, 1 to 255. Needed only if another router in the "
+        "subnet already uses the id that follows from the names of cluster and group. Only for the engine "
+        "keepalived.",
+        has_parser=True,
+    )
+
+
+TABLE: Mapping[str, Setting] = {column.name: column.metadata["row"] for column in fields(Settings) if column.metadata}

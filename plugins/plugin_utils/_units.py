@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Understand what ``systemctl show`` says of the units that follow a VIP group."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+
+# Seconds that an operation may take beyond the unit's own limit, and the limit of a unit that has none.
+MARGIN = 10
+ENDLESS = 3600
+_SECONDS = {"us": 1e-6, "ms": 1e-3, "s": 1, "min": 60, "h": 3600, "d": 86400, "w": 604800}
+
+Units = dict[str, dict[str, str]]
+
+
+def parse(shown: str) -> Units:
+    """Return the properties of each unit by each of its names, without ``.service``."""
+    units = {}
+    for block in shown.strip().split("\n\n"):
+        properties = dict(line.split("=", 1) for line in block.splitlines() if "=" in line)
+        for name in properties.get("Names", properties.get("Id", "")).split():
+            units[name.removesuffix(".service")] = properties
+    return units
+
+
+def seconds(span: str) -> int:
+    """Return a time span as systemd writes it, ``1min 30s``, in whole seconds."""
+    parts = re.findall(r"([0-9.]+)\s*([a-z]+)", span)
+    total = sum(float(number) * _SECONDS.get(unit, 0) for number, unit in parts)
+    return min(ENDLESS, int(total) if parts and total else ENDLESS)
+
+
+def problems(node: str, wanted: Iterable[str], units: Units) -> list[str]:
+    """Say why units cannot follow a VIP group to a node."""
+    found = []
+    for name in wanted:
+        unit = units.get(name, {})
+        if unit.get("LoadState") != "loaded":
+            state = unit.get("LoadState", "not-found")
+            found.append(
+                f"cloudvip_services: {node} has no usable unit {name} ({state}): expected it on every node. "
+                "Install its package there first"
+            )
+        elif unit["Id"] != f"{name}.service":
+            real = unit["Id"].removesuffix(".service")
+            found.append(f"cloudvip_services: on {node}, {name} is another name of {real}: write unit: {real}")
+        elif unit.get("Type") == "oneshot" and unit.get("RemainAfterExit") == "yes":
+            example = "; on Debian, write unit: postgresql@VERSION-main" if name == "postgresql" else ""
+            found.append(
+                f"cloudvip_services: on {node}, the unit {name} counts as running whatever its programs do: expected "
+                f"the unit that runs them{example}"
+            )
+    return found
+
+
+def timeouts(nodes: Iterable[Units]) -> dict[str, dict[str, int]]:
+    """Return for each unit how many seconds the cluster has to give it for a start and a stop, on the slowest node."""
+    found: dict[str, dict[str, int]] = {}
+    for units in nodes:
+        for name, unit in units.items():
+            known = found.setdefault(name, {"start": 0, "stop": 0})
+            for operation, key in (("start", "TimeoutStartUSec"), ("stop", "TimeoutStopUSec")):
+                known[operation] = max(known[operation], seconds(unit.get(key, "")) + MARGIN)
+    return found
+
+
+def of_services(services: Iterable[Mapping[str, object]]) -> list[str]:
+    """Return the units among the services of a model."""
+    return [str(service["unit"]) for service in services if service["unit"]]

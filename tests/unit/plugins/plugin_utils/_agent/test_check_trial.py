@@ -1,0 +1,182 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which health checks a run refuses, by what they gave on the nodes of a cluster."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.check_trial import (
+    archive,
+    before,
+    by_engine,
+    new_checks,
+    request,
+    without_services,
+)
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.services import parse_services
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import Problems
+
+from tests.unit.roles.vip_agent.checking import http, script
+
+PAGE = http("page", "http://127.0.0.1/health")
+WEB = {"name": "web", "unit": "nginx", "group": "main"}
+OWN = {"type": "tcp", "host": "127.0.0.1", "port": 80, "timeout": 5, "fall": 2, "start_period": 60}
+SICK = {"failing": {"page": "Connection refused"}}
+HOLDS = {"serves": ["main"]}
+FILE = "/etc/cloudvip/check-nginx.service.json"
+
+
+def model(*services: dict[str, Any], checks: tuple[dict[str, Any], ...] = (PAGE,)) -> dict[str, Any]:
+    return {"groups": [{"vips": [{"address": "10.0.0.50"}]}], "checks": checks, "services": services}
+
+
+def reports(*nodes: dict[str, Any], **all_nodes: Any) -> dict[str, Any]:
+    plain = {"serves": [], "new_checks": ["page"], "new_units": [], "pending": [], "locked_out": ""}
+    empty = {key: {} for key in ("unsafe", "unsafe_services", "failing", "addresses", "answered_by", "tried")}
+    plain["of_other_engine"] = []
+    return {f"n{number}": {**plain, **empty, **all_nodes, **node} for number, node in enumerate(nodes, 1)}
+
+
+@pytest.mark.parametrize(
+    ("nodes", "all_nodes", "why"),
+    [
+        ([HOLDS, SICK], {}, "passes on n1, which serves the VIPs, and fails on n2"),
+        ([HOLDS, SICK, SICK], {}, "fails on n2: Connection refused; on n3"),
+        ([{**HOLDS, **SICK}, {}], {}, "n1 serves main and would release it"),
+        # The service still runs on all nodes, with or without a cluster.
+        ([HOLDS, {}], {"answered_by": {"page": ["nginx"]}, "new_units": ["nginx"]}, "only because nginx runs there"),
+        ([{}, {}], {"answered_by": {"page": ["nginx"]}, "new_units": ["nginx"]}, "only because nginx runs there"),
+        # The check is old, and the service is new.
+        ([HOLDS, {}], {"answered_by": {"page": ["nginx"]}, "new_units": ["nginx"], "new_checks": []}, "only because"),
+        # The standby is absent.
+        ([HOLDS], {"answered_by": {"page": ["nginx"]}}, "only because nginx runs there"),
+        # A first run, in which only the cluster would start the service.
+        ([SICK, SICK], {}, "fails on every node"),
+    ],
+)
+def test_a_check_that_needs_a_service_is_refused_with_an_entry_that_works(nodes, all_nodes, why) -> None:
+    (refusal,) = before(model(WEB), reports(*nodes, **all_nodes)).refusals
+
+    assert why in refusal
+    problems = Problems()
+    entry = yaml.safe_load(refusal[refusal.index("{name: ") :])
+    (service,) = parse_services([entry], ["main"], [], "keepalived", "none", "none", problems)
+    assert (service["unit"], service["check"]["url"], problems.messages) == ("nginx", PAGE["url"], [])
+
+
+@pytest.mark.parametrize(
+    ("services", "nodes", "all_nodes"),
+    [
+        ([WEB], [HOLDS, {}, SICK], {}),
+        ([WEB], [HOLDS, {"serves": ["other"]}, SICK], {}),
+        ([WEB], [HOLDS], {}),
+        ([WEB], [HOLDS, {}], {"answered_by": {"page": ["haproxy"]}, "new_units": ["nginx"]}),
+        ([WEB], [HOLDS, {}], {"answered_by": {"page": ["", "nginx"]}, "new_units": ["nginx"]}),
+        # Nothing is new, or only the second node is.
+        ([WEB], [HOLDS, SICK], {"new_checks": []}),
+        ([WEB], [{**HOLDS, "new_checks": []}, SICK], {}),
+        ([], [SICK, SICK], {}),
+        ([WEB], [{}, SICK], {}),
+    ],
+)
+def test_honest_checks_are_accepted(services, nodes, all_nodes) -> None:
+    assert before(model(*services), reports(*nodes, **all_nodes)).refusals == []
+
+
+def test_a_check_is_new_if_it_has_changed_or_another_user_runs_it() -> None:
+    assert new_checks(model(), {"checks": [PAGE]}) == []
+    assert new_checks(model(), {"checks": [{**PAGE, "status": 204}]}) == ["page"]
+    assert new_checks({**model(), "engine": "keepalived"}, {"user": "root", "checks": [PAGE]}) == ["page"]
+
+
+def test_a_refusal_does_not_show_the_query_of_a_url() -> None:
+    wanted = model(WEB, checks=(http("page", "http://127.0.0.1/health?key=canary"),))
+
+    (refusal,) = before(wanted, reports(HOLDS, SICK)).refusals
+
+    assert "canary" not in refusal
+
+
+def test_a_sick_standby_beside_a_healthy_one_is_named() -> None:
+    (warning,) = before(model(), reports(HOLDS, {}, SICK)).warnings
+
+    assert "n3 cannot hold a group" in warning
+
+
+def test_two_checks_that_each_cost_one_standby_are_refused() -> None:
+    found = reports(HOLDS, SICK, {"failing": {"disk": "status 1"}}, new_checks=["page", "disk"])
+
+    assert len(before(model(checks=(PAGE, script("disk", "/bin/true"))), found).refusals) == 2
+
+
+@pytest.mark.parametrize(
+    ("found", "why"),
+    [
+        ({"addresses": {"page": ["10.0.0.50"]}}, "asks the VIP 10.0.0.50"),
+        ({"unsafe": {"page": "everybody may write to /opt"}, "new_checks": []}, "on n2 everybody may write to /opt"),
+        ({"unsafe_services": {"nginx": "/opt belongs to the user app"}}, "root runs the script that checks web"),
+        ({"locked_out": "the program does not start"}, "fapolicyd"),
+    ],
+)
+def test_what_one_node_finds_is_enough(found, why) -> None:
+    (refusal,) = before(model(WEB), reports(HOLDS, found, {})).refusals
+
+    assert why in refusal
+
+
+def test_a_script_that_fails_once_the_service_has_stopped_is_refused() -> None:
+    found = {"n1": {"stopped": [], "broken": {}}, "n2": {"stopped": ["nginx"], "broken": {"page": "status 7"}}}
+
+    (refusal,) = without_services(model(WEB), found).refusals
+
+    assert "page fails on n2 without nginx" in refusal
+    assert without_services(model(WEB), {"n2": {"stopped": ["nginx"], "broken": {}}}).refusals == []
+
+
+def test_the_check_of_a_running_service_is_refused_at_once_and_the_old_one_stays() -> None:
+    found = reports({**HOLDS, "tried": {"nginx": "timed out"}}, {}, pending=["nginx"])
+
+    review = before(model({**WEB, "check": OWN}, checks=()), found)
+
+    assert "the check of web fails on n1: timed out" in review.refusals[0]
+    assert review.outdated == []
+
+
+def test_a_replaced_check_cannot_keep_its_service_from_starting() -> None:
+    review = before(model({**WEB, "check": OWN}, checks=()), reports(HOLDS, {}, pending=["nginx"]))
+
+    assert (review.refusals, review.pending, review.outdated) == ([], True, [FILE])
+
+
+def test_another_engine_has_to_prove_the_check_of_a_service_again() -> None:
+    found = reports({**HOLDS, "tried": {"nginx": ""}}, {}, pending=["nginx"], of_other_engine=["nginx"])
+
+    assert before(model({**WEB, "check": OWN}, checks=()), found).outdated == [FILE]
+
+
+@pytest.mark.parametrize(("tried", "accepted"), [({"nginx": ""}, True), ({"nginx": "timed out"}, False), ({}, False)])
+def test_the_check_of_a_service_comes_into_force_only_after_it_has_passed(tried, accepted) -> None:
+    wanted = model({**WEB, "check": OWN})
+
+    review = by_engine(wanted, {"n1": {"tried": tried}, "n2": {"tried": {}}})
+
+    assert (not review.refusals) is accepted
+    assert json.loads(review.files[0]["content"]) == request(wanted)["services"][0]["check"]
+
+
+def test_the_code_of_a_trial_runs_without_the_rest_of_the_program(tmp_path: Path) -> None:
+    (tmp_path / "trial.zip").write_bytes(archive())
+    code = (
+        "import sys; sys.path.insert(0, 'trial.zip'); from cloudvip.check_trial import Trial, State;"
+        f"print(Trial('root', [{script('no', '/bin/false')}], [], State('run')).before()['failing'])"
+    )
+
+    done = subprocess.run([sys.executable, "-IS", "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True)
+
+    assert "/bin/false failed with status 1" in done.stdout

@@ -1,0 +1,395 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The filters of the role vip_agent."""
+
+from __future__ import annotations
+
+import copy
+import hashlib
+import json
+from typing import Any
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import (
+    agent_config,
+    site_changes,
+    vip_interfaces,
+    vip_revisions,
+)
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+from cloudvip.config import parse
+
+NODES = ("vr1", "vr2")
+VIPS = {"transit": ("172.20.136.140", "ens3"), "pod1": ("10.0.0.4", "ens5")}
+PRIVATE_IPS = {
+    address: {"id": f"ocid1.privateip.oc99..{name}", "subnet_id": f"ocid1.subnet.oc99..{name}"}
+    for name, (address, _) in VIPS.items()
+}
+OCI = {
+    "tenancy_id": "ocid1.tenancy.oc99..t",
+    "instance_id": "ocid1.instance.oc99..vr1",
+    "endpoint": "https://iaas.lab-emu-1.ocilab.internal",
+    "federation_endpoint": "https://auth.lab-emu-1.ocilab.internal/v1/x509",
+    "ca_bundle": None,
+    "metadata_url": "http://169.254.169.254/opc/v2",
+}
+
+
+def vnic(node: str, interface: str) -> str:
+    return f"ocid1.vnic.oc99..{node}-{interface}"
+
+
+MODEL: dict[str, Any] = {
+    "cluster": "vrouters",
+    "engine": "pacemaker",
+    "router": True,
+    "nodes": list(NODES),
+    "groups": [
+        {
+            "name": "main",
+            "preferred_node": None,
+            "virtual_router_id": 77,
+            "vips": [
+                {
+                    "name": name,
+                    "address": address,
+                    "prefix": 28,
+                    "state": "present",
+                    "display_name": f"vrouters-{name}",
+                    "tags": {},
+                    "group": "main",
+                    "bindings": {
+                        node: {
+                            "interface": interface,
+                            "mac": f"02:00:17:00:0{number}:0A",
+                            "vnic_id": vnic(node, interface),
+                            "primary": "10.0.0.5",
+                        }
+                        for number, node in enumerate(NODES)
+                    },
+                }
+                for name, (address, interface) in VIPS.items()
+            ],
+        }
+    ],
+    "absent": [],
+}
+
+
+def vnic_fact(interface: str, address: str, **values: Any) -> dict[str, Any]:
+    """One of the VNICs of vr1 in its fact."""
+    return {
+        "vnic_id": vnic("vr1", interface),
+        "mac": f"02:00:17:00:00:{interface.removeprefix('ens'):0>2}",
+        "private_ip": address,
+        "subnet_cidr": "10.0.0.0/28",
+        "virtual_router_ip": "10.0.0.1",
+        "interface": interface,
+        "addressed": True,
+        "owned": False,
+        "table": None,
+        **values,
+    }
+
+
+PRIMARY = vnic_fact("ens3", "172.20.136.131")
+VNICS = [PRIMARY, vnic_fact("ens5", "10.0.0.5")]
+BARE = vnic_fact("ens5", "10.0.0.5", addressed=False)
+
+
+def interfaces(*vnics: dict[str, Any], vips: Any = VIPS, kind: str = "interfaces", **changes: Any) -> Any:
+    """The interfaces that vr1 configures, with VIPs on these interfaces."""
+    model = copy.deepcopy(MODEL)
+    template = model["groups"][0]["vips"][0]
+    model["groups"][0]["vips"] = [
+        {
+            **template,
+            "name": name,
+            "address": address,
+            "bindings": {"vr1": {**template["bindings"]["vr1"], "vnic_id": vnic("vr1", interface)}},
+        }
+        for name, (address, interface) in vips.items()
+    ]
+    model.update(nodes=["vr1"], **changes)
+    private_ips = {address: {"id": "ocid1.privateip.x", "subnet_id": "ocid1.subnet.x"} for address, _ in vips.values()}
+    return agent_config(model, "vr1", vnics, private_ips, OCI)[kind]
+
+
+def test_the_configuration_is_one_that_the_node_accepts() -> None:
+    config = parse(agent_config(MODEL, "vr2", VNICS, PRIVATE_IPS, OCI), "config.json")
+
+    assert [v.flat() for v in config.group("main").vips] == [
+        {
+            "name": name,
+            "address": address,
+            "prefix": 28,
+            "interface": interface,
+            "mac": "02:00:17:00:01:0a",
+            "vnic_id": vnic("vr2", interface),
+            "private_ip_id": f"ocid1.privateip.oc99..{name}",
+            "subnet_id": f"ocid1.subnet.oc99..{name}",
+        }
+        for name, (address, interface) in VIPS.items()
+    ]
+
+
+def test_the_revision_is_the_same_on_all_nodes_and_for_the_cluster() -> None:
+    revisions = {agent_config(MODEL, node, VNICS, PRIVATE_IPS, OCI)["groups"]["main"]["revision"] for node in NODES}
+
+    assert revisions == set(vip_revisions(MODEL, PRIVATE_IPS).values())
+    text = '[["10.0.0.4","ocid1.privateip.oc99..pod1"],["172.20.136.140","ocid1.privateip.oc99..transit"]]'
+    assert revisions == {hashlib.sha256(text.encode()).hexdigest()[:12]}
+
+
+def test_the_revision_changes_with_the_addresses_and_not_with_their_order_or_names() -> None:
+    renamed = copy.deepcopy(MODEL)
+    renamed["groups"][0]["vips"].reverse()
+    renamed["groups"][0]["vips"][0]["name"] = "other"
+    fewer = copy.deepcopy(MODEL)
+    del fewer["groups"][0]["vips"][0]
+    replaced = {**PRIVATE_IPS, "10.0.0.4": {"id": "ocid1.privateip.oc99..new"}}
+
+    before = vip_revisions(MODEL, PRIVATE_IPS)
+
+    assert vip_revisions(renamed, PRIVATE_IPS) == before
+    assert vip_revisions(fewer, PRIVATE_IPS) != before
+    assert vip_revisions(MODEL, replaced) != before
+
+
+@pytest.mark.parametrize(
+    ("private_ips", "missing"),
+    [
+        ({}, "id"),
+        ({**PRIVATE_IPS, "10.0.0.4": {"id": None, "subnet_id": "ocid1.subnet.oc99..pod1"}}, "id"),
+        ({**PRIVATE_IPS, "10.0.0.4": {"id": "ocid1.privateip.oc99..pod1"}}, "subnet_id"),
+    ],
+)
+def test_an_object_may_be_missing_only_when_it_is_predicted(private_ips: dict[str, Any], missing: str) -> None:
+    with pytest.raises(RefusalError, match=f"private_ips has no {missing} for "):
+        agent_config(MODEL, "vr1", VNICS, private_ips, OCI)
+
+    config = agent_config(MODEL, "vr1", VNICS, private_ips, OCI, predicted=True)
+    assert "known after creation" in json.dumps(config)
+
+
+def test_a_vnic_that_is_yet_to_be_attached_changes_only_its_name_for_the_other_nodes() -> None:
+    model = copy.deepcopy(MODEL)
+    del model["groups"][0]["vips"][1]["bindings"]["vr2"]
+
+    def config(node: str, model: dict[str, Any]) -> dict[str, Any]:
+        return agent_config(model, node, VNICS, PRIVATE_IPS, OCI, predicted=True)
+
+    known = config("vr1", MODEL)
+    assert known["nodes"].pop(vnic("vr2", "ens5")) == "vr2"
+    assert config("vr1", model) == known
+    assert [vip["name"] for vip in config("vr2", model)["groups"]["main"]["vips"]] == ["transit"]
+
+
+def test_the_node_learns_by_which_virtual_router_keepalived_decides() -> None:
+    config = agent_config(MODEL, "vr1", VNICS, PRIVATE_IPS, OCI)
+
+    assert config["vrrp"] == parse(config, "config.json").vrrp == {"main": 77}
+
+
+def test_an_unknown_node_is_refused() -> None:
+    with pytest.raises(RefusalError, match="node 'vr9': expected one of"):
+        agent_config(MODEL, "vr9", VNICS, PRIVATE_IPS, OCI)
+
+
+def test_a_vnic_that_nothing_configures_is_the_node_s_to_configure() -> None:
+    expected = {
+        "mac": "02:00:17:00:00:05",
+        "address": "10.0.0.5",
+        "prefix": 28,
+        "gateway": "10.0.0.1",
+        "table": 7000,
+        "vips": ["10.0.0.4"],
+        "mtu": 9000,
+    }
+
+    assert interfaces(PRIMARY, BARE) == [expected]
+    # And remains it once it is configured.
+    assert interfaces(PRIMARY, {**BARE, "addressed": True, "owned": True, "table": 7000}) == [expected]
+
+
+@pytest.mark.parametrize(
+    "vnics",
+    [
+        (PRIMARY, {**BARE, "addressed": True}),
+        (BARE, PRIMARY),
+        (PRIMARY, {**BARE, "vnic_id": vnic("vr1", "ens9")}),
+    ],
+    ids=["something else configures it", "it is the primary one", "it carries no VIP"],
+)
+def test_any_other_vnic_is_left_alone(vnics: tuple[dict[str, Any], ...]) -> None:
+    assert interfaces(*vnics) == []
+
+
+def test_a_vnic_keeps_its_table_while_others_come_and_go() -> None:
+    vips = {f"pod{n}": (f"10.0.{n}.4", f"ens{n}") for n in (5, 6, 7)}
+    kept = vnic_fact("ens6", "10.0.6.5", owned=True, table=7001)
+    new = [vnic_fact(f"ens{n}", f"10.0.{n}.5", addressed=False) for n in (7, 5)]
+
+    found = interfaces(PRIMARY, new[0], kept, new[1], vips=vips)
+
+    assert {entry["address"]: entry["table"] for entry in found} == {
+        "10.0.5.5": 7000,
+        "10.0.6.5": 7001,
+        "10.0.7.5": 7002,
+    }
+    # The table of one that goes is not given away in the run that takes it down.
+    assert [e["table"] for e in interfaces(PRIMARY, kept, new[1], vips={"pod5": vips["pod5"]})] == [7000]
+    gone = {**kept, "table": 7000}
+    assert [e["table"] for e in interfaces(PRIMARY, gone, new[1], vips={"pod5": vips["pod5"]})] == [7001]
+
+
+POD = {"pod1": VIPS["pod1"]}
+SHARED: dict[str, Any] = {"kind": "shared_interfaces", "router": False}
+
+
+def test_a_vip_on_an_interface_that_something_else_has_addressed_gets_its_way_out() -> None:
+    found = interfaces(*VNICS, vips=POD, **SHARED)
+
+    assert [(entry["address"], entry["vips"]) for entry in found] == [
+        # Its subnet is one that the answers must not leave by.
+        ("172.20.136.131", []),
+        ("10.0.0.5", ["10.0.0.4"]),
+    ]
+    assert interfaces(*VNICS, vips=POD, router=False) == []
+    # A run that changes nothing finds the same tables.
+    again = [{**vnic, "table": entry["table"]} for vnic, entry in zip(VNICS, found, strict=True)]
+    assert interfaces(*again, vips=POD, **SHARED) == found
+
+
+def test_answers_of_routers_take_the_main_table() -> None:
+    """A route of the VIP's subnet may lead to the VIP, and its answer would come back."""
+    assert interfaces(*VNICS, kind="shared_interfaces", router=True) == []
+
+
+@pytest.mark.parametrize(("changes", "count"), [({}, 0), ({"way_out": False}, 1), ({"table": 7000}, 1)])
+def test_the_only_vnic_needs_nothing_unless_something_has_taken_its_default_route(
+    changes: dict[str, Any], count: int
+) -> None:
+    vips = {"transit": VIPS["transit"]}
+
+    assert len(interfaces({**PRIMARY, **changes}, vips=vips, **SHARED)) == count
+
+
+def test_the_node_accepts_its_interfaces() -> None:
+    model = copy.deepcopy(MODEL)
+    model["groups"][0]["vips"][1]["bindings"]["vr1"]["vnic_id"] = BARE["vnic_id"]
+
+    config = parse(agent_config(model, "vr1", [PRIMARY, BARE], PRIVATE_IPS, OCI), "config.json")
+
+    assert [(i.address, i.table, i.vips) for i in config.interfaces] == [("10.0.0.5", 7000, ("10.0.0.4",))]
+
+    server = {**MODEL, "router": False}
+    six = {**VNICS[1], "ipv6_subnet_cidr": "2001:db8::/64", "ipv6_virtual_router_ip": "fe80::1"}
+    config = parse(
+        agent_config(server, "vr1", [{**PRIMARY, "ipv6_subnet_cidr": None}, six], PRIVATE_IPS, OCI), "config.json"
+    )
+
+    assert [(i.address, i.mtu, i.ipv6) for i in config.interfaces] == [
+        ("172.20.136.131", None, ("", "")),
+        ("10.0.0.5", None, ("2001:db8::/64", "fe80::1")),
+    ]
+
+
+CLUSTER = {
+    **MODEL,
+    "cloud": "oci",
+    "profile": "fast",
+    "fencing": "none",
+    "addresses": {"vr1": "10.0.0.5", "vr2": "10.0.0.6"},
+    "checks": [{"name": "ssh"}],
+}
+
+
+def configured(model: dict[str, Any]) -> dict[str, dict[str, Any]]:
+    """The facts of the nodes after the site playbook has given them this model."""
+    facts = [agent_config(model, node, [], PRIVATE_IPS)["site"] for node in NODES]
+    return {
+        node: {"site": json.loads(json.dumps(site)), "health_checks": {"checks": model["checks"]}}
+        for node, site in zip(NODES, facts, strict=True)
+    }
+
+
+def test_vips_come_and_go_without_the_site_playbook() -> None:
+    fewer = copy.deepcopy(CLUSTER)
+    del fewer["groups"][0]["vips"][0]
+
+    assert site_changes(CLUSTER, configured(fewer)) == site_changes(fewer, configured(CLUSTER)) == []
+    assert vip_interfaces(fewer, "vr1") == ["ens5"]
+
+
+@pytest.mark.parametrize(
+    ("setting", "said"),
+    [
+        ({"engine": "keepalived"}, "cloudvip_engine = 'keepalived': on vr1, the cluster runs with 'pacemaker'"),
+        ({"profile": "tolerant"}, "cloudvip_profile = 'tolerant': on vr1, the cluster runs with 'fast'"),
+        ({"checks": []}, "cloudvip_checks differs from the checks of vr1"),
+        (
+            {"addresses": {"vr1": "10.0.0.5", "vr2": "10.0.0.9"}},
+            "the nodes are vr1 (10.0.0.5), vr2 (10.0.0.9), and vr1 knows vr1 (10.0.0.5), vr2 (10.0.0.6)",
+        ),
+    ],
+)
+def test_whatever_else_has_changed_needs_the_site_playbook(setting: dict[str, Any], said: str) -> None:
+    assert said in site_changes({**CLUSTER, **setting}, configured(CLUSTER))
+
+
+@pytest.mark.parametrize(
+    ("key", "before", "after"),
+    [
+        ("elector", "", "http://127.0.0.1:8008/primary"),
+        ("elector", "http://127.0.0.1:8008/primary", ""),
+        ("fencing_tag", "", "operations.cluster=web"),
+        ("instances", {"vr1": "a", "vr2": "b"}, {"vr1": "a", "vr2": "c"}),
+        ("quorum_device", "witness", None),
+        ("of_a_later_version", None, 1),
+        ("of_a_later_version", 1, None),
+    ],
+)
+def test_no_setting_of_the_model_changes_unnoticed(key: str, before: object, after: object) -> None:
+    old, new = (CLUSTER if value is None else {**CLUSTER, key: value} for value in (before, after))
+
+    assert site_changes(old, configured(old)) == []
+    assert [key in change for change in site_changes(new, configured(old))] == [True, True]
+
+
+def test_another_version_of_the_program_needs_the_site_playbook() -> None:
+    nodes = configured(CLUSTER)
+    nodes["vr2"]["site"]["program"] = "0123456789abcdef"
+
+    assert site_changes(CLUSTER, nodes) == ["vr2 has the program of another version of this playbook"]
+
+
+def test_a_new_node_needs_the_site_playbook() -> None:
+    nodes = {**configured(CLUSTER), "vr2": {"site": {}}}
+
+    assert site_changes(CLUSTER, nodes) == ["vr2 is new, or an earlier version of the playbook has configured it"]
+
+
+def test_a_node_in_openstack_knows_which_servers_it_may_have_to_switch_off() -> None:
+    without = {**MODEL, "cloud": "openstack", "groups": []}
+    model = {**without, "instances": {"vr1": "id1", "vr2": "id2"}}
+
+    assert agent_config(model, "vr1", VNICS)["openstack"] == {"instances": {"vr1": "id1", "vr2": "id2"}}
+    assert "openstack" not in agent_config(without, "vr1", VNICS)
+
+
+def test_a_node_gets_the_units_of_each_group_in_their_order() -> None:
+    unit: dict[str, Any] = {"group": "main", "agent": None, "options": {}, "essential": True}
+    disk = {**unit, "name": "data", "unit": None, "agent": "ocf:heartbeat:Filesystem"}
+    services = [
+        disk,
+        {**unit, "name": "db", "unit": "db"},
+        {**unit, "name": "web", "unit": "nginx", "essential": False},
+    ]
+
+    config = agent_config({**MODEL, "services": services}, "vr1", VNICS, PRIVATE_IPS, OCI)
+
+    assert config["services"] == {
+        "main": [{"unit": "db", "essential": True}, {"unit": "nginx", "essential": False}],
+    }
+    assert config["site"]["units"] == ["db", "nginx"]
+    assert "services" not in agent_config(MODEL, "vr1", VNICS, PRIVATE_IPS, OCI)

@@ -1,0 +1,281 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The filters of the role keepalived."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived.instances import (
+    keepalived_first_groups,
+    keepalived_instances,
+    keepalived_own_lines,
+)
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+
+ALL = ["down_timer_adverts"]
+TEMPLATE = (Path(__file__).parents[5] / "templates/keepalived/keepalived.conf.j2").read_text()
+# As version 0.1.0 has written it.
+WRITTEN = """#
+# Ansible managed
+#
+# Who is master of a group's instance. What follows from that is done by cloudvip-vrrp.service, which reads the FIFO.
+global_defs {
+    router_id n1
+    enable_script_security
+    script_user keepalived_script
+    vrrp_version 3
+    vrrp_check_unicast_src
+    # A master that gives way says so once more: the other one learns that there were two.
+    vrrp_higher_prio_send_advert true
+    vrrp_startup_delay 2
+    vrrp_notify_fifo /run/cloudvip/vrrp.fifo
+    dynamic_interfaces
+    max_auto_priority 50
+    min_auto_priority_delay 50000
+    vrrp_rlimit_rttime 2000000
+}
+
+vrrp_script cloudvip_consumer {
+    script "/usr/bin/env systemctl is-active --quiet cloudvip-vrrp.service"
+    interval 2
+    fall 5
+    rise 1
+    user root
+}
+
+vrrp_script web {
+    script "/usr/sbin/cloudvip check --optional web"
+    interval 3
+    timeout 2
+    fall 4
+    rise 5
+}
+
+track_file cloudvip_main {
+    file /run/cloudvip/weight-main.json
+    weight 1
+    init_file 0
+}
+
+vrrp_instance main {
+    state BACKUP
+    interface ens3
+    virtual_router_id 77
+    priority 240
+    advert_int 0.1
+    down_timer_adverts 5
+    preempt_delay 300
+    unicast_src_ip 10.0.0.11
+    unicast_peer {
+        10.0.0.12
+    }
+    track_interface {
+        ens5
+    }
+    track_script {
+        cloudvip_consumer
+        web
+    }
+    track_file {
+        cloudvip_main
+    }
+    virtual_ipaddress {
+        192.0.2.77/32 dev lo scope host no_track
+    }
+}
+"""
+
+
+def model(nodes: int = 3, **preferred: str | None) -> dict[str, Any]:
+    """A model with these groups, and for each the node that it prefers."""
+    names = [f"vr{number}" for number in range(1, nodes + 1)]
+    vips = [
+        {"bindings": {name: {"interface": interface, "mac": f"02:00:17:00:00:0{interface[-1]}"} for name in names}}
+        for interface in ("ens3", "ens5", "ens6", "ens5")
+    ]
+    return {
+        "nodes": names,
+        "addresses": {name: f"10.0.0.{number}" for number, name in enumerate(names, 11)},
+        "interfaces": dict.fromkeys(names, "ens3"),
+        "groups": [
+            {"name": name, "preferred_node": node, "virtual_router_id": number, "vips": vips}
+            for number, (name, node) in enumerate((preferred or {"main": None}).items(), 77)
+        ],
+    }
+
+
+def instance(
+    wanted: dict[str, Any], node: str = "vr1", *, advert_int: float = 0.1, adverts: int = 5, **options: Any
+) -> Any:
+    (found,) = keepalived_instances(wanted, node, advert_int, adverts, **options)
+    return found
+
+
+def priorities(wanted: dict[str, Any]) -> dict[str, int]:
+    return {node: instance(wanted, node)["priority"] for node in wanted["nodes"]}
+
+
+def status(*held: str, cloud: str = "here") -> dict[str, Any]:
+    groups = ("main", "other")
+    return {
+        "groups": {name: {"claimed": name in held, "vips": [{"cloud": "here"}, {"cloud": cloud}]} for name in groups}
+    }
+
+
+def test_a_node_talks_to_all_others_and_to_no_one_else() -> None:
+    found = instance(model(), "vr2")
+
+    assert (found["source"], found["peers"]) == ("10.0.0.12", ["10.0.0.11", "10.0.0.13"])
+
+
+def test_a_master_needs_the_interfaces_of_all_its_vips() -> None:
+    found = instance(model())
+
+    # Its own is tracked by keepalived itself.
+    assert (found["interface"], found["tracked"]) == ("ens3", ["ens5", "ens6"])
+
+
+def test_vlans_that_share_a_mac_address_are_tracked_each_by_itself() -> None:
+    wanted = model()
+    wanted["groups"][0]["vips"] = [
+        {"bindings": {"vr1": {"interface": f"ens3.{tag}", "mac": "02:00:17:00:00:03", "primary": f"10.0.{tag}.11"}}}
+        for tag in (5, 6)
+    ]
+
+    found = instance(wanted)
+
+    assert [found["definitions"][name] for name in found["tracked"]] == ["$address_10_0_5_11", "$address_10_0_6_11"]
+
+
+def test_a_vnic_that_is_yet_to_be_attached_is_not_tracked() -> None:
+    wanted = model()
+    for vip in wanted["groups"][0]["vips"]:
+        if vip["bindings"]["vr1"]["interface"] == "ens6":
+            del vip["bindings"]["vr1"]
+
+    assert instance(wanted)["tracked"] == ["ens5"]
+
+
+def test_each_group_has_a_marker_of_its_own_that_is_the_same_everywhere() -> None:
+    wanted = model(main=None, other=None)
+
+    markers = {node: [i["marker"] for i in keepalived_instances(wanted, node, 0.1, 5)] for node in wanted["nodes"]}
+
+    assert set(markers) == set(wanted["nodes"])
+    assert all(found == ["192.0.2.77/32", "192.0.2.78/32"] for found in markers.values())
+
+
+def test_the_preferred_node_comes_first_and_the_others_in_their_order() -> None:
+    assert priorities(model()) == {"vr1": 240, "vr2": 160, "vr3": 80}
+    assert priorities(model(main="vr3")) == {"vr3": 240, "vr1": 160, "vr2": 80}
+    assert priorities(model(2)) == {"vr1": 240, "vr2": 160}
+
+
+def test_sixteen_nodes_have_priorities_of_their_own() -> None:
+    found = priorities(model(16))
+
+    assert len(set(found.values())) == 16
+    assert 1 <= min(found.values()) < max(found.values()) <= 254
+
+
+def test_the_number_of_adverts_is_set_where_all_nodes_know_how() -> None:
+    found = instance(model(), advert_int=0.1, adverts=12, known=[ALL, ALL])
+
+    assert (found["advert_int"], found["down_timer_adverts"]) == (0.1, 12)
+
+
+@pytest.mark.parametrize("known", [[], [ALL, []]])
+@pytest.mark.parametrize(("advert_int", "adverts", "third"), [(0.1, 5, 0.17), (0.1, 12, 0.4), (1, 20, 6.67)])
+def test_where_it_cannot_be_set_three_adverts_take_as_long(
+    known: list[list[str]], advert_int: float, adverts: int, third: float
+) -> None:
+    found = instance(model(), advert_int=advert_int, adverts=adverts, known=known)
+
+    assert (found["advert_int"], found["down_timer_adverts"]) == (third, None)
+
+
+def test_an_unknown_node_is_refused() -> None:
+    with pytest.raises(RefusalError, match="node 'vr9': expected one of"):
+        instance(model(), "vr9")
+
+
+def test_a_node_begins_with_what_it_holds() -> None:
+    statuses = {"vr1": status(), "vr2": status("main"), "vr3": status()}
+
+    found = {node: keepalived_first_groups(model(main="vr1", other=None), node, statuses) for node in statuses}
+
+    assert found == {"vr1": [], "vr2": ["main"], "vr3": []}
+
+
+def test_a_claim_that_the_cloud_has_overtaken_counts_for_nothing() -> None:
+    wanted = model(main=None, other=None)
+
+    assert keepalived_first_groups(wanted, "vr1", {"vr1": status("main", cloud="elsewhere")}) == []
+    # Not knowing is no reason to move anything.
+    assert keepalived_first_groups(wanted, "vr1", {"vr1": status("main", cloud="unknown")}) == ["main"]
+
+
+def test_what_nobody_holds_begins_where_it_prefers_to_be() -> None:
+    statuses = {"vr1": status("other"), "vr2": status(), "vr3": status()}
+    wanted = model(main="vr2", other="vr2")
+
+    assert [keepalived_first_groups(wanted, node, statuses) for node in statuses] == [["other"], ["main"], []]
+
+
+def test_a_preference_moves_nothing_in_a_cluster_that_runs() -> None:
+    assert keepalived_first_groups(model(main="vr2"), "vr2", {"vr2": status()}) == []
+
+
+def test_where_keepalived_runs_there_is_nothing_to_begin() -> None:
+    assert keepalived_first_groups(model(main="vr2"), "vr2", {}) == []
+
+
+def test_what_the_role_has_written_is_nobody_s_own_whatever_the_inventory_says_by_now() -> None:
+    assert keepalived_own_lines({"n1": WRITTEN, "n2": ""}, TEMPLATE) == []
+
+
+@pytest.mark.parametrize(
+    ("after", "added", "named"),
+    [
+        (
+            "    state BACKUP\n",
+            '    notify_master "/usr/local/bin/up"\n',
+            'vrrp_instance main > notify_master "/usr/local/bin/up"',
+        ),
+        ("", "virtual_server 10.0.0.9 80 {\n  real_server 10.0.0.7 80 {\n  }\n}\n", "virtual_server 10.0.0.9 80"),
+        ("", 'vrrp_script own {\n  script "/bin/true"\n  fall 2\n}\n', 'vrrp_script own > script "/bin/true"'),
+        (
+            "no_track\n",
+            "        10.0.0.99/24 dev ens5\n",
+            "vrrp_instance main > virtual_ipaddress > 10.0.0.99/24 dev ens5",
+        ),
+        ("global_defs {\n", "    notification_email {\n  a@b\n}\n", "global_defs > notification_email"),
+    ],
+)
+def test_what_a_person_has_added_is_named(after: str, added: str, named: str) -> None:
+    edited = WRITTEN.replace(after, after + added, 1) if after else WRITTEN + added
+
+    assert keepalived_own_lines({"n1": WRITTEN, "n2": edited}, TEMPLATE) == [f"n2: {named}"]
+
+
+def test_a_configuration_that_is_not_from_the_role_has_no_lines_of_it() -> None:
+    assert keepalived_own_lines({"n1": "vrrp_instance VI_1 {\n  notify_master /x\n}\n"}, TEMPLATE) == []
+
+
+def test_a_line_that_the_template_no_longer_has_is_not_a_person_s() -> None:
+    assert keepalived_own_lines({"n1": WRITTEN}, TEMPLATE.replace("    dynamic_interfaces\n", "")) == []
+
+
+def test_each_line_of_the_template_is_recorded_for_later_versions() -> None:
+    """If this fails, add the line to EVER_WRITTEN."""
+    written = re.sub(r"{{.*?}}", "x", re.sub(r"{%.*?%}|{#.*?#}|{{ ansible_managed .*?}}", "", TEMPLATE))
+
+    assert "vrrp_script cloudvip_consumer {" in written.splitlines()
+    assert keepalived_own_lines({"n1": written}, "") == []
+
+
+def test_a_comment_that_names_us_makes_no_configuration_ours() -> None:
+    assert keepalived_own_lines({"n1": "# Not for cloudvip-vrrp\nvirtual_server 10.0.0.9 80 {\n}\n"}, TEMPLATE) == []

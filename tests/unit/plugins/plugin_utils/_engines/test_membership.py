@@ -1,0 +1,290 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a run finds out about the cluster that is there, before it changes anything."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.membership import pacemaker_membership
+
+MARK = "given up after token"
+ADDRESSES = {f"n{number}": f"192.0.2.1{number}" for number in range(1, 7)}
+OURS = {"id": "cloudvip-main", "agent": "ocf:cloudvip:vips"}
+THEIRS = {"id": "database", "agent": "systemd:postgresql"}
+DEVICE = {"id": "cloudvip-fence", "agent": "stonith:fence_cloudvip"}
+Look = dict[str, Any]
+
+
+def look(*nodes: str, running: bool = True, key: str = "k", cluster: str = "web", **more: Any) -> Look:
+    """What a member knows that has these nodes in its cluster, each `name` or `name@address`, with its number as id."""
+    known = [(node.partition("@")[0], node.partition("@")[2] or ADDRESSES[node]) for node in nodes]
+    conf = "".join(f"node {{\n name: {n}\n nodeid: {a[-1]}\n ring0_addr: {a}\n}}\n" for n, a in known)
+    lines = [
+        f"nodelist.node.{i}.{key} (str) = {value}\n"
+        for i, (name, address) in enumerate(known)
+        for key, value in (("name", name), ("nodeid", address[-1]), ("ring0_addr", address))
+    ]
+    state = {"state": "active" if running else "inactive", "enabled": running}
+    return {
+        "key": key,
+        "conf": f"# {MARK}\ncluster_name: {cluster}\n{conf}",
+        "running": "".join(lines) if running else "",
+        "services": {"pacemaker": state, "corosync": state},
+        "resources": [OURS],
+        "references": [],
+        **more,
+    }
+
+
+def fresh() -> Look:
+    """A machine that has been in no cluster."""
+    return {**look(running=False, key=""), "conf": "", "resources": []}
+
+
+def judge(looks: dict[str, Look], engine: str = "pacemaker", **model: Any) -> dict[str, Any]:
+    return pacemaker_membership(
+        looks,
+        {
+            "engine": engine,
+            "cluster": "web",
+            "addresses": {node: ADDRESSES[node] for node in looks},
+            "groups": [{"name": "main"}],
+            **model,
+        },
+        MARK,
+    )
+
+
+@pytest.mark.parametrize(
+    ("looks", "outdated"),
+    [
+        pytest.param({"n1": look("n1", "n2"), "n2": look("n1", "n2")}, [], id="all is well"),
+        pytest.param({"n1": look("n1", "n2"), "n2": look("n1", "n2"), "n3": fresh()}, [], id="a new machine"),
+        pytest.param(
+            {"n1": look("n1", "n3"), "n2": look("n1", "n2"), "n3": look("n1", "n3")}, ["n2"], id="a repaired machine"
+        ),
+        pytest.param({"n1": look("n1", "n3"), "n2": look("n1", "n2")}, ["n2"], id="it takes its place again"),
+        pytest.param(
+            {
+                **dict.fromkeys(("n1", "n4", "n5"), look("n1", "n4", "n5")),
+                **dict.fromkeys(("n2", "n3"), look("n1", "n2", "n3")),
+            },
+            ["n2", "n3"],
+            id="two that still see each other",
+        ),
+        pytest.param(
+            {"n1": look("n1", "n2"), "n2": look("n1", "n2"), "n3": look("n1", "n2", "n3", running=False)},
+            ["n3"],
+            id="a run broke off before the others heard of the new one",
+        ),
+        pytest.param(
+            {"n1": look("n1", "n2", "n3"), "n2": look("n1", "n2"), "n3": look("n1", "n2", "n3")},
+            [],
+            id="one has not read its file yet",
+        ),
+        pytest.param(
+            {"n1": look("n1", "n2"), "n2": look("n1", "n2"), "n4": look("n1", "n9@192.0.2.99")},
+            ["n4"],
+            id="it has got a new name and address",
+        ),
+    ],
+)
+def test_whoever_the_others_have_gone_on_without_is_outdated(looks: dict[str, Look], outdated: list[str]) -> None:
+    found = judge(looks)
+
+    assert (found["outdated"], found["problems"]) == (outdated, [])
+
+
+def test_only_members_have_a_say_in_the_ids() -> None:
+    """Neither a machine that the others have removed nor a new one; and one that has only got the key has no file."""
+    member = look("n1", "n3")
+    looks = {"n1": member, "n2": look("n1", "n2"), "n3": member, "n4": fresh(), "n5": {**fresh(), "key": "k"}}
+
+    found = judge(looks)
+
+    assert found["members"] == ["n1", "n3", "n5"]
+    assert found["corosync"] == {
+        "files": {"n1": member["conf"], "n3": member["conf"]},
+        "running": {"n1": member["running"], "n3": member["running"]},
+    }
+
+
+def test_members_with_new_names_are_refused() -> None:
+    member = look("a@192.0.2.11", "b@192.0.2.12")
+    member["running"] += "".join(f"runtime.members.{number}.status (str) = joined\n" for number in (1, 2))
+
+    found = judge({"n1": member, "n2": member})["problems"]
+
+    assert len(found) == 2
+    assert found[0].startswith("node 'n1' at 192.0.2.11: expected 'a', its present name in the cluster")
+
+
+def test_a_new_name_of_the_cluster_is_refused() -> None:
+    member = look("n1", "n2", cluster="shop")
+
+    (problem,) = judge({"n1": member, "n2": member})["problems"]
+
+    assert problem.startswith("cloudvip_cluster = 'web': expected 'shop'")
+    assert problem.endswith("group_vars/web.yml: cloudvip_cluster: shop")
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "problem"),
+    [
+        pytest.param("left", fresh(), "", id="it is dead"),
+        pytest.param("joined", fresh(), "but the one at 192.0.2.99 still runs", id="it runs"),
+        pytest.param("left", look("n1", "n2", "n3"), "corosync cannot change the address of a member", id="it moved"),
+    ],
+)
+def test_a_new_machine_may_have_the_name_of_a_dead_one(old: str, new: Look, problem: str) -> None:
+    member = look("n1", "n2@192.0.2.99", "n3")
+    member["running"] += f"runtime.members.9.status (str) = {old}\n"
+
+    found = judge({"n1": member, "n2": new, "n3": member})["problems"]
+
+    assert len(found) == bool(problem)
+    assert all(problem in said and said.startswith("node 'n2' at 192.0.2.12: expected ") for said in found)
+
+
+@pytest.mark.parametrize(
+    ("state", "leaving", "refused"), [("joined", "", True), ("left", "", False), ("joined", "n3", False)]
+)
+def test_a_member_that_runs_is_not_forgotten(state: str, leaving: str, refused: bool) -> None:
+    member = look("n1", "n2", "n3")
+    member["running"] += f"runtime.members.3.status (str) = {state}\n"
+    model = {
+        "engine": "pacemaker",
+        "cluster": "web",
+        "addresses": {n: ADDRESSES[n] for n in ("n1", "n2")},
+        "groups": [{"name": "main"}],
+    }
+
+    found = pacemaker_membership({"n1": member, "n2": member}, model, MARK, leaving)
+
+    assert ["cloudvip_removed_node=n3" in problem for problem in found["problems"]] == [True] * refused
+
+
+def test_members_of_different_clusters_are_refused_by_name() -> None:
+    (problem,) = judge({"n1": look("n1", "n2"), "n2": look("n1", "n2"), "n3": look("n3", "n4", key="z")})["problems"]
+
+    assert "the keys of n1, n2 and of n3 differ" in problem
+
+
+@pytest.mark.parametrize("engine", ["pacemaker", "keepalived"])
+def test_a_pacemaker_with_resources_of_a_person_stays(engine: str) -> None:
+    member = look("n1", "n2", resources=[OURS, THEIRS])
+
+    found = judge({"n1": member, "n2": member}, engine)
+
+    assert found["deciding"] == ["n1", "n2"]
+    assert [problem.partition(":")[0] for problem in found["problems"]] == (
+        ["cloudvip_engine = 'keepalived'"] if engine == "keepalived" else []
+    )
+
+
+def test_the_services_of_the_inventory_go_with_their_cluster_or_their_group() -> None:
+    disk = {"id": "cloudvip.service.disk", "agent": "ocf:heartbeat:Filesystem"}
+    references = [{"id": "cloudvip.services.main.with", "resources": ["cloudvip.services.main", "cloudvip-main"]}]
+    looks = dict.fromkeys(("n1", "n2"), look("n1", "n2", resources=[OURS, disk], references=references))
+
+    assert judge(looks, groups=[])["problems"] == []
+    assert judge(looks, "none", groups=[])["problems"] == []
+
+
+def test_a_cluster_with_resources_of_a_person_is_not_removed() -> None:
+    looks = dict.fromkeys(("n1", "n2"), look("n1", "n2", resources=[OURS, THEIRS]))
+
+    (problem,) = judge(looks, "none", groups=[])["problems"]
+
+    assert "resources of yours" in problem
+
+
+def test_a_person_s_constraints_are_not_lost_with_a_group() -> None:
+    references = [
+        {"id": "colocation-web", "resources": ["database", "cloudvip-old"]},
+        {"id": "cli-prefer-cloudvip-old", "resources": ["cloudvip-old"]},
+        {"id": "cloudvip-old-prefers", "resources": ["cloudvip-old"]},
+        {"id": "order-main", "resources": ["cloudvip-main", "database"]},
+    ]
+    resources = [OURS, THEIRS, {**OURS, "id": "cloudvip-old"}]
+    member = look("n1", "n2", resources=resources, references=references)
+
+    (problem,) = judge({"n1": member, "n2": member})["problems"]
+
+    assert problem.startswith("cloudvip_vips has no VIP group 'old'")
+    assert "constraints of yours that name it: colocation-web. Keep" in problem
+    assert judge({"n1": member, "n2": member}, groups=[{"name": "main"}, {"name": "old"}])["problems"] == []
+
+
+def test_more_new_nodes_than_the_quorum_survives_are_refused() -> None:
+    member = look("n1", "n2")
+
+    (problem,) = judge({"n1": member, "n2": member, "n3": fresh(), "n4": fresh()})["problems"]
+
+    assert "expected that to be more than half of the nodes" in problem
+
+
+def test_our_fence_device_keeps_nobody_from_another_engine() -> None:
+    looks = {node: look("n1", "n2", resources=[OURS, DEVICE]) for node in ("n1", "n2")}
+
+    assert judge(looks, engine="keepalived")["problems"] == []
+
+
+def theirs(*, running: bool = True, enabled: bool = True, **more: Any) -> Look:
+    """A node of a corosync cluster without Pacemaker, as Proxmox has it."""
+    found = look("n1", "n2", running=running, cluster="hypervisors", key="p", resources=[])
+    found["conf"] = found["conf"].replace(MARK, "")
+    found["services"] = {
+        "corosync": {"state": "active" if running else "inactive", "enabled": enabled},
+        "pacemaker": {"state": "inactive", "enabled": False},
+    }
+    return {**found, **more}
+
+
+@pytest.mark.parametrize(
+    ("node", "said"),
+    [
+        pytest.param(theirs(), "(it runs; members: 192.0.2.11, 192.0.2.12)", id="it runs"),
+        pytest.param(theirs(enabled=False, key=""), "(it runs;", id="it was started by hand and has no key"),
+        pytest.param(theirs(running=False), "(it starts at boot;", id="it is enabled"),
+        pytest.param(theirs(resources=[THEIRS]), "resources: database)", id="it has resources"),
+        pytest.param(theirs(resources=[OURS]), "(it runs;", id="an old CIB of ours lies beside it"),
+    ],
+)
+def test_a_cluster_of_somebody_else_that_is_at_work_is_refused(node: Look, said: str) -> None:
+    (problem,) = judge({"n1": node, "n2": node, "n3": look("n3", "n4")})["problems"]
+
+    assert "n1, n2 are in the corosync cluster 'hypervisors'" in problem
+    assert said in problem
+    assert "set cloudvip_engine: keepalived" in problem
+
+
+@pytest.mark.parametrize("engine", ["keepalived", "external", "none"])
+def test_other_engines_and_teardown_leave_such_a_cluster_alone(engine: str) -> None:
+    found = judge({"n1": theirs(), "n2": theirs(resources=[OURS])}, engine)
+
+    assert (found["deciding"], found["problems"], found["own"]) == ([], [], [])
+
+
+def test_a_cluster_that_is_disabled_or_as_debian_ships_it_is_replaced() -> None:
+    shipped = {**look("node1@127.0.0.1", key="", resources=[]), "conf": "cluster_name: debian\nring0_addr: 127.0.0.1\n"}
+
+    assert judge({"n1": theirs(running=False, enabled=False, key=""), "n2": shipped})["problems"] == []
+
+
+@pytest.mark.parametrize(
+    ("comment", "resources"),
+    [
+        pytest.param("A node that dies silently is given up after token + consensus", [], id="an older version"),
+        pytest.param("", [OURS], id="pcs has dropped the comments"),
+    ],
+)
+def test_a_cluster_of_ours_is_recognised_without_the_mark(comment: str, resources: list[Look]) -> None:
+    member = look("n1", "n2", resources=resources)
+    member["conf"] = member["conf"].replace("# " + MARK, comment and f"# {comment}")
+    model = {"engine": "pacemaker", "cluster": "web", "addresses": {n: ADDRESSES[n] for n in ("n1", "n2")}}
+
+    found = pacemaker_membership({"n1": member, "n2": member}, {**model, "groups": [{"name": "main"}]}, "new mark")
+
+    assert (found["own"], found["problems"]) == (["n1", "n2"], [])

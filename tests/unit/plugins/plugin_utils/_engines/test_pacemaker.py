@@ -1,0 +1,276 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The filters that list the cluster resources of the VIP groups, and the node ids."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.resources import (
+    corosync_ids,
+    pacemaker_resources,
+)
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+
+
+def model(*groups: str, absent: tuple[str, ...] = (), preferred: str | None = None) -> dict[str, Any]:
+    return {
+        "groups": [{"name": name, "preferred_node": preferred, "vips": []} for name in groups],
+        "absent": [{"name": f"vip-of-{group}", "group": group} for group in absent],
+    }
+
+
+def test_a_group_is_one_resource_with_its_revision() -> None:
+    (resource,) = pacemaker_resources(model("main"), {"main": "0f3c2a9b71de"})["resources"]
+
+    assert (resource["id"], resource["state"], resource["agent"]) == ("cloudvip-main", "present", "ocf:cloudvip:vips")
+    assert resource["params"] == {"group": "main", "revision": "0f3c2a9b71de"}
+
+
+def test_the_operations_leave_time_for_the_cloud() -> None:
+    (resource,) = pacemaker_resources(model("main"), {"main": "r"})["resources"]
+
+    timers = {
+        (op["name"], op["interval"]): (op["attributes"]["timeout"], op["params"]) for op in resource["operations"]
+    }
+    assert timers == {
+        ("start", "0s"): ("60s", {}),
+        ("stop", "0s"): ("20s", {}),
+        ("reload-agent", "0s"): ("60s", {}),
+        ("monitor", "5s"): ("20s", {}),
+        ("monitor", "60s"): ("30s", {"OCF_CHECK_LEVEL": "10"}),
+    }
+
+
+def test_a_node_that_failed_is_left_at_once_and_allowed_again_soon() -> None:
+    (resource,) = pacemaker_resources(model("main"), {"main": "r"})["resources"]
+
+    assert resource["meta"]["migration-threshold"] == "1"
+    assert resource["meta"]["failure-timeout"] == "5s"
+
+
+def test_of_several_holders_one_claims_anew() -> None:
+    (resource,) = pacemaker_resources(model("main"), {"main": "r"})["resources"]
+
+    assert resource["meta"]["multiple-active"] == "stop_start"
+
+
+def test_a_preference_is_weaker_than_the_stickiness() -> None:
+    plan = pacemaker_resources(model("main", preferred="vr2"), {"main": "r"})
+
+    (location,) = plan["locations"]
+    assert (location["id"], location["state"], location["resource"], location["node"]) == (
+        "cloudvip-main-prefers",
+        "present",
+        "cloudvip-main",
+        "vr2",
+    )
+    assert 0 < int(location["score"]) < int(plan["resources"][0]["meta"]["resource-stickiness"])
+
+
+def test_no_preference_removes_an_earlier_one() -> None:
+    plan = pacemaker_resources(model("main"), {"main": "r"})
+
+    assert plan["locations"] == [{"id": "cloudvip-main-prefers", "state": "absent"}]
+
+
+def test_no_resource_but_those_of_the_groups_may_have_the_agent() -> None:
+    plan = pacemaker_resources(model("main", absent=("main", "old")), {"main": "r"})
+
+    assert [resource["id"] for resource in plan["resources"]] == ["cloudvip-main"]
+    assert plan["purge_agent"] == "ocf:cloudvip:vips"
+
+
+def test_a_cluster_without_services_and_notifications_gets_nothing_but_its_groups() -> None:
+    plan = pacemaker_resources(model("main"), {"main": "r"})
+    told = pacemaker_resources({**model("main"), "notify": ["url"]}, {"main": "r"})
+
+    assert [plan[kind] for kind in ("groups", "colocations", "orders", "alerts")] == [[]] * 4
+    assert [alert["events"] for alert in told["alerts"]] == [["nodes", "fencing"]]
+
+
+def test_a_group_without_a_revision_is_refused() -> None:
+    with pytest.raises(RefusalError, match=r"expected one for each group, \['other'\] have none"):
+        pacemaker_resources(model("main", "other"), {"main": "r"})
+
+
+def corosync_conf(**ids: int) -> str:
+    node = "    node {{\n        name: {}\n        nodeid: {}\n        ring0_addr: 192.0.2.1{}\n    }}\n"
+    return "nodelist {\n" + "".join(node.format(name, number, number) for name, number in ids.items()) + "}\n"
+
+
+# As Debian's package brings it.
+DEFAULT = (
+    "totem {\n\tversion: 2\n}\nnodelist {\n\t# Change/uncomment/add node sections\n\n\tnode {\n"
+    "\t\t# Hostname of the node\n\t\tname: node1\n\t\t# Cluster membership node identifier\n\t\tnodeid: 1\n"
+    "\t\t# Address of first link\n\t\tring0_addr: 127.0.0.1\n\t}\n}\n"
+)
+
+
+@pytest.mark.parametrize("files", [{}, {"vr1": DEFAULT, "vr2": DEFAULT}])
+def test_the_nodes_of_a_new_cluster_are_numbered_in_their_order(files: dict[str, str]) -> None:
+    assert corosync_ids(["vr3", "vr1", "vr2"], files, {}) == {"vr3": 1, "vr1": 2, "vr2": 3}
+
+
+@pytest.mark.parametrize(
+    ("nodes", "ids"),
+    [
+        (["vr2", "vr1", "vr3"], {"vr2": 2, "vr1": 1, "vr3": 3}),
+        (["vr2", "vr3"], {"vr2": 2, "vr3": 3}),
+        (["vr0", "vr1", "vr2", "vr3", "vr9"], {"vr0": 4, "vr1": 1, "vr2": 2, "vr3": 3, "vr9": 5}),
+        (["vr1", "vr4"], {"vr1": 1, "vr4": 4}),
+    ],
+)
+def test_a_node_keeps_its_id_whoever_comes_and_goes(nodes: list[str], ids: dict[str, int]) -> None:
+    files = {name: corosync_conf(vr1=1, vr2=2, vr3=3) for name in nodes if name in ("vr1", "vr2", "vr3")}
+
+    assert corosync_ids(nodes, files, {}) == ids
+
+
+@pytest.mark.parametrize("told", [["vr1"], ["vr1", "vr2"]])
+def test_a_machine_that_replaces_another_gets_an_id_of_its_own(told: list[str]) -> None:
+    """Also if the last run ended before all members had heard of it."""
+    old = corosync_conf(vr1=1, vr2=2, vr3=3)
+    files = {"vr1": old, "vr2": old}
+    addresses = {"vr1": "192.0.2.11", "vr2": "192.0.2.12", "vr3": "192.0.2.30"}
+    ids = {"vr1": 1, "vr2": 2, "vr3": 4}
+
+    assert corosync_ids(list(ids), files, {}, addresses=addresses) == ids
+    files.update(dict.fromkeys(told, old.replace("nodeid: 3", "nodeid: 4").replace("192.0.2.13", "192.0.2.30")))
+    assert corosync_ids(list(ids), files, {}, addresses=addresses) == ids
+
+
+@pytest.mark.parametrize(
+    ("counted", "up", "nodes", "good"),
+    [
+        ("12", "12", "123", True),
+        ("12", "12", "1234", False),
+        ("12", "1", "12", True),
+        ("12", "1", "123", False),
+        ("123", "123", "12345", True),
+        ("123", "123", "123456", False),
+        ("123", "12", "1234", False),
+        ("123", "12", "124", True),
+        ("12", "1", "13", True),
+        pytest.param("1234", "12", "1256", False, id="those that leave may run"),
+        pytest.param("123", "1", "1234", True, id="there is none to lose"),
+        pytest.param("12", "", "1234", True, id="it is not the engine, or not yet"),
+    ],
+)
+def test_members_do_not_lose_their_quorum_to_nodes_that_have_yet_to_join(
+    counted: str, up: str, nodes: str, good: bool
+) -> None:
+    # An earlier run may have ended when the files were written, and before corosync was told.
+    files = dict.fromkeys(up, corosync_conf(**{name: int(name) for name in sorted({*counted, *nodes})}))
+    nodelist = "".join(
+        f"nodelist.node.{n}.name (str) = {name}\nnodelist.node.{n}.nodeid (u32) = {name}\n"
+        for n, name in enumerate(counted)
+    )
+    running = {name: nodelist if name in up else "" for name in counted if name in nodes}
+
+    if good:
+        assert list(corosync_ids(nodes, files, running)) == list(nodes)
+    else:
+        with pytest.raises(RefusalError, match=r"corosync runs on .*: expected that to be more than half of"):
+            corosync_ids(nodes, files, running)
+
+
+@pytest.mark.parametrize(("up", "voting", "good"), [("12", False, True), ("1", False, False), ("1", True, True)])
+def test_a_pair_needs_both_nodes_until_its_new_quorum_device_votes(up: str, voting: bool, good: bool) -> None:
+    shown = (
+        "nodelist.node.0.name (str) = 1\nnodelist.node.1.name (str) = 2\n" + voting * "quorum.device.model (str) = net"
+    )
+    files = dict.fromkeys("12", corosync_conf(**{"1": 1, "2": 2}))
+    running = {name: shown if name in up else "" for name in "12"}
+
+    if good:
+        assert corosync_ids("12", files, running, device=True) == {"1": 1, "2": 2}
+    else:
+        with pytest.raises(RefusalError, match=r"corosync runs on \['1'\]: expected that to be more than half of"):
+            corosync_ids("12", files, running, device=True)
+
+
+def test_a_member_that_lacks_the_others_counts_too() -> None:
+    files = {"vr1": corosync_conf(vr1=1, vr2=2), "vr3": corosync_conf(vr1=1, vr2=2, vr3=7), "vr2": DEFAULT}
+
+    assert corosync_ids(["vr1", "vr2", "vr3", "vr4"], files, {}) == {"vr1": 1, "vr2": 2, "vr3": 7, "vr4": 8}
+
+
+@pytest.mark.parametrize(
+    ("files", "problem"),
+    [
+        (
+            {"vr1": corosync_conf(vr1=1, vr2=2), "vr2": corosync_conf(vr1=2, vr2=3)},
+            "corosync.conf of vr2 has nodeid 2 for vr1, that of another member 1 for vr1: expected the same",
+        ),
+        (
+            {"vr1": corosync_conf(vr1=1, vr4=3), "vr3": corosync_conf(vr1=1, vr3=3)},
+            "corosync.conf of vr3 has nodeid 3 for vr3, that of another member 3 for vr4: expected the same",
+        ),
+        ({"web": corosync_conf(vr1=1, vr2=2)}, r"corosync.conf of web has the nodes \['vr1', 'vr2'\]: expected web"),
+    ],
+)
+def test_members_that_do_not_agree_are_refused(files: dict[str, str], problem: str) -> None:
+    with pytest.raises(RefusalError, match=problem):
+        corosync_ids(["vr1", "vr2"], files, {})
+
+
+REVISIONS = dict.fromkeys(["main", "web", "mail"], "r")
+
+
+def fenced(*nodes: str) -> dict[str, Any]:
+    instances = {node: f"ocid1.instance.{node}" for node in nodes}
+    return {**model("main", "web", "mail"), "nodes": [*nodes], "fencing": "oci", "instances": instances}
+
+
+def test_one_device_fences_every_node() -> None:
+    device = pacemaker_resources(fenced("vr1", "vr2"), REVISIONS)["resources"][0]
+
+    assert (device["id"], device["agent"]) == ("cloudvip-fence", "stonith:fence_cloudvip")
+    assert device["params"]["pcmk_host_map"] == "vr1:ocid1.instance.vr1;vr2:ocid1.instance.vr2"
+
+
+def test_a_cluster_without_fencing_loses_an_earlier_device_and_nothing_else_changes() -> None:
+    plan = pacemaker_resources({**model("main"), "fencing": "none"}, {"main": "r"})
+
+    assert plan["resources"][0] == {"id": "cloudvip-fence", "state": "absent"}
+    assert plan["resources"][1:] == pacemaker_resources(model("main"), {"main": "r"})["resources"]
+    assert plan["properties"] == {}
+
+
+def test_vips_do_not_wait_for_the_fencing_on_a_busy_node_either() -> None:
+    plan = pacemaker_resources(fenced("vr1", "vr2"), REVISIONS)
+
+    assert {group["meta"]["requires"] for group in plan["resources"][1:]} == {"quorum"}
+    assert plan["properties"]["load-threshold"] == "10000%"
+
+
+def test_the_cluster_tries_to_fence_through_an_outage_of_the_api_of_four_hours() -> None:
+    attempts = int(pacemaker_resources(fenced("vr1", "vr2"), REVISIONS)["properties"]["stonith-max-attempts"])
+
+    assert attempts * 150 >= 4 * 3600
+
+
+def test_of_two_nodes_the_one_with_the_first_group_fences_at_once_wherever_the_others_are() -> None:
+    plan = pacemaker_resources(fenced("vr1", "vr2"), REVISIONS)
+
+    first, *others = (int(group["meta"]["priority"]) for group in plan["resources"][1:])
+    assert first > sum(others)
+    assert others[0] > others[1] > 0
+    assert plan["properties"]["priority-fencing-delay"] == "10s"
+
+
+def test_of_a_hundred_groups_the_first_is_still_worth_more_than_all_others_and_none_is_worth_nothing() -> None:
+    names = [f"g{number}" for number in range(100)]
+    plan = pacemaker_resources({**fenced("vr1", "vr2"), **model(*names)}, dict.fromkeys(names, "r"))
+
+    first, *others = (int(group["meta"]["priority"]) for group in plan["resources"][1:])
+    assert first > sum(others)
+    assert min(others) > 0
+    assert first + sum(others) < 1_000_000
+
+
+def test_with_a_quorum_device_only_one_node_can_fence_and_it_does_not_wait() -> None:
+    plan = pacemaker_resources({**fenced("vr1", "vr2"), "quorum_device": "qd1"}, REVISIONS)
+
+    assert plan["properties"]["priority-fencing-delay"] == "0s"

@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An inventory in which Ansible finds no hosts is refused with the cause."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.files import problems
+
+GOOD = "cloudvip:\n  children:\n    web:\n      hosts:\n        web1:\n        web2:\n"
+
+
+@pytest.mark.parametrize("folder", [False, True])
+@pytest.mark.parametrize(
+    ("name", "text", "cause"),
+    [
+        ("HOSTS.YML", GOOD, "rename it to HOSTS.yml"),
+        ("hosts.yml.txt", GOOD, "rename it to hosts.yml"),
+        ("hosts.yml", f"```yaml\n{GOOD}```\n", "line 1: expected YAML; delete the code fence"),
+        ("hosts.yml", f"{GOOD}```\n", "line 7: expected YAML; delete the code fence"),
+        ("hosts", f"```yaml\n{GOOD}```\n", "line 1: expected YAML; delete the code fence"),
+        ("hosts.yml", GOOD.replace("web2", "102"), "line 6: expected a host name in quotes, '102'"),
+        ("hosts.yml", GOOD.replace("web1", "1.10"), "line 5: expected a host name in quotes, '1.10'"),
+    ],
+)
+def test_the_cause_is_named(tmp_path: Path, name: str, text: str, cause: str, folder: bool) -> None:
+    (tmp_path / name).write_text(text)
+
+    (problem,) = problems([str(tmp_path if folder else tmp_path / name)], {})
+
+    assert problem.startswith(str(tmp_path / name))
+    assert cause in problem
+
+
+def test_what_ansible_can_read_is_accepted(tmp_path: Path) -> None:
+    (tmp_path / "hosts.yml").write_text(
+        GOOD.replace("web2", "'102'") + "  vars:\n    hosts: {1: a}\n    note: |\n      ```\n"
+    )
+    (tmp_path / "README.md").write_text(f"```yaml\n{GOOD}```\n")
+    (tmp_path / "hosts.yml.orig").write_text(GOOD)
+
+    assert problems([str(tmp_path)], {"cloudvip": ["web1", "102"]}) == []

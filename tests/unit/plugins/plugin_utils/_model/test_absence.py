@@ -1,0 +1,120 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A cluster is changed while some of its nodes are down."""
+
+from __future__ import annotations
+
+from ipaddress import ip_address
+from typing import Any
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.clusters import silent
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.absence import former, list_problems, memory, recall
+
+NODES = ["n1", "n2", "n3"]
+
+
+def fact(number: int, **more: Any) -> dict[str, Any]:
+    """What a node says about itself: `addressed` and `table` change while it lives."""
+    vnic = {
+        "vnic_id": f"vnic{number}",
+        "mac": f"02:00:00:00:00:0{number}",
+        "private_ip": f"192.0.2.{number}",
+        "subnet_cidr": "192.0.2.0/24",
+        "virtual_router_ip": "192.0.2.254",
+        "interface": "ens3",
+    }
+    return {
+        "instance_id": f"vm{number}",
+        "region": "here",
+        "vnics": [{**vnic, "addressed": False, "table": 7000}],
+        **more,
+    }
+
+
+def cluster(**others: dict[str, Any]) -> dict[str, Any]:
+    """The variables of three nodes that an earlier run has set up; `n2` does not answer unless `others` has it."""
+    members = memory({node: fact(number) for number, node in enumerate(NODES, 1)})
+    site = {"engine": "keepalived", "members": members}
+    found: dict[str, Any] = {
+        node: {"ansible_facts": {"cloudvip_vnic": fact(number, site=site, health_checks={"user": "root"})}}
+        for number, node in enumerate(NODES, 1)
+    }
+    return {**found, "n2": {"__node_asked": {"unreachable": True}}, **others}
+
+
+def test_the_others_remember_a_node_that_is_down() -> None:
+    facts, problems = recall(NODES, ["n2"], cluster(), [], "keepalived")
+
+    assert problems == []
+    assert list(facts) == ["n2"]
+    assert facts["n2"]["instance_id"] == "vm2"
+    assert facts["n2"]["vnics"][0]["private_ip"] == "192.0.2.2"
+    # So the next run changes no file for it.
+    assert memory(facts)["n2"] == memory({"n2": fact(2)})["n2"]
+
+
+@pytest.mark.parametrize(
+    ("absent", "expected"),
+    [
+        (["n4"], "cloudvip_absent_nodes = 'n4': expected one of n1, n2, n3, other"),
+        (NODES, "cloudvip_absent_nodes = 'n1, n2, n3': expected at least one node that is up"),
+    ],
+)
+def test_a_list_that_makes_no_sense_is_refused(absent: list[str], expected: str) -> None:
+    (found,) = list_problems(NODES, absent, [*NODES, "other"])
+
+    assert found.startswith(expected)
+
+
+def test_a_list_may_name_nodes_of_another_cluster() -> None:
+    assert list_problems(NODES, ["n2", "other"], [*NODES, "other"]) == []
+
+
+@pytest.mark.parametrize("unit", ["keepalived", "cloudvip-elector"])
+def test_a_listed_node_that_runs_its_engine_is_refused(unit: str) -> None:
+    alive = {"__node_absent_units": {"stdout": f"{unit}.service loaded active running What it is\n"}}
+
+    _, (found,) = recall(NODES, ["n2"], cluster(n2=alive), [], "keepalived")
+
+    assert f"n2 answers and runs {unit}," in found
+    assert f"systemctl disable --now {unit}" in found
+
+
+def test_a_node_that_nobody_remembers_is_refused() -> None:
+    hosts = {node: {"ansible_facts": {"cloudvip_vnic": fact(1, site={})}} for node in NODES}
+
+    _, (found,) = recall(NODES, ["n2"], hosts, [], "keepalived")
+
+    assert "take it out of hosts.yml until it is up" in found
+
+
+def test_what_needs_all_nodes_is_refused() -> None:
+    pods = [("old", ip_address("192.0.2.50")), ("new", ip_address("198.51.100.5"))]
+
+    _, (pod, engine) = recall(NODES, ["n2"], cluster(), pods, "pacemaker")
+
+    assert pod.startswith("cloudvip_pods (new) = '198.51.100.5': expected no new POD while n2 is absent")
+    assert engine.startswith("cloudvip_engine = 'pacemaker': expected 'keepalived', as the cluster has")
+
+
+def test_a_silent_node_is_told_with_the_option_that_leaves_it_out() -> None:
+    hosts = cluster(n2={"__node_asked": {"unreachable": True, "msg": "timed out"}})
+
+    assert silent(NODES, hosts) == [
+        "n2 does not answer: timed out",
+        "The cluster goes on serving. To change it without n2, add -e cloudvip_absent_nodes=n2",
+    ]
+    assert "nothing can be changed" in silent(["n2"], hosts)[-1]
+
+
+def test_nodes_that_have_left_the_inventory_are_remembered_where_they_were() -> None:
+    def known(engine: str) -> dict[str, Any]:
+        site = {"engine": engine, "addresses": {node: f"192.0.2.{number}" for number, node in enumerate(NODES, 1)}}
+        # Another machine has come for n2.
+        facts = {"n1": fact(1, site=site), "n2": fact(9, site={})}
+        return {node: {"ansible_facts": {"cloudvip_vnic": found}} for node, found in facts.items()}
+
+    assert former(["n1", "n2"], known("keepalived"), []) == {"n2": "192.0.2.2", "n3": "192.0.2.3"}
+    assert former(["n1", "n2"], known("keepalived"), ["n3"]) == {"n2": "192.0.2.2"}
+    # Its nodes know themselves who is a member.
+    assert former(["n1", "n2"], known("pacemaker"), []) == {}

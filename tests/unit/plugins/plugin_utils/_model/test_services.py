@@ -1,0 +1,149 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The services that a user wants to follow a VIP group, and what is refused before a node is touched."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils import _units
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker import services as _service_plan
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.services import parse_services
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import Problems
+
+WEB = {"name": "web", "unit": "nginx"}
+DISK = {"name": "data", "agent": "ocf:heartbeat:Filesystem", "options": {"device": "/dev/vg/data", "run_fsck": True}}
+PROCESS = {"name": "alive", "type": "process", "process": "nginx"}
+
+
+def parsed(raw: object, **given: Any) -> tuple[list[dict[str, Any]], list[str]]:
+    problems = Problems()
+    settings = {"groups": ["main"], "checks": [], "engine": "pacemaker", "fencing": "oci", "cloud": "oci", **given}
+    return parse_services(raw, problems=problems, **settings), problems.messages
+
+
+def test_services_keep_their_order_and_get_their_defaults() -> None:
+    services, problems = parsed(
+        [DISK, {"name": "db", "unit": "postgresql@17-main.service"}, {**WEB, "essential": "no"}]
+    )
+
+    assert problems == []
+    assert [(s["name"], s["group"], s["unit"], s["essential"]) for s in services] == [
+        ("data", "main", None, True),
+        ("db", "main", "postgresql@17-main", True),
+        ("web", "main", "nginx", False),
+    ]
+    assert services[0]["options"] == {"device": "/dev/vg/data", "run_fsck": "true"}
+
+
+@pytest.mark.parametrize(
+    ("entry", "given", "message"),
+    [
+        ({"unit": "nginx"}, {}, "a name of its own"),
+        ({"name": "web"}, {}, "neither unit and agent"),
+        ({**WEB, "agent": "ocf:heartbeat:nginx"}, {}, "both unit and agent"),
+        ({**WEB, "unit": "nginx.socket"}, {}, "the name of a systemd service"),
+        ({**WEB, "unit": "pacemaker"}, {}, "the cluster needs this one on every node"),
+        ({**WEB, "group": "man"}, {}, "did you mean 'main'?"),
+        (WEB, {"groups": ["a", "b"]}, "a or b"),
+        ({**WEB, "options": {"a": 1}}, {}, "only an agent has options"),
+        ({**WEB, "essential": "perhaps"}, {}, "true, or false"),
+        ({"name": "web", "agent": "systemd:nginx"}, {}, "write unit: nginx"),
+        ({**DISK, "options": {"password": "x"}}, {}, "expected no secret"),
+        (DISK, {"fencing": "none"}, "expected cloudvip_fencing: oci beside it, or a unit"),
+        (DISK, {"fencing": "none", "cloud": "none"}, "expected a unit, as nothing can fence in a plain network"),
+        (DISK, {"fencing": "none", "cloud": "openstack"}, "expected cloudvip_fencing: openstack beside it"),
+        (DISK, {"engine": "keepalived"}, "both nodes run a service while it moves"),
+        (WEB, {"checks": [PROCESS]}, "no node without the VIPs could pass it"),
+        (WEB, {"checks": [PROCESS]}, '{name: web, unit: nginx, check: {type: process, process: "nginx"}}'),
+        ({**WEB, "check": [{"type": "tcp", "port": 80}]}, {}, "one check, such as"),
+        ({**WEB, "check": {"type": "tcp"}}, {}, "check.port"),
+        ({**WEB, "check": {"type": "tcp", "port": 80, "rise": 2}}, {}, "check.rise: there is no such key"),
+        ({**DISK, "check": {"type": "tcp", "port": 80}}, {}, "an agent has its own monitor"),
+    ],
+)
+def test_what_cannot_work_is_refused(entry: dict[str, Any], given: dict[str, Any], message: str) -> None:
+    _, problems = parsed([entry], **given)
+
+    assert len(problems) == 1, problems
+    assert message in problems[0]
+
+
+def test_a_name_and_a_unit_are_used_once() -> None:
+    _, problems = parsed([WEB, {**WEB, "unit": "other"}, {"name": "more", "unit": "nginx"}])
+
+    assert len(problems) == 2
+
+
+SHOWN = """Type=notify
+RemainAfterExit=no
+TimeoutStartUSec=infinity
+TimeoutStopUSec=1min 30s
+Id=nginx.service
+LoadState=loaded
+
+Type=oneshot
+RemainAfterExit=yes
+TimeoutStartUSec=infinity
+TimeoutStopUSec=1min 30s
+Id=postgresql.service
+LoadState=loaded
+
+Id=nothing.service
+LoadState=not-found
+
+Id=mariadb.service
+Names=mysql.service mariadb.service
+LoadState=loaded
+"""
+
+
+def test_a_unit_that_a_node_lacks_or_that_always_runs_is_refused() -> None:
+    found = _units.problems("vr1", ["nginx", "postgresql", "nothing", "mysql"], _units.parse(SHOWN))
+
+    assert len(found) == 3
+    assert "write unit: postgresql@VERSION-main" in found[0]
+    assert "vr1 has no usable unit nothing (not-found)" in found[1]
+    assert "write unit: mariadb" in found[2]
+
+
+def test_a_unit_gets_the_time_that_it_needs_on_the_slowest_node() -> None:
+    slow = _units.parse(SHOWN.replace("1min 30s", "5min"))
+
+    assert _units.timeouts([_units.parse(SHOWN), slow])["nginx"] == {"start": 3610, "stop": 310}
+
+
+def test_a_service_that_is_not_essential_stands_alone() -> None:
+    services, _ = parsed([{"name": "db", "unit": "db"}, WEB, {"name": "reports", "unit": "r", "essential": False}])
+
+    plan = _service_plan.plan(services, {"db": {"start": 20, "stop": 100}})
+
+    assert plan["groups"] == [
+        {"id": "cloudvip.services.main", "members": ["cloudvip.service.db", "cloudvip.service.web"]}
+    ]
+    assert {tie["resource"] for tie in plan["colocations"]} == {"cloudvip.service.reports", "cloudvip.services.main"}
+    assert {tie["then"]: tie["first"] for tie in plan["orders"]} == {
+        "cloudvip.service.reports": "cloudvip-main",
+        "cloudvip.services.main": "cloudvip-main",
+    }
+    assert [resource["meta"]["critical"] for resource in plan["resources"]] == ["true", "true", "false"]
+    assert plan["resources"][0]["operations"][1]["attributes"] == {"timeout": "100s"}
+
+
+def test_only_vips_with_a_disk_wait_until_a_silent_node_is_off() -> None:
+    services, _ = parsed([DISK, {"name": "db", "unit": "db"}, {**WEB, "group": "b"}], groups=["main", "b"])
+
+    fenced = _service_plan.plan(services, {}, is_fencing=True)["resources"]
+
+    assert [resource["meta"]["requires"] for resource in fenced] == ["fencing", "fencing", "quorum"]
+    assert all("requires" not in resource["meta"] for resource in _service_plan.plan(services[2:], {})["resources"])
+
+
+def test_a_check_changes_only_the_time_for_a_start_so_pacemaker_restarts_nothing() -> None:
+    check = {"type": "tcp", "port": 80, "start_period": 300}
+    plain, checked = (_service_plan.plan(parsed([entry])[0], {}) for entry in (WEB, {**WEB, "check": check}))
+
+    starts = [plan["resources"][0]["operations"][0]["attributes"].pop("timeout") for plan in (plain, checked)]
+
+    assert starts == ["100s", "410s"]
+    assert plain == checked

@@ -1,0 +1,65 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a run says that it has changed."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import _site, program
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.changes import changes
+
+
+def vips(*numbers: int) -> list[dict[str, Any]]:
+    bindings = {"a": {"interface": "eth0"}}
+    return [{"name": "main", "vips": [{"address": f"192.0.2.{number}", "bindings": bindings} for number in numbers]}]
+
+
+MODEL: dict[str, Any] = {
+    "cluster": "web",
+    "nodes": ["a", "b"],
+    "addresses": {"a": "192.0.2.1", "b": "192.0.2.2"},
+    "engine": "pacemaker",
+    "profile": "fast",
+    "fencing": "none",
+    "router": False,
+    "groups": vips(50),
+    "checks": [{"name": "page", "port": 80}],
+}
+BUILT = {"site": _site(MODEL, "a"), "vips": ["192.0.2.50"], "health_checks": {"checks": MODEL["checks"]}}
+
+
+def test_a_first_run_names_the_cluster_and_what_it_has() -> None:
+    assert changes({**MODEL, "fencing": "oci"}, {"a": {}, "b": {}}, program()) == [
+        "web: new cluster of a, b with the engine pacemaker",
+        "web: VIP 192.0.2.50 added",
+        "web: health check page added",
+        "web: fencing switched on",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("wanted", "said"),
+    [
+        ({}, []),
+        ({"fencing": "oci"}, ["fencing switched on"]),
+        ({"engine": "keepalived"}, ["engine changed from pacemaker to keepalived"]),
+        ({"groups": vips(51, 52)}, ["VIPs 192.0.2.51, 192.0.2.52 added", "VIP 192.0.2.50 removed"]),
+        ({"groups": vips(*range(50, 70))}, ["19 VIPs added"]),
+        ({"checks": [{"name": "page", "port": 81}]}, ["health check page changed"]),
+        ({"services": [{"unit": "nginx"}], "notify": ["url"]}, ["service nginx added", "notifications switched on"]),
+        ({"quorum_device": "q"}, ["quorum device q added"]),
+    ],
+)
+def test_a_later_run_names_what_differs_once(wanted: dict[str, Any], said: list[str]) -> None:
+    assert changes({**MODEL, **wanted}, {"a": BUILT, "b": BUILT}, program()) == [f"web: {line}" for line in said]
+
+
+def test_a_node_that_replaces_another_is_named() -> None:
+    said = changes({**MODEL, "nodes": ["a", "c"]}, {"a": BUILT, "c": {}}, program())
+
+    assert said == ["web: node c added", "web: node b removed"]
+
+
+def test_a_cluster_of_an_old_version_is_not_called_new() -> None:
+    assert changes(MODEL, {"a": {"vips": ["192.0.2.50"]}}, program()) == ["web: cloudvip updated"]

@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One table of what has moved, made of what each node has kept."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.history import cluster_history
+
+
+def event(at: float, kind: str, reason: str = "the cluster started it here", **more: Any) -> dict[str, Any]:
+    return {"at": at, "event": kind, "group": "main", "reason": reason, **more}
+
+
+def shown(**nodes: list[dict[str, Any]] | None) -> list[str]:
+    answers = {
+        node: {"rc": 0, "stdout": json.dumps(events)} if events is not None else {"msg": "unreachable"}
+        for node, events in nodes.items()
+    }
+    hostvars = {node: {"cloudvip_cluster": "web", "answer": answer} for node, answer in answers.items()}
+    return cluster_history(nodes, hostvars, "answer")
+
+
+def test_who_had_it_and_why_it_moved() -> None:
+    lines = shown(
+        a=[event(0, "moved"), event(3600, "released", "check web, failure 2 in a row")],
+        b=[event(3601, "moved", outage_seconds=0.31)],
+    )
+
+    assert [" ".join(line.split()) for line in lines[1:-1]] == [
+        "1970-01-01 00:00:00 web main moved to a the cluster started it here",
+        "1970-01-01 01:00:00 web main released by a check web, failure 2 in a row",
+        "1970-01-01 01:00:01 web main moved to b 0.3 s the cluster started it here",
+    ]
+    assert "had not released" not in "".join(lines)
+    assert "OUTAGE" not in lines[0]
+    assert "Clients also waited" in lines[-1]
+
+
+def test_a_node_that_fell_silent_is_named_although_it_kept_nothing() -> None:
+    lines = shown(a=[event(0, "moved")], b=[event(100, "moved")])
+
+    assert lines[-1].endswith("the cluster started it here; a had not released it")
+
+
+def test_a_release_may_come_after_the_move_that_it_belongs_to() -> None:
+    lines = shown(a=[event(0, "moved"), event(100.5, "released")], b=[event(100, "moved")])
+
+    assert "had not released" not in "".join(lines)
+
+
+def test_a_lost_node_is_shown_once() -> None:
+    lines = shown(a=[event(9, "lost", lost="c")], b=[event(9.4, "lost", lost="c"), event(500, "lost", lost="c")])
+
+    assert [line.split()[3:5] for line in lines[1:]] == [["c", "lost"]] * 2
+
+
+def test_a_fencing_and_a_return_are_shown_once() -> None:
+    seen = [event(9, "lost", lost="c"), event(12, "fenced", peer="c"), event(60, "returned", peer="c")]
+
+    assert [line.split()[4] for line in shown(a=seen, b=seen)[1:]] == ["lost", "fenced", "returned"]
+
+
+def test_a_node_that_does_not_answer_is_named() -> None:
+    assert shown(a=[], b=None)[1:] == ["Nothing has moved since the nodes keep a history.", "b: unreachable"]
+
+
+def test_the_table_has_an_end() -> None:
+    lines = shown(a=[event(number * 100, "released") for number in range(300)])
+
+    assert len(lines) == 101
+    assert "08:18:20" in lines[-1]

@@ -1,0 +1,206 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the playbook makes of the nodes' own words."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.nodes import (
+    checks_report,
+    doctor_awaited,
+    doctor_report,
+    update_order,
+    vip_disagreements,
+    vip_unsettled,
+)
+
+from tests.unit.plugins.plugin_utils._agent.test_config import MODEL, NODES, VIPS, vnic
+
+
+def status(node: str, holder: str | None) -> dict[str, Any]:
+    """What `cloudvip status --json` prints on `node` while `holder` has the group."""
+    held = node == holder
+    return {
+        "groups": {
+            "main": {
+                "claimed": held,
+                "revision": "r1",
+                "claimed_revision": "r1" if held else None,
+                "vips": [
+                    {
+                        "address": address,
+                        "interface": interface,
+                        "wanted": True,
+                        "claimed": held,
+                        "pending": None,
+                        "local": "here" if held else "elsewhere",
+                        "cloud": "here" if held else "elsewhere",
+                        "cloud_vnic_id": vnic(holder, interface) if holder else None,
+                        "detail": "",
+                    }
+                    for address, interface in VIPS.values()
+                ],
+            }
+        }
+    }
+
+
+@pytest.mark.parametrize("holder", NODES)
+def test_a_cluster_that_agrees_has_no_problems(holder: str) -> None:
+    assert vip_disagreements({node: status(node, holder) for node in NODES}, MODEL) == []
+
+
+def changed(node: str, holder: str | None, **values: Any) -> list[str]:
+    """The problems that `node` sees when its entry for 10.0.0.4 says something else."""
+    data = status(node, holder)
+    data["groups"]["main"]["vips"][1].update(values)
+    return vip_unsettled(data, MODEL, node)
+
+
+@pytest.mark.parametrize(
+    ("problems", "expected"),
+    [
+        (
+            changed("vr1", "vr1", cloud="unknown", detail="timed out"),
+            "vr1: where the cloud delivers 10.0.0.4 is unknown: timed out",
+        ),
+        (changed("vr1", "vr1", pending="404"), "vr1: 10.0.0.4 is not claimed yet: 404"),
+        (changed("vr1", "vr1", cloud_vnic_id=None), "vr1: no node of the cluster has 10.0.0.4"),
+        (changed("vr1", "vr1", local="elsewhere"), "must serve 10.0.0.4, but ens5 does not have it"),
+        (changed("vr1", "vr1", claimed=False), "has 10.0.0.4, but has not claimed it"),
+        (changed("vr1", "vr2", local="here"), "vr1: ens5 has 10.0.0.4, which vr2 serves"),
+        (changed("vr1", "vr2", wanted=False), "vr1: 10.0.0.4 is not configured"),
+    ],
+)
+def test_what_a_node_may_see(problems: list[str], expected: str) -> None:
+    assert len(problems) == 1
+    assert expected in problems[0]
+
+
+def test_a_cluster_without_a_holder_is_not_settled() -> None:
+    assert len(vip_unsettled(status("vr1", None), MODEL, "vr1")) == 2
+
+
+def test_whoever_elects_may_have_chosen_nobody_yet() -> None:
+    external = {**MODEL, "engine": "external"}
+
+    assert vip_disagreements({node: status(node, None) for node in NODES}, external) == []
+
+
+def test_an_address_that_is_no_longer_configured_has_to_be_gone() -> None:
+    data = status("vr1", "vr1")
+    entry = {**data["groups"]["main"]["vips"][0], "address": "10.0.0.9", "wanted": False}
+    data["groups"]["main"]["vips"].append(entry)
+    assert vip_unsettled(data, MODEL, "vr1") == ["vr1: ens3 has 10.0.0.9, which is no longer configured"]
+
+    entry["local"] = "elsewhere"
+    assert vip_unsettled(data, MODEL, "vr1") == []
+
+
+def test_a_group_that_is_no_longer_configured_has_to_be_gone() -> None:
+    data = status("vr1", "vr1")
+    entry = {**data["groups"]["main"]["vips"][0], "address": "10.0.0.8", "wanted": False}
+    data["groups"]["old"] = {"vips": [entry]}
+    assert vip_unsettled(data, MODEL, "vr1") == ["vr1: ens3 has 10.0.0.8 of group old, which is no longer configured"]
+
+    entry["local"] = "elsewhere"
+    assert vip_unsettled(data, MODEL, "vr1") == []
+
+
+def test_a_holder_has_to_have_taken_up_the_revision() -> None:
+    data = status("vr1", "vr1")
+    data["groups"]["main"]["claimed_revision"] = "r0"
+
+    assert all("with an older configuration of the group" in p for p in vip_unsettled(data, MODEL, "vr1"))
+
+
+def test_a_group_that_a_node_does_not_know() -> None:
+    assert vip_unsettled({"groups": {}}, MODEL, "vr1") == ["vr1: group main is not configured"]
+
+
+def test_a_group_on_two_nodes_is_a_problem_even_if_each_is_content() -> None:
+    first, second = status("vr1", "vr1"), status("vr2", "vr1")
+    first["groups"]["main"]["vips"][1].update(
+        cloud="elsewhere", local="elsewhere", cloud_vnic_id=vnic("vr2", "ens5"), claimed=False
+    )
+    second["groups"]["main"]["vips"][1].update(
+        cloud="here", local="here", cloud_vnic_id=vnic("vr2", "ens5"), claimed=True
+    )
+    second["groups"]["main"]["claimed_revision"] = "r1"
+
+    assert vip_disagreements({"vr1": first, "vr2": second}, MODEL) == [
+        "group main is on more than one node: vr1 has 172.20.136.140; vr2 has 10.0.0.4"
+    ]
+
+
+REFUSED = {
+    "subject": "UpdatePrivateIp",
+    "text": "10.0.0.4: 404",
+    "remedy": "allow it:\nallow dynamic-group <group> to {…}",
+    "permissions": ["PRIVATE_IP_UPDATE", "VNIC_ASSIGN", "VNIC_UNASSIGN"],
+}
+LINK = {"subject": "ens5", "text": "no carrier", "remedy": "ip link set ens5 up", "permissions": []}
+
+
+def test_a_report_has_each_failure_with_its_remedy() -> None:
+    assert doctor_report([LINK, REFUSED]).splitlines() == [
+        "ens5: no carrier",
+        "  -> ip link set ens5 up",
+        "UpdatePrivateIp: 10.0.0.4: 404",
+        "  -> allow it:",
+        "  -> allow dynamic-group <group> to {…}",
+    ]
+
+
+def test_a_report_names_exactly_the_permission_that_no_policy_grants() -> None:
+    last = doctor_report([LINK, REFUSED], missing=["VNIC_UNASSIGN", "IPV6_READ"]).splitlines()[-1]
+
+    assert last == "No policy grants the nodes' dynamic group VNIC_UNASSIGN; nothing else is lacking."
+
+
+def test_a_report_says_when_the_policies_are_not_to_blame() -> None:
+    granted = doctor_report([REFUSED], missing=[])
+    assert "The policies grant all of it." in granted
+    assert "set cloudvip_oci_whole_verbs: true" in granted
+    assert "polic" not in doctor_report([LINK], missing=[])
+
+
+def failure(operation: str = "", text: str = "no carrier", temporary: bool = True) -> dict[str, Any]:
+    return {"subject": operation or "ens5", "text": text, "operation": operation, "temporary": temporary}
+
+
+def test_who_waits_is_told_which_node_may_not_yet_do_what() -> None:
+    refused = [failure("GetPrivateIp"), failure("UpdatePrivateIp"), failure("UpdatePrivateIp")]
+
+    assert doctor_awaited({"n1": [], "n2": refused}) == "n2 may not yet GetPrivateIp, UpdatePrivateIp"
+    assert doctor_awaited({"n1": refused, "n2": refused}) == "n1, n2 may not yet GetPrivateIp, UpdatePrivateIp"
+    assert (
+        doctor_awaited({"n1": [failure()], "n2": refused[1:]}) == "n1: ens5: no carrier; n2 may not yet UpdatePrivateIp"
+    )
+
+
+def test_nobody_waits_for_a_node_while_another_one_has_to_be_mended() -> None:
+    assert doctor_awaited({"n1": [failure("GetPrivateIp")], "n2": [failure(temporary=False)]}) == ""
+    assert doctor_awaited({"n1": [], "n2": []}) == ""
+
+
+def test_a_check_that_fails_is_refused_where_vips_are_served_and_mentioned_elsewhere() -> None:
+    reason = "port 80 of 127.0.0.1: Connection refused"
+    holder, standby = (json.dumps({"failing": {"web": reason}, "serves": groups}) for groups in (["main"], []))
+
+    refusal = checks_report(holder, "n1", serving=True)
+
+    assert f"cloudvip_checks: web fails on n1: {reason}" in refusal
+    assert "n1 serves main" in refusal
+    assert checks_report(standby, "n2", serving=True) == checks_report(holder, "n1", serving=False) == ""
+    assert "n2 cannot hold a group" in checks_report(standby, "n2", serving=False)
+    assert checks_report('{"failing": {}, "serves": ["main"]}', "n1", serving=True) == ""
+    assert checks_report("", "n1", serving=True) == ""
+
+
+def test_the_holder_is_updated_last() -> None:
+    hostvars = {node: {"asked": {"stdout": json.dumps(status(node, NODES[0]))}} for node in NODES}
+
+    assert update_order(NODES, hostvars, "asked") == [*NODES[1:], NODES[0]]

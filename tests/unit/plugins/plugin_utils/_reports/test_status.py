@@ -1,0 +1,86 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The table of the playbook status."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.status import cluster_status
+
+
+def vip(**values: Any) -> dict[str, Any]:
+    """How a standby sees the VIP of a healthy cluster."""
+    return {
+        "name": "shop",
+        "address": "192.0.2.50",
+        "claimed": False,
+        "claimed_seconds_ago": None,
+        "pending": None,
+        "local": "elsewhere",
+        "cloud": "elsewhere",
+        "cloud_node": "web1",
+        "detail": "",
+        "rival": None,
+        **values,
+    }
+
+
+def node(*vips: dict[str, Any], **values: Any) -> dict[str, Any]:
+    status = {
+        "obstacles": [],
+        "failing_checks": {},
+        "interfaces_problem": "",
+        "engine_problem": "",
+        "groups": {"main": {"vips": list(vips)}},
+        **values,
+    }
+    return {"cloudvip_cluster": "web", "cloudvip_nodes": [], "answer": {"rc": 0, "stdout": json.dumps(status)}}
+
+
+HOLDER = node(vip(claimed=True, claimed_seconds_ago=10800, local="here", cloud="here"))
+
+
+def test_all_is_well_is_said_in_one_line() -> None:
+    assert cluster_status(["web1", "web2"], {"web1": HOLDER, "web2": node(vip())}, "answer") == [
+        "CLUSTER  VIP   ADDRESS     NODE  SINCE",
+        "web      shop  192.0.2.50  web1  3 h",
+        "All is well: each node would take over.",
+    ]
+
+
+def test_a_node_that_would_not_take_over_is_named() -> None:
+    standby = node(vip(), obstacles=["this node is in standby"], failing_checks={"web": "refused"})
+
+    lines = cluster_status(["web1", "web2"], {"web1": HOLDER, "web2": standby}, "answer")
+
+    assert lines[2:] == ["web2: would not take over: this node is in standby", "web2: check web fails: refused"]
+
+
+def test_a_node_that_has_missed_a_change_is_not_called_well() -> None:
+    def having(revision: str, **values: Any) -> dict[str, Any]:
+        return node(groups={"main": {"revision": revision, "vips": [vip(**values)]}})
+
+    nodes = {
+        "web1": having("new", claimed=True, local="here", cloud="here"),
+        "web2": having("old"),
+        "web3": having("new"),
+    }
+
+    assert cluster_status(nodes, nodes, "answer")[2:] == [
+        "cluster 'web' has other VIPs on web1, web3 than on web2: a node has missed a change. Run site.yml."
+    ]
+    assert cluster_status(["web1", "web3"], nodes, "answer")[2:] == ["All is well: each node would take over."]
+
+
+def test_a_node_that_does_not_answer_is_named() -> None:
+    dead = {"cloudvip_cluster": "web", "cloudvip_nodes": [], "answer": {"unreachable": True, "msg": "No route to host"}}
+
+    assert cluster_status(["web1", "web2"], {"web1": HOLDER, "web2": dead}, "answer")[2:] == ["web2: No route to host"]
+
+
+def test_a_vip_that_nobody_serves_is_shown() -> None:
+    lines = cluster_status(["web1"], {"web1": node(vip(cloud_node=None))}, "answer")
+
+    assert lines[1].split() == ["web", "shop", "192.0.2.50", "nobody"]
+    assert lines[2:] == ["nobody serves 192.0.2.50"]

@@ -1,0 +1,148 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a playbook ends with, by the answers of a cluster's nodes."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict import ALL_IS_WELL, Cluster, judge, report
+
+
+def node(holds: bool = False, kind: str | None = None, temporary: bool = True, **values: Any) -> dict[str, Any]:
+    """A node's status. With a kind, it would not take over."""
+    place = "here" if holds else "elsewhere"
+    vip = {
+        "name": "shop", "address": "192.0.2.50", "claimed": holds, "claimed_seconds_ago": 5 if holds else None,
+        "pending": None, "local": place, "cloud": place, "cloud_node": values.pop("cloud_node", None), "detail": "",
+    }  # fmt: skip
+    reasons = [] if kind is None else [{"text": "why", "remedy": "how", "temporary": temporary, "kind": kind}]
+    group = {"claimed": holds, "revision": "r1", "services": values.pop("services", {}), "vips": [vip]}
+    return {"engine": "pacemaker", "would_take_over": not reasons, "reasons": reasons, "groups": {"a": group}, **values}
+
+
+def cluster(*statuses: dict[str, Any] | None, absent: tuple[str, ...] = (), name: str = "web") -> Cluster:
+    """The nodes n1, n2 and so on. Those without a status are dead."""
+    named = {f"n{number}": status for number, status in enumerate(statuses, 1)}
+    silent = {host: "No route to host" for host, status in named.items() if not status and host not in absent}
+    return Cluster(name, list(named), absent, {host: status for host, status in named.items() if status}, silent)
+
+
+HOLDER = node(holds=True)
+NO_SPARE = {"quorum_problem": "if one more node is lost, all VIPs stop", "quorum_survives_loss": False}
+WELL = {"a pair": cluster(HOLDER, node()), "one node": cluster(node(holds=True, **NO_SPARE))}
+TOLERATED = {
+    "standby": cluster(HOLDER, node(kind="standby")),
+    "maintenance": cluster(node(holds=True, kind="maintenance"), node(kind="maintenance")),
+    "absent": cluster(node(holds=True, **NO_SPARE), None, absent=("n2",)),
+    "one of two others is broken": cluster(HOLDER, node(kind=""), node()),
+    "a service is down": cluster(node(holds=True, services={"nginx": "failed"}), node()),
+    "no leader": cluster(node(engine="external"), node(engine="external")),
+    "no elector": cluster(node(engine="external", kind="silent"), node(engine="external", kind="silent")),
+}
+HARMED = {
+    "nobody serves": cluster(node(), node()),
+    "two serve": cluster(HOLDER, HOLDER),
+    "the other one is broken": cluster(HOLDER, node(kind="")),
+    "the other one is dead": cluster(HOLDER, None),
+    "all are dead": cluster(None, None),
+    "the other one has no engine": cluster(HOLDER, node(engine="", would_take_over=None)),
+    "one is absent and one broken": cluster(HOLDER, None, node(kind=""), absent=("n2",)),
+    "they do not hear each other": cluster(node(holds=True, unheard=["n2"]), node(unheard=["n1"])),
+    "the quorum would go": cluster(node(holds=True, **NO_SPARE), node(**NO_SPARE)),
+    "the leader has no VIP": cluster(node(engine="external", master_of=["a"]), node(engine="external")),
+    "only the leader has an elector": cluster(HOLDER, node(engine="external", kind="silent")),
+}
+
+
+@pytest.mark.parametrize("case", [*WELL, *TOLERATED, *HARMED])
+def test_a_run_fails_without_a_failover_and_status_whenever_not_all_is_well(case: str) -> None:
+    verdict = judge({**WELL, **TOLERATED, **HARMED}[case])
+
+    assert verdict.fails(strict=False) is (case in HARMED)
+    assert verdict.fails(strict=True) is (case not in WELL)
+    for strict in (False, True):
+        assert report([verdict], strict)[-1].startswith("All is well") is (case in WELL)
+
+
+def test_the_result_names_the_cause_the_remedy_and_the_consequence() -> None:
+    verdict = judge(HARMED["the other one is broken"])
+
+    assert verdict.lines() == ["n2: would not take over: why", "  -> how"]
+    assert verdict.result == "Cluster 'web' cannot fail over: no other node would take over from n1."
+
+
+def test_a_run_says_that_a_standby_leaves_no_failover() -> None:
+    lines = report([judge(TOLERATED["standby"])], strict=False)
+
+    assert lines[-1] == "Cluster 'web' serves its VIPs, but cannot fail over without n2."
+
+
+def test_a_run_says_that_nobody_serves_until_there_is_a_leader() -> None:
+    verdict = judge(TOLERATED["no elector"])
+
+    assert report([verdict], strict=False)[-1].endswith("This is expected until a leader is elected.")
+    assert not verdict.may_heal(0, 120)
+
+
+def test_two_masters_do_not_hear_each_other() -> None:
+    master = {"engine": "keepalived", "master_of": ["a"], "hearing_remedy": "open it"}
+
+    verdict = judge(cluster(node(holds=True, **master), node(**master)))
+
+    assert verdict.fails(strict=False)
+    assert verdict.lines()[2:] == ["n2 does not hear n1, although the engine runs there", "  -> open it"]
+
+
+def test_a_node_whose_engine_is_stopped_is_not_called_unheard() -> None:
+    verdict = judge(cluster(node(holds=True, unheard=["n2"]), node(kind="no member")))
+
+    assert not any("hear" in line for line in verdict.lines())
+
+
+def test_a_failing_cluster_does_not_hide_the_others() -> None:
+    verdicts = [judge(cluster(None, None, name="db")), judge(WELL["a pair"])]
+
+    lines = report(verdicts, strict=True)
+
+    assert lines[1].split() == ["web", "shop", "192.0.2.50", "n1", "5", "s"]
+    assert lines[-1] == "These clusters are well: web."
+
+
+def test_not_all_is_well_if_the_run_has_failed_for_another_cluster() -> None:
+    lines = report([judge(WELL["a pair"])], False, ["db"])
+
+    assert ALL_IS_WELL not in lines
+    assert lines[-1] == "The run has failed for cluster 'db'."
+
+
+def test_only_what_may_heal_is_waited_for_and_by_the_clock() -> None:
+    starting, lasting = (judge(cluster(HOLDER, node(kind="", temporary=flag))) for flag in (True, False))
+
+    assert [starting.may_heal(waited, 120) for waited in (0, 119, 120)] == [True, True, False]
+    assert [lasting.may_heal(waited, 120) for waited in (0, 5)] == [True, False]
+    assert not judge(TOLERATED["standby"]).may_heal(0, 120)
+    assert not judge(TOLERATED["a service is down"]).may_heal(20, 120)
+
+
+def test_a_dead_node_is_not_shown_as_a_problem_of_sudo() -> None:
+    pair = Cluster("web", ["n1", "n2"], statuses={"n1": node(cloud_node="n2")})
+
+    pair.take("n2", {"msg": "Timeout (12s) waiting for privilege escalation prompt: "})
+
+    assert judge(pair).lines() == [
+        "192.0.2.50 is on n2, which has not said that it serves it",
+        "n2: its SSH connection has timed out. Is it down?",
+    ]
+
+
+def test_services_and_agents_are_shown_where_they_run() -> None:
+    agents = {"disk": {"agent": "ocf:heartbeat:Filesystem", "node": "n2", "state": "Started"}}
+    pair = cluster(node(services={"nginx": "inactive"}), node(holds=True, services={"nginx": "active"}, agents=agents))
+
+    assert report([judge(pair)], strict=True)[3:] == [
+        "CLUSTER  SERVICE  NODE  STATE",
+        "web      nginx    n2    active",
+        "web      disk     n2    Started",
+        ALL_IS_WELL,
+    ]
