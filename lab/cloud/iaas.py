@@ -63,8 +63,8 @@ def _public_ip(record: PublicIp, state: str | None = None) -> dict[str, Any]:
         "availabilityDomain": None,
         "compartmentId": COMPARTMENT_ID,
         "ipAddress": str(record.address),
-        "lifetime": "RESERVED",
-        "scope": "REGION",
+        "lifetime": record.lifetime,
+        "scope": "REGION" if record.lifetime == "RESERVED" else "AVAILABILITY_DOMAIN",
         "lifecycleState": state or ("ASSIGNED" if record.private_ip_id else "AVAILABLE"),
         "assignedEntityId": record.private_ip_id,
         "assignedEntityType": "PRIVATE_IP" if record.private_ip_id else None,
@@ -218,7 +218,8 @@ async def list_public_ips(call: Call) -> Reply:
     if scope not in ("REGION", "AVAILABILITY_DOMAIN"):
         raise invalid("The query parameter scope must be REGION or AVAILABILITY_DOMAIN.")
     here = in_compartment(call, "PUBLIC_IP_READ") and scope == "REGION"
-    found = filtered(call, call.cloud.public_ips.values() if here else (), ("lifetime", lambda _: "RESERVED"))
+    reserved = [p for p in call.cloud.public_ips.values() if here and p.lifetime == "RESERVED"]
+    found = filtered(call, reserved, ("lifetime", lambda _: "RESERVED"))
     return page(call, [_public_ip(p) for p in found])
 
 

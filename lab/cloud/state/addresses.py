@@ -229,8 +229,9 @@ class Addresses(Network):
         display_name: str | None = None,
         freeform_tags: Tags | None = None,
         defined_tags: Tags | None = None,
+        lifetime: Lifetime = "RESERVED",
     ) -> PublicIp:
-        """A reserved public IP; the cloud picks the address."""
+        """A public IP; the cloud picks the address. The API makes only reserved ones."""
         self._check_assignment(private_ip_id)
         used = {p.address for p in self.public_ips.values()}
         if len(used) >= PUBLIC_IPS:
@@ -244,6 +245,7 @@ class Addresses(Network):
             now(),
             freeform_tags or {},
             defined_tags or {},
+            lifetime,
         )
         self._state = replace(self._state, public_ips=added(self._state.public_ips, record))
         return record

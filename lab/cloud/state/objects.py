@@ -119,7 +119,7 @@ class Ipv6(Address):
 
 @dataclass(frozen=True)
 class PublicIp:
-    """A reserved public IP; `private_ip_id` is None while it is assigned to nothing.
+    """A public IP; `private_ip_id` is None while it is assigned to nothing.
 
     It points at the private IP's object, so it is wherever that is without anybody moving it.
     """
@@ -131,6 +131,7 @@ class PublicIp:
     time_created: str
     freeform_tags: Tags = field(default_factory=dict)
     defined_tags: Tags = field(default_factory=dict)
+    lifetime: Lifetime = "RESERVED"
     etag: str = field(default_factory=new_etag)
 
 

@@ -15,7 +15,7 @@ from ansible.module_utils import basic
 
 from lab.cloud.testing import Running, running
 from lab.topology import Topology
-from tests.unit.plugins.worlds import FakeWorld, LabWorld, World
+from tests.unit.plugins.world import World
 
 if typing.TYPE_CHECKING:
     from lab.openstack.plane import Plane
@@ -35,7 +35,7 @@ def lab_server(topology: Topology, keys: Path) -> Iterator[Running]:
 
 
 @pytest.fixture
-def lab_world(topology: Topology, lab_server: Running, monkeypatch: pytest.MonkeyPatch) -> LabWorld:
+def world(topology: Topology, lab_server: Running, monkeypatch: pytest.MonkeyPatch) -> World:
     # The host's own settings must not lead the SDK, or a module's fallbacks, anywhere else.
     for name in ("OCI_CLI_CONFIG_FILE", "OCI_CONFIG_FILE", "OCI_CLI_ENDPOINT", "OCI_CLI_CERT_BUNDLE", "OCI_CLI_AUTH"):
         monkeypatch.delenv(name, raising=False)
@@ -44,15 +44,7 @@ def lab_world(topology: Topology, lab_server: Running, monkeypatch: pytest.Monke
     lab_server.do(lab_server.cloud.reset())
     lab_server.call(lab_server.faults.clear)
     lab_server.call(lab_server.events.clear)
-    return LabWorld(lab_server, topology)
-
-
-@pytest.fixture(params=["fake", "lab"])
-def world(request: pytest.FixtureRequest, topology: Topology) -> World:
-    if request.param == "fake":
-        return FakeWorld(topology)
-    found: LabWorld = request.getfixturevalue("lab_world")
-    return found
+    return World(lab_server, topology)
 
 
 @pytest.fixture(scope="session")

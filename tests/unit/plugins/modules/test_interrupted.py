@@ -29,7 +29,7 @@ from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.state import Ipv6, PrivateIp
 from lab.topology import ocid
 from tests.unit.plugins.modules.conftest import Run
-from tests.unit.plugins.worlds import LabWorld
+from tests.unit.plugins.world import World
 
 T = TypeVar("T")
 NODES = ("vr1", "vr2")
@@ -56,7 +56,7 @@ class InterruptedRunError(Exception):
 class Cluster:
     """What the role does for a cluster, module by module, without a second try."""
 
-    def __init__(self, world: LabWorld, run: Run) -> None:
+    def __init__(self, world: World, run: Run) -> None:
         self.world = world
         self._run = run
         self._session = Session(oci, world.params, _Once())
@@ -168,32 +168,32 @@ class Chance:
 
 
 @pytest.fixture
-def chance(lab_world: LabWorld, monkeypatch: pytest.MonkeyPatch) -> Chance:
+def chance(world: World, monkeypatch: pytest.MonkeyPatch) -> Chance:
     chance = Chance()
-    monkeypatch.setattr(lab_world.lab.faults, "_chance", chance)
+    monkeypatch.setattr(world.lab.faults, "_chance", chance)
     return chance
 
 
 @pytest.mark.parametrize("fault", [{"effect": "status", "status": 500}, {"effect": "apply_then_fail"}])
 @pytest.mark.parametrize("what", ["make", "remove"])
 def test_a_run_that_breaks_off_at_any_call_is_finished_by_the_next(
-    lab_world: LabWorld, run: Run, chance: Chance, what: str, fault: dict[str, Any]
+    world: World, run: Run, chance: Chance, what: str, fault: dict[str, Any]
 ) -> None:
-    lab = lab_world.lab
+    lab = world.lab
     if what == "remove":
-        Cluster(lab_world, run).make()
+        Cluster(world, run).make()
     restore = lab.remember()
 
     def fresh() -> Cluster:
         lab.call(lab.faults.clear)
         restore()
-        cluster = Cluster(lab_world, run)
-        lab_world.calls()
+        cluster = Cluster(world, run)
+        world.calls()
         return cluster
 
     whole = fresh()
     getattr(whole, what)()
-    calls, expected = lab_world.calls(), whole.state()
+    calls, expected = world.calls(), whole.state()
     broken = 0
     for number, (method, _) in enumerate(calls, 1):
         # A lost answer to a question is no other failure than any.

@@ -8,7 +8,7 @@ from ansible_collections.cloudvip.ha.plugins.modules.oci_assumptions import main
 
 from lab.cloud.names import COMPARTMENT_ID
 from tests.unit.plugins.modules.conftest import Run
-from tests.unit.plugins.worlds import World
+from tests.unit.plugins.world import World
 
 ADDRESS = "10.0.0.8"
 

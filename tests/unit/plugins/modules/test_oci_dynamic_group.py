@@ -10,7 +10,7 @@ from ansible_collections.cloudvip.ha.plugins.modules.oci_dynamic_group import ma
 
 from lab.cloud.names import FURTHER_DOMAIN, TENANCY_ID
 from tests.unit.plugins.modules.conftest import Run
-from tests.unit.plugins.worlds import LabWorld, World
+from tests.unit.plugins.world import World
 
 WANTED: dict[str, Any] = {"name": "nodes", "instance_ids": ["b", "a"], "description": "Nodes"}
 RULE = "ANY {instance.id = 'a', instance.id = 'b'}"
@@ -167,10 +167,10 @@ def test_a_name_that_differs_by_case_alone_is_refused(world: World, run: Run, ch
     )
 
 
-def test_whoever_may_not_make_a_group_is_told_what_to_ask_for(lab_world: LabWorld, run: Run) -> None:
-    lab_world.lab.fault(effect="status", status=404, method="POST", path="/dynamicGroups")
+def test_whoever_may_not_make_a_group_is_told_what_to_ask_for(world: World, run: Run) -> None:
+    world.lab.fault(effect="status", status=404, method="POST", path="/dynamicGroups")
 
-    answer = run(main, lab_world.connect, **WANTED)
+    answer = run(main, world.connect, **WANTED)
 
     assert "DYNAMIC_GROUP_CREATE" in answer["msg"]
     assert f"set 'nodes' to this, and run again: description: Nodes; matching rule: {RULE}" in answer["msg"]

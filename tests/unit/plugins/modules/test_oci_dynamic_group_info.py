@@ -8,7 +8,7 @@ from ansible_collections.cloudvip.ha.plugins.modules import oci_dynamic_group, o
 
 from lab.cloud.names import DEFAULT_DOMAIN, FURTHER_DOMAIN
 from tests.unit.plugins.modules.conftest import Run
-from tests.unit.plugins.worlds import World
+from tests.unit.plugins.world import World
 
 
 @pytest.mark.parametrize("domain", [DEFAULT_DOMAIN, FURTHER_DOMAIN])

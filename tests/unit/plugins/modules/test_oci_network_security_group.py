@@ -16,7 +16,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINE
 
 from lab.cloud.names import COMPARTMENT_ID
 from tests.unit.plugins.modules.conftest import Run
-from tests.unit.plugins.worlds import World
+from tests.unit.plugins.world import World
 
 GROUPS, VNICS = "networkSecurityGroups", "vnics"
 FOR_ALL = {"direction": "ingress", "protocol": "tcp", "peer": "0.0.0.0/0", "ports": "443"}

@@ -11,7 +11,7 @@ from ansible_collections.cloudvip.ha.plugins.modules.oci_policy import main
 
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from tests.unit.plugins.modules.conftest import Run
-from tests.unit.plugins.worlds import LabWorld, World
+from tests.unit.plugins.world import World
 
 GONE = {"name": "move", "compartment_id": COMPARTMENT_ID, "state": "absent"}
 
@@ -109,7 +109,7 @@ def test_a_policy_needs_statements(world: World, run: Run) -> None:
     assert "all of the following are missing: statements" in answer["msg"]
 
 
-def test_a_refusal_is_reported_in_the_words_of_the_service(lab_world: LabWorld, run: Run) -> None:
-    answer = run(main, lab_world.connect, name="move", compartment_id=COMPARTMENT_ID, statements=["please"])
+def test_a_refusal_is_reported_in_the_words_of_the_service(world: World, run: Run) -> None:
+    answer = run(main, world.connect, name="move", compartment_id=COMPARTMENT_ID, statements=["please"])
 
     assert answer["msg"].startswith("CreatePolicy failed: 400 InvalidParameter: Invalid policy statement 'please'")

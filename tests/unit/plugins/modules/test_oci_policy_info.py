@@ -10,7 +10,7 @@ from ansible_collections.cloudvip.ha.plugins.modules.oci_policy_info import main
 
 from lab.cloud.names import COMPARTMENT_ID, FURTHER_DOMAIN, TENANCY_ID
 from tests.unit.plugins.modules.conftest import Run
-from tests.unit.plugins.worlds import World
+from tests.unit.plugins.world import World
 
 NEEDED = ["PRIVATE_IP_READ", "VNIC_ASSIGN", "VNIC_UNASSIGN"]
 

@@ -16,7 +16,7 @@ from ansible_collections.cloudvip.ha.plugins.modules import (
 
 from lab.cloud.names import COMPARTMENT_ID
 from tests.unit.plugins.modules.conftest import Run
-from tests.unit.plugins.worlds import World
+from tests.unit.plugins.world import World
 
 MODULES = {
     "oci_dynamic_group": oci_dynamic_group,

@@ -13,7 +13,7 @@ from ansible_collections.cloudvip.ha.plugins.modules.oci_private_ip import main
 
 from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID
 from tests.unit.plugins.modules.conftest import Run
-from tests.unit.plugins.worlds import LabWorld, World
+from tests.unit.plugins.world import World
 
 # No route of the topology leads to these.
 POD1, POD2 = "10.0.0.8", "10.0.0.40"
@@ -350,34 +350,34 @@ def test_references_are_looked_up_once_and_for_deletions_only(
     assert sorted(second) == ["ipv6", "ipv6", *["privateIps"] * 4, "vnics", "vnics"]
 
 
-def test_a_missing_permission_is_named(lab_world: LabWorld, run: Run) -> None:
-    lab_world.lab.fault(effect="status", status=404, method="GET", path="/routeTables$")
-    made = lab_world.add(POD1, lab_world.vnic("vr1", "ens5"))
+def test_a_missing_permission_is_named(world: World, run: Run) -> None:
+    world.lab.fault(effect="status", status=404, method="GET", path="/routeTables$")
+    made = world.add(POD1, world.vnic("vr1", "ens5"))
 
-    answer = run(main, lab_world.connect, private_ips=[entry(lab_world, POD1, "ens5", state="absent")])
+    answer = run(main, world.connect, private_ips=[entry(world, POD1, "ens5", state="absent")])
 
     assert answer["msg"].startswith("ListRouteTables failed: 404")
     assert "ROUTE_TABLE_READ" in answer["msg"]
-    assert [p.id for p in in_cloud(lab_world, "ens5", POD1)] == [made]
+    assert [p.id for p in in_cloud(world, "ens5", POD1)] == [made]
 
 
-def test_a_run_that_breaks_off_is_finished_by_the_next(lab_world: LabWorld, run: Run) -> None:
-    private_ips = [entry(lab_world, POD1, "ens5"), entry(lab_world, POD2, "ens6")]
-    subnet_id = lab_world.topology.subnet("pod2").id
-    lab_world.lab.fault(effect="status", status=400, method="POST", path="/privateIps$", count=1)
+def test_a_run_that_breaks_off_is_finished_by_the_next(world: World, run: Run) -> None:
+    private_ips = [entry(world, POD1, "ens5"), entry(world, POD2, "ens6")]
+    subnet_id = world.topology.subnet("pod2").id
+    world.lab.fault(effect="status", status=400, method="POST", path="/privateIps$", count=1)
 
-    broken = run(main, lab_world.connect, private_ips=private_ips)
-    answer = run(main, lab_world.connect, private_ips=private_ips)
+    broken = run(main, world.connect, private_ips=private_ips)
+    answer = run(main, world.connect, private_ips=private_ips)
 
     assert broken["msg"].startswith(f"{POD1}: CreatePrivateIp failed: 400")
     assert answer["changed"] is True
-    assert [p.address for p in lab_world.cloud.network.private_ips(subnet_id)].count(POD2) == 1
+    assert [p.address for p in world.cloud.network.private_ips(subnet_id)].count(POD2) == 1
 
 
-def test_options_lead_to_the_cloud(lab_world: LabWorld, run: Run) -> None:
-    options = {k: v for k, v in lab_world.params.items() if v is not None}
+def test_options_lead_to_the_cloud(world: World, run: Run) -> None:
+    options = {k: v for k, v in world.params.items() if v is not None}
 
-    answer = run(main, **options, private_ips=[entry(lab_world, POD1, "ens5")])
+    answer = run(main, **options, private_ips=[entry(world, POD1, "ens5")])
 
     assert answer["private_ips"][POD1]["id"].startswith("ocid1.privateip.")
 
@@ -405,10 +405,10 @@ def test_what_cannot_be_reserved_needs_a_vnic(world: World, run: Run) -> None:
 
 
 def test_an_address_that_a_listing_lacks_is_not_made_again(
-    lab_world: LabWorld, run: Run, monkeypatch: pytest.MonkeyPatch
+    world: World, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    wanted = entry(lab_world, POD1, "ens5")
-    made = run(main, lab_world.connect, private_ips=[wanted])
+    wanted = entry(world, POD1, "ens5")
+    made = run(main, world.connect, private_ips=[wanted])
     listed = oci.core.VirtualNetworkClient.list_private_ips
 
     def incomplete(client: Any, **where: str) -> Any:
@@ -419,6 +419,6 @@ def test_an_address_that_a_listing_lacks_is_not_made_again(
 
     monkeypatch.setattr(oci.core.VirtualNetworkClient, "list_private_ips", incomplete)
 
-    again = run(main, lab_world.connect, private_ips=[wanted])
+    again = run(main, world.connect, private_ips=[wanted])
 
     assert (again["changed"], again["private_ips"]) == (False, made["private_ips"])

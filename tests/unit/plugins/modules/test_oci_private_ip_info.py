@@ -11,7 +11,7 @@ from ansible_collections.cloudvip.ha.plugins.modules.oci_private_ip_info import 
 
 from lab.topology import ocid
 from tests.unit.plugins.modules.conftest import Run
-from tests.unit.plugins.worlds import World
+from tests.unit.plugins.world import World
 
 VIP, VIP6 = "10.0.0.8", "2001:db8:0:a02::8"
 

@@ -6,14 +6,12 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.public_ip import PublicIp
 from ansible_collections.cloudvip.ha.plugins.modules import oci_public_ip_info
 from ansible_collections.cloudvip.ha.plugins.modules.oci_public_ip import main
 
 from lab.cloud.names import COMPARTMENT_ID
-from lab.topology import Topology
 from tests.unit.plugins.modules.conftest import Run
-from tests.unit.plugins.worlds import FakeWorld, LabWorld, World
+from tests.unit.plugins.world import World
 
 
 @pytest.fixture
@@ -124,16 +122,13 @@ def test_one_that_is_assigned_elsewhere_is_left_there(world: World, run: Run, vi
     assert [p.private_ip_id for p in world.cloud.network.public_ips(COMPARTMENT_ID)] == [other]
 
 
-def test_an_ephemeral_public_ip_is_in_the_way(run: Run, topology: Topology) -> None:
-    world = FakeWorld(topology)
-    vip = world.add("10.0.0.8", world.vnic("vr1", "ens5"))
-    public_ips = world.fake.network.publics
-    public_ips["pip"] = PublicIp("pip", "203.0.113.7", vip, "EPHEMERAL", "ASSIGNED", "front")
+def test_an_ephemeral_public_ip_is_in_the_way(world: World, run: Run, vip: str) -> None:
+    key = world.publish("front", vip, "EPHEMERAL")
 
     answer = run(main, world.connect, **options(web(vip)))
 
     assert "expected a private IP without an ephemeral public IP" in answer["msg"]
-    assert set(public_ips) == {"pip"}
+    assert set(world.lab.cloud.public_ips) == {key}
 
 
 @pytest.mark.parametrize("check", [True, False])
@@ -210,14 +205,14 @@ def test_both_modules_show_the_same(world: World, run: Run, vip: str, other: str
     assert one["public_ips"] == [made]
 
 
-def test_a_run_that_breaks_off_is_finished_by_the_next(lab_world: LabWorld, run: Run) -> None:
-    vips = [lab_world.add(a, lab_world.vnic("vr1", "ens5"), "RESERVED") for a in ("10.0.0.8", "10.0.0.9")]
+def test_a_run_that_breaks_off_is_finished_by_the_next(world: World, run: Run) -> None:
+    vips = [world.add(a, world.vnic("vr1", "ens5"), "RESERVED") for a in ("10.0.0.8", "10.0.0.9")]
     wanted = options(web(vips[0]), {"display_name": "db", "private_ip_id": vips[1]})
-    lab_world.lab.fault(effect="status", status=404, method="PUT", path="/publicIps/", count=1)
-    key = lab_world.publish("web")
+    world.lab.fault(effect="status", status=404, method="PUT", path="/publicIps/", count=1)
+    key = world.publish("web")
 
-    broken = run(main, lab_world.connect, **wanted)
-    answer = run(main, lab_world.connect, **wanted)
+    broken = run(main, world.connect, **wanted)
+    answer = run(main, world.connect, **wanted)
 
     assert broken["msg"].startswith("web: UpdatePublicIp failed: 404")
     assert "PUBLIC_IP_ASSIGN_PRIVATE_IP" in broken["msg"]

@@ -15,7 +15,7 @@ from ansible_collections.cloudvip.ha.plugins.modules.oci_route_rule_info import 
 
 from lab.topology import ocid
 from tests.unit.plugins.modules.conftest import Run
-from tests.unit.plugins.worlds import LabWorld, World
+from tests.unit.plugins.world import World
 
 TABLE = ocid("routetable", "transit")
 READ, WRITE = ("GET", "routeTables"), ("PUT", "routeTables")
@@ -166,16 +166,16 @@ def test_changes_by_others_are_kept_and_the_module_tries_again_for_a_while(
     assert {("192.0.2.0/24", other), ("192.0.6.0/24", other)} <= set(table(world, run))
 
 
-def test_a_change_whose_answer_is_lost_succeeds(lab_world: LabWorld, run: Run) -> None:
-    vip = target(lab_world, "10.0.0.9", "vr1")
-    lab_world.lab.fault(effect="apply_then_fail", method="PUT", count=1)
+def test_a_change_whose_answer_is_lost_succeeds(world: World, run: Run) -> None:
+    vip = target(world, "10.0.0.9", "vr1")
+    world.lab.fault(effect="apply_then_fail", method="PUT", count=1)
 
     answer = run(
-        main, lab_world.connect, route_table_id=TABLE, rules=[{"destination": "10.0.0.0/28", "private_ip_id": vip}]
+        main, world.connect, route_table_id=TABLE, rules=[{"destination": "10.0.0.0/28", "private_ip_id": vip}]
     )
 
     assert answer["changed"] is True
-    assert table(lab_world, run) == [("10.0.0.0/28", vip)]
+    assert table(world, run) == [("10.0.0.0/28", vip)]
 
 
 def test_a_target_that_does_not_forward_is_refused(world: World, run: Run) -> None:

@@ -7,7 +7,7 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.modules.oci_vnic import main
 
 from tests.unit.plugins.modules.conftest import Run
-from tests.unit.plugins.worlds import World
+from tests.unit.plugins.world import World
 
 
 @pytest.fixture

@@ -11,7 +11,7 @@ from ansible_collections.cloudvip.ha.plugins.modules.oci_vnic_attachment_info im
 
 from lab.cloud.names import COMPARTMENT_ID
 from tests.unit.plugins.modules.conftest import Run
-from tests.unit.plugins.worlds import LabWorld, World
+from tests.unit.plugins.world import World
 
 LIST, ATTACH, DETACH = ("GET", "vnicAttachments"), ("POST", "vnicAttachments"), ("DELETE", "vnicAttachments")
 SUBNET, VNIC, ADDRESSES = ("GET", "subnets"), ("GET", "vnics"), ("GET", "privateIps")
@@ -188,30 +188,30 @@ def test_an_unknown_subnet_is_reported_with_the_permission_that_may_be_missing(w
     assert ATTACH not in world.calls()
 
 
-def test_an_attachment_whose_answer_is_lost_makes_one_vnic(lab_world: LabWorld, run: Run) -> None:
-    lab_world.lab.fault(effect="apply_then_fail", method="POST", path="/vnicAttachments$", count=1)
+def test_an_attachment_whose_answer_is_lost_makes_one_vnic(world: World, run: Run) -> None:
+    world.lab.fault(effect="apply_then_fail", method="POST", path="/vnicAttachments$", count=1)
 
-    run(main, lab_world.connect, compartment_id=COMPARTMENT_ID, attachments=[entry(lab_world, "vr1")])
+    run(main, world.connect, compartment_id=COMPARTMENT_ID, attachments=[entry(world, "vr1")])
 
-    assert len(vnics_of(lab_world, run, "vr1")) == 4
+    assert len(vnics_of(world, run, "vr1")) == 4
 
 
-def test_a_detachment_whose_answer_is_lost_succeeds(lab_world: LabWorld, run: Run) -> None:
-    wanted = entry(lab_world, "vr1")
-    run(main, lab_world.connect, compartment_id=COMPARTMENT_ID, attachments=[wanted])
-    lab_world.lab.fault(effect="apply_then_fail", method="DELETE", count=1)
+def test_a_detachment_whose_answer_is_lost_succeeds(world: World, run: Run) -> None:
+    wanted = entry(world, "vr1")
+    run(main, world.connect, compartment_id=COMPARTMENT_ID, attachments=[wanted])
+    world.lab.fault(effect="apply_then_fail", method="DELETE", count=1)
 
-    answer = run(main, lab_world.connect, compartment_id=COMPARTMENT_ID, attachments=[{**wanted, "state": "absent"}])
+    answer = run(main, world.connect, compartment_id=COMPARTMENT_ID, attachments=[{**wanted, "state": "absent"}])
 
     assert answer["changed"] is True
-    assert len(vnics_of(lab_world, run, "vr1")) == 3
+    assert len(vnics_of(world, run, "vr1")) == 3
 
 
-def test_a_vnic_that_someone_else_is_attaching_is_waited_for(lab_world: LabWorld, run: Run) -> None:
-    wanted = entry(lab_world, "vr1", label="isv")
-    begun = lab_world.lab.do(lab_world.lab.cloud.attach_vnic(wanted["instance_id"], wanted["subnet_id"]))
+def test_a_vnic_that_someone_else_is_attaching_is_waited_for(world: World, run: Run) -> None:
+    wanted = entry(world, "vr1", label="isv")
+    begun = world.lab.do(world.lab.cloud.attach_vnic(wanted["instance_id"], wanted["subnet_id"]))
 
-    answer = run(main, lab_world.connect, compartment_id=COMPARTMENT_ID, attachments=[wanted])
+    answer = run(main, world.connect, compartment_id=COMPARTMENT_ID, attachments=[wanted])
 
     assert answer["changed"] is False
     assert answer["vnics"]["isv"]["vnic_id"] == begun.vnic_id

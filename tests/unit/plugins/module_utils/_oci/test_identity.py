@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One contract for the client: kept by the fake in memory, and by the real SDK against the lab's server."""
+"""The client, with the real SDK against the lab's server."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from lab.cloud.names import (
 )
 from lab.cloud.testing import running
 from lab.topology import REALM_DOMAIN, REGION, Topology
-from tests.unit.plugins.worlds import LabWorld, World
+from tests.unit.plugins.world import World
 
 RULE = instances_rule(["ocid1.instance.a"])
 GROUP: dict[str, Any] = {"description": "Nodes", "matching_rule": RULE}
@@ -155,59 +155,59 @@ def test_the_compartments_above_are_known(world: World) -> None:
 # What only a service can do: learn late, be elsewhere.
 
 
-def test_a_group_that_iam_does_not_find_yet_is_waited_for(lab_world: LabWorld) -> None:
-    groups = lab_world.cloud.identity.dynamic_groups(TENANCY_ID, None)
-    lab_world.lab.fault(effect="status", status=404, path="/dynamicGroups/", method="GET", count=2)
+def test_a_group_that_iam_does_not_find_yet_is_waited_for(world: World) -> None:
+    groups = world.cloud.identity.dynamic_groups(TENANCY_ID, None)
+    world.lab.fault(effect="status", status=404, path="/dynamicGroups/", method="GET", count=2)
 
     assert groups.create("nodes", GROUP).name == "nodes"
 
 
-def test_a_policy_waits_until_iam_knows_the_group(lab_world: LabWorld) -> None:
-    fields = {"description": "Move", "statements": move(lab_world)}
+def test_a_policy_waits_until_iam_knows_the_group(world: World) -> None:
+    fields = {"description": "Move", "statements": move(world)}
     message = "The dynamic group specified in the policy statement does not exist under current compartment hierarchy."
-    lab_world.lab.fault(effect="status", status=400, path="/policies$", method="POST", message=message, count=3)
-    lab_world.calls()
+    world.lab.fault(effect="status", status=400, path="/policies$", method="POST", message=message, count=3)
+    world.calls()
 
-    lab_world.cloud.identity.policies(COMPARTMENT_ID).create("move", fields)
+    world.cloud.identity.policies(COMPARTMENT_ID).create("move", fields)
 
-    assert lab_world.calls() == [("POST", "policies")] * 4 + [("GET", "policies")]
+    assert world.calls() == [("POST", "policies")] * 4 + [("GET", "policies")]
 
 
-def test_a_group_that_iam_does_not_come_to_know_is_named(lab_world: LabWorld) -> None:
-    lab_world.lab.fault(effect="iam_lag", lag_s=3600)
-    fields = {"description": "Move", "statements": move(lab_world)}
+def test_a_group_that_iam_does_not_come_to_know_is_named(world: World) -> None:
+    world.lab.fault(effect="iam_lag", lag_s=3600)
+    fields = {"description": "Move", "statements": move(world)}
 
     with pytest.raises(CloudError, match=r"CreatePolicy failed: 400 InvalidParameter: The dynamic group .* not exist"):
-        lab_world.cloud.identity.policies(COMPARTMENT_ID).create("move", fields)
+        world.cloud.identity.policies(COMPARTMENT_ID).create("move", fields)
 
 
-def test_a_policy_that_iam_cannot_parse_is_refused_at_once(lab_world: LabWorld) -> None:
-    policies = lab_world.cloud.identity.policies(COMPARTMENT_ID)
+def test_a_policy_that_iam_cannot_parse_is_refused_at_once(world: World) -> None:
+    policies = world.cloud.identity.policies(COMPARTMENT_ID)
 
     with pytest.raises(CloudError, match="CreatePolicy failed: 400 InvalidParameter"):
         policies.create("move", {"description": "x", "statements": ["please"]})
 
-    assert lab_world.calls() == [("POST", "policies")]
+    assert world.calls() == [("POST", "policies")]
 
 
-def test_an_identity_domain_is_quoted(lab_world: LabWorld) -> None:
-    groups = lab_world.cloud.identity.dynamic_groups(TENANCY_ID, FURTHER_DOMAIN)
+def test_an_identity_domain_is_quoted(world: World) -> None:
+    groups = world.cloud.identity.dynamic_groups(TENANCY_ID, FURTHER_DOMAIN)
 
     with pytest.raises(CloudError, match=r"failed: 400: Invalid matching rule '\?': .*"):
         groups.create("nodes", {**GROUP, "matching_rule": "?"})
 
 
-def test_all_pages_of_a_domain_are_read(lab_world: LabWorld) -> None:
-    groups = lab_world.cloud.identity.dynamic_groups(TENANCY_ID, FURTHER_DOMAIN)
+def test_all_pages_of_a_domain_are_read(world: World) -> None:
+    groups = world.cloud.identity.dynamic_groups(TENANCY_ID, FURTHER_DOMAIN)
     names = [f"g{n:03}" for n in range(101)]
     for name in names:
-        lab_world.lab.call(lab_world.lab.cloud.iam.create_dynamic_group, name, RULE, "d", None, None, FURTHER_DOMAIN)
+        world.lab.call(world.lab.cloud.iam.create_dynamic_group, name, RULE, "d", None, None, FURTHER_DOMAIN)
 
     assert [g.name for g in groups.all()] == names
 
 
 @pytest.fixture
-def abroad(topology: Topology, keys: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[LabWorld]:
+def abroad(topology: Topology, keys: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
     """A world whose home region is another one, with names for both regions as the DNS has them."""
     connect = urllib3.util.connection.create_connection
     with running(topology, keys, tls=True) as lab:
@@ -220,21 +220,21 @@ def abroad(topology: Topology, keys: Path, monkeypatch: pytest.MonkeyPatch) -> I
         monkeypatch.setenv("OCI_DEFAULT_REALM", REALM_DOMAIN)
         monkeypatch.setenv("REQUESTS_CA_BUNDLE", "")
         lab.cloud.iam.home_region = FURTHER_REGION
-        yield LabWorld(lab, topology)
+        yield World(lab, topology)
 
 
-def local(world: LabWorld, **params: Any) -> Identity:
+def local(world: World, **params: Any) -> Identity:
     return world.session(endpoint=None, region=REGION, ca_bundle=str(world.lab.pki.ca_file), **params).identity
 
 
-def asked(world: LabWorld, act: Callable[[], Any]) -> list[tuple[str, str]]:
+def asked(world: World, act: Callable[[], Any]) -> list[tuple[str, str]]:
     """What `act` asked."""
     world.calls()
     act()
     return world.calls()
 
 
-def test_changes_go_to_the_home_region_and_reads_do_not(abroad: LabWorld) -> None:
+def test_changes_go_to_the_home_region_and_reads_do_not(abroad: World) -> None:
     groups = local(abroad).dynamic_groups(TENANCY_ID, None)
 
     assert asked(abroad, lambda: groups.find("nodes")) == [("GET", "dynamicGroups")]
@@ -250,7 +250,7 @@ def test_changes_go_to_the_home_region_and_reads_do_not(abroad: LabWorld) -> Non
     assert asked(abroad, lambda: groups.update(latest, {"description": "Theirs"})) == [("PUT", "dynamicGroups")]
 
 
-def test_the_home_region_is_not_looked_up_at_home(abroad: LabWorld) -> None:
+def test_the_home_region_is_not_looked_up_at_home(abroad: World) -> None:
     abroad.lab.cloud.iam.home_region = REGION
 
     made = asked(abroad, lambda: local(abroad).dynamic_groups(TENANCY_ID, None).create("nodes", GROUP))
@@ -258,7 +258,7 @@ def test_the_home_region_is_not_looked_up_at_home(abroad: LabWorld) -> None:
     assert made == [("POST", "dynamicGroups"), ("GET", "dynamicGroups")]
 
 
-def test_an_endpoint_of_the_users_choice_is_kept(abroad: LabWorld) -> None:
+def test_an_endpoint_of_the_users_choice_is_kept(abroad: World) -> None:
     elsewhere = local(abroad, identity_endpoint=f"https://identity.{REGION}.oci.{REALM_DOMAIN}")
 
     with pytest.raises(CloudError, match=r"go to your home region LA2 .* set `identity_endpoint` to that region's"):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One contract for the client: kept by the fake in memory, and by the real SDK against the lab's server."""
+"""The client, with the real SDK against the lab's server."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import Clo
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.private_ip import Create, PrivateIp
 
 from lab.cloud.names import COMPARTMENT_ID
-from tests.unit.plugins.worlds import LabWorld, World
+from tests.unit.plugins.world import World
 
 POD1 = "10.0.0.4"
 POD1_V6 = "2001:db8:0:a02::4"
@@ -260,12 +260,12 @@ def test_a_public_ip_is_deleted_once(world: World, pod1: str) -> None:
     assert world.cloud.network.public_ip_of(private_ip.id) is None
 
 
-def test_an_ipv6_is_from_the_prefix_that_holds_it(lab_world: LabWorld, monkeypatch: pytest.MonkeyPatch) -> None:
-    subnets, subnet_id = lab_world.lab.cloud.subnets, lab_world.topology.subnet("pod1").id
+def test_an_ipv6_is_from_the_prefix_that_holds_it(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    subnets, subnet_id = world.lab.cloud.subnets, world.topology.subnet("pod1").id
     prefixes = (IPv6Network("fd00:1::/64"), *subnets[subnet_id].ipv6)
     monkeypatch.setitem(subnets, subnet_id, replace(subnets[subnet_id], ipv6=prefixes))
 
-    made = [lab_world.cloud.network.create_private_ip(wanted(subnet_id, a)) for a in (POD1_V6, "fd00:1::4")]
+    made = [world.cloud.network.create_private_ip(wanted(subnet_id, a)) for a in (POD1_V6, "fd00:1::4")]
 
     assert [p.address for p in made] == [POD1_V6, "fd00:1::4"]
 
@@ -282,90 +282,88 @@ def test_an_ipv6_is_from_the_prefix_that_holds_it(lab_world: LabWorld, monkeypat
         {"effect": "drop", "count": 2},
     ],
 )
-def test_a_call_is_repeated_until_the_service_answers(lab_world: LabWorld, fault: dict[str, Any]) -> None:
-    lab_world.lab.fault(**fault)
+def test_a_call_is_repeated_until_the_service_answers(world: World, fault: dict[str, Any]) -> None:
+    world.lab.fault(**fault)
 
-    assert lab_world.cloud.network.vnic(lab_world.vnic("vr1", "ens5")).id
-    assert lab_world.calls() == [("GET", "vnics")] * 3
+    assert world.cloud.network.vnic(world.vnic("vr1", "ens5")).id
+    assert world.calls() == [("GET", "vnics")] * 3
 
 
 @pytest.mark.parametrize("lost", [{}, {"status": 500}])
-def test_a_creation_whose_answer_is_lost_makes_one_object(lab_world: LabWorld, lost: dict[str, Any]) -> None:
-    lab_world.lab.fault(effect="apply_then_fail", method="POST", count=1, **lost)
-    subnet_id = lab_world.topology.subnet("pod1").id
+def test_a_creation_whose_answer_is_lost_makes_one_object(world: World, lost: dict[str, Any]) -> None:
+    world.lab.fault(effect="apply_then_fail", method="POST", count=1, **lost)
+    subnet_id = world.topology.subnet("pod1").id
 
-    made = lab_world.cloud.network.create_private_ip(wanted(subnet_id))
+    made = world.cloud.network.create_private_ip(wanted(subnet_id))
 
-    assert [p.id for p in lab_world.cloud.network.private_ips(subnet_id) if p.address == POD1] == [made.id]
-
-
-def test_a_deletion_whose_answer_is_lost_succeeds(lab_world: LabWorld) -> None:
-    subnet_id = lab_world.topology.subnet("pod1").id
-    made = lab_world.cloud.network.create_private_ip(wanted(subnet_id))
-    lab_world.lab.fault(effect="apply_then_fail", method="DELETE", count=1)
-
-    lab_world.cloud.network.delete_private_ip(made)
-
-    assert made not in lab_world.cloud.network.private_ips(subnet_id)
+    assert [p.id for p in world.cloud.network.private_ips(subnet_id) if p.address == POD1] == [made.id]
 
 
-def test_a_deletion_that_is_not_allowed_is_no_success(lab_world: LabWorld) -> None:
-    subnet_id = lab_world.topology.subnet("pod1").id
-    made = lab_world.cloud.network.create_private_ip(wanted(subnet_id))
-    lab_world.lab.fault(effect="status", status=404, method="DELETE")
+def test_a_deletion_whose_answer_is_lost_succeeds(world: World) -> None:
+    subnet_id = world.topology.subnet("pod1").id
+    made = world.cloud.network.create_private_ip(wanted(subnet_id))
+    world.lab.fault(effect="apply_then_fail", method="DELETE", count=1)
+
+    world.cloud.network.delete_private_ip(made)
+
+    assert made not in world.cloud.network.private_ips(subnet_id)
+
+
+def test_a_deletion_that_is_not_allowed_is_no_success(world: World) -> None:
+    subnet_id = world.topology.subnet("pod1").id
+    made = world.cloud.network.create_private_ip(wanted(subnet_id))
+    world.lab.fault(effect="status", status=404, method="DELETE")
 
     with pytest.raises(CloudError, match="PRIVATE_IP_DELETE"):
-        lab_world.cloud.network.delete_private_ip(made)
+        world.cloud.network.delete_private_ip(made)
 
 
-def assigned(world: LabWorld) -> PrivateIp:
+def assigned(world: World) -> PrivateIp:
     """A reserved private IP on a VNIC."""
     made = world.cloud.network.create_private_ip(wanted(world.topology.subnet("pod1").id))
     return world.cloud.network.update_private_ip(made, {"vnic_id": world.vnic("vr1", "ens5")})
 
 
-def test_a_detachment_that_has_happened_already_is_no_error(lab_world: LabWorld) -> None:
-    found = assigned(lab_world)
-    lab_world.lab.fault(effect="apply_then_fail", status=404, path="/detach", count=1)
+def test_a_detachment_that_has_happened_already_is_no_error(world: World) -> None:
+    found = assigned(world)
+    world.lab.fault(effect="apply_then_fail", status=404, path="/detach", count=1)
 
-    lab_world.cloud.network.delete_private_ip(found)
+    world.cloud.network.delete_private_ip(found)
 
-    assert POD1 not in {p.address for p in lab_world.cloud.network.private_ips(found.subnet_id)}
+    assert POD1 not in {p.address for p in world.cloud.network.private_ips(found.subnet_id)}
 
 
-def test_a_detachment_that_is_not_allowed_is_an_error(lab_world: LabWorld) -> None:
-    found = assigned(lab_world)
-    lab_world.lab.fault(effect="status", status=404, path="/detach")
+def test_a_detachment_that_is_not_allowed_is_an_error(world: World) -> None:
+    found = assigned(world)
+    world.lab.fault(effect="status", status=404, path="/detach")
 
     with pytest.raises(CloudError, match="PRIVATE_IP_UNASSIGN"):
-        lab_world.cloud.network.delete_private_ip(found)
+        world.cloud.network.delete_private_ip(found)
 
 
-def test_a_listing_of_several_pages_is_read_to_its_end(lab_world: LabWorld, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_listing_of_several_pages_is_read_to_its_end(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("lab.cloud.call.MAX_PAGE", 2)
-    subnet_id = lab_world.topology.subnet("pod1").id
+    subnet_id = world.topology.subnet("pod1").id
 
-    listed = lab_world.cloud.network.private_ips(subnet_id)
+    listed = world.cloud.network.private_ips(subnet_id)
 
     assert {p.address for p in listed} >= {"10.0.0.5", "10.0.0.6", "10.0.0.7"}
-    assert len(lab_world.calls()) == 2
+    assert len(world.calls()) == 2
 
 
-def test_an_assignment_that_the_service_gives_up_is_an_error(
-    lab_world: LabWorld, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    private_ip = lab_world.cloud.network.create_private_ip(wanted(lab_world.topology.subnet("pod1").id))
-    public_ip = lab_world.cloud.network.create_public_ip(COMPARTMENT_ID, None, "web", {})
+def test_an_assignment_that_the_service_gives_up_is_an_error(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    private_ip = world.cloud.network.create_private_ip(wanted(world.topology.subnet("pod1").id))
+    public_ip = world.cloud.network.create_public_ip(COMPARTMENT_ID, None, "web", {})
     read = oci.core.VirtualNetworkClient.get_public_ip
 
     def lost(client: Any, key: str) -> Any:
-        lab_world.lab.do(lab_world.lab.cloud.update_public_ip(key, {"private_ip_id": None}))
+        world.lab.do(world.lab.cloud.update_public_ip(key, {"private_ip_id": None}))
         return read(client, key)
 
     monkeypatch.setattr(oci.core.VirtualNetworkClient, "get_public_ip", lost)
 
     with pytest.raises(ModuleError) as caught:
-        lab_world.cloud.network.update_public_ip(public_ip, {"private_ip_id": private_ip.id})
+        world.cloud.network.update_public_ip(public_ip, {"private_ip_id": private_ip.id})
 
     assert str(caught.value).startswith(
         f"The public IP {public_ip.address} ({public_ip.id}) was not assigned to {private_ip.id}: it is AVAILABLE and "
@@ -374,9 +372,9 @@ def test_an_assignment_that_the_service_gives_up_is_an_error(
 
 
 def test_an_assignment_that_does_not_end_is_not_waited_for_forever(
-    lab_world: LabWorld, monkeypatch: pytest.MonkeyPatch
+    world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    private_ip = lab_world.cloud.network.create_private_ip(wanted(lab_world.topology.subnet("pod1").id))
+    private_ip = world.cloud.network.create_private_ip(wanted(world.topology.subnet("pod1").id))
     read = oci.core.VirtualNetworkClient.get_public_ip
 
     def assigning(client: Any, key: str) -> Any:
@@ -387,4 +385,4 @@ def test_an_assignment_that_does_not_end_is_not_waited_for_forever(
     monkeypatch.setattr(oci.core.VirtualNetworkClient, "get_public_ip", assigning)
 
     with pytest.raises(ModuleError, match=f"Waited 120 s for public IP .* to be assigned to {private_ip.id}, in vain"):
-        lab_world.cloud.network.create_public_ip(COMPARTMENT_ID, private_ip.id, "web", {})
+        world.cloud.network.create_public_ip(COMPARTMENT_ID, private_ip.id, "web", {})

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One contract for the client: kept by the fake in memory, and by the real SDK against the lab's server."""
+"""The client, with the real SDK against the lab's server."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import Clo
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.network_security_group import SecurityRule
 
 from lab.cloud.names import COMPARTMENT_ID
-from tests.unit.plugins.worlds import LabWorld, World
+from tests.unit.plugins.world import World
 
 PCSD = SecurityRule("INGRESS", "6", "self", (2224, 2224), "pcsd")
 COROSYNC = SecurityRule("EGRESS", "17", "self", (5405, 5412))
@@ -138,35 +138,35 @@ def test_a_group_with_a_vnic_is_not_deleted(world: World) -> None:
 
 
 @pytest.mark.parametrize("lost", [{}, {"status": 500}])
-def test_rules_are_added_once_though_the_answer_is_lost(lab_world: LabWorld, lost: dict[str, int]) -> None:
-    key = create(lab_world)
-    lab_world.lab.fault(effect="apply_then_fail", method="POST", count=1, **lost)
+def test_rules_are_added_once_though_the_answer_is_lost(world: World, lost: dict[str, int]) -> None:
+    key = create(world)
+    world.lab.fault(effect="apply_then_fail", method="POST", count=1, **lost)
 
-    lab_world.cloud.security.add_rules(key, [PCSD, COROSYNC])
+    world.cloud.security.add_rules(key, [PCSD, COROSYNC])
 
-    assert list(rules_of(lab_world, key).values()) == [PCSD, COROSYNC]
-
-
-def test_rules_are_removed_though_the_answer_is_lost(lab_world: LabWorld) -> None:
-    key = create(lab_world)
-    lab_world.cloud.security.add_rules(key, [PCSD, COROSYNC])
-    lab_world.lab.fault(effect="apply_then_fail", method="POST", count=1)
-
-    lab_world.cloud.security.remove_rules(key, list(rules_of(lab_world, key)))
-
-    assert rules_of(lab_world, key) == {}
+    assert list(rules_of(world, key).values()) == [PCSD, COROSYNC]
 
 
-def test_a_group_that_the_service_still_thinks_has_vnics_is_deleted_after_a_while(lab_world: LabWorld) -> None:
-    key = create(lab_world)
-    lab_world.lab.fault(effect="status", status=412, code="PreconditionFailed", method="DELETE", count=2)
+def test_rules_are_removed_though_the_answer_is_lost(world: World) -> None:
+    key = create(world)
+    world.cloud.security.add_rules(key, [PCSD, COROSYNC])
+    world.lab.fault(effect="apply_then_fail", method="POST", count=1)
 
-    lab_world.cloud.security.delete_group(key)
+    world.cloud.security.remove_rules(key, list(rules_of(world, key)))
 
-    assert lab_world.cloud.security.groups(COMPARTMENT_ID, vcn_id(lab_world)) == []
+    assert rules_of(world, key) == {}
 
 
-def test_what_the_modules_cannot_say_is_read_all_the_same(lab_world: LabWorld, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_group_that_the_service_still_thinks_has_vnics_is_deleted_after_a_while(world: World) -> None:
+    key = create(world)
+    world.lab.fault(effect="status", status=412, code="PreconditionFailed", method="DELETE", count=2)
+
+    world.cloud.security.delete_group(key)
+
+    assert world.cloud.security.groups(COMPARTMENT_ID, vcn_id(world)) == []
+
+
+def test_what_the_modules_cannot_say_is_read_all_the_same(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     models = oci.core.models
     ports = models.PortRange(min=1, max=1023)
     # The lab takes no such rules, so its answer is made up.
@@ -191,7 +191,7 @@ def test_what_the_modules_cannot_say_is_read_all_the_same(lab_world: LabWorld, m
     method = "list_network_security_group_security_rules"
     monkeypatch.setattr(oci.core.VirtualNetworkClient, method, lambda *_, **__: answer)
 
-    assert rules_of(lab_world, create(lab_world)) == {
+    assert rules_of(world, create(world)) == {
         "1": SecurityRule("INGRESS", "1", "0.0.0.0/0", is_stateless=True, icmp=(3, None)),
         "2": SecurityRule("EGRESS", "6", "oci-iad-objectstorage", source_ports=(1, 1023)),
     }

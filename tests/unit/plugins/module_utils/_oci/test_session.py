@@ -21,64 +21,64 @@ from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.testing import running
 from lab.topology import Topology
 from tests.unit.plugins.conftest import give
-from tests.unit.plugins.worlds import LabWorld
+from tests.unit.plugins.world import World
 
 PEM = (Encoding.PEM, PrivateFormat.TraditionalOpenSSL, NoEncryption())
 
 
-def reaches_the_cloud(cloud: session.Cloud, world: LabWorld) -> bool:
+def reaches_the_cloud(cloud: session.Cloud, world: World) -> bool:
     vnic_id = world.vnic("vr1", "ens5")
     return cloud.network.vnic(vnic_id).id == vnic_id
 
 
-def test_a_profile_authenticates_by_its_key(lab_world: LabWorld) -> None:
-    cloud = lab_world.session()
+def test_a_profile_authenticates_by_its_key(world: World) -> None:
+    cloud = world.session()
 
     assert cloud.tenancy_id == TENANCY_ID
-    assert reaches_the_cloud(cloud, lab_world)
+    assert reaches_the_cloud(cloud, world)
 
 
-def test_all_services_share_one_reading_of_the_key(lab_world: LabWorld, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_all_services_share_one_reading_of_the_key(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     """The SDK proves each key that it reads, which takes longer than a call."""
     load = Mock(wraps=oci.signer.load_private_key)
     monkeypatch.setattr(oci.signer, "load_private_key", load)
 
-    cloud = lab_world.session()
+    cloud = world.session()
 
     assert all([cloud.network, cloud.compute, cloud.routing, cloud.security, cloud.identity])
     assert load.call_count == 1
 
 
-def test_a_key_that_cannot_be_used_is_named(lab_world: LabWorld, tmp_path: Path) -> None:
+def test_a_key_that_cannot_be_used_is_named(world: World, tmp_path: Path) -> None:
     (tmp_path / "key.pem").write_text("no key")
-    config = re.sub("key_file *=.*", f"key_file={tmp_path}/key.pem", lab_world.lab.sdk_config_file.read_text())
+    config = re.sub("key_file *=.*", f"key_file={tmp_path}/key.pem", world.lab.sdk_config_file.read_text())
     (tmp_path / "config").write_text(config)
 
     with pytest.raises(ModuleError, match=r"Cannot authenticate .* not a private key"):
-        lab_world.session(config_file_location=str(tmp_path / "config"))
+        world.session(config_file_location=str(tmp_path / "config"))
 
 
 @pytest.fixture
-def on_vr1(lab_world: LabWorld, monkeypatch: pytest.MonkeyPatch) -> LabWorld:
+def on_vr1(world: World, monkeypatch: pytest.MonkeyPatch) -> World:
     """As if on the instance vr1, which may read VNICs."""
-    monkeypatch.setenv("OCI_METADATA_BASE_URL", lab_world.lab.metadata_url("vr1"))
-    monkeypatch.setattr("oci.regions.endpoint_for", lambda *_args, **_kwargs: lab_world.lab.url)
-    rule = instances_rule([lab_world.topology.instance("vr1").id])
-    identity = lab_world.cloud.identity
+    monkeypatch.setenv("OCI_METADATA_BASE_URL", world.lab.metadata_url("vr1"))
+    monkeypatch.setattr("oci.regions.endpoint_for", lambda *_args, **_kwargs: world.lab.url)
+    rule = instances_rule([world.topology.instance("vr1").id])
+    identity = world.cloud.identity
     group = identity.dynamic_groups(TENANCY_ID, None).create("nodes", {"description": "Nodes", "matching_rule": rule})
     texts = statements(group.id, COMPARTMENT_ID, {"move"})
     identity.policies(COMPARTMENT_ID).create("move", {"description": "Move", "statements": texts})
-    return lab_world
+    return world
 
 
-def test_an_instance_authenticates_by_its_certificate(on_vr1: LabWorld) -> None:
+def test_an_instance_authenticates_by_its_certificate(on_vr1: World) -> None:
     cloud = on_vr1.session(auth_type="instance_principal", config_file_location="/nonexistent")
 
     assert cloud.tenancy_id == TENANCY_ID
     assert reaches_the_cloud(cloud, on_vr1)
 
 
-def test_an_instance_is_told_which_permission_it_lacks(on_vr1: LabWorld) -> None:
+def test_an_instance_is_told_which_permission_it_lacks(on_vr1: World) -> None:
     cloud = on_vr1.session(auth_type="instance_principal")
 
     with pytest.raises(CloudError, match=r"UpdateVnic failed: 404 .* VNIC_UPDATE"):
@@ -87,7 +87,7 @@ def test_an_instance_is_told_which_permission_it_lacks(on_vr1: LabWorld) -> None
 
 # The profile has no user, as `oci session authenticate` writes it, so that it can be used without saying how.
 @pytest.mark.parametrize("auth_type", ["security_token", "api_key"])
-def test_a_token_authenticates_with_the_key_of_its_session(on_vr1: LabWorld, tmp_path: Path, auth_type: str) -> None:
+def test_a_token_authenticates_with_the_key_of_its_session(on_vr1: World, tmp_path: Path, auth_type: str) -> None:
     federated = oci.auth.signers.InstancePrincipalsSecurityTokenSigner().federation_client
     (tmp_path / "token").write_text(federated.get_security_token(), encoding="utf-8")
     (tmp_path / "key.pem").write_bytes(federated.session_key_supplier.get_key_pair()["private"].private_bytes(*PEM))
@@ -109,9 +109,9 @@ def test_a_token_authenticates_with_the_key_of_its_session(on_vr1: LabWorld, tmp
         ({"ca_bundle": "/nonexistent/ca.pem"}, "ca_bundle = '/nonexistent/ca.pem': expected a file"),
     ],
 )
-def test_an_unusable_configuration_is_named(lab_world: LabWorld, params: dict[str, Any], text: str) -> None:
+def test_an_unusable_configuration_is_named(world: World, params: dict[str, Any], text: str) -> None:
     with pytest.raises(ModuleError, match=text):
-        lab_world.session(**params)
+        world.session(**params)
 
 
 def test_a_private_authority_is_trusted_whatever_the_environment_says(
@@ -119,7 +119,7 @@ def test_a_private_authority_is_trusted_whatever_the_environment_says(
 ) -> None:
     monkeypatch.setenv("REQUESTS_CA_BUNDLE", "/nonexistent/ca.pem")
     with running(topology, keys, tls=True) as lab:
-        world = LabWorld(lab, topology)
+        world = World(lab, topology)
 
         assert reaches_the_cloud(world.session(ca_bundle=str(lab.pki.ca_file)), world)
 
@@ -130,7 +130,7 @@ def test_an_authority_that_is_not_trusted_is_named_at_once(
     for name in ("REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE"):
         monkeypatch.delenv(name, raising=False)
     with running(topology, keys, tls=True) as lab:
-        world = LabWorld(lab, topology)
+        world = World(lab, topology)
 
         with pytest.raises(CloudError, match="set `ca_bundle`") as caught:
             reaches_the_cloud(world.session(), world)
@@ -138,21 +138,21 @@ def test_an_authority_that_is_not_trusted_is_named_at_once(
     assert caught.value.kind == "refused"
 
 
-def test_identity_can_have_an_endpoint_of_its_own(lab_world: LabWorld) -> None:
-    cloud = lab_world.session(endpoint="http://127.0.0.1:9", identity_endpoint=lab_world.lab.url)
+def test_identity_can_have_an_endpoint_of_its_own(world: World) -> None:
+    cloud = world.session(endpoint="http://127.0.0.1:9", identity_endpoint=world.lab.url)
 
     assert cloud.identity.dynamic_groups(TENANCY_ID, None).find("nodes") is None
 
 
 def test_options_come_from_the_environment_when_they_are_not_given(
-    lab_world: LabWorld, monkeypatch: pytest.MonkeyPatch
+    world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setenv("OCI_CLI_CONFIG_FILE", str(lab_world.lab.sdk_config_file))
-    monkeypatch.setenv("OCI_CLI_ENDPOINT", lab_world.lab.url)
+    monkeypatch.setenv("OCI_CLI_CONFIG_FILE", str(world.lab.sdk_config_file))
+    monkeypatch.setenv("OCI_CLI_ENDPOINT", world.lab.url)
     give(monkeypatch, {})
     module = AnsibleModule(session.argument_spec())
 
-    assert reaches_the_cloud(session.connect(module), lab_world)
+    assert reaches_the_cloud(session.connect(module), world)
 
 
 def test_a_missing_sdk_is_named(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:

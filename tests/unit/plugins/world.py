@@ -1,0 +1,99 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The lab's Oracle Cloud, spoken to by the real SDK, with administrator rights and only the topology's VNICs."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from ipaddress import IPv4Network
+from typing import Any
+
+import oci
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.session import Cloud, Session
+from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
+
+from lab.cloud.state import RouteRule
+from lab.cloud.testing import Running
+from lab.topology import Topology, ocid
+
+
+class _Time:
+    """Passes only while someone sleeps, and then at once."""
+
+    def __init__(self) -> None:
+        self.now = 0.0
+
+    def clock(self) -> float:
+        return self.now
+
+    def sleep(self, seconds: float) -> None:
+        self.now += seconds
+
+
+def _patience() -> Patience:
+    time = _Time()
+    return Patience(120, time.clock, time.sleep)
+
+
+class World:
+    """A cloud under test, and what happens to it behind the client's back. Pauses take no time."""
+
+    def __init__(self, lab: Running, topology: Topology) -> None:
+        self.lab = lab
+        self.topology = topology
+        self.params: dict[str, Any] = {
+            "config_file_location": str(lab.sdk_config_file),
+            "config_profile_name": None,
+            "auth_type": "api_key",
+            "region": None,
+            "endpoint": lab.url,
+            "identity_endpoint": None,
+            "ca_bundle": None,
+        }
+        self.cloud: Cloud = self.session()
+
+    def session(self, **params: Any) -> Session:
+        """Another session with other options."""
+        return Session(oci, {**self.params, **params}, _patience())
+
+    def connect(self, _module: AnsibleModule) -> Cloud:
+        """What a module's main() may be given to reach the cloud."""
+        return self.cloud
+
+    def vnic(self, node: str, interface: str) -> str:
+        """The OCID of a VNIC."""
+        return next(v.id for v in self.topology.instance(node).vnics if v.interface == interface)
+
+    def add(self, address: str, vnic_id: str, lifetime: Any = "EPHEMERAL") -> str:
+        """Create a private IP as someone else would, and return its OCID."""
+        create = self.lab.cloud.create_ipv6 if ":" in address else self.lab.cloud.create_private_ip
+        return self.lab.do(create(vnic_id=vnic_id, address=address, lifetime=lifetime)).id
+
+    def move(self, private_ip_id: str, vnic_id: str) -> None:
+        """Move a private IP as the cluster would."""
+        update = self.lab.cloud.update_ipv6 if ".ipv6." in private_ip_id else self.lab.cloud.update_private_ip
+        self.lab.do(update(private_ip_id, {"vnic_id": vnic_id}))
+
+    def route(self, private_ip_id: str) -> None:
+        """Have the route table of the subnet `transit` lead 198.51.100.0/24 to a private IP."""
+        rule = RouteRule(IPv4Network("198.51.100.0/24"), private_ip_id)
+        self.lab.do(self.lab.cloud.update_route_table(ocid("routetable", "transit"), [rule]))
+
+    def publish(self, display_name: str, private_ip_id: str | None = None, lifetime: Any = "RESERVED") -> str:
+        """Create a public IP as someone else would, and return its OCID."""
+        return self.lab.do(self.lab.cloud.create_public_ip(private_ip_id, display_name, lifetime=lifetime)).id
+
+    def change_subnet(self, name: str, **changes: Any) -> None:
+        """Change what a subnet is like: fields of `Subnet`."""
+        subnets, key = self.lab.cloud.subnets, self.topology.subnet(name).id
+        subnets[key] = replace(subnets[key], **changes)
+
+    def reserve_nothing(self) -> None:
+        """From now on it is a region whose API does not know reserved private IPs."""
+        self.lab.cloud.reserved_private_ips = False
+
+    def calls(self) -> list[tuple[str, str]]:
+        """What the client asked since the last time: HTTP method and kind of object."""
+        events = self.lab.call(self.lab.events.copy)
+        self.lab.call(self.lab.events.clear)
+        return [(e["method"], e["path"].split("/")[2]) for e in events]
