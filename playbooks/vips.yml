@@ -103,9 +103,6 @@
     - name: Go on with whole clusters
       ansible.builtin.import_tasks: tasks/whole.yml
 
-    - name: Say which nodes this run has left out
-      ansible.builtin.import_tasks: tasks/left_out.yml
-
     - name: Give the verdict
       ansible.builtin.import_tasks: tasks/verdict.yml
       vars:

@@ -9,39 +9,46 @@ from typing import Any
 
 from ..plugin_utils._action import Action
 from ..plugin_utils._inventory.clusters import nodes_of
-from ..plugin_utils._reports.verdict import Cluster, judge, report
+from ..plugin_utils._reports.verdict import Cluster, judge, left_out, report
+from ..plugin_utils._rounds import pause, rounds
 
 # Seconds between two rounds.
-_PAUSE = 2
+_SHORTEST_PAUSE = 2
 
 
 class ActionModule(Action):
     """Judges the clusters of a play by the answers of their nodes."""
 
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
-        """Return the report, the failure of each node, and the nodes to ask again."""
-        strict, timeout = arguments["strict"], arguments["timeout"]
-        began = arguments["began"] or time.time()
-        waited = time.time() - began
-        verdicts = [judge(cluster) for cluster in self._clusters(arguments["hosts"], arguments["answers"])]
-        healing = [verdict for verdict in verdicts if verdict.may_heal(waited, timeout)]
-        if healing:
-            awaited = "; ".join(p.text for verdict in healing for p in verdict.problems)
+        """Return the report, the failure of each node, and the rounds that may follow."""
+        hosts, strict, timeout = arguments["hosts"], arguments["strict"], arguments["timeout"]
+        clusters = self._clusters(hosts, arguments["answers"])
+        reminders = [] if strict else left_out(clusters, arguments["expected"])
+        began = arguments["began"] or time.monotonic()
+        undecided: dict[str, Any] = {"began": began, "rounds": [], "report": [], "passed": [], "failures": {}}
+        if self.check_mode and not strict:
+            return {**undecided, "report": reminders, "passed": hosts}
+        waited = time.monotonic() - began
+        verdicts = [judge(cluster) for cluster in clusters]
+        if healing := [verdict for verdict in verdicts if verdict.may_heal(waited, timeout)]:
+            awaited = "; ".join(problem.text for verdict in healing for problem in verdict.problems)
             self._display.display(f"Waiting, {waited:.0f} of at most {timeout} s: {awaited[:300]}")
-            time.sleep(_PAUSE)
-        judged = {verdict.cluster.name for verdict in verdicts}
-        lost = [host for host in arguments["expected"] if host not in arguments["hosts"]]
-        names = dict.fromkeys(nodes_of(host, self.variables["hostvars"], self.variables["groups"])[0] for host in lost)
+            time.sleep(min(pause(waited, _SHORTEST_PAUSE), timeout - waited))
+            return {**undecided, "rounds": rounds(timeout, _SHORTEST_PAUSE)}
+        lost = [host for host in arguments["expected"] if host not in hosts]
+        names = dict.fromkeys(nodes_of(host, self.hostvars, self.variables["groups"])[0] for host in lost)
+        unfinished = [name for name in names if name not in {cluster.name for cluster in clusters}]
+        failures = {
+            node: "\n".join([*verdict.lines(), verdict.result])
+            for verdict in verdicts
+            if verdict.fails(strict)
+            for node in verdict.cluster.nodes
+        }
         return {
-            "began": began,
-            "again": [node for verdict in healing for node in verdict.cluster.nodes],
-            "report": report(verdicts, strict, [name for name in names if name not in judged]),
-            "failures": {
-                node: "\n".join([*verdict.lines(), verdict.result])
-                for verdict in verdicts
-                if verdict.fails(strict)
-                for node in verdict.cluster.nodes
-            },
+            **undecided,
+            "report": [*reminders, *report(verdicts, strict, unfinished)],
+            "passed": [host for host in hosts if host not in failures],
+            "failures": failures,
         }
 
     def _clusters(self, hosts: list[str], answers: str) -> list[Cluster]:
@@ -51,6 +58,6 @@ class ActionModule(Action):
             name, nodes = str(asked["cluster"]), list(asked["nodes"])
             absent = [node for node in nodes if node not in asked["present"]]
             cluster = clusters.setdefault(name, Cluster(name, nodes, absent))
-            if host in asked["present"]:
+            if asked["ask"]:
                 cluster.take(host, asked["answer"])
         return list(clusters.values())

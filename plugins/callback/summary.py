@@ -54,6 +54,7 @@ class CallbackModule(Default):
         # What the action cluster_changes has announced. It is true only once the run has succeeded.
         self._planned: list[str] = []
         self._waiting: Any = None
+        self._included: tuple[str, str] | None = None
         # An interrupted run never calls the method for its end.
         atexit.register(self._tell)
 
@@ -66,6 +67,13 @@ class CallbackModule(Default):
         if not self._failures:
             self._show_play()
             super().v2_playbook_on_no_hosts_matched()
+
+    def v2_playbook_on_include(self, included_file: Any) -> None:
+        """Name a file once if a loop includes it many times, as it does for the rounds of a wait."""
+        included = (_private(_private(included_file, "task"), "uuid"), _private(included_file, "filename"))
+        if included != self._included or self._display.verbosity:
+            super().v2_playbook_on_include(included_file)
+        self._included = included
 
     def _print_task_banner(self, task: Any) -> None:
         self._show_play()

@@ -1,4 +1,3 @@
-#!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The documentation of the action node_status."""
@@ -9,33 +8,40 @@ short_description: Ask a node for its status (internal)
 version_added: "0.2.0"
 author: The cloudvip authors
 description:
-  - Internal to the collection's playbooks; it may change in any release.
-  - Runs C(cloudvip status --json) for M(cloudvip.ha.verdict). A node that does not answer is a result, not a failure.
+  - Internal to the collection. It may change in any release.
+  - Runs C(cloudvip status --json). A node that does not answer is a result, not a failure.
   - Needs root.
 extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
+  ask:
+    description: Whether to connect to the node. If not, the answer is empty.
+    type: bool
+    default: true
+  wait:
+    description: For how many seconds to ask again while the node would not take over.
+    type: int
+    default: 0
+  quorum:
+    description: Whether to wait as well until the cluster would keep its quorum without one more node.
+    type: bool
+    default: false
   cluster:
-    description: The name of the node's cluster.
+    description: For M(cloudvip.ha.verdict), the name of the node's cluster.
     type: str
-    required: true
   nodes:
-    description: The nodes of that cluster.
+    description: For M(cloudvip.ha.verdict), the nodes of that cluster.
     type: list
     elements: str
-    required: true
   present:
-    description: Those that are not listed as absent. The others are not asked.
+    description: For M(cloudvip.ha.verdict), those that are not listed as absent.
     type: list
     elements: str
-    required: true
 """
 
 EXAMPLES = r"""
-- name: Ask the node
+- name: Wait until the node would take over
   cloudvip.ha.node_status:
-    cluster: web
-    nodes: [web1, web2]
-    present: [web1, web2]
+    wait: 60
   register: asked
 """
 
@@ -44,4 +50,8 @@ answer:
   description: The result of the command, or in C(msg) why it could not run. The options are returned beside it.
   returned: always
   type: dict
+obstacle:
+  description: Why the node would not take over. Empty if it would.
+  returned: if O(wait) is not 0
+  type: str
 """

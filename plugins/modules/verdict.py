@@ -11,6 +11,7 @@ author: The cloudvip authors
 description:
   - Internal to the collection's playbooks; it may change in any release.
   - Judges all clusters of a play by the results of M(cloudvip.ha.node_status). Run it once for the play.
+  - In check mode, it judges only with O(strict).
 extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
   hosts:
@@ -23,7 +24,9 @@ options:
     type: str
     required: true
   expected:
-    description: The nodes with which the run began. It has failed for a cluster of which none was asked.
+    description:
+      - The nodes with which the run began. It has failed for a cluster of which none was asked.
+      - Unless the verdict is strict, the report reminds of those that are listed as absent.
     type: list
     elements: str
     default: []
@@ -60,13 +63,18 @@ failures:
   description: For each node of a cluster for which the playbook has to fail, the reason.
   returned: always
   type: dict
-again:
-  description: The nodes to ask again. If there are any, the action has paused already.
+passed:
+  description: The other nodes. While the action waits, no node has passed or failed, and the report is empty.
   returned: always
   type: list
   elements: str
+rounds:
+  description: Enough rounds to reach O(timeout), if the nodes have to be asked again. The action has then paused.
+  returned: always
+  type: list
+  elements: int
 began:
-  description: When the first round began, in seconds since 1970.
+  description: When the first round began, by the controller's monotonic clock.
   returned: always
   type: float
 """

@@ -1,15 +1,20 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""A filter that shows where the VIPs are; its documentation stands beside this file."""
+"""Read what ``cloudvip status --json`` says on a node."""
 
 from __future__ import annotations
 
+import errno
+import json
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from .._inventory.clusters import nodes_of
+from .._engines import engine_of
+from .._inventory.clusters import nodes_of, why_silent
 from .verdict import ALL_IS_WELL, Cluster, judge, of_node, tables
+
+STATUS = ("/usr/sbin/cloudvip", "status", "--json")
 
 
 def cluster_status(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], answers: str) -> list[str]:
@@ -28,3 +33,26 @@ def problems_of(status: Mapping[str, Any]) -> list[str]:
     """What is not well on a node, in its own words."""
     quorum = [status["quorum_problem"]] if status.get("quorum_problem") else []
     return list(dict.fromkeys([*(problem.text for problem in of_node(status)), *quorum]))
+
+
+def obstacle(answer: Mapping[str, Any], needs_quorum: bool = False) -> str:
+    """Return why a node would not take over, from the result of the command. Empty if it would.
+
+    :param needs_quorum: whether it also counts that the cluster would lose its quorum with one more node
+    """
+    if answer.get("rc") != 0:
+        return why_silent(answer)
+    status = json.loads(answer["stdout"])
+    if not status.get("would_take_over", True):
+        return "; ".join(problems_of(status)) or "it would not take over"
+    return quorum_problem(status) if needs_quorum else ""
+
+
+def quorum_problem(status: Mapping[str, Any]) -> str:
+    """Return why the cluster of a node cannot spare a node. Empty if it can."""
+    return str(status.get("quorum_problem") or "") if engine_of(status).has_quorum else ""
+
+
+def may_change(answer: Mapping[str, Any]) -> bool:
+    """Tell whether it is worth asking a node again. It is not if the node is dead, or does not have the program."""
+    return answer.get("rc") not in (None, errno.ENOENT)

@@ -348,3 +348,19 @@ def report(verdicts: Sequence[Verdict], strict: bool, unfinished: Sequence[str] 
         lines.append(f"These clusters are well: {', '.join(well)}.")
     lines += [line for verdict in passed if verdict.problems for line in (*verdict.lines(), verdict.result)]
     return lines + [f"The run has failed for cluster '{name}'." for name in unfinished]
+
+
+def left_out(clusters: Sequence[Cluster], expected: Sequence[str]) -> list[str]:
+    """Return a reminder for each cluster that a run has changed without some of its nodes.
+
+    :param expected: the nodes with which the run began
+    """
+    lines = []
+    for cluster in clusters:
+        if nodes := [node for node in cluster.absent if node in expected]:
+            verb, pronoun = ("was", "it") if len(nodes) == 1 else ("were", "they")
+            lines.append(
+                f"{', '.join(nodes)} of cluster '{cluster.name}' {verb} left out. When up again, run site.yml without "
+                f"cloudvip_absent_nodes: until then, {pronoun} would serve the VIPs as they were before."
+            )
+    return lines

@@ -55,6 +55,27 @@ def test_the_exit_status_says_what_the_last_line_says(tmp_path: Path, is_served:
     assert played.output.splitlines()[-1].startswith(last), played.output
 
 
+@pytest.mark.parametrize(("silent_rounds", "code", "last"), [(1, 0, "All is well"), (9, 2, "Cluster 'web' cannot")])
+def test_a_run_waits_for_a_node_until_the_deadline(tmp_path: Path, silent_rounds: int, code: int, last: str) -> None:
+    for name, status in {"a": node(holds=True), "b": node()}.items():
+        result, asked = json.dumps({"rc": 0, "stdout": json.dumps(status)}), tmp_path / f"{name}.asked"
+        silence = f"echo >> {asked}; test $(wc -l < {asked}) -gt {silent_rounds} || exit 1" if name == "b" else ""
+        (tmp_path / name).write_text(f"#!/bin/sh\n{silence}\nprintf %s {shlex.quote(result)}\n")
+        (tmp_path / name).chmod(0o755)
+    plays = [
+        {"hosts": "all", "gather_facts": False, "tasks": [{"import_tasks": f"{ROOT}/playbooks/tasks/verdict.yml"}]}
+    ]
+    cluster = {"cloudvip_cluster": "web", "cloudvip_nodes": ["a", "b"], "cloudvip_present_nodes": ["a", "b"]}
+    local = {"ansible_become": False, "ansible_python_interpreter": f"{tmp_path}/{{{{ inventory_hostname }}}}"}
+
+    played = play(tmp_path, plays, "a,b", "--connection=local", verdict_timeout=3 if code else 120, **cluster, **local)
+
+    assert played.returncode == code, played.output
+    assert "Waiting, 0 of at most" in played.output
+    assert played.output.splitlines()[-1].startswith(last), played.output
+    assert code or (tmp_path / "b.asked").read_text() == "\n\n"
+
+
 @pytest.mark.parametrize("playbook", ["status", "history"])
 def test_check_mode_asks_the_nodes_too(tmp_path: Path, playbook: str) -> None:
     inventory = tmp_path / "hosts.yml"

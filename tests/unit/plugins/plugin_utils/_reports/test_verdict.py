@@ -6,7 +6,13 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict import ALL_IS_WELL, Cluster, judge, report
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict import (
+    ALL_IS_WELL,
+    Cluster,
+    judge,
+    left_out,
+    report,
+)
 
 
 def node(holds: bool = False, kind: str | None = None, temporary: bool = True, **values: Any) -> dict[str, Any]:
@@ -146,3 +152,9 @@ def test_services_and_agents_are_shown_where_they_run() -> None:
         "web      disk     n2    Started",
         ALL_IS_WELL,
     ]
+
+
+def test_a_run_reminds_of_the_nodes_that_it_has_left_out() -> None:
+    (line,) = left_out([WELL["a pair"], TOLERATED["absent"]], ["n1", "n2"])
+
+    assert line.startswith("n2 of cluster 'web' was left out. When up again, run site.yml")
