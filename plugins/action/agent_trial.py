@@ -49,7 +49,7 @@ class ActionModule(Action):
         return bool(planned["changed"]) and self.command(["test", "-e", trial.CONFIG_IN_FORCE])["rc"] == 0
 
     def _stage(self, arguments: dict[str, Any]) -> list[dict[str, Any]]:
-        sources = {file["path"]: file["content"] for file in file_tree(arguments["sources"], "cloudvip", False)}
+        sources = {file["path"]: file["content"] for file in file_tree(arguments["sources"], "cloudvip")}
         program = {"path": trial.ARCHIVE, "python": arguments["python"], "sources": sources}
         staged = self.module(
             "cloudvip.ha.files",

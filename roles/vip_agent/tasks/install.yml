@@ -1,7 +1,6 @@
 ---
 # The program is one file, which is replaced in one step: a monitor that starts meanwhile runs either the old version or the new
-# one. It contains bytecode, so that the first takeover of a standby need not compile it. The modules under `uncompiled` serve no
-# takeover, monitor or health check, and stay source.
+# one. It contains bytecode, so that the first takeover of a standby need not compile it.
 - name: Install | Write the program, its entry points and units
   cloudvip.ha.files:
     record: vip_agent
@@ -9,47 +8,8 @@
       - path: "{{ __vip_agent_archive }}"
         python: "{{ vip_agent_python }}"
         sources: >-
-          {{ (role_path ~ '/files/lib/cloudvip') | cloudvip.ha.file_tree('cloudvip', comments=false)
+          {{ (role_path ~ '/files/lib/cloudvip') | cloudvip.ha.file_tree('cloudvip')
              | items2dict(key_name='path', value_name='content') }}
-        uncompiled:
-          - cloudvip/adopting.py
-          - cloudvip/alerts.py
-          - cloudvip/audit.py
-          - cloudvip/check_subject.py
-          - cloudvip/check_trial.py
-          - cloudvip/clouds/oci/examine.py
-          - cloudvip/clouds/oci/fencing.py
-          - cloudvip/clouds/oci/lookup.py
-          - cloudvip/clouds/oci/metadata.py
-          - cloudvip/clouds/oci/permissions.py
-          - cloudvip/clouds/oci/topic.py
-          - cloudvip/clouds/oci/power.py
-          - cloudvip/clouds/oci/turn.py
-          - cloudvip/clouds/openstack/*.py
-          - cloudvip/commands.py
-          - cloudvip/doctor*.py
-          - cloudvip/elector.py
-          - cloudvip/engine.py
-          - cloudvip/fence.py
-          - cloudvip/fencing.py
-          - cloudvip/findings.py
-          - cloudvip/following.py
-          - cloudvip/forwarding.py
-          - cloudvip/hearing.py
-          - cloudvip/history.py
-          - cloudvip/interfaces.py
-          - cloudvip/keeping.py
-          - cloudvip/metadata.py
-          - cloudvip/metrics.py
-          - cloudvip/notify.py
-          - cloudvip/power.py
-          - cloudvip/proof.py
-          - cloudvip/quorum.py
-          - cloudvip/script_rights.py
-          - cloudvip/status.py
-          - cloudvip/trial.py
-          - cloudvip/verdict.py
-          - cloudvip/vrrp.py
     files: "{{ __vip_agent_files + __vip_agent_more_files }}"
     exact: [/usr/lib/cloudvip]
     absent: "{{ __vip_agent_unwanted_files }}"

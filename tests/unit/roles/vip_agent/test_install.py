@@ -6,11 +6,9 @@ from __future__ import annotations
 import shutil
 import subprocess
 import sys
-import zipfile
 from pathlib import Path
 
 import pytest
-import yaml
 from ansible_collections.cloudvip.ha.plugins.modules.files import Program, pack
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._files import file_tree
 from cloudvip import VERSION
@@ -28,12 +26,10 @@ ARCHIVE = "/usr/lib/cloudvip/cloudvip.zip"
 def node(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A directory with everything that the role's templates and its program become, all in one place."""
     directory = tmp_path_factory.mktemp("node")
-    sources = {f["path"]: f["content"] for f in file_tree(str(LIBRARY), "cloudvip", comments=False)}
+    sources = {f["path"]: f["content"] for f in file_tree(str(LIBRARY), "cloudvip")}
     archive = directory / "cloudvip.zip"
-    install = yaml.safe_load((ROOT / "roles/vip_agent/tasks/install.yml").read_text())
-    (program,) = install[0]["cloudvip.ha.files"]["programs"]
     # The place that it is made for is in each of its parts.
-    archive.write_bytes(pack(Path(ARCHIVE), Program(sources, sys.executable, program["uncompiled"])))
+    archive.write_bytes(pack(Path(ARCHIVE), Program(sources, sys.executable)))
     environment = Environment(loader=FileSystemLoader(TEMPLATES), undefined=StrictUndefined, keep_trailing_newline=True)
     environment.filters["comment"] = lambda text: f"# {text}"
     for template in TEMPLATES.glob("*.j2"):
@@ -64,46 +60,11 @@ def test_all_of_it_fits_into_the_budget(node: Path) -> None:
     assert sum(p.stat().st_size for p in files) <= BUDGET
 
 
-def loaded(node: Path, entry: str, *modules: str) -> dict[str, bool]:
-    """The program's modules in a process that has begun as that entry point, and whether each had been compiled."""
-    imports = (node / entry).read_text().rpartition("leave(")[0]
-    more = "".join(f"import cloudvip.{module}\n" for module in modules)
-    show = "for name in sorted(sys.modules):\n  if name.startswith('cloudvip'): print(name, sys.modules[name].__file__)"
-    lines = [line.split() for line in run(sys.executable, "-IS", "-c", imports + more + show).splitlines()]
-    return {name: f"/{sys.implementation.cache_tag}/cloudvip/" in file for name, file in lines}
-
-
-def test_what_a_takeover_a_monitor_and_a_check_load_is_compiled_and_nothing_else(node: Path) -> None:
-    needed: set[str] = set()
+def test_the_entry_points_run(node: Path) -> None:
     assert run(node / "cloudvip", "--version") == f"cloudvip {VERSION}\n"
     assert '<resource-agent name="vips"' in run(node / "vips", "meta-data")
-    # Beside what they load at once, what they may need later: Pacemaker's agent, and keepalived's check.
-    for entry, modules in (
-        ("vips", ("clouds.oci", "clouds.l2", "checks")),
-        ("unit", ()),
-        ("cloudvip", ("checks",)),
-    ):
-        found = loaded(node, entry, *modules)
-        assert {f"cloudvip.{module}" for module in modules} <= set(found)
-        assert [name for name, compiled in found.items() if not compiled] == []
-        needed |= set(found)
-    with zipfile.ZipFile(node / "cloudvip.zip") as archive:
-        paths = [Path(name).relative_to(sys.implementation.cache_tag) for name in archive.namelist() if ".pyc" in name]
-        compiled = {".".join(path.with_suffix("").parts).removesuffix(".__init__") for path in paths}
-    # Whatever else there is belongs into `uncompiled` of roles/vip_agent/tasks/install.yml.
-    assert compiled - needed == set()
-
-
-def test_what_is_not_compiled_runs_as_source(node: Path) -> None:
-    with zipfile.ZipFile(node / "cloudvip.zip") as archive:
-        sources = [Path(name).relative_to("src/cloudvip") for name in archive.namelist() if name.endswith(".py")]
-    modules = [".".join(path.with_suffix("").parts) for path in sources if path.name != "__init__.py"]
-
-    found = loaded(node, "cloudvip", *modules)
-
-    assert found["cloudvip.mover"]
-    assert not found["cloudvip.doctor"]
-    assert not found["cloudvip.clouds.oci.examine"]
+    assert '<resource-agent name="unit"' in run(node / "unit", "meta-data")
+    assert '<resource-agent name="fence_cloudvip"' in run(node / "fence_cloudvip", "-o", "metadata")
 
 
 def test_a_process_goes_on_with_its_own_version_when_the_program_is_replaced(node: Path, tmp_path: Path) -> None:

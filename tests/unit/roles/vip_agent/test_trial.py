@@ -80,7 +80,7 @@ def stage(directory, library):
     for file in _trial.candidate(files):
         text = file["content"].replace(_trial.DIRECTORY, str(directory))
         (directory / file["path"].rpartition("/")[2]).write_text(text)
-    sources = {file["path"]: file["content"] for file in file_tree(str(library), "cloudvip", comments=False)}
+    sources = {file["path"]: file["content"] for file in file_tree(str(library), "cloudvip")}
     archive = directory / "cloudvip.zip"
     archive.write_bytes(pack(archive, Program(sources, sys.executable)))
     argv = [sys.executable, "-IS", directory / "cloudvip", "trial", directory]

@@ -5,9 +5,4 @@ Runs on nodes with nothing but Python 3.6 or newer, `openssl` and iproute2. Ever
 operator's command) goes through cloudvip.mover.
 """
 
-import sys
-
 VERSION = "0.1.0"
-
-# The archive holds the bytecode of what a takeover waits for. Everything else is beside it, as source.
-__path__ += [directory + "/cloudvip" for directory in sys.path if directory.endswith("/src")]

@@ -4,7 +4,6 @@
 import abc
 from typing import TYPE_CHECKING, Any, Callable, Collection, Dict, Iterator, NamedTuple, Optional, Sequence
 
-import cloudvip
 from cloudvip.clock import Clock, Deadline
 from cloudvip.errors import CloudError
 from cloudvip.model import Truth, Vip
@@ -13,10 +12,6 @@ from cloudvip.state import State
 if TYPE_CHECKING:
     from cloudvip.config import Config
     from cloudvip.findings import Finding, Node
-
-
-# What no takeover waits for is not compiled, and stands beside the rest as in the program's own __init__.py.
-__path__ += [directory + "/clouds" for directory in cloudvip.__path__[1:]]
 
 
 class Assigned(NamedTuple):

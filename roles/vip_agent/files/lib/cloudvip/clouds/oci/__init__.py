@@ -25,7 +25,6 @@ from typing import (
     TypeVar,
 )
 
-import cloudvip
 from cloudvip.clock import Clock, Deadline
 from cloudvip.clouds import Assigned, Driver, Location
 from cloudvip.clouds.oci.signing import Request, signed_call
@@ -39,9 +38,6 @@ from cloudvip.transport import Endpoint, Response, check
 
 if TYPE_CHECKING:
     from cloudvip.findings import Finding, Node
-
-# What no takeover waits for is not compiled, and stands beside the rest as in the program's own __init__.py.
-__path__ += [directory + "/clouds/oci" for directory in cloudvip.__path__[1:]]
 
 _T = TypeVar("_T")
 
