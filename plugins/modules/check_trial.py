@@ -85,7 +85,7 @@ def main() -> None:
     with open(archive, "wb") as stream:
         stream.write(base64.b64decode(module.params["code"]))
     sys.path.insert(0, archive)
-    trial = importlib.import_module("cloudvip.check_trial")
+    trial = importlib.import_module("cloudvip_check_trial.trial")
     try:
         report = getattr(trial.Trial(request["user"], request["checks"], request["services"]), stage)()
     except trial.ERRORS as error:

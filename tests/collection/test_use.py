@@ -85,7 +85,7 @@ def test_the_modules_of_nodes_run_with_the_python_of_nodes(
     start = f"import sys; sys.path.insert(0, '{tmp_path}/cloudvip.zip/' + sys.implementation.cache_tag)"
     tasks = [
         {"cloudvip.ha.files": {"files": [], "programs": [program]}},
-        {"ansible.builtin.command": {"argv": [python, "-Ic", f"{start}; import cloudvip.cli, cloudvip.ocf"]}},
+        {"ansible.builtin.command": {"argv": [python, "-Ic", f"{start}; import cloudvip.cli.commands"]}},
         {"cloudvip.ha.keepalived_features": {"keywords": ["vrrp_down_timer_adverts"]}},
         {"cloudvip.ha.pacemaker_cib": {"properties": {"stonith-enabled": False}}, "check_mode": True},
         # There is no cloud here, which it is to say in its own words.

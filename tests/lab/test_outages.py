@@ -11,8 +11,8 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from cloudvip.clouds.oci import _TIMEOUT as CALL_SECONDS
-from cloudvip.retry import _LONGEST as BACKOFF_SECONDS
+from cloudvip.base.retry import _LONGEST as BACKOFF_SECONDS
+from cloudvip.clouds.oci.client import _TIMEOUT as CALL_SECONDS
 
 from tests.lab.conftest import Lab, wait_until
 from tests.lab.scene import AUDIT, RESOURCE, Scene

@@ -106,7 +106,7 @@ def test_a_wrong_input_does_no_harm(lab, engine, name, value, said, tmp_path):
 
     if name == "program":
         checkout = copy_of_checkout(tmp_path)
-        with (checkout / "roles/vip_agent/files/lib/cloudvip/netdev.py").open("a") as source:
+        with (checkout / "roles/vip_agent/files/lib/cloudvip/base/netdev.py").open("a") as source:
             source.write(value)
         play = change(lab, engine, checkout=checkout)
         with Scene(lab) as scene:

@@ -20,10 +20,11 @@ import pytest
 import typer
 import yaml
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import vip_problems
-from cloudvip import checks, history
 from cloudvip import cli as cloudvip
-from cloudvip.config import load
-from cloudvip.state import State
+from cloudvip.base.state import State
+from cloudvip.core import checks
+from cloudvip.core.config_file import load
+from cloudvip.report import history
 
 from lab import cli as lab
 from lab.cloud.testing import running
@@ -199,7 +200,7 @@ def test_the_files_of_a_released_node_are_understood(tmp_path: Path) -> None:
 
 def test_the_released_metrics_are_there():
     documented = (ROOT / "docs/monitoring.md").read_text(encoding="utf-8")
-    source = (ROOT / "roles/vip_agent/files/lib/cloudvip/metrics.py").read_text(encoding="utf-8")
+    source = (ROOT / "roles/vip_agent/files/lib/cloudvip/report/metrics.py").read_text(encoding="utf-8")
 
     assert [name for name in RELEASED["metrics"] if f'"{name}"' not in source or name not in documented] == []
 

@@ -3,7 +3,7 @@
 # This plugin util is PRIVATE to the collection.
 """Compare what health checks gave on the nodes of a cluster, and refuse those that would keep it from failing over.
 
-The reports come from `check_trial.py` of the nodes' program, by the node's name.
+The reports come from the package `cloudvip_check_trial` beside the nodes' program, by the node's name.
 """
 
 from __future__ import annotations
@@ -25,8 +25,9 @@ Reports = Mapping[str, Mapping[str, Any]]
 
 _LIBRARY = ROLES / "vip_agent" / "files" / "lib"
 _MODULES = (
-    *("__init__", "check_subject", "checks", "clock", "config", "model", "process", "script_rights"),
-    *("service_check", "state", "check_trial", "unit"),
+    *(f"cloudvip/base/{name}" for name in ("__init__", "clock", "config", "model", "process", "state", "systemd")),
+    *(f"cloudvip/{name}" for name in ("__init__", "core/__init__", "core/checks", "core/service_check")),
+    *(f"cloudvip_check_trial/{name}" for name in ("__init__", "script_rights", "subject", "trial")),
 )
 _FILE = "/etc/cloudvip/check-{}.service.json"
 _WAY = "Move it from cloudvip_checks to the service in cloudvip_services, where it counts only while the service runs"
@@ -54,7 +55,7 @@ def archive() -> bytes:
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w") as target:
         for name in _MODULES:
-            target.writestr(f"cloudvip/{name}.py", (_LIBRARY / "cloudvip" / f"{name}.py").read_bytes())
+            target.writestr(f"{name}.py", (_LIBRARY / f"{name}.py").read_bytes())
     return packed.getvalue()
 
 

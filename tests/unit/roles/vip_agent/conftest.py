@@ -11,12 +11,13 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from cloudvip.base.model import Outcome
+from cloudvip.base.netdev import Netdev
+from cloudvip.base.state import State
 from cloudvip.clouds.oci.signing import run_openssl
-from cloudvip.engine import Standing
-from cloudvip.model import Outcome
-from cloudvip.mover import Mover
-from cloudvip.netdev import Netdev
-from cloudvip.state import State
+from cloudvip.core.audit import audit
+from cloudvip.core.mover import Mover
+from cloudvip.engines.engine import Standing
 
 from lab.cloud.testing import Running, running
 from lab.topology import Topology
@@ -36,7 +37,7 @@ from tests.unit.roles.vip_agent.fakes import (
 @pytest.fixture(autouse=True)
 def engine(monkeypatch: pytest.MonkeyPatch) -> None:
     """An engine that would have the node take over, whatever runs on this machine."""
-    monkeypatch.setattr("cloudvip.doctor.standing", lambda *_: Standing("pacemaker"))
+    monkeypatch.setattr("cloudvip.report.doctor.standing", lambda *_: Standing("pacemaker"))
 
 
 class Bench:
@@ -72,7 +73,7 @@ class Bench:
         outcomes = []
         for _ in range(count):
             self.clock.sleep(57)
-            outcomes.append(self.mover.audit("main", 25, True).outcome)
+            outcomes.append(audit(self.mover, "main", 25, True).outcome)
         return outcomes
 
     def share(self) -> FakeDriver:

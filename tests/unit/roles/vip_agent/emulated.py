@@ -9,10 +9,10 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
+from cloudvip.base.netdev import Netdev
+from cloudvip.base.state import State
 from cloudvip.cli import main
-from cloudvip.mover import Mover
-from cloudvip.netdev import Netdev
-from cloudvip.state import State
+from cloudvip.core.mover import Mover
 
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.state import PrivateIp

@@ -21,12 +21,12 @@ from typing import Any, NamedTuple
 from urllib.parse import parse_qs, urlsplit
 
 import jwt
-from cloudvip.clock import Clock, Deadline
-from cloudvip.clouds import Assigned, Driver, Location
-from cloudvip.errors import CloudError, ErrorKind
-from cloudvip.log import Log
-from cloudvip.model import Truth, Vip
-from cloudvip.process import ProcessError
+from cloudvip.base.clock import Clock, Deadline
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.log import Log
+from cloudvip.base.model import Truth, Vip
+from cloudvip.base.process import ProcessError
+from cloudvip.clouds.driver import Assigned, Driver, Location
 from cryptography import x509
 from cryptography.hazmat.primitives.asymmetric.padding import PKCS1v15
 from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey, RSAPublicKey, generate_private_key

@@ -51,10 +51,11 @@ IN_VLAN = "10.0.3.50"
 # The command, or with `vips` the cluster's agent, with everything of one node in a directory.
 PROGRAM = """
 import os, sys
-from cloudvip import cli, ocf
-from cloudvip.log import Log
-from cloudvip.mover import Mover
-from cloudvip.state import State
+from cloudvip import cli
+from cloudvip.engines.pacemaker import ocf
+from cloudvip.base.log import Log
+from cloudvip.core.mover import Mover
+from cloudvip.base.state import State
 
 class File(Log):
     def __init__(self):

@@ -6,12 +6,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 import pytest
-from cloudvip.adopting import adopt
-from cloudvip.clock import Deadline
-from cloudvip.clouds import Location
-from cloudvip.errors import CloudError
-from cloudvip.model import Outcome, Vip
-from cloudvip.mover import Mover
+from cloudvip.base.clock import Deadline
+from cloudvip.base.errors import CloudError
+from cloudvip.base.model import Outcome, Vip
+from cloudvip.clouds.driver import Location
+from cloudvip.core.adopt import adopt
+from cloudvip.core.mover import Mover
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, VNICS, FakeDriver, Fault, vip

@@ -4,7 +4,8 @@
 from __future__ import annotations
 
 import pytest
-from cloudvip.model import Outcome
+from cloudvip.base.model import Outcome
+from cloudvip.core.audit import audit
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, VNICS, vip
@@ -74,7 +75,7 @@ def test_apply_that_cannot_look_fails_nothing_and_the_audit_makes_up_for_it(benc
     bench.ip.broken = ""
     bench.config_file.write_text(content)
     bench.configure(TRANSIT)
-    assert bench.mover.audit("main", 25, True).outcome is Outcome.SUCCESS
+    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
     assert not bench.has(POD1["address"])
     assert bench.has(TRANSIT["address"])
 

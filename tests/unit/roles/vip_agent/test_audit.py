@@ -4,7 +4,8 @@
 from __future__ import annotations
 
 import pytest
-from cloudvip.model import Outcome
+from cloudvip.base.model import Outcome
+from cloudvip.core.audit import audit
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, VNICS, Fault, vip
@@ -17,7 +18,7 @@ def test_audit_agrees_with_the_cloud_by_one_call_per_vnic(bench: Bench) -> None:
     bench.mover.claim("main", 50)
     bench.cloud.calls.clear()
 
-    assert bench.mover.audit("main", 25, True).outcome is Outcome.SUCCESS
+    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
     asked = [(c.method, c.query["vnicId"][0]) for c in bench.cloud.calls]
     assert sorted(asked) == [("GET", VNICS["ens3"]), ("GET", VNICS["ens5"])]
 
@@ -29,7 +30,7 @@ def test_audit_reads_every_page(bench: Bench) -> None:
     bench.mover.claim("main", 50)
     bench.cloud.page_size = 1
 
-    assert bench.mover.audit("main", 25, True).outcome is Outcome.SUCCESS
+    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
     assert bench.state.read("audit-main") == {
         "at": bench.clock.now(),
         "cloud": {TRANSIT["address"]: "here", POD1["address"]: "here"},
@@ -70,7 +71,7 @@ def test_audit_with_the_cloud_metadata_and_token_gone_is_no_failure(bench: Bench
     bench.state.remove("token")
     bench.cloud.close()
 
-    assert bench.mover.audit("main", 25, True).outcome is Outcome.SUCCESS
+    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
 
 
 def test_audit_takes_back_a_part_of_the_group_that_is_elsewhere(bench: Bench) -> None:
@@ -149,7 +150,7 @@ def test_audit_lets_go_when_the_whole_group_is_elsewhere_and_never_takes_it_back
     bench.cloud.calls.clear()
     bench.lose(TRANSIT, POD1)
 
-    result = bench.mover.audit("main", 25, True)
+    result = audit(bench.mover, "main", 25, True)
 
     assert result.outcome is Outcome.NOT_RUNNING
     assert "10.0.0.4 on ens5" in result.reason
@@ -167,7 +168,7 @@ def yielded(bench: Bench, split: dict[str, int]) -> None:
     """An audit let go of the group while the cluster was split like that."""
     bench.mover.claim("main", 50)
     bench.lose(TRANSIT, POD1)
-    assert bench.mover.audit("main", 25, True, lambda: split).outcome is Outcome.NOT_RUNNING
+    assert audit(bench.mover, "main", 25, True, lambda: split).outcome is Outcome.NOT_RUNNING
     bench.cloud.calls.clear()
 
 
@@ -185,7 +186,7 @@ def test_what_a_split_cluster_let_go_is_not_taken_back_for_a_while(bench: Bench)
     bench.clock.sleep(601)
     assert bench.mover.claim("main", 50, lambda: {"vr2": 1}).outcome is Outcome.SUCCESS
     # And so does the other half, now and then: that is slow enough.
-    assert bench.mover.audit("main", 25, True, lambda: {"vr2": 1}).outcome is Outcome.SUCCESS
+    assert audit(bench.mover, "main", 25, True, lambda: {"vr2": 1}).outcome is Outcome.SUCCESS
 
 
 @pytest.mark.parametrize(
@@ -212,7 +213,7 @@ def test_what_is_with_nobody_is_no_matter_of_a_split(bench: Bench) -> None:
     bench.mover.claim("main", 50)
     for private_ip in bench.cloud.private_ips.values():
         private_ip["vnicId"] = None
-    assert bench.mover.audit("main", 25, True, lambda: {"vr2": 1}).outcome is Outcome.NOT_RUNNING
+    assert audit(bench.mover, "main", 25, True, lambda: {"vr2": 1}).outcome is Outcome.NOT_RUNNING
 
     assert bench.mover.claim("main", 50, lambda: {"vr2": 1}).outcome is Outcome.SUCCESS
 
@@ -230,7 +231,7 @@ def test_audit_that_cannot_let_go_says_which_address_is_stuck(bench: Bench) -> N
     bench.lose(TRANSIT, POD1)
     bench.ip.stuck.add(POD1["address"])
 
-    result = bench.mover.audit("main", 25, True)
+    result = audit(bench.mover, "main", 25, True)
 
     assert result.outcome is Outcome.FAILED
     assert "still there: 10.0.0.4/32" in result.reason
@@ -240,7 +241,7 @@ def test_one_list_that_lags_behind_lets_go_of_nothing(bench: Bench) -> None:
     bench.mover.claim("main", 50)
     bench.cloud.faults.append(Fault("GET", "/privateIps", 200, [], count=2))
 
-    assert bench.mover.audit("main", 25, True).outcome is Outcome.SUCCESS
+    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
     assert bench.has(POD1["address"])
 
 
@@ -252,9 +253,9 @@ def test_audit_for_a_probe_or_a_person_changes_nothing(bench: Bench) -> None:
 
     before = files()
     bench.lose(POD1)
-    assert bench.mover.audit("main", 25, False).outcome is Outcome.SUCCESS
+    assert audit(bench.mover, "main", 25, False).outcome is Outcome.SUCCESS
     bench.lose(TRANSIT)
-    assert bench.mover.audit("main", 25, False).outcome is Outcome.NOT_RUNNING
+    assert audit(bench.mover, "main", 25, False).outcome is Outcome.NOT_RUNNING
 
     assert bench.has(POD1["address"])
     assert len(bench.cloud.of("PUT", "")) == 2
@@ -267,17 +268,17 @@ def test_recurring_audits_wait_a_moment_and_answer_from_a_fresh_one(bench: Bench
     bench.cloud.calls.clear()
 
     # The first one does not wait: the cluster may have to start something else when it has ended.
-    assert bench.mover.audit("main", 25, True).outcome is Outcome.SUCCESS
+    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
     assert bench.clock.sleeps == []
     assert len(bench.cloud.calls) == 2
     bench.clock.sleep(29)
-    assert bench.mover.audit("main", 25, True).outcome is Outcome.SUCCESS
+    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
     assert len(bench.cloud.calls) == 2
-    assert bench.mover.audit("main", 25, False).outcome is Outcome.SUCCESS
+    assert audit(bench.mover, "main", 25, False).outcome is Outcome.SUCCESS
     assert bench.clock.sleeps == [29]
     assert len(bench.cloud.calls) == 4
     bench.clock.sleep(1)
-    assert bench.mover.audit("main", 25, True).outcome is Outcome.SUCCESS
+    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
     assert bench.clock.sleeps == [29, 1, 3.0]
     assert len(bench.cloud.calls) == 6
 
@@ -295,7 +296,7 @@ def test_steady_state_asks_no_more_than_six_times_a_minute(bench: Bench) -> None
     end = bench.clock.now() + 600
 
     while bench.clock.now() < end:
-        assert bench.mover.audit("main", 25, True).outcome is Outcome.SUCCESS
+        assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
         bench.clock.sleep(1)
 
     assert len(bench.cloud.calls) <= 60
@@ -309,7 +310,7 @@ def test_audit_that_cannot_be_stored_is_no_failure(bench: Bench, monkeypatch: py
 
     monkeypatch.setattr(bench.state, "write", full)
 
-    assert bench.mover.audit("main", 25, True).outcome is Outcome.SUCCESS
+    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
 
 
 def test_audit_claims_a_pending_address_when_it_can(bench: Bench) -> None:
@@ -319,7 +320,7 @@ def test_audit_claims_a_pending_address_when_it_can(bench: Bench) -> None:
     entry = {"id": ADDED["private_ip_id"], "ipAddress": ADDED["address"], "vnicId": None}
     bench.cloud.private_ips[ADDED["private_ip_id"]] = entry
 
-    assert bench.mover.audit("main", 25, True).outcome is Outcome.SUCCESS
+    assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
     assert bench.has(ADDED["address"])
     claim = bench.state.claim("main")
     assert claim is not None
@@ -364,7 +365,7 @@ def test_where_two_nodes_can_answer_what_was_let_go_is_claimed_as_soon_as_nobody
     driver = bench.share()
     bench.mover.claim("main", 50)
     driver.elsewhere = {TRANSIT["address"], POD1["address"]}
-    assert bench.mover.audit("main", 25, True, lambda: {"vr2": 1}).outcome is Outcome.NOT_RUNNING
+    assert audit(bench.mover, "main", 25, True, lambda: {"vr2": 1}).outcome is Outcome.NOT_RUNNING
 
     assert bench.mover.claim("main", 50, lambda: {"vr2": 1}).outcome is Outcome.FAILED
 

@@ -12,12 +12,12 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 import pytest
-from cloudvip import check_subject
-from cloudvip.check_trial import Trial
-from cloudvip.checks import LOCKED_OUT, failing_later, load, parse
-from cloudvip.config import Reader
-from cloudvip.script_rights import problem
-from cloudvip.state import State
+from cloudvip.base.config import Reader
+from cloudvip.base.state import State
+from cloudvip.core.checks import LOCKED_OUT, failing_later, load, parse
+from cloudvip_check_trial import subject
+from cloudvip_check_trial.script_rights import problem
+from cloudvip_check_trial.trial import Trial
 
 from tests.unit.roles.vip_agent.checking import exists, http, script, tcp
 
@@ -77,7 +77,7 @@ def test_a_trial_does_not_run_such_a_script_and_a_check_in_force_goes_on(program
 def test_the_user_of_the_checks_really_starts_the_program(
     program: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("cloudvip.checks.PROGRAM", str(program), raising=False)
+    monkeypatch.setattr("cloudvip.core.checks.PROGRAM", str(program), raising=False)
     program.write_text("""#!/bin/sh\ngrep -q /bin/true "$4" && echo '{"failing": {"ready": "'$(id -un)'"}}'\n""")
     file = tmp_path / "checks.json"
     file.write_text(json.dumps({"user": "nobody", "checks": [script("ready", "/bin/true")]}))
@@ -92,11 +92,11 @@ def test_the_user_of_the_checks_really_starts_the_program(
 
 @pytest.mark.parametrize("bound", ["127.0.0.1", "127.0.0.2"])
 def test_a_check_is_traced_to_the_process_that_answers_it(monkeypatch: pytest.MonkeyPatch, bound: str) -> None:
-    monkeypatch.setattr("cloudvip.check_subject._unit", lambda pid: "web" if int(pid) == os.getpid() else "")
+    monkeypatch.setattr("cloudvip_check_trial.subject._unit", lambda pid: "web" if int(pid) == os.getpid() else "")
     with socket.create_server((bound, 0)) as listener:
         port = listener.getsockname()[1]
         for check in (tcp("line", port), http("page", f"http://localhost:{port}/")):
-            assert check_subject.units(parse(Reader(check, "check"))) == ["web"] * (bound == "127.0.0.1")
+            assert subject.units(parse(Reader(check, "check"))) == ["web"] * (bound == "127.0.0.1")
 
 
 @pytest.mark.parametrize("needs_service", [True, False])

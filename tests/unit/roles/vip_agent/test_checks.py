@@ -18,8 +18,8 @@ from typing import Any
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.checks import parse_checks
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import Problems
-from cloudvip.checks import Check, failing, failing_later, load
-from cloudvip.config import ConfigError
+from cloudvip.base.config import ConfigError
+from cloudvip.core.checks import Check, failing, failing_later, load
 
 from tests.unit.roles.vip_agent.checking import http, process, script, tcp, write
 
@@ -29,7 +29,7 @@ Answer = Callable[[socket.socket], None]
 @pytest.fixture(autouse=True)
 def patient(monkeypatch: pytest.MonkeyPatch) -> None:
     """A busy machine may be slow to say that the time is over; tests that are about that set it themselves."""
-    monkeypatch.setattr("cloudvip.checks._GRACE", 5.0)
+    monkeypatch.setattr("cloudvip.core.checks._GRACE", 5.0)
 
 
 @pytest.fixture
@@ -166,7 +166,7 @@ def test_a_name_that_cannot_be_one_fails_with_a_reason(tmp_path: Path, host: str
 
 def test_a_name_that_takes_too_long_to_resolve_fails_in_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     answered = threading.Event()
-    monkeypatch.setattr("cloudvip.checks._GRACE", 0.0)
+    monkeypatch.setattr("cloudvip.core.checks._GRACE", 0.0)
     monkeypatch.setattr(socket, "getaddrinfo", lambda *_, **__: answered.wait(30) and [])
 
     reasons = run(tmp_path, tcp("db", 80, host="db.example"), seconds=0.1)
@@ -227,7 +227,7 @@ def test_http_of_a_server_that_is_stuck_or_not_there(
 def test_http_that_comes_byte_by_byte_is_left_in_time(
     tmp_path: Path, serve: Callable[[Answer], int], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("cloudvip.checks._GRACE", 0.0)
+    monkeypatch.setattr("cloudvip.core.checks._GRACE", 0.0)
     over = threading.Event()
 
     def trickle(connection: socket.socket) -> None:
@@ -248,7 +248,7 @@ def proc(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[int, str,
     """A /proc of its own; adds a process with its comm and its command line."""
     directory = tmp_path / "proc"
     (directory / "sys").mkdir(parents=True)
-    monkeypatch.setattr("cloudvip.checks._PROC", str(directory))
+    monkeypatch.setattr("cloudvip.core.checks._PROC", str(directory))
 
     def add(pid: int, comm: str, cmdline: bytes) -> None:
         (directory / str(pid)).mkdir()

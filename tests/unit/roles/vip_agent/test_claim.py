@@ -10,8 +10,8 @@ import time
 from collections.abc import Callable
 
 import pytest
-from cloudvip.model import Outcome
-from cloudvip.mover import Mover
+from cloudvip.base.model import Outcome
+from cloudvip.core.mover import Mover
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, POD1_V6, TRANSIT, VNICS, FakeDriver, Fault, vip

@@ -11,9 +11,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from cloudvip import process
+from cloudvip.base import process
+from cloudvip.base.findings import ok
 from cloudvip.cli import main
-from cloudvip.findings import ok
 
 from tests.unit.roles.vip_agent.checking import exists, script, write
 from tests.unit.roles.vip_agent.conftest import Bench
@@ -224,7 +224,7 @@ def test_a_group_that_the_cluster_does_not_manage(bench: Bench, pacemaker: list[
 def checks_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """That of the command `check`, which anybody may run."""
     file = tmp_path / "checks.json"
-    monkeypatch.setattr("cloudvip.cli.CHECKS_FILE", str(file))
+    monkeypatch.setattr("cloudvip.cli.usage.CHECKS_FILE", str(file))
     monkeypatch.setattr(os, "geteuid", lambda: 1000)
     return file
 
@@ -287,7 +287,7 @@ def test_doctor_prints_each_finding_with_its_remedy(bench: Bench) -> None:
 
 def test_doctor_prints_one_line_when_all_is_well(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
     findings = [ok("configuration", "1 group, 2 VIPs"), ok("clock", "right")]
-    monkeypatch.setattr("cloudvip.doctor.doctor", lambda *_: findings)
+    monkeypatch.setattr("cloudvip.report.doctor.doctor", lambda *_: findings)
 
     assert run(bench, "doctor") == (0, "all is well, a takeover would work: 1 group, 2 VIPs\n", "")
     assert run(bench, "doctor", "--verbose")[1].splitlines()[1] == "ok      clock: right"

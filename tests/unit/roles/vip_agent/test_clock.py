@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import threading
 
-from cloudvip.clock import Clock, Pulse
+from cloudvip.base.clock import Clock, Pulse
 
 from tests.unit.roles.vip_agent.fakes import FakeClock
 

@@ -9,9 +9,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from cloudvip.config import ConfigError, is_group_name, load, parse
-from cloudvip.interfaces import VipInterface
-from cloudvip.model import Vip
+from cloudvip.base.config import ConfigError, is_group_name
+from cloudvip.base.interfaces import VipInterface, vip_interfaces
+from cloudvip.base.model import Vip
+from cloudvip.core.config_file import load, parse
 
 from tests.unit.roles.vip_agent.fakes import INSTANCE, POD1, POD1_V6, TENANCY
 
@@ -84,8 +85,8 @@ INTERFACE: dict[str, Any] = {
 def test_the_interfaces_that_the_node_configures() -> None:
     config = parse({**GOOD, "interfaces": [INTERFACE]}, "config.json")
 
-    assert config.interfaces == (VipInterface(**{**INTERFACE, "vips": ("10.0.2.9",)}),)
-    assert parse(GOOD, "config.json").interfaces == ()
+    assert vip_interfaces(config.file) == (VipInterface(**{**INTERFACE, "vips": ("10.0.2.9",)}),)
+    assert vip_interfaces(parse(GOOD, "config.json").file) == ()
 
 
 @pytest.mark.parametrize(
@@ -103,7 +104,7 @@ def test_an_interface_that_is_not_usable(key: str, value: Any, message: str) -> 
     config = parse({**GOOD, "interfaces": [{**INTERFACE, key: value}]}, "config.json")
 
     with pytest.raises(ConfigError) as error:
-        _ = config.interfaces
+        vip_interfaces(config.file)
 
     assert f"config.json.interfaces[0].{key}: {value!r}: {message}" in str(error.value)
 

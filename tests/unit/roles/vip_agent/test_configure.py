@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from cloudvip.checks import load
+from cloudvip.core.checks import load
 
 from tests.unit.interpreter import ROOT
 from tests.unit.playing import play

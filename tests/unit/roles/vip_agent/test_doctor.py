@@ -10,12 +10,12 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from cloudvip.clock import Clock
+from cloudvip.base.clock import Clock
+from cloudvip.base.findings import Finding, Level
+from cloudvip.base.model import Outcome
 from cloudvip.clouds.oci.permissions import statement
-from cloudvip.doctor import doctor
-from cloudvip.engine import Obstacle, Standing
-from cloudvip.findings import Finding, Level
-from cloudvip.model import Outcome
+from cloudvip.engines.engine import Obstacle, Standing
+from cloudvip.report.doctor import doctor
 
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.state import Ipv6
@@ -36,7 +36,7 @@ def kernel(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
         (settings / "conf" / name).mkdir(parents=True)
         (settings / "conf" / name / "rp_filter").write_text("2\n" if name == "all" else "0\n")
     (settings / "ip_forward").write_text("0\n")
-    monkeypatch.setattr("cloudvip.findings._IPV4", f"{settings}/")
+    monkeypatch.setattr("cloudvip.base.netdev._IPV4", f"{settings}/")
     return settings
 
 
@@ -96,19 +96,19 @@ def test_no_configuration(node: Node) -> None:
 
 def test_a_node_that_the_cluster_would_not_have_take_over(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     standby = Standing("pacemaker", (Obstacle("this node is in standby", "crm_standby --node vr1 --delete"),))
-    monkeypatch.setattr("cloudvip.doctor.standing", lambda *_: standby)
+    monkeypatch.setattr("cloudvip.report.doctor.standing", lambda *_: standby)
 
     finding = only(node)
 
     assert (finding.level, finding.text) == (Level.FAILURE, "this node would not take over: this node is in standby")
-    monkeypatch.setattr("cloudvip.doctor.standing", lambda *_: Standing("pacemaker", (), "no answer"))
+    monkeypatch.setattr("cloudvip.report.doctor.standing", lambda *_: Standing("pacemaker", (), "no answer"))
     assert (only(node).level, "unknown: no answer" in only(node).text) == (Level.FAILURE, True)
 
 
 def test_a_run_that_waits_for_permissions_does_not_wait_for_the_cluster_that_it_forms_later(
     node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("cloudvip.doctor.standing", lambda *_: Standing(""))
+    monkeypatch.setattr("cloudvip.report.doctor.standing", lambda *_: Standing(""))
     grant(node.lab)
     meanwhile(node, monkeypatch, lambda: grant(node.lab, *V4))
 
@@ -133,7 +133,7 @@ def test_a_service_that_does_not_run_beside_its_vips_or_cannot_run_here(
     node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     said = {"web": "inactive"}
-    monkeypatch.setattr("cloudvip.doctor.states", lambda _config, _group: said)
+    monkeypatch.setattr("cloudvip.report.doctor.states", lambda _config, _group: said)
     assert trouble(node) == []
 
     said["web"] = "not-found"

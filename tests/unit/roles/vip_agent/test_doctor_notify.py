@@ -10,11 +10,11 @@ import pwd
 from pathlib import Path
 
 import pytest
-from cloudvip import history, notify
-from cloudvip.commands import run
-from cloudvip.doctor import doctor
-from cloudvip.findings import Level
-from cloudvip.state import State
+from cloudvip.base.findings import Level
+from cloudvip.base.state import State
+from cloudvip.cli import main
+from cloudvip.report import history, notify
+from cloudvip.report.doctor import doctor
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import FakeLog
@@ -37,7 +37,7 @@ class Hooks:
 
     def test(self) -> tuple[int, str]:
         output = io.StringIO()
-        return run(["cloudvip", "notify", "--test"], output, output, lambda: self.bench.mover), output.getvalue()
+        return main(["cloudvip", "notify", "--test"], output, output, lambda: self.bench.mover), output.getvalue()
 
     def warnings(self) -> str:
         found = [finding for finding in doctor(self.bench.mover) if finding.subject.startswith(("hook", "notif"))]

@@ -11,11 +11,11 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
-from cloudvip.doctor import doctor
-from cloudvip.elector import Guard
-from cloudvip.engine import EXTERNAL, standing
-from cloudvip.state import State
-from cloudvip.vrrp import Keeper
+from cloudvip.base.state import State
+from cloudvip.engines.external.elector import Guard
+from cloudvip.engines.registry import standing
+from cloudvip.engines.worker import GroupWorker
+from cloudvip.report.doctor import doctor
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, FakeClock, Fault
@@ -51,7 +51,7 @@ class Question(BaseHTTPRequestHandler):
         pass
 
 
-class ByHand(Keeper):
+class ByHand(GroupWorker):
     """Works only when the test says so."""
 
     def start(self) -> None:
@@ -96,7 +96,7 @@ class Scene:
 @pytest.fixture
 def scene(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> Iterator[Scene]:
     # Each step has its answer, however busy this machine is.
-    monkeypatch.setattr("cloudvip.elector._WAIT", 10.0, raising=False)
+    monkeypatch.setattr("cloudvip.engines.external.elector._WAIT", 10.0, raising=False)
     with Elector() as elector:
         threading.Thread(target=elector.serve_forever, args=(0.01,), daemon=True).start()
         yield Scene(bench, elector)
@@ -255,7 +255,7 @@ def test_an_overloaded_leader_keeps_the_vips_and_does_not_hold_up_the_guard(
     scene: Scene, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     scene.hear(True)
-    monkeypatch.setattr("cloudvip.elector._WAIT", 0.1, raising=False)
+    monkeypatch.setattr("cloudvip.engines.external.elector._WAIT", 0.1, raising=False)
     scene.elector.awake.clear()
     steps, end = 0, time.monotonic() + 5.2
 
@@ -268,12 +268,12 @@ def test_an_overloaded_leader_keeps_the_vips_and_does_not_hold_up_the_guard(
 
 
 def test_status_and_doctor_know_an_elector_that_does_not_answer(scene: Scene, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("cloudvip.engine.run", lambda *_, **__: b"active")
+    monkeypatch.setattr("cloudvip.base.process.run", lambda *_, **__: b"active")
     scene.hear(None)
 
     found = standing(scene.bench.mover, scene.bench.mover.config())
 
-    assert found.name == EXTERNAL
+    assert found.name == "external"
     assert [obstacle.text for obstacle in found.obstacles] == [f"the elector does not answer at {scene.elector.url}"]
 
 
@@ -305,7 +305,7 @@ def test_in_a_cloud_the_last_leader_says_when_nobody_has_followed_it(scene: Scen
 def test_whoever_elects_without_a_url_is_taken_at_his_word(scene: Scene) -> None:
     scene.name("")
 
-    assert standing(scene.bench.mover, scene.bench.mover.config())[:3] == (EXTERNAL, (), "")
+    assert standing(scene.bench.mover, scene.bench.mover.config())[:3] == ("external", (), "")
 
 
 @pytest.mark.parametrize("heard", [True, False])

@@ -9,10 +9,14 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
-from cloudvip import engine, hearing
-from cloudvip.engine import KEEPALIVED, LASTING, PACEMAKER, STANDBY, Agent, Standing, read, standing
-from cloudvip.hearing import Adverts
-from cloudvip.process import ProcessError
+from cloudvip.base import process
+from cloudvip.base.process import ProcessError
+from cloudvip.engines.engine import LASTING, STANDBY, Agent, Standing
+from cloudvip.engines.keepalived import engine as keepalived
+from cloudvip.engines.keepalived.adverts import Adverts
+from cloudvip.engines.pacemaker import engine as pacemaker
+from cloudvip.engines.pacemaker.crm_mon import read
+from cloudvip.engines.registry import standing
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
@@ -75,7 +79,7 @@ def test_what_keeps_pacemaker_from_starting_the_vips_here(well: str, forgotten: 
 @pytest.fixture
 def systemd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
     """The state of each unit; all the cluster's are active at first."""
-    units = {unit: "active" for units in engine.UNITS.values() for unit in units}
+    units = dict.fromkeys(pacemaker.UNITS + keepalived.UNITS, "active")
 
     def run(argv: Sequence[str], **_: float) -> bytes:
         if "--property=UnitFileState" in argv:
@@ -88,9 +92,10 @@ def systemd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
             raise ProcessError("crm_mon failed")
         return b"n2\n" if argv[0] == "crm_node" else WELL.encode()
 
-    monkeypatch.setattr(engine, "run", run)
-    for mark in ("_KEEPALIVED_MARK", "_PACEMAKER_MARK", "_KEEPALIVED_FILE"):
-        monkeypatch.setattr(engine, mark, str(tmp_path / mark))
+    monkeypatch.setattr(process, "run", run)
+    monkeypatch.setattr(keepalived, "_MARK", str(tmp_path / "_KEEPALIVED_MARK"))
+    monkeypatch.setattr(keepalived, "KEEPALIVED", str(tmp_path / "_KEEPALIVED_FILE"))
+    monkeypatch.setattr(pacemaker, "_MARK", str(tmp_path / "_PACEMAKER_MARK"))
     return units
 
 
@@ -105,7 +110,7 @@ def test_before_there_is_a_cluster_nothing_is_asked(bench: Bench) -> None:
 
 def test_a_node_whose_pacemaker_was_stopped(bench: Bench, systemd: dict[str, str], tmp_path: Path) -> None:
     (tmp_path / "_PACEMAKER_MARK").touch()
-    assert look(bench)[:3] == (PACEMAKER, (), "")
+    assert look(bench)[:3] == ("pacemaker", (), "")
 
     systemd["pacemaker.service"] = "failed"
 
@@ -173,14 +178,14 @@ def adverts(bench: Bench, systemd: dict[str, str], tmp_path: Path, monkeypatch: 
     site = {"addresses": {"n1": "10.0.0.1", "n2": "10.0.0.2"}}
     bench.config_file.write_text(json.dumps({**config, "vrrp": {"main": 77}, "node": "n2", "site": site}))
     found = Adverts({77: "10.0.0.1"}, {77: "10.0.0.1"})
-    monkeypatch.setattr(hearing, "listen", lambda *_: found)
-    monkeypatch.setattr(hearing, "_UFW", str(tmp_path / "ufw.conf"))
+    monkeypatch.setattr(keepalived, "listen", lambda *_: found)
+    monkeypatch.setattr("cloudvip.engines.peers._UFW", str(tmp_path / "ufw.conf"))
     return found
 
 
 @pytest.mark.usefixtures("adverts")
 def test_a_node_that_keepalived_holds_for_faulty(bench: Bench, systemd: dict[str, str]) -> None:
-    assert look(bench)[:3] == (KEEPALIVED, (), "")
+    assert look(bench)[:3] == ("keepalived", (), "")
 
     bench.state.write("vrrp-main", {"word": "FAULT"})
     assert texts(bench) == ["keepalived is in FAULT for group main: a health check fails, or an interface is down"]

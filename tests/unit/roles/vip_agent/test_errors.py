@@ -4,8 +4,8 @@
 from __future__ import annotations
 
 import pytest
-from cloudvip.errors import CloudError, ErrorKind, classify
-from cloudvip.retry import delay
+from cloudvip.base.errors import CloudError, ErrorKind, classify
+from cloudvip.base.retry import delay
 
 
 @pytest.mark.parametrize(

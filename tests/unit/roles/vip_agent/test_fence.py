@@ -11,16 +11,18 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 from typing import Any
+from xml.etree import ElementTree
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.permissions import statements
-from cloudvip import fence
-from cloudvip.clouds.oci.fencing import OciFencing
+from cloudvip.base.findings import Level
+from cloudvip.base.process import ProcessError
+from cloudvip.base.transport import Endpoint, Response
+from cloudvip.clouds.oci.fencing import OciFenceDriver
 from cloudvip.clouds.oci.signing import Request, signed_call
-from cloudvip.doctor import doctor
-from cloudvip.findings import Level
-from cloudvip.process import ProcessError
-from cloudvip.transport import Endpoint, Response
+from cloudvip.core.fencing import Fencing, configured
+from cloudvip.engines.pacemaker import fence
+from cloudvip.report.doctor import doctor
 
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.state import PRIVATE_IP, NullEffects
@@ -90,9 +92,14 @@ class Agent:
         argv = ["fence_cloudvip", *options]
         return fence.main(argv, data, output, errors, self.connect), output.getvalue(), errors.getvalue()
 
-    def connect(self) -> OciFencing:
-        self.node.mover.clock = self.clock
-        return OciFencing(self.node.mover, self.lab.metadata_url(self.node.name))
+    def connect(self) -> Fencing:
+        mover = self.node.mover
+        mover.clock, config = self.clock, configured(mover)
+        return Fencing(
+            mover,
+            config,
+            OciFenceDriver(config, mover.state, mover.clock, mover.log, self.lab.metadata_url(self.node.name)),
+        )
 
     @property
     def victim(self) -> str:
@@ -232,7 +239,7 @@ def test_of_two_nodes_that_switch_off_each_other_one_stays(
             agent.clock.frozen += 60
         return signed_call(endpoint, request, *rest)
 
-    monkeypatch.setattr("cloudvip.clouds.oci.signed_call", interrupted)
+    monkeypatch.setattr("cloudvip.clouds.oci.client.signed_call", interrupted)
 
     assert agent.run("off")[0] == 1
 
@@ -266,7 +273,7 @@ def set_maintenance(monkeypatch: pytest.MonkeyPatch, node: str, **by_lifetime: s
             raise ProcessError("crm_attribute failed with status 105")
         return f"{value}\n".encode()
 
-    monkeypatch.setattr("cloudvip.fencing.run", crm_attribute)
+    monkeypatch.setattr("cloudvip.engines.pacemaker.fence.run", crm_attribute)
 
 
 @pytest.mark.parametrize(("node", "said"), [("vr2", "it is in maintenance"), ("vr1", "this node is in maintenance")])
@@ -343,7 +350,7 @@ def test_an_instance_without_our_cluster_needs_no_configuration(agent: Agent) ->
 
 
 def test_the_metadata_need_nothing_but_the_program() -> None:
-    def connect() -> OciFencing:
+    def connect() -> Fencing:
         raise AssertionError("the cluster's controller may not read the configuration")
 
     output = io.StringIO()
@@ -359,7 +366,7 @@ def test_the_metadata_need_nothing_but_the_program() -> None:
 
 @pytest.mark.parametrize("options", [["-o"], ["--help"], ["-o", "explode"], ["-o", "status"], ["status"]])
 def test_wrong_usage_is_no_answer_about_an_instance(options: list[str]) -> None:
-    def connect() -> OciFencing:
+    def connect() -> Fencing:
         raise AssertionError("nothing may be asked")
 
     errors = io.StringIO()
@@ -409,7 +416,7 @@ STUCK = b"""<pacemaker-result>
 
 
 def test_doctor_says_why_the_cluster_fences_nobody(agent: Agent, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("cloudvip.doctor_fencing.run", lambda *_, **__: STUCK)
+    monkeypatch.setattr("cloudvip.engines.pacemaker.crm_mon.ask", lambda: ElementTree.fromstring(STUCK))
 
     found = [f.text for f in doctor(agent.node.mover) if f.level is Level.WARNING and f.subject.startswith("fencing")]
 

@@ -10,14 +10,15 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from cloudvip import fence
-from cloudvip.clock import Deadline
-from cloudvip.clouds.openstack import Nova
-from cloudvip.clouds.openstack.fencing import OpenStackFencing
-from cloudvip.doctor_fencing import look
-from cloudvip.findings import Finding, Level
-from cloudvip.mover import Mover
-from cloudvip.state import State
+from cloudvip.base.clock import Deadline
+from cloudvip.base.findings import Finding, Level
+from cloudvip.base.state import State
+from cloudvip.clouds.fencing_findings import look
+from cloudvip.clouds.openstack.fencing import OpenStackFenceDriver
+from cloudvip.clouds.openstack.nova import Nova
+from cloudvip.core.fencing import Fencing
+from cloudvip.core.mover import Mover
+from cloudvip.engines.pacemaker import fence
 
 from tests.unit.hypervisor import SERVERS, Hypervisor
 from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog
@@ -64,9 +65,14 @@ class Agent:
         code = fence.main(["fence_cloudvip"], data, io.StringIO(), errors, self.connect)
         return code, errors.getvalue()
 
-    def connect(self) -> OpenStackFencing:
+    def connect(self) -> Fencing:
         mover = Mover(str(self._file), self.state, log=self.log, clock=self.clock)
-        return OpenStackFencing(mover, str(self.credential))
+        return fencing(mover, self.credential)
+
+
+def fencing(mover: Mover, credential: Path) -> Fencing:
+    config = mover.config()
+    return Fencing(mover, config, OpenStackFenceDriver(config, mover.state, mover.clock, str(credential)))
 
 
 def config(node: str) -> dict[str, Any]:

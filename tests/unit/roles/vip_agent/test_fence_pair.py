@@ -17,16 +17,16 @@ from pathlib import Path
 from typing import NamedTuple
 
 import pytest
-from cloudvip import fence
-from cloudvip.clouds.openstack.fencing import OpenStackFencing
-from cloudvip.errors import CloudError, ErrorKind
-from cloudvip.mover import Mover
-from cloudvip.state import State
-from cloudvip.transport import Endpoint, Response
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.state import State
+from cloudvip.base.transport import Endpoint, Response
+from cloudvip.core.fencing import Fencing
+from cloudvip.core.mover import Mover
+from cloudvip.engines.pacemaker import fence
 
 from tests.unit.hypervisor import SERVERS
 from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog
-from tests.unit.roles.vip_agent.test_fence_openstack import config
+from tests.unit.roles.vip_agent.test_fence_openstack import config, fencing
 
 # What Pacemaker has the node wait that does not serve.
 DELAY = 10.0
@@ -159,10 +159,8 @@ def left(split: Split, directory: Path, monkeypatch: pytest.MonkeyPatch) -> set[
         file.write_text(json.dumps(config(name)))
         state = State(str(directory / f"{split.seed}-{name}"))
 
-        def connect() -> OpenStackFencing:
-            return OpenStackFencing(
-                Mover(str(file), state, log=FakeLog(), clock=world), str(directory / "fencing.json")
-            )
+        def connect() -> Fencing:
+            return fencing(Mover(str(file), state, log=FakeLog(), clock=world), directory / "fencing.json")
 
         def live() -> None:
             world.sleep(world.chance.uniform(0, APART) + (0 if name == split.holder else DELAY))
@@ -179,7 +177,7 @@ def left(split: Split, directory: Path, monkeypatch: pytest.MonkeyPatch) -> set[
 
 @pytest.fixture
 def directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    monkeypatch.setattr("cloudvip.fencing._in_maintenance", lambda *_: False)
+    monkeypatch.setattr("cloudvip.engines.pacemaker.fence._in_maintenance", lambda *_: False)
     credential = {"auth_url": "http://keystone/v3", "endpoint": "http://nova/v2.1", "id": "id", "secret": "secret"}
     (tmp_path / "fencing.json").write_text(json.dumps(credential))
     return tmp_path

@@ -27,9 +27,10 @@ def test_nothing_but_the_standard_library_is_imported() -> None:
 
 
 _MONITOR_AND_RELEASE = """
-import cloudvip.ocf
-from cloudvip.mover import Mover, Outcome
-from cloudvip.state import State
+import cloudvip.engines.pacemaker.ocf
+from cloudvip.core.mover import Mover
+from cloudvip.base.model import Outcome
+from cloudvip.base.state import State
 mover = Mover(sys.argv[1] + "/none", State(sys.argv[1]))
 assert mover.monitor("main", True).outcome is Outcome.NOT_RUNNING
 assert mover.release("main").outcome is Outcome.SUCCESS
@@ -39,21 +40,21 @@ print(*{"ssl", "http", "argparse", "email", "urllib", "random", "socket"} & set(
 
 _RECURRING_MONITOR = """
 import io
-from cloudvip.mover import Mover
-from cloudvip.ocf import main
-from cloudvip.state import State
+from cloudvip.core.mover import Mover
+from cloudvip.engines.pacemaker.ocf import main
+from cloudvip.base.state import State
 environment = {"OCF_RESKEY_group": "main", "OCF_RESKEY_CRM_meta_interval": "5000"}
 make_mover = lambda: Mover(sys.argv[1] + "/none", State(sys.argv[1]), checks_file=sys.argv[1] + "/none")
 assert main(["vips", "monitor"], environment, io.StringIO(), io.StringIO(), make_mover) == 7
-print(*{"cloudvip.checks"} & set(sys.modules))
+print(*{"cloudvip.core.checks"} & set(sys.modules))
 """
 
 _CHECK = """
 import io
 from cloudvip import cli
-cli.CHECKS_FILE = sys.argv[1] + "/none"
-assert cli.main(["cloudvip", "check"], io.StringIO(), io.StringIO()) == 0
-ours = {"", ".checks", ".cli", ".clock", ".config", ".errors", ".model"}
+assert cli.main(["cloudvip", "check", "--file", sys.argv[1] + "/none"], io.StringIO(), io.StringIO()) == 0
+ours = {"", ".cli", ".cli.check", ".cli.usage", ".core", ".core.checks"}
+ours |= {".base", ".base.clock", ".base.config", ".base.model"}
 loaded = {m for m in sys.modules if m.split(".")[0] == "cloudvip"} - {"cloudvip" + name for name in ours}
 print(*loaded | {"ssl", "http", "email", "urllib", "random", "socket", "subprocess", "ipaddress"} & set(sys.modules))
 """

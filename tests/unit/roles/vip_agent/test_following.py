@@ -8,10 +8,11 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
-from cloudvip.config import Reader
-from cloudvip.following import Follower, states
-from cloudvip.process import ProcessError
-from cloudvip.vrrp import Keeper
+from cloudvip.base.config import Reader
+from cloudvip.base.process import ProcessError
+from cloudvip.core.services import states
+from cloudvip.engines.keepalived.worker import VrrpWorker
+from cloudvip.engines.services import Follower
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1
@@ -40,7 +41,7 @@ class Systemd:
 
 @pytest.fixture
 def systemd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Systemd:
-    monkeypatch.setattr("cloudvip.unit.PERMITS", str(tmp_path / "units"))
+    monkeypatch.setattr("cloudvip.base.systemd.PERMITS", str(tmp_path / "units"))
     return Systemd()
 
 
@@ -145,7 +146,7 @@ def test_a_service_that_is_not_essential_moves_nothing(bench: Bench, systemd: Sy
 def test_they_are_wanted_after_the_claim_and_no_release_waits_for_them(
     bench: Bench, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    keeper = Keeper(bench.mover, "main")
+    keeper = VrrpWorker(bench.mover, "main")
     wanted = []
     monkeypatch.setattr(keeper.following, "want", lambda on: wanted.append((on, bench.has(POD1["address"]))))
 

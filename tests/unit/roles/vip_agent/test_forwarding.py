@@ -8,10 +8,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from cloudvip import forwarding
-from cloudvip.doctor import doctor
-from cloudvip.findings import Finding, Level
-from cloudvip.forwarding import Packet
+from cloudvip.base.findings import Finding, Level
+from cloudvip.base.packet_filter import Packet
+from cloudvip.report.doctor import doctor, forwarding
 
 from lab.fabric import ns
 from tests.unit.roles.firewall.hosts import FAR, HTTP, STRANGER, Host
@@ -181,8 +180,8 @@ def settings(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The kernel's settings, and the file with which the playbook makes a router of a node."""
     (tmp_path / "ip_forward").write_text("1\n")
     (tmp_path / "wanted").write_text("net.ipv4.ip_forward = 1\n")
-    monkeypatch.setattr("cloudvip.findings._IPV4", f"{tmp_path}/")
-    monkeypatch.setattr("cloudvip.forwarding._WANTED", str(tmp_path / "wanted"))
+    monkeypatch.setattr("cloudvip.base.netdev._IPV4", f"{tmp_path}/")
+    monkeypatch.setattr("cloudvip.report.doctor.forwarding._WANTED", str(tmp_path / "wanted"))
     return tmp_path
 
 
@@ -194,7 +193,7 @@ def said(node: Node) -> list[Finding]:
 @pytest.mark.usefixtures("settings")
 def test_doctor_names_the_chain_that_drops_all(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     chain = forwarding.Filter("iptables", "filter", "FORWARD", "drop", {"FORWARD": [], "DOCKER-USER": []})
-    monkeypatch.setattr("cloudvip.forwarding.lost", lambda names: {Packet(*names): chain})
+    monkeypatch.setattr("cloudvip.report.doctor.forwarding.lost", lambda names: {Packet(*names): chain})
 
     (finding,) = said(node)
 

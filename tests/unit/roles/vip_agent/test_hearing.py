@@ -23,7 +23,7 @@ while True:
     print(flush=True)
     time.sleep(0.05)
 """
-LISTENER = "import json; from cloudvip.hearing import listen; print(json.dumps(listen([51], 1)))"
+LISTENER = "import json; from cloudvip.engines.keepalived.adverts import listen; print(json.dumps(listen([51], 1)))"
 DROP = "add table ip t; add chain ip t c { type filter hook input priority 0; }; add rule ip t c ip protocol 112 drop"
 FROM_N1 = {"51": "10.0.0.1"}
 

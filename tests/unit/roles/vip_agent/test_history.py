@@ -12,11 +12,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from cloudvip.history import Keeper, kept, sentence, table
-from cloudvip.model import Outcome
-from cloudvip.ocf import main
-from cloudvip.process import ProcessError
-from cloudvip.state import State
+from cloudvip.base.model import Outcome
+from cloudvip.base.process import ProcessError
+from cloudvip.base.state import State
+from cloudvip.engines.pacemaker.ocf import main
+from cloudvip.report.history import HistoryWriter, kept, sentence, table
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
@@ -36,7 +36,7 @@ class Kept:
         self.expected_down = False
         user = pwd.getpwuid(os.getuid()).pw_name
         places = str(directory / "history"), str(self.notify), str(self.spool), user, str(self.alerts)
-        self.keeper = Keeper(bench.mover, *places, self._ask)
+        self.keeper = HistoryWriter(bench.mover, *places, self._ask)
 
     def _ask(self, argv: Sequence[str]) -> bytes:
         if argv[0] == "systemctl":

@@ -97,7 +97,7 @@ def test_interfaces_are_configured_before_the_cluster_starts(node: Path) -> None
 def test_a_program_that_ends_flushes_what_it_said_and_waits_for_no_thread(node: Path) -> None:
     program = (
         f"import sys; sys.path.insert(0, '{node}/cloudvip.zip/src')\n"
-        "import threading; from cloudvip.process import leave\n"
+        "import threading; from cloudvip.base.process import leave\n"
         "threading.Thread(target=threading.Event().wait).start()\n"
         "print('said'); print('why', file=sys.stderr); leave(3)"
     )

@@ -15,14 +15,15 @@ from typing import Any
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._host import tables_by_source
-from cloudvip import process
+from cloudvip.base import process
+from cloudvip.base.clock import Deadline
+from cloudvip.base.findings import Finding, Level
+from cloudvip.base.interfaces import PRIORITY, Current, Interfaces, Link, Route, Rule, VipInterface, parse, plan
+from cloudvip.base.netdev import NetdevError
 from cloudvip.cli import main
-from cloudvip.clock import Deadline
 from cloudvip.clouds.oci.examine import ocid
-from cloudvip.doctor import doctor
-from cloudvip.findings import Finding, Level, Node
-from cloudvip.interfaces import PRIORITY, Current, Interfaces, Link, Route, Rule, VipInterface, parse, plan
-from cloudvip.netdev import NetdevError
+from cloudvip.report.doctor import doctor
+from cloudvip.report.doctor.node import Node
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import FakeClock
@@ -433,8 +434,8 @@ exec "$@"
 """
 PROGRAM = """
 import json, subprocess, sys
-from cloudvip.clock import Clock
-from cloudvip.interfaces import Interfaces, VipInterface
+from cloudvip.base.clock import Clock
+from cloudvip.base.interfaces import Interfaces, VipInterface
 
 def rules():
     return subprocess.check_output(["ip", "-json", "-4", "rule", "show"]).decode()
@@ -505,8 +506,8 @@ exec "$@"
 """
 WAYS = """
 import json, subprocess, sys
-from cloudvip.clock import Clock
-from cloudvip.interfaces import Interfaces, VipInterface
+from cloudvip.base.clock import Clock
+from cloudvip.base.interfaces import Interfaces, VipInterface
 
 def ways():
     found = []

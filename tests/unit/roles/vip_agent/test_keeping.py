@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import pytest
-from cloudvip.keeping import Keeping, Task
+from cloudvip.engines.schedule import Keeping, Task
 
 
 class World:

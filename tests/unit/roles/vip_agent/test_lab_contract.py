@@ -6,7 +6,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from cloudvip.model import Outcome
+from cloudvip.base.model import Outcome
+from cloudvip.core.audit import audit
 
 from lab.cloud.testing import Running
 from tests.unit.roles.vip_agent.emulated import Node, holders
@@ -19,12 +20,12 @@ def test_the_addresses_follow_the_claims_and_keep_their_ocids(node: Node, tmp_pa
 
     assert node.mover.claim("main", 20) == (Outcome.SUCCESS, "")
     assert holders(node.lab) == {node.vnic("ens3"), node.vnic("ens5")}
-    assert node.mover.audit("main", 20, False).outcome is Outcome.SUCCESS
+    assert audit(node.mover, "main", 20, False).outcome is Outcome.SUCCESS
 
     assert other.mover.claim("main", 20) == (Outcome.SUCCESS, "")
     assert holders(node.lab) == {other.vnic("ens3"), other.vnic("ens5")}
-    assert node.mover.audit("main", 20, False).outcome is Outcome.NOT_RUNNING
-    assert other.mover.audit("main", 20, False).outcome is Outcome.SUCCESS
+    assert audit(node.mover, "main", 20, False).outcome is Outcome.NOT_RUNNING
+    assert audit(other.mover, "main", 20, False).outcome is Outcome.SUCCESS
     assert set(node.lab.cloud.private_ips) == before
 
 

@@ -9,10 +9,9 @@ import re
 from pathlib import Path
 
 import pytest
-from cloudvip import metrics as module
-from cloudvip.engine import NO_MEMBER, NO_QUORUM, STANDBY, Obstacle, Standing
-from cloudvip.metrics import Family, Sample, metrics, render
-from cloudvip.quorum import Votes
+from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, Obstacle, Standing, Votes
+from cloudvip.report import metrics as module
+from cloudvip.report.metrics import Family, Sample, metrics, render
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.emulated import Node
@@ -26,11 +25,11 @@ def standing(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     stand(monkeypatch, Standing("pacemaker"))
     # What the cloud adds to the verdict is in test_verdict.py.
-    monkeypatch.setattr("cloudvip.proof.remembered", lambda *_: [])
+    monkeypatch.setattr("cloudvip.report.doctor.cloud_cache.remembered", lambda *_: [])
 
 
 def stand(monkeypatch: pytest.MonkeyPatch, engine: Standing) -> None:
-    monkeypatch.setattr("cloudvip.doctor.standing", lambda *_: engine)
+    monkeypatch.setattr("cloudvip.report.doctor.standing", lambda *_: engine)
 
 
 def values(text: str, name: str, **labels: str) -> list[float]:

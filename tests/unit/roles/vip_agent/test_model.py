@@ -6,7 +6,7 @@ from __future__ import annotations
 import itertools
 
 import pytest
-from cloudvip.model import Decision, Link, Operation, Outcome, Sighting, Truth, Vip, decide, may_take_back
+from cloudvip.base.model import Decision, Link, Operation, Outcome, Sighting, Truth, Vip, decide, may_take_back
 
 A = Vip("a", "10.0.0.4", 28, "ens5", "02:00:17:00:00:05")
 B = Vip("b", "10.0.0.36", 28, "ens6", "02:00:17:00:00:06")

@@ -7,7 +7,8 @@ import json
 import re
 import shutil
 
-from cloudvip.model import Outcome
+from cloudvip.base.model import Outcome
+from cloudvip.core.audit import audit
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, vip
@@ -125,7 +126,7 @@ def test_after_a_reboot_of_the_holder_nothing_runs_although_the_cloud_still_deli
         del bench.ip.addresses[address["interface"]][address["address"]]
 
     assert bench.mover.monitor("main", False).outcome is Outcome.NOT_RUNNING
-    assert bench.mover.audit("main", 25, False).outcome is Outcome.NOT_RUNNING
+    assert audit(bench.mover, "main", 25, False).outcome is Outcome.NOT_RUNNING
     assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
     assert bench.has(POD1["address"])
 
@@ -136,7 +137,7 @@ def test_recurring_monitor_leaves_a_group_alone_that_another_process_works_on(be
 
     with bench.state.lock("main"):
         assert bench.mover.monitor("main", True).outcome is Outcome.SUCCESS
-        assert bench.mover.audit("main", 25, True).outcome is Outcome.SUCCESS
+        assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
 
     assert not bench.has(POD1["address"])
 

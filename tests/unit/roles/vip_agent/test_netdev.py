@@ -7,8 +7,8 @@ import json
 from collections.abc import Sequence
 
 import pytest
-from cloudvip.model import Link, Truth, Vip
-from cloudvip.netdev import Interface, Netdev, NetdevError, find, parse, sight
+from cloudvip.base.model import Link, Truth, Vip
+from cloudvip.base.netdev import Interface, Netdev, NetdevError, find, parse, sight
 
 from tests.unit.roles.vip_agent.fakes import POD1, POD1_V6, TRANSIT, FakeIp
 

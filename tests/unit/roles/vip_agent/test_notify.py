@@ -13,10 +13,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from cloudvip.errors import CloudError, ErrorKind
-from cloudvip.notify import Hook, Notifier, Sender, notify
-from cloudvip.process import ProcessError
-from cloudvip.state import State
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.process import ProcessError
+from cloudvip.base.state import State
+from cloudvip.report.notify import Hook, Notifier, Sender, notify
 
 from tests.unit.roles.vip_agent.fakes import FakeClock, FakeCloud, FakeLog
 
@@ -217,7 +217,7 @@ def test_the_service_lets_mail_programs_work() -> None:
 
 
 def test_the_service_tells_what_is_in_the_spool_and_clears_up(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("cloudvip.notify.RUN_DIRECTORY", str(tmp_path / "run"))
+    monkeypatch.setattr("cloudvip.report.notify.RUN_DIRECTORY", str(tmp_path / "run"))
     spool = State(str(tmp_path / "spool"))
     spool.write("vr1-1", event(1))
     (tmp_path / "spool" / "vr1-0.json.17.4").write_text("{")

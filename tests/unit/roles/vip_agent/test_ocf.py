@@ -10,10 +10,11 @@ from xml.etree import ElementTree
 from xml.parsers import expat
 
 import pytest
-from cloudvip import process
-from cloudvip.model import Outcome
-from cloudvip.mover import Mover, Result
-from cloudvip.ocf import main
+from cloudvip.base import process
+from cloudvip.base.model import Outcome
+from cloudvip.core.audit import audit
+from cloudvip.core.mover import Mover, Result
+from cloudvip.engines.pacemaker.ocf import main
 
 from tests.unit.roles.vip_agent.checking import exists, script, write
 from tests.unit.roles.vip_agent.conftest import Bench
@@ -55,6 +56,14 @@ class FakeMover(Mover):
 
     def apply(self, name: str, seconds: float) -> Result:
         return self._answer("apply", name, seconds)
+
+
+@pytest.fixture(autouse=True)
+def audits_of_a_fake_mover(monkeypatch: pytest.MonkeyPatch) -> None:
+    def either(mover: Mover, *arguments: object) -> Result:
+        return (FakeMover.audit if isinstance(mover, FakeMover) else audit)(mover, *arguments)
+
+    monkeypatch.setattr("cloudvip.core.audit.audit", either)
 
 
 def run(action: str, mover: Mover, **environment: str) -> tuple[int, str]:
@@ -331,7 +340,7 @@ def test_checks_leave_an_operation_the_time_that_it_needs(
         clock.sleep(7.0)
         return {}
 
-    monkeypatch.setattr("cloudvip.checks.failing", slow)
+    monkeypatch.setattr("cloudvip.core.checks.failing", slow)
     write(bench.checks_file, exists("web", tmp_path))
     mover = FakeMover(Result(Outcome.SUCCESS))
     mover.checks_file, mover.clock, mover.state, mover.patience = str(bench.checks_file), clock, bench.state, 1.0
@@ -351,7 +360,7 @@ def test_a_node_that_stood_still_while_its_checks_ran_claims_nothing(
         bench.clock.frozen = 31.0
         return {}
 
-    monkeypatch.setattr("cloudvip.checks.failing", freeze)
+    monkeypatch.setattr("cloudvip.core.checks.failing", freeze)
     write(bench.checks_file, exists("web", tmp_path))
 
     assert run("start", bench.mover) == (1, "ocf-exit-reason:this node stood still for 31 s\n")

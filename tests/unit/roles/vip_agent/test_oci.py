@@ -12,13 +12,14 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from cloudvip.clock import Clock, Deadline
-from cloudvip.clouds import Assigned, Location
-from cloudvip.clouds.oci import Oci
-from cloudvip.config import ConfigError, parse
-from cloudvip.errors import ErrorKind
-from cloudvip.model import Truth, Vip
-from cloudvip.state import State
+from cloudvip.base.clock import Clock, Deadline
+from cloudvip.base.config import ConfigError
+from cloudvip.base.errors import ErrorKind
+from cloudvip.base.model import Truth, Vip
+from cloudvip.base.state import State
+from cloudvip.clouds.driver import Assigned, Location
+from cloudvip.clouds.oci.driver import Oci
+from cloudvip.core.config_file import parse
 
 from tests.unit.roles.vip_agent.fakes import (
     OTHER_VNIC,

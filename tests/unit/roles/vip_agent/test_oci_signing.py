@@ -10,11 +10,11 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from cloudvip import process
+from cloudvip.base import process
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.state import State
+from cloudvip.base.transport import Endpoint
 from cloudvip.clouds.oci.signing import Request, SigningClock, http_date, run_openssl, sign, signed_headers
-from cloudvip.errors import CloudError, ErrorKind
-from cloudvip.state import State
-from cloudvip.transport import Endpoint
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric.padding import PKCS1v15
 from cryptography.hazmat.primitives.asymmetric.rsa import generate_private_key
@@ -89,7 +89,7 @@ def test_a_signature_is_of_the_message() -> None:
 
 
 def test_a_signature_needs_no_process(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("cloudvip.process.run", None)
+    monkeypatch.setattr("cloudvip.base.process.run", None)
 
     PUBLIC.verify(base64.b64decode(sign(PEM, b"message")), b"message", PKCS1v15(), SHA256())
 

@@ -6,11 +6,11 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from cloudvip.clouds.oci import Oci
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.state import State
+from cloudvip.clouds.oci.driver import Oci
 from cloudvip.clouds.oci.token import Federation, Session, lifetime
-from cloudvip.config import parse
-from cloudvip.errors import CloudError, ErrorKind
-from cloudvip.state import State
+from cloudvip.core.config_file import parse
 
 from tests.unit.roles.vip_agent.fakes import TOKEN_LIFETIME, FakeClock, FakeCloud, Fault
 

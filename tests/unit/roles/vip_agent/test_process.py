@@ -7,7 +7,7 @@ import os
 import signal
 
 import pytest
-from cloudvip import process
+from cloudvip.base import process
 
 from tests.unit.roles.vip_agent.alone import run_alone
 
@@ -63,7 +63,7 @@ def test_a_failure_is_told_in_the_words_of_the_program(data: bytes, argv: list[s
 
 OPEN = """
 import os
-from cloudvip import process
+from cloudvip.base import process
 
 def try_all():
     for argv in (["true"], ["false"], ["no-such-program"]):

@@ -6,8 +6,9 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from cloudvip.config import Reader
-from cloudvip.quorum import Votes, quorum, read
+from cloudvip.base.config import Reader
+from cloudvip.engines.engine import Votes
+from cloudvip.engines.pacemaker.quorum import quorum, read
 
 SHOWN = """Quorum information
 ------------------
@@ -61,7 +62,7 @@ def test_without_votes_nothing_is_said() -> None:
 
 @pytest.mark.parametrize(("engine", "counts"), [("pacemaker", True), ("keepalived", False), ("external", False)])
 def test_the_votes_of_a_corosync_beside_another_engine_do_not_count(monkeypatch, engine, counts):
-    monkeypatch.setattr("cloudvip.quorum.run", lambda *_, **__: b"Total votes: 2\nQuorum: 2\n")
+    monkeypatch.setattr("cloudvip.engines.pacemaker.quorum.run", lambda *_, **__: b"Total votes: 2\nQuorum: 2\n")
     config = SimpleNamespace(file=Reader({"site": {"engine": engine}}, "config"))
 
     assert bool(quorum(config).remedy) is counts

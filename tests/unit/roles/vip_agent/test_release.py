@@ -4,8 +4,9 @@
 from __future__ import annotations
 
 import pytest
-from cloudvip.model import Outcome
-from cloudvip.mover import Mover
+from cloudvip.base.model import Outcome
+from cloudvip.core.audit import audit
+from cloudvip.core.mover import Mover
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, FakeDriver, vip
@@ -130,7 +131,9 @@ def test_what_was_under_way_when_the_group_was_released_is_undone(bench: Bench, 
     client.elsewhere = {POD1["address"]}
     client.meanwhile = lambda: mover.release("main")
 
-    result = mover.audit("main", 25, True) if operation == "audit" else getattr(mover, operation.split()[0])("main", 50)
+    result = (
+        audit(mover, "main", 25, True) if operation == "audit" else getattr(mover, operation.split()[0])("main", 50)
+    )
 
     assert result.outcome is not Outcome.SUCCESS
     assert client.sent == []

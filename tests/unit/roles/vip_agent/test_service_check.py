@@ -11,10 +11,11 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from cloudvip import unit
-from cloudvip.check_trial import Trial
-from cloudvip.config import Reader
-from cloudvip.following import Follower, states
+from cloudvip.base.config import Reader
+from cloudvip.core.services import states
+from cloudvip.engines.pacemaker import unit
+from cloudvip.engines.services import Follower
+from cloudvip_check_trial.trial import Trial
 
 from tests.unit.roles.vip_agent.checking import exists
 from tests.unit.roles.vip_agent.conftest import Bench
@@ -66,12 +67,14 @@ class Web:
 @pytest.fixture
 def web(bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Web:
     web = Web(bench, tmp_path)
-    monkeypatch.setattr("cloudvip.unit.PERMITS", str(tmp_path / "units"))
-    monkeypatch.setattr("cloudvip.service_check.IN_FORCE", str(tmp_path / "check-{}.json"))
-    monkeypatch.setattr("cloudvip.service_check.State", lambda: bench.state)
-    monkeypatch.setattr("cloudvip.following.State", lambda: bench.state)
-    monkeypatch.setattr("cloudvip.service_check.Clock", lambda: bench.clock)
-    monkeypatch.setattr("cloudvip.unit.time", SimpleNamespace(monotonic=time.monotonic, sleep=web.pause))
+    monkeypatch.setattr("cloudvip.base.systemd.PERMITS", str(tmp_path / "units"))
+    monkeypatch.setattr("cloudvip.core.service_check.IN_FORCE", str(tmp_path / "check-{}.json"))
+    monkeypatch.setattr("cloudvip.core.service_check.State", lambda: bench.state)
+    monkeypatch.setattr("cloudvip.core.services.State", lambda: bench.state)
+    monkeypatch.setattr("cloudvip.core.service_check.Clock", lambda: bench.clock)
+    monkeypatch.setattr(
+        "cloudvip.engines.pacemaker.unit.time", SimpleNamespace(monotonic=time.monotonic, sleep=web.pause)
+    )
     monkeypatch.setattr(bench.clock, "sleep", web.pause)
     return web
 
@@ -173,7 +176,7 @@ def test_the_engine_tries_a_new_check_and_does_not_act_on_it(
     web.bench.mover.claim("main", 10)
     monitors = []
     clock = SimpleNamespace(monotonic=lambda: 100.0, sleep=lambda _: monitors.append(web.agent("monitor")))
-    monkeypatch.setattr("cloudvip.check_trial.time", clock)
+    monkeypatch.setattr("cloudvip_check_trial.trial.time", clock)
     trial = Trial("root", [], [{"unit": "web", "group": "main", "check": web.check}], web.bench.state, web)
 
     tried = trial.by_engine()["tried"]

@@ -8,11 +8,11 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from cloudvip import config
-from cloudvip.interfaces import Current, Link, VipInterface, plan
-from cloudvip.model import Vip
-from cloudvip.netdev import Interface, find
-from cloudvip.vrrp import name_interfaces
+from cloudvip.base.interfaces import Current, Link, VipInterface, plan
+from cloudvip.base.model import Vip
+from cloudvip.base.netdev import Interface, find
+from cloudvip.core import config_file
+from cloudvip.engines.keepalived.config import name_interfaces
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.network import IN_VLAN, VIP, VIP6, Network, network
@@ -90,7 +90,7 @@ def test_doctor_looks_at_each_interface(net: Network) -> None:
     ],
 )
 def test_in_a_plain_network_the_subnet_or_the_name_has_to_fit(interfaces: list[Interface], expected: str) -> None:
-    (vip,) = config.parse(settings("none", DMZ), "config").groups["main"].vips
+    (vip,) = config_file.parse(settings("none", DMZ), "config").groups["main"].vips
 
     found = find(interfaces, vip)
 
@@ -99,7 +99,7 @@ def test_in_a_plain_network_the_subnet_or_the_name_has_to_fit(interfaces: list[I
 
 @pytest.mark.parametrize("cloud", ["oci", "openstack"])
 def test_in_a_cloud_the_mac_address_is_enough(cloud: str) -> None:
-    (vip,) = config.parse(settings(cloud, DMZ), "config").groups["main"].vips
+    (vip,) = config_file.parse(settings(cloud, DMZ), "config").groups["main"].vips
 
     claimed = Vip.read(vip.flat())
 

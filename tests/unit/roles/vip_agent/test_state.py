@@ -11,8 +11,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from cloudvip.model import Claim, Vip
-from cloudvip.state import BusyError, State
+from cloudvip.base.model import Claim, Vip
+from cloudvip.base.state import BusyError, State
 
 from tests.unit.roles.vip_agent.fakes import POD1, POD1_V6
 
@@ -94,7 +94,7 @@ def test_one_process_at_a_time_changes_a_group(tmp_path: Path) -> None:
 
 
 def test_the_lock_ends_with_its_process(tmp_path: Path) -> None:
-    script = "import sys, os; from cloudvip.state import State; lock = State(sys.argv[1]).lock('main'); os.abort()"
+    script = "import sys, os; from cloudvip.base.state import State; lock = State(sys.argv[1]).lock('main'); os.abort()"
     package = str(Path(__file__).parents[4] / "roles" / "vip_agent" / "files" / "lib")
 
     died = subprocess.run(

@@ -10,7 +10,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from cloudvip.status import duration, places, status
+from cloudvip.base.clock import duration
+from cloudvip.report.status import places, status
 
 from tests.unit.roles.vip_agent.checking import exists, script, write
 from tests.unit.roles.vip_agent.conftest import Bench
@@ -160,7 +161,7 @@ def test_an_api_that_refuses_connections_is_unknown_and_said_once(node: Node) ->
 def test_a_cloud_that_never_answers_is_unknown_in_time(
     node: Node, service: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("cloudvip.status._SECONDS", 0.5)
+    monkeypatch.setattr("cloudvip.report.status._SECONDS", 0.5)
     node.mover.claim("main", 20)
     node.lab.fault(effect="hang", service=service)
     if service == "imds":
@@ -193,7 +194,7 @@ def test_checks_that_fail(node: Node, tmp_path: Path) -> None:
 
 def test_services(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     said = {"nginx": "inactive", "old": "not-found"}
-    monkeypatch.setattr("cloudvip.status.states", lambda _config, _group: said)
+    monkeypatch.setattr("cloudvip.report.status.states", lambda _config, _group: said)
     assert "service nginx" not in node.run("status")[1]
     assert "service old of main: not-found" in node.run("status")[1]
 

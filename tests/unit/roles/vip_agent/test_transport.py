@@ -13,9 +13,9 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from cloudvip.errors import CloudError, ErrorKind
-from cloudvip.state import State
-from cloudvip.transport import Endpoint, Response, check, parse
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.state import State
+from cloudvip.base.transport import Endpoint, Response, check, parse
 
 from tests.unit.roles.vip_agent.fakes import FakeCloud
 

@@ -10,9 +10,9 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.modules.files import Program, pack
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import trial as _trial
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._files import file_tree
-from cloudvip.doctor import doctor
-from cloudvip.findings import Level
-from cloudvip.trial import configuration
+from cloudvip.base.findings import Level
+from cloudvip.report.doctor import doctor
+from cloudvip.report.trial import configuration
 from jinja2 import Environment, FileSystemLoader
 
 from tests.unit.interpreter import ROOT
@@ -52,7 +52,7 @@ def test_doctor_does_not_wait_for_a_certificate(node):
 
 
 def test_nor_for_a_program_that_is_missing(node, monkeypatch):
-    monkeypatch.setattr("cloudvip.process._ENVIRONMENT", {"PATH": "/nowhere"})
+    monkeypatch.setattr("cloudvip.base.process._ENVIRONMENT", {"PATH": "/nowhere"})
     monkeypatch.setenv("PATH", "/nowhere")
 
     assert [f.temporary for f in configuration(node.mover) if "openssl cannot be run" in f.text] == [False]
@@ -88,7 +88,9 @@ def stage(directory, library):
     return _trial.failures({"rc": done.returncode, "stdout": done.stdout, "stderr": done.stderr})
 
 
-@pytest.mark.parametrize("module", [None, "ocf.py", "vrrp.py", "mover.py"])
+@pytest.mark.parametrize(
+    "module", [None, "engines/pacemaker/ocf.py", "engines/keepalived/consumer.py", "core/mover.py"]
+)
 def test_a_program_with_a_module_that_does_not_load_fails(tmp_path, module):
     library = shutil.copytree(ROOT / "roles/vip_agent/files/lib/cloudvip", tmp_path / "library")
     if module:

@@ -9,8 +9,8 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
-from cloudvip.process import ProcessError
-from cloudvip.unit import main
+from cloudvip.base.process import ProcessError
+from cloudvip.engines.pacemaker.unit import main
 
 
 class Systemd:
@@ -52,7 +52,7 @@ def run(action: str, systemd: Systemd, interval: str = "10000", unit: str = "web
 @pytest.fixture(autouse=True)
 def permits(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The directory whose files let systemd start units."""
-    monkeypatch.setattr("cloudvip.unit.PERMITS", str(tmp_path / "units"))
+    monkeypatch.setattr("cloudvip.base.systemd.PERMITS", str(tmp_path / "units"))
     return tmp_path / "units"
 
 

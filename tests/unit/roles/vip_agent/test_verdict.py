@@ -9,7 +9,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from cloudvip.engine import Obstacle, Standing
+from cloudvip.engines.engine import Obstacle, Standing
 
 from tests.unit.roles.vip_agent.checking import exists, write
 from tests.unit.roles.vip_agent.emulated import Node
@@ -65,7 +65,7 @@ def test_what_would_fail_a_claim_is_a_no_of_all(node: Node, fault: str) -> None:
 def test_so_is_an_engine_that_would_not_choose_it(
     node: Node, monkeypatch: pytest.MonkeyPatch, engine: Standing
 ) -> None:
-    monkeypatch.setattr("cloudvip.doctor.standing", lambda *_: engine)
+    monkeypatch.setattr("cloudvip.report.doctor.standing", lambda *_: engine)
 
     assert answers(node) == {False}
 
@@ -80,7 +80,7 @@ def test_so_is_an_interface_without_ipv6(node: Node, tmp_path: Path, monkeypatch
     node.vips[1] = {**node.vips[1], "address": "2001:db8::4", "prefix": 64}
     node.configure()
     (tmp_path / "ens5").write_text("1\n")
-    monkeypatch.setattr("cloudvip.doctor_claim._IPV6", f"{tmp_path}/{{}}")
+    monkeypatch.setattr("cloudvip.report.doctor.prerequisites._IPV6", f"{tmp_path}/{{}}")
 
     assert "failure ens5: IPv6 is disabled" in node.run("doctor")[1]
 
@@ -89,7 +89,7 @@ def test_so_is_an_interface_without_ipv6(node: Node, tmp_path: Path, monkeypatch
 def test_a_service_that_is_stopping_is_waited_for_and_a_missing_one_is_not(
     node: Node, monkeypatch: pytest.MonkeyPatch, state: str, temporary: bool
 ) -> None:
-    monkeypatch.setattr("cloudvip.doctor.states", lambda *_: {"nginx": state})
+    monkeypatch.setattr("cloudvip.report.doctor.states", lambda *_: {"nginx": state})
 
     (reason,) = json.loads(node.run("status", "--json")[1])["reasons"]
 

@@ -11,12 +11,14 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from cloudvip import vrrp
-from cloudvip.hearing import Adverts
-from cloudvip.keeping import Task
-from cloudvip.model import Outcome
-from cloudvip.mover import Result
-from cloudvip.vrrp import Consumer, Event, Keeper, fold, handover, name_interfaces
+from cloudvip.base.model import Outcome
+from cloudvip.core.mover import Result
+from cloudvip.engines.keepalived.adverts import Adverts
+from cloudvip.engines.keepalived.config import name_interfaces
+from cloudvip.engines.keepalived.consumer import Consumer, Event, fold
+from cloudvip.engines.keepalived.handover import handover
+from cloudvip.engines.keepalived.worker import VrrpWorker
+from cloudvip.engines.schedule import Task
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, VNICS, Fault, vip
@@ -80,7 +82,7 @@ class Rig:
         bench.ip.addresses["lo"] = {"127.0.0.1": 8}
         self.route(main=ROUTER)
 
-        class Ending(Keeper):
+        class Ending(VrrpWorker):
             """Does nothing any more when the test is over."""
 
             def step(self) -> None:
@@ -142,7 +144,7 @@ class Rig:
 def left(monkeypatch: pytest.MonkeyPatch) -> threading.Event:
     """That the process would have ended."""
     event = threading.Event()
-    monkeypatch.setattr(vrrp, "leave", lambda _: event.set())
+    monkeypatch.setattr("cloudvip.engines.worker.leave", lambda _: event.set())
     return event
 
 
@@ -273,7 +275,7 @@ def test_for_a_vip_that_stays_pending_the_others_are_not_claimed_again_and_again
     bench.configure(TRANSIT, POD1, vip("pod9", "10.0.0.9", "ens5"))
     bench.mover.apply("main", 20)
     bench.cloud.calls.clear()
-    keeper = Keeper(bench.mover, "main")
+    keeper = VrrpWorker(bench.mover, "main")
     keeper.promote(resumed)
 
     while bench.clock.monotonic() < 600:
@@ -285,7 +287,7 @@ def test_for_a_vip_that_stays_pending_the_others_are_not_claimed_again_and_again
     assert len(bench.cloud.of("PUT", POD1["private_ip_id"])) == (0 if resumed else 1)
 
 
-def work(bench: Bench, keeper: Keeper, seconds: float) -> None:
+def work(bench: Bench, keeper: VrrpWorker, seconds: float) -> None:
     """Have a keeper do what is due within so many seconds, as soon as it is."""
     end = bench.clock.monotonic() + seconds
     while True:
@@ -299,7 +301,7 @@ def work(bench: Bench, keeper: Keeper, seconds: float) -> None:
 
 def test_the_survivor_of_a_split_tells_the_neighbours_at_once(bench: Bench) -> None:
     driver = bench.share()
-    keeper = Keeper(bench.mover, "main")
+    keeper = VrrpWorker(bench.mover, "main")
     keeper.promote()
     work(bench, keeper, 100)
     driver.told.clear()
@@ -313,7 +315,7 @@ def test_the_survivor_of_a_split_tells_the_neighbours_at_once(bench: Bench) -> N
 def test_a_master_that_let_go_to_another_one_is_back_when_that_has_died_and_not_before(bench: Bench) -> None:
     """Neither hears the other one's advertisements, and both would answer."""
     driver = bench.share()
-    keeper = Keeper(bench.mover, "main")
+    keeper = VrrpWorker(bench.mover, "main")
     keeper.promote()
     work(bench, keeper, 20)
     driver.elsewhere = {TRANSIT["address"], POD1["address"]}
@@ -344,7 +346,7 @@ def test_a_master_that_has_heard_nobody_keeps_off_while_others_serve(
         return next(answers, "")
 
     monkeypatch.setattr(bench.mover, "taken_by", taken_by)
-    keeper = Keeper(bench.mover, "main")
+    keeper = VrrpWorker(bench.mover, "main")
     keeper.promote(alone=True)
 
     keeper.step()
@@ -367,8 +369,8 @@ def test_a_node_that_keeps_off_is_a_backup_again_as_soon_as_it_hears_the_master(
     bench.config_file.write_text(json.dumps({**config, "vrrp": {"main": 51}, "site": site}))
     answers, heard = iter(["n2"] * 20), iter([{}, {51: "10.0.0.99"}, {51: "10.0.0.2"}])
     monkeypatch.setattr(bench.mover, "taken_by", lambda _: next(answers))
-    monkeypatch.setattr("cloudvip.hearing.listen", lambda *_: Adverts({}, next(heard)))
-    keeper = Keeper(bench.mover, "main")
+    monkeypatch.setattr("cloudvip.engines.keepalived.adverts.listen", lambda *_: Adverts({}, next(heard)))
+    keeper = VrrpWorker(bench.mover, "main")
     keeper.promote(alone=True)
 
     keeper.step()
@@ -385,7 +387,7 @@ def test_a_master_that_has_heard_nobody_serves_as_soon_as_the_holder_has_let_go(
     bench.share()
     answers = iter(["n2", "n2"])
     monkeypatch.setattr(bench.mover, "taken_by", lambda _: next(answers, ""))
-    keeper = Keeper(bench.mover, "main")
+    keeper = VrrpWorker(bench.mover, "main")
     keeper.promote(alone=True)
     lines = len(bench.log.lines)
 
@@ -399,7 +401,7 @@ def test_a_master_that_has_heard_nobody_serves_as_soon_as_the_holder_has_let_go(
 
 def test_the_first_master_of_all_claims_at_once(bench: Bench) -> None:
     bench.share()
-    keeper = Keeper(bench.mover, "main")
+    keeper = VrrpWorker(bench.mover, "main")
     keeper.promote(alone=True)
 
     keeper.step()
@@ -414,7 +416,7 @@ def test_a_master_has_heard_another_one_if_it_was_a_backup_for_long(
     conf = tmp_path / "keepalived.conf"
     conf.write_text("vrrp_startup_delay 2\nvrrp_instance main {\n    advert_int 0.1\n    down_timer_adverts 5\n}\n")
     told: list[bool] = []
-    monkeypatch.setattr(Keeper, "promote", lambda _self, alone: told.append(alone))
+    monkeypatch.setattr(VrrpWorker, "promote", lambda _self, alone: told.append(alone))
     rig.consumer = Consumer(rig.bench.mover, str(rig.fifo), keepalived=str(conf))
     rig.consumer.open()
     rig.keepalived.start()

@@ -16,7 +16,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import (
     vip_revisions,
 )
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
-from cloudvip.config import parse
+from cloudvip.core.config_file import parse
 
 NODES = ("vr1", "vr2")
 VIPS = {"transit": ("172.20.136.140", "ens3"), "pod1": ("10.0.0.4", "ens5")}

@@ -4,8 +4,10 @@
 from __future__ import annotations
 
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
-from cloudvip.clouds import DRIVERS, EXCLUSIVE
+from cloudvip import clouds
 
 
 def test_a_cloud_is_exclusive_on_the_controller_if_it_is_on_the_nodes() -> None:
-    assert {name: cloud.exclusive for name, cloud in CLOUDS.items()} == {name: name in EXCLUSIVE for name in DRIVERS}
+    assert {name: cloud.exclusive for name, cloud in CLOUDS.items()} == {
+        name: cloud.exclusive for name, cloud in clouds.CLOUDS.items()
+    }

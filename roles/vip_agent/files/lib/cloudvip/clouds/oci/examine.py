@@ -9,19 +9,18 @@ import os
 import re
 from typing import Any, Dict, Iterator, Sequence, Tuple, Union
 
-from cloudvip import process
-from cloudvip.clock import Deadline
-from cloudvip.clouds import Location
-from cloudvip.clouds.oci import Kind, Oci, ids, kind_of
-from cloudvip.clouds.oci.lookup import within
+from cloudvip.base import process
+from cloudvip.base.clock import Deadline, duration
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
+from cloudvip.base.model import Truth, Vip
+from cloudvip.base.netdev import find, sysctl
+from cloudvip.base.transport import Response
+from cloudvip.clouds.driver import Location, NodeView
+from cloudvip.clouds.oci.client import Client, Kind, ids, kind_of
+from cloudvip.clouds.oci.lookup import holders, refresh_token, within
 from cloudvip.clouds.oci.metadata import Metadata
-from cloudvip.clouds.oci.permissions import MOVE, NEEDED, statement
-from cloudvip.errors import CloudError, ErrorKind
-from cloudvip.findings import PLAYBOOK, Finding, Level, Node, failure, ok, sysctl, warning
-from cloudvip.model import Truth, Vip
-from cloudvip.netdev import find
-from cloudvip.status import duration
-from cloudvip.transport import Response
+from cloudvip.clouds.oci.permissions import MOVE, NEEDED, refused
 
 # Limits, in seconds: for all that is asked of the API, for the metadata service, and for a new token.
 _SECONDS = 20.0
@@ -33,24 +32,6 @@ _PROXY = re.compile(r"(?:export )?((?:https?|all)_proxy)=.*[^\s\"']", re.IGNOREC
 _OCID_FILES = "/etc/oci-utils.conf.d/*"
 # For systemd to say whether a service runs.
 _SYSTEMD_SECONDS = 5.0
-_REFUSED = (
-    "a policy has to say the next line. A new policy or dynamic group takes up to some minutes to work, a changed "
-    "matching rule up to an hour. Is this instance in the group, and the compartment that of the VIPs and VNICs?\n"
-)
-
-
-def refused(operation: str, text: str, lacking: Sequence[str] = (), compartment_id: str = "") -> Finding:
-    """What to do about a call that the API does not permit.
-
-    lacking: at least one of these, if that is known to be only a part of what the operation needs.
-    """
-    needed = NEEDED[operation]
-    permissions = tuple(lacking) or needed
-    text += f"; it needs {', '.join(needed)}"
-    if permissions != needed:
-        text += f", of which it lacks {' or '.join(permissions)}"
-    remedy = _REFUSED + statement(needed, compartment_id)
-    return Finding(Level.FAILURE, operation, text, remedy, True, operation, permissions)
 
 
 def _proxy() -> str:
@@ -67,20 +48,25 @@ def _proxy() -> str:
     return f" {found.group(1)} is set on this node, but cloudvip uses no proxy: it needs a route of its own to there."
 
 
-def _unreachable(client: Oci, operation: str, text: str, temporary: bool = True) -> Finding:
+def _unreachable(client: Client, operation: str, text: str, temporary: bool = True) -> Finding:
     remedy = f"does {client.settings.endpoint} answer this node at all?{_proxy()}"
     return failure(operation, text, remedy, temporary)
 
 
 def _failed(
-    client: Oci, operation: str, address: str, error: CloudError, lacking: Sequence[str] = (), compartment_id: str = ""
+    client: Client,
+    operation: str,
+    address: str,
+    error: CloudError,
+    lacking: Sequence[str] = (),
+    compartment_id: str = "",
 ) -> Finding:
     if error.kind is ErrorKind.PERMISSION:
         return refused(operation, f"{address}: {error}", lacking, compartment_id)
     return _unreachable(client, operation, f"{address}: {error}", error.kind is not ErrorKind.FATAL)
 
 
-def examine(client: Oci, node: Node) -> Iterator[Finding]:
+def examine(client: Client, node: NodeView) -> Iterator[Finding]:
     """All findings, in the order in which a person would look."""
     yield from _metadata(client, node)
     yield from ocid(node)
@@ -89,7 +75,7 @@ def examine(client: Oci, node: Node) -> Iterator[Finding]:
         # Without a token nothing can be asked.
         return
     deadline = Deadline(client.clock, node.at_most(_SECONDS))
-    node.held = client.holders(node.vips, node.at_most(_SECONDS))
+    node.held = holders(client, node.vips, node.at_most(_SECONDS))
     places: Dict[Tuple[Kind, str], Vip] = {}
     for vip in node.vips:
         places.setdefault((kind_of(vip), ids(vip).subnet_id), vip)
@@ -97,9 +83,9 @@ def examine(client: Oci, node: Node) -> Iterator[Finding]:
         yield from _allowed(client, vip, node.held[vip.address], deadline)
     if client.instances:
         # Imported here: few clusters have fencing.
+        from cloudvip.clouds.fencing_findings import look
         from cloudvip.clouds.oci import turn
         from cloudvip.clouds.oci.power import OciInstances
-        from cloudvip.doctor_fencing import look
 
         yield from look(OciInstances(client), client.instances, deadline)
         yield from turn.look(client, node.vips, deadline)
@@ -110,7 +96,7 @@ def examine(client: Oci, node: Node) -> Iterator[Finding]:
             yield _forwarding(client, vip, deadline)
 
 
-def _metadata(client: Oci, node: Node) -> Iterator[Finding]:
+def _metadata(client: Client, node: NodeView) -> Iterator[Finding]:
     """Whether the metadata service answers, and for this instance with the VNICs of its VIPs."""
     url, subject = client.settings.metadata_url, "metadata service"
     try:
@@ -134,7 +120,7 @@ def _metadata(client: Oci, node: Node) -> Iterator[Finding]:
         yield from _vnic(node, interface.name if interface else vip.interface, vip, attached)
 
 
-def _vnic(node: Node, name: str, vip: Vip, attached: Dict[str, Any]) -> Iterator[Finding]:
+def _vnic(node: NodeView, name: str, vip: Vip, attached: Dict[str, Any]) -> Iterator[Finding]:
     """Whether a VNIC is this instance's, with the MAC address and the subnet that its VIPs need."""
     vnic_id = ids(vip).vnic_id
     if vnic_id not in attached:
@@ -153,7 +139,7 @@ def _vnic(node: Node, name: str, vip: Vip, attached: Dict[str, Any]) -> Iterator
             yield failure(name, text, "correct the VIP's address or interface in the inventory")
 
 
-def ocid(node: Node) -> Iterator[Finding]:
+def ocid(node: NodeView) -> Iterator[Finding]:
     """Whether oci-utils puts private IPs on the interfaces too: its daemon does so each minute, and takes none off."""
     try:
         process.run(["systemctl", "is-active", "--quiet", "ocid.service"], timeout=node.at_most(_SYSTEMD_SECONDS))
@@ -171,12 +157,12 @@ def ocid(node: Node) -> Iterator[Finding]:
         yield warning("ocid", text, "set enabled = false below [vnic] in /etc/oci-utils.conf.d, systemctl restart ocid")
 
 
-def _token(client: Oci, node: Node) -> Iterator[Finding]:
+def _token(client: Client, node: NodeView) -> Iterator[Finding]:
     """Whether there is a token to sign with, and a new one to be had."""
     # A token that was issued before the instance was in its dynamic group is refused for as long as it lives.
     problem, temporary = "", False
     try:
-        client.renew(node.vips, node.at_most(_TOKEN_SECONDS))
+        refresh_token(client, node.vips, node.at_most(_TOKEN_SECONDS))
     except CloudError as error:
         problem, temporary = str(error), error.kind is not ErrorKind.FATAL
     credential = client.session.cached()
@@ -195,7 +181,7 @@ def _token(client: Oci, node: Node) -> Iterator[Finding]:
         node.held = {vip.address: unasked for vip in node.vips}
 
 
-def _allowed(client: Oci, vip: Vip, holder: Location, deadline: Deadline) -> Iterator[Finding]:
+def _allowed(client: Client, vip: Vip, holder: Location, deadline: Deadline) -> Iterator[Finding]:
     """Try every operation of a takeover on one VIP, the writes in such a way that they change nothing."""
     kind, address = kind_of(vip), vip.address
     listing, reading, writing = f"List{kind.name}s", "Get" + kind.name, "Update" + kind.name
@@ -259,7 +245,7 @@ def _clock(skew: float) -> Finding:
     return warning("clock", text, "synchronise it: chronyc tracking, timedatectl")
 
 
-def _forwarding(client: Oci, vip: Vip, deadline: Deadline) -> Finding:
+def _forwarding(client: Client, vip: Vip, deadline: Deadline) -> Finding:
     """Whether the cloud lets a router forward through the VNIC of a VIP."""
     vnic_id, subject = ids(vip).vnic_id, f"source/destination check of {vip.interface}"
     try:

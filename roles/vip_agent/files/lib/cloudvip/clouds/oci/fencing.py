@@ -5,34 +5,38 @@ import json
 import ssl
 from typing import Any, Dict, Optional
 
-from cloudvip.clouds.oci import Oci
+from cloudvip.base.clock import Clock, Deadline
+from cloudvip.base.config import Config, Reader
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.log import Log
+from cloudvip.base.state import State
+from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver
+from cloudvip.clouds.oci.driver import Oci
 from cloudvip.clouds.oci.metadata import Metadata
 from cloudvip.clouds.oci.power import OciInstances, names
 from cloudvip.clouds.oci.turn import OciTurn
-from cloudvip.config import Config, Reader
-from cloudvip.errors import CloudError, ErrorKind
-from cloudvip.fencing import ANSWER_SECONDS, Fencing, configured
-from cloudvip.mover import LET_GO, Mover
 
 METADATA_URL = "http://169.254.169.254/opc/v2"
-_CLAIM_SECONDS = 10.0
 # Where an instance without a configuration remembers what the metadata service has said of it.
 _FILE = "instance"
 # What precedes the tenancy in the subject of an instance's certificate.
 _TENANT = b"opc-tenant:"
 
 
-class OciFencing(Fencing):
+class OciFenceDriver(FenceDriver):
     """Signs its requests as the instance on which it runs."""
 
-    def __init__(self, mover: Mover, metadata_url: str = METADATA_URL) -> None:
+    def __init__(
+        self, config: Optional[Config], state: State, clock: Clock, log: Log, metadata_url: str = METADATA_URL
+    ) -> None:
+        self._config = config
+        self._state = state
+        self._log = log
         self._metadata_url = metadata_url
-        config = configured(mover)
-        self._config = config if config and config.cloud == "oci" else None
-        self._client = Oci(self._config or self._found(mover), mover.state, mover.clock)
+        self._client = Oci(config or self._found(), state, clock)
         own = self._client.settings.instance_id
         # Without a cluster of ours, a monitor can only ask for this one.
-        super().__init__(mover, OciInstances(self._client), own, self._client.instances or {"this instance": own})
+        super().__init__(OciInstances(self._client), own, self._client.instances or {"this instance": own})
 
     def turn(self) -> Optional[OciTurn]:
         """Of more than two nodes, only the majority stops any."""
@@ -40,45 +44,30 @@ class OciFencing(Fencing):
         vips = [vip for group in groups for vip in group.vips]
         if len(self._client.instances) != 2 or not vips:
             return None
-        return OciTurn(self._client, vips, lambda text: self.mover.log.warning(f"fencing: {text}"))
-
-    def regain(self, instance_id: str, state: str) -> None:
-        """Claim again what it has claimed."""
-        del state
-        if self._config is None:
-            return
-        theirs = {vnic for vnic, node in self._config.nodes.items() if self._client.instances.get(node) == instance_id}
-        for name in self._config.groups:
-            # If an audit has let the group go, that was for the sake of the other node.
-            self.mover.state.remove(LET_GO + name)
-            claim = self.mover.state.claim(name)
-            places = self._client.locate(claim.vips, self.within(_CLAIM_SECONDS)) if claim and claim.complete else {}
-            if any(place.owner in theirs for place in places.values()):
-                self.mover.claim(name, _CLAIM_SECONDS)
+        return OciTurn(self._client, vips, lambda text: self._log.warning(f"fencing: {text}"))
 
     def instances(self) -> Dict[str, str]:
         """The OCIDs of the cluster's nodes, or of all instances of the compartment."""
         if self._client.instances:
             return self._client.instances
-        compartment_id = self._ask(self.mover).text("compartment_id", bool, "an OCID")
-        return names(self._client, compartment_id, self.within(ANSWER_SECONDS))
+        compartment_id = self._ask().text("compartment_id", bool, "an OCID")
+        return names(self._client, compartment_id, Deadline(self._client.clock, ANSWER_SECONDS))
 
-    def examine(self) -> None:
-        """Renew what a fencing needs as well, so that it depends neither on the metadata service nor on DNS."""
+    def prepare(self) -> None:
+        """Renew the token, so that a fencing depends neither on the metadata service nor on DNS."""
         try:
             self._client.renew((), ANSWER_SECONDS / 2, only_if_due=True)
         except CloudError as error:
-            # The old token may still do, which the calls below will show.
-            self.mover.log.warning(f"fencing: the token cannot be renewed: {error}")
-        super().examine()
+            # The old token may still do, which the next calls will show.
+            self._log.warning(f"fencing: the token cannot be renewed: {error}")
 
-    def _found(self, mover: Mover) -> Config:
+    def _found(self) -> Config:
         """What the metadata service says of an instance without a configuration, now or earlier."""
-        known = mover.state.read(_FILE)
-        place = Reader(known, _FILE) if known else self._ask(mover)
+        known = self._state.read(_FILE)
+        place = Reader(known, _FILE) if known else self._ask()
         return Config("oci", True, Reader({"oci": place.values()}, _FILE), {}, {}, False)
 
-    def _ask(self, mover: Mover) -> Reader:
+    def _ask(self) -> Reader:
         """What the metadata service says of this instance, as the settings of a node."""
         service = Metadata(self._metadata_url)
         try:
@@ -96,7 +85,7 @@ class OciFencing(Fencing):
         except (KeyError, TypeError, ValueError) as error:
             text = "metadata service: the answer does not describe an instance"
             raise CloudError(ErrorKind.RETRYABLE, text) from error
-        mover.state.write(_FILE, settings)
+        self._state.write(_FILE, settings)
         return Reader(settings, _FILE)
 
 

@@ -4,18 +4,18 @@
 import threading
 from typing import Callable, Dict, List, Sequence, Tuple, TypeVar
 
-from cloudvip.clock import Deadline
-from cloudvip.clouds import Location
-from cloudvip.clouds.oci import Kind, Oci, PrivateIp, ids, kind_of
-from cloudvip.errors import CloudError, ErrorKind
-from cloudvip.model import Truth, Vip
+from cloudvip.base.clock import Deadline
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.model import Truth, Vip
+from cloudvip.clouds.driver import Location
+from cloudvip.clouds.oci.client import Client, Kind, PrivateIp, ids, kind_of
 
 _T = TypeVar("_T")
 
 _ACCEPT_SECONDS = 20.0
 
 
-def holders(client: Oci, vips: Sequence[Vip], seconds: float) -> Dict[str, Location]:
+def holders(client: Client, vips: Sequence[Vip], seconds: float) -> Dict[str, Location]:
     """Who has each VIP, by address; asked all at once."""
     deadline = Deadline(client.clock, seconds)
     places: Dict[Tuple[Kind, str], List[Vip]] = {}
@@ -44,7 +44,7 @@ def holders(client: Oci, vips: Sequence[Vip], seconds: float) -> Dict[str, Locat
     return {vip.address: found.get(vip.address, late) for vip in vips}
 
 
-def _object(client: Oci, vip: Vip, deadline: Deadline) -> List[PrivateIp]:
+def _object(client: Client, vip: Vip, deadline: Deadline) -> List[PrivateIp]:
     """The VIP's object, if there is one. Raises CloudError."""
     try:
         return [client.get(kind_of(vip), ids(vip).private_ip_id, deadline)]
@@ -71,7 +71,7 @@ def _holder(vip: Vip, items: Sequence[PrivateIp]) -> Location:
     return Location(Truth.HERE if vnic_id == known.vnic_id else Truth.ELSEWHERE, detail, vnic_id)
 
 
-def refresh_token(client: Oci, vips: Sequence[Vip], seconds: float) -> None:
+def refresh_token(client: Client, vips: Sequence[Vip], seconds: float) -> None:
     """Get a new token and keep it if the API accepts it; until then the old one stays. Raises CloudError."""
     deadline = Deadline(client.clock, min(seconds, _ACCEPT_SECONDS))
 

@@ -3,8 +3,8 @@
 
 from typing import NamedTuple
 
-from cloudvip.errors import CloudError, ErrorKind
-from cloudvip.transport import Endpoint, check
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.transport import Endpoint, check
 
 _TIMEOUT = 5.0
 

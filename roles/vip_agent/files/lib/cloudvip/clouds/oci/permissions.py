@@ -3,6 +3,8 @@
 
 from typing import Dict, Sequence, Tuple
 
+from cloudvip.base.findings import Finding, Level
+
 MOVE = ("VNIC_ASSIGN", "VNIC_UNASSIGN")
 # UpdateIpv6 needs those of MOVE only for a move.
 NEEDED: Dict[str, Tuple[str, ...]] = {
@@ -17,6 +19,10 @@ NEEDED: Dict[str, Tuple[str, ...]] = {
     "ListInstances": ("INSTANCE_READ",),
     "InstanceAction": ("INSTANCE_POWER_ACTIONS",),
 }
+_REFUSED = (
+    "a policy has to say the next line. A new policy or dynamic group takes up to some minutes to work, a changed "
+    "matching rule up to an hour. Is this instance in the group, and the compartment that of the VIPs and VNICs?\n"
+)
 
 
 def statement(permissions: Sequence[str], compartment_id: str = "") -> str:
@@ -25,3 +31,17 @@ def statement(permissions: Sequence[str], compartment_id: str = "") -> str:
     root = compartment_id.startswith("ocid1.tenancy.")
     scope = "tenancy" if root else f"compartment id {compartment_id or '<compartment>'}"
     return f"allow dynamic-group <group> to {{{', '.join(permissions)}}} in {scope}"
+
+
+def refused(operation: str, text: str, lacking: Sequence[str] = (), compartment_id: str = "") -> Finding:
+    """What to do about a call that the API does not permit.
+
+    lacking: at least one of these, if that is known to be only a part of what the operation needs.
+    """
+    needed = NEEDED[operation]
+    permissions = tuple(lacking) or needed
+    text += f"; it needs {', '.join(needed)}"
+    if permissions != needed:
+        text += f", of which it lacks {' or '.join(permissions)}"
+    remedy = _REFUSED + statement(needed, compartment_id)
+    return Finding(Level.FAILURE, operation, text, remedy, True, operation, permissions)

@@ -1,15 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The power of instances in Oracle Cloud."""
 
-from typing import TYPE_CHECKING, Any, Callable, Dict, Optional
+from typing import Any, Callable, Dict, Optional
 
-from cloudvip.clock import Deadline
-from cloudvip.clouds.oci import Oci, explained, quote
-from cloudvip.errors import CloudError, ErrorKind
-from cloudvip.power import Goal, Instances
-
-if TYPE_CHECKING:
-    from cloudvip.findings import Finding
+from cloudvip.base.clock import Deadline
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.findings import Finding
+from cloudvip.clouds.oci.client import Client, explained, quote
+from cloudvip.clouds.oci.permissions import refused
+from cloudvip.clouds.power import Goal, Instances
 
 # The API says STOPPING as soon as it has accepted the action, while the instance still runs. After a SOFTSTOP or a
 # SOFTRESET, it waits in that state for up to 15 minutes.
@@ -25,7 +24,7 @@ _TAG_DOUBT = (
 class OciInstances(Instances):
     """The state of an instance is its lifecycleState."""
 
-    def __init__(self, client: Oci) -> None:
+    def __init__(self, client: Client) -> None:
         super().__init__(client.clock, OFF, ON, "STARTING")
         self._client = client
 
@@ -53,10 +52,8 @@ class OciInstances(Instances):
         del instance_id, state
         return ""
 
-    def refused(self, subject: str, error: CloudError) -> "Optional[Finding]":
+    def refused(self, subject: str, error: CloudError) -> Optional[Finding]:
         """What the policy lacks."""
-        from cloudvip.clouds.oci.examine import refused
-
         operation = str(error).partition(":")[0]
         return refused(operation, f"{subject}: {error}") if error.kind is ErrorKind.PERMISSION else None
 
@@ -79,7 +76,7 @@ class OciInstances(Instances):
         return str(answer["lifecycleState"])
 
 
-def names(client: Oci, compartment_id: str, deadline: Deadline) -> Dict[str, str]:
+def names(client: Client, compartment_id: str, deadline: Deadline) -> Dict[str, str]:
     """The OCIDs of a compartment's instances by their names, at most 1000. Raises CloudError."""
     path = f"instances?compartmentId={quote(compartment_id)}&limit=1000"
     try:

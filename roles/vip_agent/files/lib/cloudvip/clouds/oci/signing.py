@@ -9,11 +9,11 @@ import os
 import time
 from typing import Any, Callable, Dict, List, NamedTuple, Optional, Tuple
 
-from cloudvip import process
-from cloudvip.clock import Clock
-from cloudvip.errors import CloudError, ErrorKind
-from cloudvip.state import State
-from cloudvip.transport import Endpoint, Response
+from cloudvip.base import process
+from cloudvip.base.clock import Clock
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.state import State
+from cloudvip.base.transport import Endpoint, Response
 
 _DATE = "%a, %d %b %Y %H:%M:%S GMT"
 # The servers refuse 300 s; answers take their time, so less than this is no difference (seconds).

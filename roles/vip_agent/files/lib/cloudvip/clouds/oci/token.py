@@ -8,14 +8,14 @@ import json
 import threading
 from typing import TYPE_CHECKING, Any, Callable, Dict, List, NamedTuple, Optional
 
-from cloudvip.clock import Clock
+from cloudvip.base.clock import Clock
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.state import State
+from cloudvip.base.transport import Endpoint, Response, check
+from cloudvip.clouds.oci.settings import Settings
 from cloudvip.clouds.oci.signing import Request, SigningClock, run_openssl, signed_call
-from cloudvip.errors import CloudError, ErrorKind
-from cloudvip.state import State
-from cloudvip.transport import Endpoint, Response, check
 
 if TYPE_CHECKING:
-    from cloudvip.clouds.oci import Settings
     from cloudvip.clouds.oci.metadata import Identity
 
 _TIMEOUT = 10.0
@@ -72,7 +72,7 @@ def lifetime(token: str) -> float:
 class Federation:
     """Gets new credentials."""
 
-    def __init__(self, settings: "Settings", state: State, clock: Clock) -> None:
+    def __init__(self, settings: Settings, state: State, clock: Clock) -> None:
         self._settings = settings
         self._endpoint = Endpoint(settings.federation_endpoint, settings.ca_bundle, state)
         self._clock = clock

@@ -4,12 +4,13 @@
 import json
 from typing import Any, Mapping
 
-from cloudvip.clock import Clock
-from cloudvip.clouds.oci import Settings, quote
+from cloudvip.base.clock import Clock
+from cloudvip.base.state import State
+from cloudvip.base.transport import Endpoint, check
+from cloudvip.clouds.oci.client import quote
+from cloudvip.clouds.oci.settings import Settings
 from cloudvip.clouds.oci.signing import Request, signed_call
 from cloudvip.clouds.oci.token import Federation, Session
-from cloudvip.state import State
-from cloudvip.transport import Endpoint, check
 
 _TIMEOUT = 10.0
 

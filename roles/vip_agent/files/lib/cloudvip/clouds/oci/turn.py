@@ -9,16 +9,14 @@ of the object that it has seen.
 import contextlib
 import math
 import os
-from typing import TYPE_CHECKING, Callable, Dict, Iterable, Iterator, NamedTuple, Optional, Sequence
+from typing import Callable, Dict, Iterable, Iterator, NamedTuple, Optional, Sequence
 
-from cloudvip.clock import Deadline
-from cloudvip.clouds.oci import Oci, ids, kind_of, quote
-from cloudvip.errors import CloudError, ErrorKind
-from cloudvip.fencing import Turn
-from cloudvip.model import Vip
-
-if TYPE_CHECKING:
-    from cloudvip.findings import Finding
+from cloudvip.base.clock import Deadline
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.findings import Finding, warning
+from cloudvip.base.model import Vip
+from cloudvip.clouds.fencing import Turn
+from cloudvip.clouds.oci.client import Client, ids, kind_of, quote
 
 TAG = "cloudvip-fencing"
 # Oracle's limit for the free-form tags of a resource.
@@ -43,7 +41,7 @@ class OciTurn(Turn):
     warn: gets the reason if there is no such VIP.
     """
 
-    def __init__(self, client: Oci, vips: Iterable[Vip], warn: Callable[[str], None]) -> None:
+    def __init__(self, client: Client, vips: Iterable[Vip], warn: Callable[[str], None]) -> None:
         self._client = client
         self._vips = sorted(vips, key=lambda vip: ids(vip).private_ip_id)
         self._warn = warn
@@ -124,10 +122,8 @@ def _path(vip: Vip) -> str:
     return f"{kind_of(vip).path}/{quote(ids(vip).private_ip_id)}"
 
 
-def look(client: Oci, vips: Sequence[Vip], deadline: Deadline) -> "Iterator[Finding]":
+def look(client: Client, vips: Sequence[Vip], deadline: Deadline) -> Iterator[Finding]:
     """What `cloudvip doctor` says of the turn."""
-    from cloudvip.findings import warning
-
     if len(client.instances) != 2 or not vips:
         return
     # Other findings say why the API does not answer.

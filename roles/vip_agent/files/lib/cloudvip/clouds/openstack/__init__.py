@@ -1,193 +1,31 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a node asks of OpenStack: the power of the others, if it has to switch them off. No VIP needs any of it.
+"""OpenStack: a plain network for the VIPs, and Nova for fencing."""
 
-It has an application credential that may do nothing else.
-"""
+from typing import TYPE_CHECKING, Optional
 
-import json
-import os
-from email.utils import parsedate_to_datetime
-from typing import TYPE_CHECKING, Any, Callable, Dict, Iterator, Optional
-
-from cloudvip.clock import Clock, Deadline
-from cloudvip.config import ConfigError, Reader, read
-from cloudvip.errors import CloudError, ErrorKind
-from cloudvip.power import Goal, Instances
-from cloudvip.state import State
-from cloudvip.transport import Endpoint, Response, check
+from cloudvip.base.clock import Clock
+from cloudvip.base.config import Config, ConfigError
+from cloudvip.base.state import State
+from cloudvip.clouds.driver import Cloud, Driver
 
 if TYPE_CHECKING:
-    from cloudvip.findings import Finding, Node
-
-# Only root may read it, because it has the secret of the credential.
-FILE = "/etc/cloudvip/fencing.json"
-# Seconds for one call, and for all that `cloudvip doctor` asks.
-_TIMEOUT, _LOOK = 5.0, 30.0
-# Nova refuses to stop a server with one of these statuses, until a person runs this command of `openstack server`.
-_UNSTOPPABLE = {"PAUSED": "unpause", "SUSPENDED": "resume", "RESCUE": "unrescue", "VERIFY_RESIZE": "resize confirm"}
-# A server that was deleted is usually not found, which proves nothing.
-_GONE = ("DELETED", "SHELVED", "SHELVED_OFFLOADED")
-_OFF = Goal("os-stop", ("SHUTOFF", *_GONE), ("powering-off",), tuple(_UNSTOPPABLE))
-_ON = Goal("os-start", ("ACTIVE",), ("powering-on", "powering-off"), _GONE)
-_RULES = (
-    "Keystone accepts the credential, and Nova does not: its access rules do not permit this call, or Nova or Neutron "
-    "has no service_type in [keystone_authtoken] and so refuses all access rules"
-)
+    from cloudvip.base.log import Log
+    from cloudvip.clouds.fencing import FenceDriver
 
 
-class Nova(Instances):
-    """The state of a server is its task while it has one, such as powering-off, and its status otherwise.
+def _driver(config: Config, state: State, clock: Clock) -> Driver:
+    from cloudvip.clouds.openstack.driver import OpenStack
 
-    asked, answered: the time of the last call by this node's uptime, and by the clock of the API.
-    """
-
-    def __init__(self, state: State, clock: Clock, file: str = FILE) -> None:
-        """Raises ConfigError."""
-        super().__init__(clock, _OFF, _ON, "powering-on")
-        settings = Reader(read(file), file)
-        ca_bundle = settings.optional_text("ca")
-        self._keystone = Endpoint(settings.text("auth_url", _is_url, "a URL"), ca_bundle, state)
-        self._nova = Endpoint(settings.text("endpoint", _is_url, "a URL"), ca_bundle, state)
-        self._credential = {key: settings.text(key, bool, "a text") for key in ("id", "secret")}
-        self._token = ""
-        self.asked = self.answered = 0.0
-
-    def state(self, server_id: str, deadline: Deadline) -> str:
-        """Show the server."""
-        answer: Any = self._send("GET", server_id, "", b"", deadline).json()
-        try:
-            server = answer["server"]
-            # Without a word about tasks, nothing is known.
-            state = server["OS-EXT-STS:task_state"] or server["status"]
-            if server["id"] == server_id:
-                return str(state)
-        except (KeyError, TypeError):
-            pass
-        raise CloudError(ErrorKind.RETRYABLE, "the answer is not the server and its task")
-
-    def act(self, server_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None) -> str:
-        """Post an action."""
-        self._send("POST", server_id, "/action", json.dumps({action: None}).encode("ascii"), deadline, may_send)
-        return "accepted"
-
-    def ask_to_stop(self, server_id: str, deadline: Deadline) -> None:
-        """Who may stop a server may start it. That is refused because it runs, and else would change nothing."""
-        try:
-            self.act(server_id, "os-start", deadline)
-        except CloudError as error:
-            if error.kind is not ErrorKind.CONFLICT:
-                raise
-            if "locked" in str(error):
-                text = f"{error}; only an administrator can stop it: openstack server unlock {server_id}"
-                raise CloudError(ErrorKind.FATAL, text) from error
-
-    def refused(self, subject: str, error: CloudError) -> "Optional[Finding]":
-        """Why the credential is of no use."""
-        from cloudvip.findings import failure
-
-        if error.kind in (ErrorKind.RETRYABLE, ErrorKind.CONFLICT):
-            return None
-        if _RULES in str(error):
-            remedy = (
-                "compare the rules with docs/fencing.md. If they are right, have the operator set service_type, or use "
-                "a credential without rules and set cloudvip_openstack_access_rules: false"
-            )
-            return failure(subject, str(error), remedy)
-        return failure(subject, str(error), "create the credential again, as docs/fencing.md says; run the playbook")
-
-    def advice(self, server_id: str, state: str) -> str:
-        """For a status in which Nova stops no server, and for a task that only the server's hypervisor can end."""
-        confirm = "make sure that the server is off, and then: stonith_admin --confirm NODE"
-        if state in _UNSTOPPABLE:
-            return f"Nova only stops it after: openstack server {_UNSTOPPABLE[state]} {server_id}"
-        if state == "powering-off":
-            return f"if that lasts for minutes, its hypervisor may be down: have the operator evacuate it, or {confirm}"
-        return ""
-
-    def _send(
-        self,
-        method: str,
-        server_id: str,
-        path: str,
-        body: bytes,
-        deadline: Deadline,
-        may_send: Optional[Callable[[], str]] = None,
-    ) -> Response:
-        """Call Nova, with another token if it refuses the first. Raises CloudError."""
-        what, target = f"{method} /servers/{server_id}{path}", f"/servers/{server_id}{path}"
-        for is_new in (not self._token, True):
-            if is_new:
-                self._token = self._authenticate(deadline)
-            asked = self.clock.uptime()
-            headers = {"x-auth-token": self._token}
-            response = self._call(self._nova, method, target, headers, body, deadline, may_send)
-            if response.status != 401 or is_new:
-                break
-        if response.status == 401:
-            raise CloudError(ErrorKind.AUTH, f"{what}: {_RULES}")
-        self.asked, self.answered = asked, _seconds(response)
-        return _checked(response, what)
-
-    def _authenticate(self, deadline: Deadline) -> str:
-        """A token from Keystone. Raises CloudError."""
-        identity = {"methods": ["application_credential"], "application_credential": self._credential}
-        body = json.dumps({"auth": {"identity": identity}}).encode("ascii")
-        response = self._call(self._keystone, "POST", "/auth/tokens?nocatalog", {}, body, deadline)
-        if response.status in (401, 404):
-            raise CloudError(ErrorKind.AUTH, "Keystone does not accept the credential: it has expired or was deleted")
-        return _checked(response, "POST /auth/tokens").headers.get("x-subject-token", "")
-
-    def _call(
-        self,
-        endpoint: Endpoint,
-        method: str,
-        target: str,
-        headers: Dict[str, str],
-        body: bytes,
-        deadline: Deadline,
-        may_send: Optional[Callable[[], str]] = None,
-    ) -> Response:
-        timeout = min(_TIMEOUT, deadline.remaining())
-        if timeout <= 0:
-            raise CloudError(ErrorKind.RETRYABLE, "no time left")
-        headers = {"host": endpoint.netloc, "accept": "application/json", **headers}
-        if body:
-            headers.update({"content-type": "application/json", "content-length": str(len(body))})
-        return endpoint.call(method, endpoint.path + target, headers, body, timeout, may_send)
+    return OpenStack(config, state, clock)
 
 
-def look(nodes: Dict[str, str], node: "Node") -> "Iterator[Finding]":
-    """What `cloudvip doctor` says of fencing. nodes: the servers by name."""
-    from cloudvip import doctor_fencing
-    from cloudvip.findings import PLAYBOOK, failure
+def _fence_driver(config: Optional[Config], state: State, clock: Clock, log: "Log") -> "FenceDriver":
+    from cloudvip.clouds.openstack.fencing import OpenStackFenceDriver
 
-    try:
-        # Beside the configuration, which is not the one in force during a trial.
-        file = os.path.join(os.path.dirname(node.mover.config_file), os.path.basename(FILE))
-        nova = Nova(node.mover.state, node.mover.clock, file)
-    except ConfigError as error:
-        yield failure("fencing", str(error), PLAYBOOK)
-        return
-    yield from doctor_fencing.look(nova, nodes, Deadline(nova.clock, node.at_most(_LOOK)))
+    del log
+    if config is None:
+        raise ConfigError("fencing in OpenStack needs the node's configuration")
+    return OpenStackFenceDriver(config, state, clock)
 
 
-def _is_url(value: str) -> bool:
-    return value.startswith(("https://", "http://"))
-
-
-def _seconds(response: Response) -> float:
-    """When the API has answered, by its own clock. Raises CloudError."""
-    try:
-        return parsedate_to_datetime(response.headers["date"]).timestamp()
-    except (KeyError, TypeError, ValueError) as error:
-        raise CloudError(ErrorKind.RETRYABLE, "the answer has no date") from error
-
-
-def _checked(response: Response, what: str) -> Response:
-    """The answer, if it says yes. OpenStack packs its reasons into an object with one key. Raises CloudError."""
-    try:
-        (reason,) = response.json().values()
-        text = json.dumps({"message": reason["message"]})
-    except (CloudError, AttributeError, KeyError, TypeError, ValueError):
-        return check(response, what)
-    return check(response._replace(body=text.encode("ascii")), what)
+CLOUD = Cloud(_driver, by_mac=True, fence_driver=_fence_driver)

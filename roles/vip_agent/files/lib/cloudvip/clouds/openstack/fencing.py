@@ -4,15 +4,13 @@
 import math
 from typing import Optional
 
-from cloudvip.clock import Deadline
-from cloudvip.clouds.openstack import FILE, Nova
-from cloudvip.errors import CloudError, ErrorKind
-from cloudvip.fencing import Fencing, Turn
-from cloudvip.mover import LET_GO, Mover
-from cloudvip.state import State
+from cloudvip.base.clock import Clock, Deadline
+from cloudvip.base.config import Config
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.state import State
+from cloudvip.clouds.fencing import FenceDriver, Turn
+from cloudvip.clouds.openstack.nova import FILE, Nova
 
-# Seconds for which the neighbours are told where the VIPs are, once the node is off that has told them otherwise.
-_ANNOUNCED = 5.0
 # That a node has tried to switch off the other one, and not heard that it is off.
 _TRIED = "fencing"
 _MEMORY = 600.0
@@ -61,27 +59,18 @@ class TimedTurn(Turn):
         self._state.remove(_TRIED)
 
 
-class OpenStackFencing(Fencing):
+class OpenStackFenceDriver(FenceDriver):
     """The servers of the cluster."""
 
-    def __init__(self, mover: Mover, file: str = FILE) -> None:
-        config = mover.config()
-        self._groups = config.groups
+    def __init__(self, config: Config, state: State, clock: Clock, file: str = FILE) -> None:
         self._node = config.node
-        self._nova = Nova(mover.state, mover.clock, file)
+        self._state = state
+        self._nova = Nova(state, clock, file)
         nodes = config.settings.object("instances")
-        super().__init__(mover, self._nova, nodes.text(self._node, bool, "the ID of this server"), nodes.values())
+        super().__init__(self._nova, nodes.text(self._node, bool, "the ID of this server"), nodes.values())
 
     def turn(self) -> Optional[TimedTurn]:
         """Of more than two nodes, only the majority stops any."""
-        if len(self._nodes) != 2:
+        if len(self.nodes) != 2:
             return None
-        return TimedTurn(self._nova, self.mover.state, sorted(self._nodes).index(self._node))
-
-    def regain(self, instance_id: str, state: str) -> None:
-        """The other node has told the neighbours that it has the VIPs. When it is off, tell them better."""
-        del instance_id
-        for name in self._groups if state in self._nova.off.done else ():
-            # If an audit has let the group go, that was for the sake of the other node.
-            self.mover.state.remove(LET_GO + name)
-            self.mover.announce(name, _ANNOUNCED)
+        return TimedTurn(self._nova, self._state, sorted(self.nodes).index(self._node))

@@ -1,0 +1,47 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A finding of `cloudvip doctor`: what was examined, the result, and the remedy."""
+
+import enum
+from typing import NamedTuple, Tuple
+
+PLAYBOOK = "run the playbook again"
+
+
+class Level(enum.Enum):
+    """FAILURE: a takeover, or the forwarding after it, would not work. WARNING: it would, but something is odd."""
+
+    OK = "ok"
+    WARNING = "warning"
+    FAILURE = "failure"
+
+
+class Finding(NamedTuple):
+    """One thing that doctor looked at.
+
+    remedy: what to do about it; empty if all is well. temporary: it may go away by itself. operation: the call that
+    was refused. permissions: at least one of these it lacks. kind: for programs that treat some findings apart.
+    """
+
+    level: Level
+    subject: str
+    text: str
+    remedy: str = ""
+    temporary: bool = False
+    operation: str = ""
+    permissions: Tuple[str, ...] = ()
+    kind: str = ""
+
+
+def ok(subject: str, text: str) -> Finding:
+    """All is well."""
+    return Finding(Level.OK, subject, text)
+
+
+def warning(subject: str, text: str, remedy: str) -> Finding:
+    """A takeover would work, but something is odd."""
+    return Finding(Level.WARNING, subject, text, remedy)
+
+
+def failure(subject: str, text: str, remedy: str, temporary: bool = False) -> Finding:
+    """A takeover would not work."""
+    return Finding(Level.FAILURE, subject, text, remedy, temporary)

@@ -1,0 +1,176 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""This node's network interfaces, through iproute2: one process to look, one to change."""
+
+import json
+from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Sequence, Tuple
+
+from cloudvip.base import process
+from cloudvip.base.model import Link, Truth, Vip
+
+# Called with the arguments and the input of a program, returns its output, raises process.ProcessError.
+Run = Callable[[Sequence[str], bytes], bytes]
+_IPV4 = "/proc/sys/net/ipv4/"
+
+
+class NetdevError(Exception):
+    """The interfaces cannot be read, or are not as they should be after a change."""
+
+
+class Interface(NamedTuple):
+    """addresses: each one's prefix lengths, as it may be there more than once. member: a port of a bond or a bridge."""
+
+    name: str
+    mac: str
+    carrier: bool
+    member: bool
+    addresses: Dict[str, Tuple[int, ...]]
+
+
+def parse(text: str) -> List[Interface]:
+    """The interfaces in the output of `ip -json address show`. Raises NetdevError."""
+    try:
+        return [
+            Interface(
+                str(link["ifname"]),
+                str(link.get("address", "")).lower(),
+                "LOWER_UP" in link.get("flags", []),
+                "master" in link,
+                _addresses(link.get("addr_info", [])),
+            )
+            # iproute2 leaves an empty object for every interface that a filter left out.
+            for link in json.loads(text)
+            if link
+        ]
+    except (ValueError, KeyError, TypeError, AttributeError) as error:
+        raise NetdevError(f"the output of ip is not understood: {error}") from error
+
+
+def _addresses(entries: Sequence[Any]) -> Dict[str, Tuple[int, ...]]:
+    found: Dict[str, Tuple[int, ...]] = {}
+    for entry in entries:
+        if "local" in entry:
+            address = str(entry["local"])
+            found[address] = (*found.get(address, ()), int(entry["prefixlen"]))
+    return found
+
+
+def find(interfaces: Iterable[Interface], vip: Vip) -> Optional[Interface]:
+    """The interface of a VIP, whatever its name is today; None if it has gone.
+
+    A VLAN, a bridge or a bond shares its MAC address with what it stands on. In a cloud they are all in one network, so
+    the configured name decides, and failing that the one that is not just a port. On an ordinary host they are not: the
+    interface has to be in the VIP's subnet or, while none is, have the configured name.
+    """
+    candidates = [i for i in interfaces if i.mac == vip.mac]
+    candidates.sort(key=lambda i: (i.name != vip.interface, i.member))
+    if not candidates:
+        return None
+    named = candidates[0] if candidates[0].name == vip.interface else None
+    if vip.by_mac or (named and len(candidates) == 1):
+        return candidates[0]
+    return next((i for i in candidates if _is_in_subnet(i, vip)), named)
+
+
+def _is_in_subnet(interface: Interface, vip: Vip) -> bool:
+    """Whether an interface has an address of its own in the subnet of a VIP."""
+    # Imported here: most monitors do without it, and they run every few seconds.
+    import ipaddress
+
+    subnet = ipaddress.ip_network((vip.address, vip.prefix), strict=False)
+    return any(
+        vip.prefix in prefixes and address != vip.address and ipaddress.ip_address(address) in subnet
+        for address, prefixes in interface.addresses.items()
+    )
+
+
+def sight(interfaces: Optional[Sequence[Interface]], vip: Vip) -> Tuple[Truth, Link]:
+    """Where a VIP is as far as this node's interfaces tell. `interfaces` is None when they could not be read."""
+    if interfaces is None:
+        return Truth.UNKNOWN, Link.UNKNOWN
+    interface = find(interfaces, vip)
+    if interface is None:
+        return Truth.ELSEWHERE, Link.MISSING
+    local = Truth.HERE if vip.address in interface.addresses else Truth.ELSEWHERE
+    return local, Link.UP if interface.carrier else Link.NO_CARRIER
+
+
+def run_ip(argv: Sequence[str], data: bytes) -> bytes:
+    """Run it for real."""
+    return process.run(argv, data)
+
+
+class Ip:
+    """The program ip."""
+
+    def __init__(self, run: Run = run_ip) -> None:
+        self._run = run
+
+    def ask(self, *arguments: str) -> str:
+        """What it says. Raises NetdevError."""
+        try:
+            return self._run(["ip", *arguments], b"").decode("utf-8", "replace")
+        except process.ProcessError as error:
+            raise NetdevError(str(error)) from error
+
+    def batch(self, lines: Sequence[str], *options: str) -> str:
+        """Do all that can be done; the problem in parentheses if there was one."""
+        try:
+            self._run(["ip", *options, "-force", "-batch", "-"], "\n".join(lines).encode("ascii") + b"\n")
+        except process.ProcessError as error:
+            return f" ({error})"
+        return ""
+
+
+class Netdev(Ip):
+    """Reads and changes the interfaces."""
+
+    def read(self) -> List[Interface]:
+        """All interfaces with their addresses. Raises NetdevError."""
+        return parse(self.ask("-json", "address", "show"))
+
+    def change(self, interfaces: Sequence[Interface], add: Sequence[Vip] = (), remove: Sequence[Vip] = ()) -> None:
+        """Put VIPs on their interfaces and take others off wherever they are, all in one process.
+
+        interfaces: what read() returned. Raises NetdevError if it is not so afterwards; what could be done is done.
+        """
+        lines = self._removals(interfaces, remove)
+        for vip in add:
+            interface = find(interfaces, vip)
+            if interface is None:
+                raise NetdevError(vip.missing)
+            lines += self._removals([i for i in interfaces if i is not interface], [vip])
+            # With the longest prefix it is an address and nothing else: no route to the subnet, never chosen as a
+            # source, and never the primary one whose removal takes the others of its subnet along. IPv6 needs more for
+            # that: "deprecated" (preferred for 0 s) so that it is no source. And no detection of duplicates by the
+            # kernel, which would not use the address if the node that had it before still answers.
+            options = "/128 dev {} nodad preferred_lft 0" if vip.ipv6 else "/32 dev {}"
+            lines.append(f"address replace {vip.address}{options.format(interface.name)} noprefixroute")
+        if not lines:
+            return
+        # An address that went away by itself is no failure, so what counts is how it is now.
+        self._verify(add, remove, self.batch(lines))
+
+    @staticmethod
+    def _removals(interfaces: Sequence[Interface], vips: Sequence[Vip]) -> List[str]:
+        return [
+            f"address delete {vip.address}/{prefix} dev {interface.name}"
+            for vip in vips
+            for interface in interfaces
+            for prefix in interface.addresses.get(vip.address, ())
+        ]
+
+    def _verify(self, add: Sequence[Vip], remove: Sequence[Vip], problem: str) -> None:
+        now = self.read()
+        wrong = [f"{v.address} is not on {v.interface}" for v in add if sight(now, v)[0] is not Truth.HERE]
+        wrong += [line.replace("address delete", "still there:") for line in self._removals(now, remove)]
+        if wrong:
+            raise NetdevError("; ".join(wrong) + problem)
+
+
+def sysctl(name: str) -> str:
+    """A setting of the kernel below net.ipv4; empty if there is none."""
+    try:
+        with open(_IPV4 + name, encoding="ascii") as stream:
+            return stream.read().strip()
+    except OSError:
+        return ""

@@ -1,0 +1,94 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Start, stop and watch the systemd services that follow a VIP group."""
+
+import contextlib
+import os
+import time
+from typing import Callable, Sequence
+
+from cloudvip.base import process
+
+# Seconds between two looks at a unit that is about to change.
+_PAUSE = 0.1
+# systemd starts a unit only while its file is here: see service.conf.
+PERMITS = "/run/cloudvip/units"
+# What systemd calls the state of a service that does its work.
+RUNNING = ("active", "reloading", "refreshing")
+_CHANGING = ("activating", "deactivating", "maintenance")
+# Runs systemctl with these arguments for at most so many seconds. Raises ProcessError.
+Systemctl = Callable[[Sequence[str], float], bytes]
+
+
+def known_as(resource: str) -> str:
+    """The unit that the cluster runs here as this resource; empty if there is none."""
+    with contextlib.suppress(OSError):
+        for name in os.listdir(PERMITS):
+            with open(os.path.join(PERMITS, name), encoding="utf-8") as stream:
+                if stream.read() == resource:
+                    return name[: -len(".service")]
+    return ""
+
+
+def systemctl(arguments: Sequence[str], seconds: float) -> bytes:
+    """Run systemctl."""
+    return process.run(["systemctl", *arguments], timeout=seconds)
+
+
+class Unit:
+    """One service, and the time that there is for it."""
+
+    def __init__(self, name: str, seconds: float, run: Systemctl) -> None:
+        self.name = name + ".service"
+        self._end = time.monotonic() + seconds
+        self._run = run
+
+    def permit(self, resource: str = "") -> None:
+        """Let systemd start it, also when it fails or its package is upgraded. Raises OSError.
+
+        resource: what the cluster calls it, for known_as().
+        """
+        os.makedirs(PERMITS, exist_ok=True)
+        with open(os.path.join(PERMITS, self.name), "w", encoding="utf-8") as stream:
+            stream.write(resource)
+
+    def forbid(self) -> None:
+        """Have systemd not start it any more."""
+        with contextlib.suppress(OSError):
+            os.unlink(os.path.join(PERMITS, self.name))
+
+    def do(self, verb: str) -> str:
+        """Have systemd start or stop it, and return what went wrong."""
+        try:
+            self._run([verb, *self._mode(verb), self.name], self.left())
+        except process.ProcessError as error:
+            return str(error)
+        return ""
+
+    def _mode(self, verb: str) -> Sequence[str]:
+        """While the node shuts down, systemd is to stop the unit after the cluster, which waits for it to stop."""
+        if verb != "stop":
+            return ()
+        state = self._run(["show", "--property=SystemState", "--value"], self.left()).decode("utf-8", "replace")
+        return ["--job-mode=ignore-dependencies"] if state.strip() == "stopping" else ()
+
+    def look(self) -> str:
+        """What systemd calls its state now. Raises ProcessError."""
+        shown = self._run(["show", "--property=ActiveState", "--value", self.name], self.left())
+        return shown.decode("utf-8", "replace").strip()
+
+    def started(self) -> float:
+        """When it last became active, in seconds of the monotonic clock. Raises ProcessError."""
+        shown = self._run(["show", "--property=ActiveEnterTimestampMonotonic", "--value", self.name], self.left())
+        return int(shown.strip() or 0) / 1e6
+
+    def state(self) -> str:
+        """What systemd calls its state, as soon as that lasts. Raises ProcessError."""
+        while True:
+            state = self.look()
+            if state not in _CHANGING or self.left() <= _PAUSE:
+                return state
+            time.sleep(_PAUSE)
+
+    def left(self) -> float:
+        """The seconds that are left."""
+        return max(_PAUSE, self._end - time.monotonic())

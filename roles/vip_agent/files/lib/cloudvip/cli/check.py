@@ -1,0 +1,38 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`cloudvip check`. keepalived starts it for each health check every few seconds, so it loads no other command."""
+
+import argparse
+import json
+from typing import Sequence, TextIO
+
+from cloudvip.base.config import ConfigError
+from cloudvip.cli.usage import CHECK, EXIT, NO_CONFIG, check_options
+from cloudvip.core.checks import failing_later, load
+
+
+def run(arguments: Sequence[str], output: TextIO, errors: TextIO) -> int:
+    """Run the health checks, and return the exit status."""
+    parser = argparse.ArgumentParser(
+        "cloudvip check", None, CHECK, EXIT, [check_options()], argparse.RawDescriptionHelpFormatter
+    )
+    options = parser.parse_args(list(arguments))
+    name = options.name
+    try:
+        checks = {check.name: check for check in load(options.file)}
+    except ConfigError as error:
+        errors.write(f"cloudvip: {error}\n{NO_CONFIG}")
+        return 1
+    if name and name not in checks:
+        if options.optional:
+            return 0
+        expected = ", ".join(checks) or "none is configured"
+        errors.write(f"cloudvip: check {name!r} is not configured on this node; expected one of: {expected}\n")
+        return 2
+    reasons = failing_later([checks[name]] if name else list(checks.values()))
+    if options.json:
+        from cloudvip.base.state import State
+
+        output.write(json.dumps({"failing": reasons, "serves": State().claimed_groups()}) + "\n")
+        return 1 if reasons else 0
+    output.write("".join(f"{check}: {reason}\n" for check, reason in reasons.items()))
+    return 1 if reasons else 0

@@ -1,0 +1,205 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The table of commands, and how one of them is run."""
+
+import argparse
+import math
+import os
+from typing import Any, Callable, Dict, NamedTuple, Optional, Sequence, TextIO, Tuple
+
+from cloudvip import VERSION
+from cloudvip.base.config import ConfigError
+from cloudvip.base.errors import CloudError
+from cloudvip.base.netdev import NetdevError
+from cloudvip.cli import handlers
+from cloudvip.cli.usage import CHECK, EXIT, NO_CONFIG, check_options
+from cloudvip.core.mover import Mover
+
+# The name of an argument, and what else argparse is to know of it.
+_Argument = Tuple[str, Dict[str, Any]]
+
+
+class Command(NamedTuple):
+    """A command. subcommands: one of them has to follow. needs_root: whether it does with the given options."""
+
+    name: str
+    run: Callable[[handlers.Call], int]
+    help: str
+    arguments: Sequence[_Argument] = ()
+    subcommands: Sequence[Tuple[str, str, Sequence[_Argument]]] = ()
+    needs_root: Callable[[argparse.Namespace], bool] = lambda _: True
+
+
+def _seconds(text: str) -> float:
+    try:
+        seconds = float(text)
+    except ValueError:
+        seconds = math.nan
+    if not 0 <= seconds < math.inf:
+        raise argparse.ArgumentTypeError(f"{text!r}: expected a number of seconds")
+    return seconds
+
+
+def _argument(name: str, **settings: Any) -> _Argument:
+    return name, settings
+
+
+def _flag(name: str, text: str) -> _Argument:
+    return _argument(name, action="store_true", help=text)
+
+
+_JSON = _flag("--json", "print JSON")
+_GROUP = _argument("group", metavar="GROUP")
+_ANY_GROUP = _argument("group", metavar="GROUP", nargs="?")
+
+COMMANDS = (
+    Command("status", handlers.run_status, "where each VIP is, and whether this node would take over", [_JSON]),
+    Command(
+        "doctor",
+        handlers.run_doctor,
+        "whether a takeover would work, and what to do if not; renews the token, moves nothing",
+        [
+            _JSON,
+            _flag("--verbose", "print what is well, too"),
+            _argument(
+                "--wait",
+                type=_seconds,
+                default=0.0,
+                metavar="SECONDS",
+                help="look again for that long while something fails that may go away by itself, such as a new policy",
+            ),
+        ],
+    ),
+    Command(
+        "metrics",
+        handlers.run_metrics,
+        "what monitoring has to know of this node, in the text format of Prometheus; asks the cloud rarely",
+        [
+            _argument(
+                "--textfile",
+                metavar="DIRECTORY",
+                help="write it to cloudvip.prom in this directory, which node_exporter reads, instead of printing it",
+            )
+        ],
+    ),
+    Command(
+        "audit",
+        handlers.run_audit,
+        "whether the interfaces and the cloud agree with what this node has claimed; repairs nothing",
+        [_ANY_GROUP],
+    ),
+    Command("claim", handlers.run_claim, "move a group here", [_GROUP]),
+    Command(
+        "release",
+        handlers.run_release,
+        "take a group's addresses off this node's interfaces; never touches the cloud",
+        [_GROUP],
+    ),
+    Command(
+        "history",
+        handlers.run_history,
+        "what has moved to and from this node, when and why",
+        [_JSON, _flag("--keep", "only add the new events to the history; a service does this")],
+    ),
+    Command(
+        "notify",
+        handlers.run_notify,
+        "send the queued notifications to the hooks on standard input; a service does this",
+        [_flag("--test", "have that service send a test message to each hook")],
+        needs_root=lambda options: bool(options.test),
+    ),
+    Command(
+        "trial",
+        handlers.run_trial,
+        "try a new program and configuration before they take effect; the playbook does this",
+        [_argument("directory", metavar="DIRECTORY")],
+    ),
+    Command(
+        "adopt", handlers.run_adopt, "claim every group that this node serves already without a claim; moves nothing"
+    ),
+    Command(
+        "interfaces",
+        handlers.run_interfaces,
+        "whether the interfaces and the routing tables of the VIPs are as they should be",
+        [
+            _argument(
+                "action",
+                metavar="apply",
+                nargs="?",
+                choices=("apply",),
+                help="make them so; touches only what differs, and no VIP",
+            )
+        ],
+    ),
+    Command("apply", handlers.run_apply, "apply a changed configuration to what this node holds", [_ANY_GROUP]),
+    Command(
+        "vrrp",
+        handlers.run_vrrp,
+        "keep each group where keepalived says; a service does this",
+        [_flag("--interfaces", "only tell keepalived what its interfaces are called")],
+    ),
+    Command("elector", handlers.run_elector, "keep the groups where an external election says; a service does this"),
+    Command(
+        "handover",
+        handlers.run_handover,
+        "keep the groups for so long although keepalived stops, so that another engine can take over",
+        [_argument("seconds", type=_seconds, metavar="SECONDS")],
+    ),
+    Command(
+        "token",
+        handlers.run_token,
+        "the token that a takeover signs with",
+        subcommands=[
+            (
+                "refresh",
+                "get a new token and keep it if it works",
+                [_flag("--due", "only if half of the present one's life is over")],
+            ),
+            ("show", "how long the token lives; never the token itself", []),
+        ],
+    ),
+)
+
+
+def _parser() -> argparse.ArgumentParser:
+    raw = argparse.RawDescriptionHelpFormatter
+    text = "Virtual IP addresses of this node."
+    parser = argparse.ArgumentParser(prog="cloudvip", description=text, epilog=EXIT, formatter_class=raw)
+    parser.add_argument("--version", action="version", version="cloudvip " + VERSION)
+    choices = parser.add_subparsers(dest="command", metavar="COMMAND")
+    for command in COMMANDS:
+        own = choices.add_parser(
+            command.name, help=command.help, description=command.help, epilog=EXIT, formatter_class=raw
+        )
+        _add_arguments(own, command.arguments)
+        if command.subcommands:
+            below = own.add_subparsers(dest="subcommand", metavar="COMMAND")
+            for name, text, arguments in command.subcommands:
+                _add_arguments(below.add_parser(name, help=text), arguments)
+    # Only for the help: a health check does not load this module.
+    choices.add_parser("check", help=CHECK, parents=[check_options()], add_help=False)
+    return parser
+
+
+def _add_arguments(parser: argparse.ArgumentParser, arguments: Sequence[_Argument]) -> None:
+    for name, settings in arguments:
+        parser.add_argument(name, **settings)
+
+
+def run(arguments: Sequence[str], output: TextIO, errors: TextIO, make_mover: Optional[Callable[[], Mover]]) -> int:
+    """Run one command and return the exit status, see --help."""
+    parser = _parser()
+    options = parser.parse_args(list(arguments))
+    command = next((command for command in COMMANDS if command.name == options.command), None)
+    if command is None or (command.subcommands and options.subcommand is None):
+        parser.print_usage(errors)
+        return 2
+    if command.needs_root(options) and os.geteuid() != 0:
+        errors.write("cloudvip: this needs root\n")
+        return 1
+    try:
+        return command.run(handlers.Call((make_mover or Mover)(), options, output, errors))
+    except ConfigError as error:
+        errors.write(f"cloudvip: {error}\n{NO_CONFIG}")
+    except (CloudError, NetdevError, OSError) as error:
+        errors.write(f"cloudvip: {error}\n")
+    return 1

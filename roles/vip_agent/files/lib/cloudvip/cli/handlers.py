@@ -1,0 +1,277 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What each command of `cloudvip` does. Each returns its exit status, and imports what only it needs."""
+
+import argparse
+import json
+import sys
+from typing import NamedTuple, TextIO
+
+from cloudvip.base.clock import duration
+from cloudvip.base.config import is_group_name
+from cloudvip.base.model import Outcome
+from cloudvip.core.mover import Mover, Result
+
+_CLAIM_SECONDS = 60.0
+_ADOPT_SECONDS = 20.0
+# How long a renewal of the token may take, with all that it asks for.
+_TOKEN_SECONDS = 60.0
+# For an interface to appear, at boot.
+_INTERFACES_SECONDS = 30.0
+
+_AFTER_CLAIM = (
+    "Unless it runs here already, the node where it runs lets go at its next audit, and the cluster starts it on a "
+    "node of its choice."
+)
+_TAKEN = """cloudvip: {1} has group {0}, and both nodes would answer for its addresses. Nothing is claimed.
+  To have it here: cloudvip release {0}, on {1}, and then again what you have just done.
+"""
+_TAKEN_BACK = "Whatever is released where it runs, the cluster starts again on a node of its choice."
+_AFTER_RELEASE = "If it runs here, the next monitor finds it gone, and the cluster starts it on a node of its choice."
+
+
+class Call(NamedTuple):
+    """One call of a command."""
+
+    mover: Mover
+    options: argparse.Namespace
+    output: TextIO
+    errors: TextIO
+
+
+def run_claim(call: Call) -> int:
+    """`cloudvip claim`."""
+    group = _begin_manual_move(call)
+    holder = call.mover.taken_by(group)
+    if holder:
+        call.errors.write(_TAKEN.format(group, holder))
+        _warn(call, _TAKEN_BACK)
+        return 1
+    _warn(call, _AFTER_CLAIM)
+    return _finish(call.mover.claim(group, _CLAIM_SECONDS), call.errors)
+
+
+def run_release(call: Call) -> int:
+    """`cloudvip release`."""
+    group = _begin_manual_move(call)
+    _warn(call, _AFTER_RELEASE)
+    return _finish(call.mover.release(group), call.errors)
+
+
+def _begin_manual_move(call: Call) -> str:
+    """Check the group's name and return it, and note for the history who moves it. Raises ConfigError."""
+    group: str = call.options.group
+    # What was claimed can be released without a configuration, but a mistyped name must not look like a success.
+    if not is_group_name(group) or not call.mover.state.claim(group):
+        call.mover.config().group(group)
+    call.mover.reason = f"a person ran cloudvip {call.options.command}"
+    return group
+
+
+def _warn(call: Call, consequence: str) -> None:
+    from cloudvip.engines.registry import manual_move_warning
+
+    call.errors.write(manual_move_warning(call.options.group, consequence))
+
+
+def _finish(result: Result, errors: TextIO) -> int:
+    if result.outcome is Outcome.SUCCESS:
+        return 0
+    errors.write(f"cloudvip: {result.reason}\n")
+    return 1
+
+
+def run_apply(call: Call) -> int:
+    """`cloudvip apply`."""
+    mover, options, output = call.mover, call.options, call.output
+    config = mover.config()
+    if options.group:
+        config.group(options.group)
+    codes = [0]
+    for name in [options.group] if options.group else sorted(config.groups):
+        claim = mover.state.claim(name)
+        if claim and claim.complete and (claim.pending or claim.revision != config.groups[name].revision):
+            codes.append(_finish(mover.apply(name, _CLAIM_SECONDS), call.errors))
+            output.write(f"{name}: taken up\n")
+    return max(codes)
+
+
+def run_status(call: Call) -> int:
+    """`cloudvip status`."""
+    from cloudvip.report.status import judged
+    from cloudvip.report.status_text import table
+
+    mover, options, output = call.mover, call.options, call.output
+    data, verdict = judged(mover)
+    output.write((json.dumps(data, indent=2) if options.json else table(data, verdict)) + "\n")
+    # Programs find the verdict in the JSON, and take every other exit status for no answer.
+    return 0 if options.json else verdict.exit_status
+
+
+def run_audit(call: Call) -> int:
+    """`cloudvip audit`."""
+    mover, options, output = call.mover, call.options, call.output
+    if options.group:
+        mover.config().group(options.group)
+    from cloudvip.report.status import places
+    from cloudvip.report.status_text import disagreements
+
+    groups = places(mover, mover.config())[0]["groups"]
+    codes = set()
+    for name in [options.group] if options.group else groups:
+        wrong, unknown = disagreements(groups[name])
+        codes.add(1 if wrong else 3 if unknown else 0)
+        held = "held by this node" if groups[name]["claimed"] else "not held by this node"
+        lines = wrong + [f"unknown: {text}" for text in unknown] or [f"as it should be, {held}"]
+        output.write("".join(f"{name}: {line}\n" for line in lines))
+    # What is known to be wrong weighs more than what is not known.
+    return 1 if 1 in codes else max(codes, default=0)
+
+
+def run_history(call: Call) -> int:
+    """`cloudvip history`."""
+    from cloudvip.report.history import HistoryWriter, history, table
+
+    mover, options, output = call.mover, call.options, call.output
+    # A person need not wait for the service either.
+    HistoryWriter(mover).keep()
+    if not options.keep:
+        events = history()
+        output.write(json.dumps(events, indent=2) + "\n" if options.json else table(events))
+    return 0
+
+
+def run_doctor(call: Call) -> int:
+    """`cloudvip doctor`."""
+    from cloudvip.base.findings import Level
+    from cloudvip.report.doctor import doctor
+    from cloudvip.report.verdict import Verdict
+
+    mover, options, output = call.mover, call.options, call.output
+    findings = doctor(mover, options.wait)
+    verdict = Verdict(findings)
+    if options.json:
+        output.write(json.dumps([dict(f._asdict(), level=f.level.value) for f in findings], indent=2) + "\n")
+    elif not options.verbose and all(finding.level is Level.OK for finding in findings):
+        output.write(f"all is well, a takeover would work: {findings[0].text}\n")
+    else:
+        for finding in findings:
+            if finding.level is Level.OK and not options.verbose:
+                continue
+            output.write(f"{finding.level.value:8}{finding.subject}: {finding.text}\n")
+            if finding.remedy:
+                remedy = finding.remedy.replace("\n", f"\n{'':11}")
+                output.write(f"{'':8}-> {remedy}\n")
+        output.write(verdict.sentence() + "\n")
+    return verdict.exit_status
+
+
+def run_interfaces(call: Call) -> int:
+    """`cloudvip interfaces`."""
+    from cloudvip.base.interfaces import Interfaces, differences, vip_interfaces
+
+    mover, options, output = call.mover, call.options, call.output
+    desired = vip_interfaces(mover.config().file)
+    interfaces = Interfaces(mover.clock)
+    if options.action == "apply":
+        output.write("".join(f"ip {line}\n" for line in interfaces.apply(desired, _INTERFACES_SECONDS)))
+        return 0
+    current = interfaces.read()
+    for interface in desired:
+        link = current.link(interface)
+        name, vips = link.name if link else interface.mac, ", ".join(interface.vips)
+        what = (
+            f"{interface.address}/{interface.prefix}, table" if interface.mtu else "configured by something else, table"
+        )
+        if interface.mtu or vips:
+            output.write(f"{name}: {what} {interface.table}, VIPs {vips}\n")
+    wrong = differences(desired, current)
+    output.write("".join(f"{text}\n" for text in wrong))
+    return 1 if wrong else 0
+
+
+def run_token(call: Call) -> int:
+    """`cloudvip token`."""
+    mover, options, output = call.mover, call.options, call.output
+    config = mover.config()
+    driver = mover.cloud(config)
+    if options.subcommand == "refresh":
+        vips = [vip for group in config.groups.values() for vip in group.vips]
+        if driver.renew(vips, _TOKEN_SECONDS, options.due):
+            mover.log.info("token: refreshed")
+        elif options.due:
+            return 0
+    facts = driver.facts()
+    if "token_seconds_left" not in facts:
+        output.write("this cloud needs no token\n")
+        return 0
+    age, left = facts["token_age_seconds"], facts["token_seconds_left"]
+    output.write("no token\n" if left is None else f"{duration(age)} old, {duration(left)} left\n")
+    return 0 if left and left > 0 else 1
+
+
+def run_adopt(call: Call) -> int:
+    """`cloudvip adopt`."""
+    from cloudvip.core.adopt import adopt
+
+    adopted = [name for name in call.mover.config().groups if adopt(call.mover, name, _ADOPT_SECONDS)]
+    call.output.write("".join(f"{name}: adopted\n" for name in adopted))
+    return 0
+
+
+def run_metrics(call: Call) -> int:
+    """`cloudvip metrics`."""
+    from cloudvip.report.metrics import metrics, write
+
+    if call.options.textfile is None:
+        call.output.write(metrics(call.mover))
+    else:
+        write(call.options.textfile, metrics(call.mover))
+    return 0
+
+
+def run_notify(call: Call) -> int:
+    """`cloudvip notify`."""
+    if call.options.test:
+        from cloudvip.report.doctor.hooks import send_test
+
+        return send_test(call.mover, call.output)
+    from cloudvip.report.notify import notify
+
+    return notify(sys.stdin)
+
+
+def run_trial(call: Call) -> int:
+    """`cloudvip trial`."""
+    from cloudvip.report.trial import trial
+
+    failures = trial(call.options.directory)
+    call.output.write(json.dumps([dict(f._asdict(), level=f.level.value) for f in failures]) + "\n")
+    return 1 if failures else 0
+
+
+def run_vrrp(call: Call) -> int:
+    """`cloudvip vrrp`."""
+    from cloudvip.engines.keepalived.config import name_interfaces
+    from cloudvip.engines.keepalived.consumer import Consumer
+
+    if call.options.interfaces:
+        name_interfaces(call.mover)
+    else:
+        Consumer(call.mover).run()
+    return 0
+
+
+def run_handover(call: Call) -> int:
+    """`cloudvip handover`."""
+    from cloudvip.engines.keepalived.handover import handover
+
+    handover(call.mover, call.options.seconds)
+    return 0
+
+
+def run_elector(call: Call) -> int:
+    """`cloudvip elector`."""
+    from cloudvip.engines.external.elector import Guard
+
+    Guard(call.mover).run()
+    return 0

@@ -1,0 +1,33 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The help that `cloudvip check` shares with the other commands."""
+
+import argparse
+
+from cloudvip.base.config import CHECKS_FILE
+
+EXIT = """exit status:
+  0  all is well, or done
+  1  it is not, or it failed; the reason is printed
+     status and doctor: this node would not take over. `status --json` says that in would_take_over, and ends with 0
+  2  wrong usage
+  3  audit: the cloud could not be asked, so nothing is known to be wrong
+
+The cluster decides where a group is. `claim` and `release` are for a node whose cluster does not, or does not run.
+"""
+NO_CONFIG = "cloudvip: the playbook writes the configuration; run it\n"
+
+
+CHECK = "whether the health checks pass on this node; needs no root, which would run them as the cluster does"
+
+
+def check_options() -> argparse.ArgumentParser:
+    """What `cloudvip check` can be told."""
+    options = argparse.ArgumentParser(add_help=False)
+    options.add_argument("name", metavar="NAME", nargs="?")
+    text = "pass if there is no such check: whoever asks may not know yet that it was taken away"
+    options.add_argument("--optional", action="store_true", help=text)
+    text = "try the checks of this file, in the form of checks.json, instead of those in effect"
+    options.add_argument("--file", default=CHECKS_FILE, help=text)
+    text = "print JSON: which checks fail and why, and for root, the groups that this node serves"
+    options.add_argument("--json", action="store_true", help=text)
+    return options

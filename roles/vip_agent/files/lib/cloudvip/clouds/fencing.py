@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What fencing asks of a cloud."""
+
+import abc
+from typing import Dict, Optional
+
+from cloudvip.base.clock import Deadline
+from cloudvip.clouds.power import Instances
+
+# Seconds for the cloud to answer a question.
+ANSWER_SECONDS = 30.0
+
+
+class Turn(abc.ABC):
+    """What a node of a pair has to take before it may switch off the other one."""
+
+    @abc.abstractmethod
+    def take(self, deadline: Deadline) -> None:
+        """Raises CloudError if it is the other node's, or if the API does not say."""
+
+    @abc.abstractmethod
+    def over(self) -> str:
+        """Why the request must not be sent any more, if so. A node may have stood still meanwhile."""
+
+    @abc.abstractmethod
+    def end(self, deadline: Deadline) -> None:
+        """The other node is off."""
+
+
+class FenceDriver(abc.ABC):
+    """The instances that this one can switch off. Its methods raise CloudError.
+
+    own: what the cloud calls this instance. nodes: what it calls each node of the cluster, by name.
+    """
+
+    def __init__(self, power: Instances, own: str, nodes: Dict[str, str]) -> None:
+        self.power = power
+        self.own = own
+        self.nodes = nodes
+
+    @abc.abstractmethod
+    def turn(self) -> Optional[Turn]:
+        """The tie-breaker for a split brain; None if only one side would fence the other."""
+
+    def instances(self) -> Dict[str, str]:
+        """What the cloud calls the instances that can be fenced, by name."""
+        return self.nodes
+
+    def prepare(self) -> None:
+        """Renew ahead of need what a fencing depends on."""
+        return

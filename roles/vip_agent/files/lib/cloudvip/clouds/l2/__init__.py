@@ -1,0 +1,16 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A plain network, in which a node announces its addresses to its neighbours."""
+
+from cloudvip.base.clock import Clock
+from cloudvip.base.config import Config
+from cloudvip.base.state import State
+from cloudvip.clouds.driver import Cloud, Driver
+
+
+def _driver(config: Config, state: State, clock: Clock) -> Driver:
+    from cloudvip.clouds.l2.driver import L2
+
+    return L2(config, state, clock)
+
+
+CLOUD = Cloud(_driver)

@@ -1,0 +1,218 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A plain network, where nobody has to agree: the node that has an address tells its neighbours.
+
+Two nodes can both answer for an address there. Each sees that the other does, and both know which one has to let go:
+the one whose name comes later. It does when it hears the other one announce the address, which a node whose cluster has
+died does not. A device that is no node of the cluster moves nothing; it is reported.
+"""
+
+import contextlib
+import os
+import signal
+from typing import TYPE_CHECKING, Any, Callable, Collection, Dict, Iterator, List, NamedTuple, Sequence, Set
+
+from cloudvip.base.clock import Clock, Deadline
+from cloudvip.base.config import Config
+from cloudvip.base.model import Truth, Vip
+from cloudvip.base.netdev import Interface, Netdev, NetdevError, find
+from cloudvip.base.state import State
+from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView
+from cloudvip.clouds.l2.neighbours import Heard, Question, announce, ask
+
+if TYPE_CHECKING:
+    from cloudvip.base.findings import Finding
+
+# Seconds after the first announcement. A switch that learns, or a neighbour that is busy, may miss that.
+_AGAIN = (0.1, 1.0, *range(3, 77, 2))
+_TICK = 0.1
+# A node that stood still for so long (seconds) may have been replaced, and does not go on.
+_STALL = 1.0
+# How long to wait for answers, and for what is announced every two seconds.
+_ANSWER, _ANNOUNCEMENT = 0.5, 2.5
+
+
+class _Seen(NamedTuple):
+    """One VIP: whether this node's interfaces have it, and which other nodes and devices answer for it.
+
+    nodes: a MAC address of each, by its name. announcing: those that say so unasked. devices: their MAC addresses.
+    """
+
+    here: bool
+    nodes: Dict[str, str]
+    announcing: Set[str]
+    devices: List[str]
+
+
+class L2(Driver):
+    """The driver of a plain network. A cloud in which nodes move addresses without an API can build on it."""
+
+    def __init__(self, config: Config, state: State, clock: Clock) -> None:
+        del state
+        self._nodes = config.nodes
+        self._vips = {vip.address for group in config.groups.values() for vip in group.vips}
+        self._router = config.router
+        self._clock = clock
+        self._netdev = Netdev()
+
+    def assign(
+        self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[Assigned], None], may_send: Callable[[], str]
+    ) -> None:
+        """Nobody has to be asked."""
+        del deadline, may_send
+        for vip in vips:
+            done(Assigned(vip, 0.0, 1, "", None))
+
+    def locate(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, Location]:
+        """Whether this node gets what is sent to each VIP, as soon as its interface has it: if no other node answers.
+
+        Of two nodes that both have it, one does.
+        """
+        del deadline
+        return self._located(vips, self._judge)
+
+    def others(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, str]:
+        """The VIPs for which another node answers, whether this one has them too or not."""
+        del deadline
+        try:
+            seen = self._look(vips, _ANSWER)
+        except (NetdevError, PermissionError):
+            return {}
+        return {address: found.nodes[min(found.nodes)] for address, found in seen.items() if found.nodes}
+
+    def holders(self, vips: Sequence[Vip], seconds: float) -> Dict[str, Location]:
+        """Who has each VIP, by address."""
+        del seconds
+        return self._located(vips, self._holder)
+
+    def _located(self, vips: Sequence[Vip], judge: Callable[[Vip, _Seen], Location]) -> Dict[str, Location]:
+        try:
+            seen = self._look(vips, _ANSWER)
+            if any(seen[vip.address].here and self._outranked(vip, seen[vip.address]) for vip in vips):
+                seen = self._look(vips, _ANNOUNCEMENT)
+        except (NetdevError, PermissionError) as error:
+            return {vip.address: Location(Truth.UNKNOWN, f"the neighbours cannot be asked: {error}") for vip in vips}
+        return {vip.address: judge(vip, seen[vip.address]) for vip in vips}
+
+    def _look(self, vips: Sequence[Vip], seconds: float) -> Dict[str, _Seen]:
+        interfaces = self._netdev.read()
+        links = {vip.address: find(interfaces, vip) for vip in vips}
+        questions = [Question(link.name, link.mac, address, self.own(link)) for address, link in links.items() if link]
+        heard = ask(questions, seconds)
+        # An interface of this node may be asked through another one.
+        own = {interface.mac for interface in interfaces}
+        seen = {}
+        for address in links:
+            answering, announcing = heard.get(address, Heard(set(), set()))
+            nodes = {self._nodes[mac]: mac for mac in answering - own if mac in self._nodes}
+            seen[address] = _Seen(
+                any(address in interface.addresses for interface in interfaces),
+                nodes,
+                {self._nodes[mac] for mac in announcing - own if mac in self._nodes},
+                sorted(answering - own - set(self._nodes)),
+            )
+        return seen
+
+    def own(self, link: Interface) -> str:
+        """An IPv4 address of an interface that is no VIP, best the one with a subnet; 0.0.0.0 if there is none."""
+        own = [address for address in link.addresses if ":" not in address and address not in self._vips]
+        return min(own, key=lambda address: link.addresses[address], default="0.0.0.0")
+
+    def _outranked(self, vip: Vip, seen: _Seen) -> bool:
+        """Whether this node is to let go if another one has the VIP too: both find the same."""
+        return bool(seen.nodes) and min(seen.nodes) < self._nodes.get(vip.mac, vip.mac)
+
+    def _judge(self, vip: Vip, seen: _Seen) -> Location:
+        if not seen.nodes:
+            rival = f"{', '.join(seen.devices)} answers for it, and is no node of this cluster" if seen.devices else ""
+            return Location(Truth.HERE, owner=vip.mac, rival=rival)
+        first, others = min(seen.nodes), ", ".join(sorted(seen.nodes))
+        if not seen.here or (self._outranked(vip, seen) and first in seen.announcing):
+            return Location(Truth.ELSEWHERE, owner=seen.nodes[first])
+        rival = f"{others} has it too, and has to let go"
+        if self._outranked(vip, seen):
+            rival = f"{others} answers for it too, and does not announce it: does its cluster run?"
+        return Location(Truth.HERE, owner=vip.mac, rival=rival, contested=True)
+
+    def _holder(self, vip: Vip, seen: _Seen) -> Location:
+        judged = self._judge(vip, seen)
+        if seen.here or seen.nodes:
+            return judged
+        return judged._replace(truth=Truth.ELSEWHERE, owner=min(seen.devices, default=None))
+
+    def examine(self, node: NodeView) -> "Iterator[Finding]":
+        """Whether the network lets this node send from the VIPs that it has."""
+        from cloudvip.clouds.l2.examine import examine
+
+        node.held = self.holders(node.vips, _ANSWER)
+        yield from examine(node, self.own)
+
+    def announce(self, vips: Sequence[Vip], held: Callable[[], Collection[str]], seconds: float) -> None:
+        """Tell the neighbours that this node has the VIPs, at once and again for so many seconds."""
+        vips = self._where_they_are(vips)
+        self._tell(vips)
+        if seconds:
+            # What cannot be repeated has been said once.
+            with contextlib.suppress(OSError):
+                _detach(lambda: self._repeat(vips, held, seconds))
+
+    def _where_they_are(self, vips: Sequence[Vip]) -> Sequence[Vip]:
+        """The VIPs that have an interface, each with the name that the kernel has for it now."""
+        try:
+            interfaces = self._netdev.read()
+        except NetdevError:
+            return vips
+        links = ((vip, find(interfaces, vip)) for vip in vips)
+        return [vip._replace(interface=link.name) for vip, link in links if link]
+
+    def _tell(self, vips: Sequence[Vip]) -> None:
+        for vip in vips:
+            try:
+                announce(vip.interface, vip.mac, vip.address, self._router)
+            except PermissionError:
+                raise
+            except OSError:
+                # An interface that is gone or down is the next monitor's business.
+                continue
+
+    def _repeat(self, vips: Sequence[Vip], held: Callable[[], Collection[str]], seconds: float) -> None:
+        """Announce the VIPs again while this node has them: for so long, and longer if another node answers too."""
+        began = last = self._clock.uptime()
+        for offset in _AGAIN:
+            if offset > seconds:
+                if not any(seen.nodes for seen in self._look(vips, _ANSWER).values()):
+                    return
+                # One that stands still, or whose cluster has died, would answer whoever asks next.
+                seconds, last = _AGAIN[-1], last + _ANSWER
+            while last < began + offset:
+                self._clock.sleep(min(_TICK, began + offset - last))
+                now = self._clock.uptime()
+                left = held()
+                vips = [vip for vip in vips if vip.address in left]
+                if not vips or now - last > _STALL:
+                    return
+                last = now
+            self._tell(vips)
+
+
+def _detach(work: Callable[[], Any]) -> None:
+    """Do something in a process of its own, for which nobody waits and which has no file of this one open."""
+    child = os.fork()
+    if child:
+        os.waitpid(child, 0)
+        return
+    try:
+        os.setsid()
+        # Whatever this process does on a signal is not the other one's business.
+        signal.signal(signal.SIGHUP, signal.SIG_DFL)
+        null = os.open("/dev/null", os.O_RDWR)
+        for stream in range(3):
+            os.dup2(null, stream)
+        # Before the parent goes on: among them is the group's lock.
+        for descriptor in os.listdir("/proc/self/fd"):
+            if int(descriptor) > 2:
+                with contextlib.suppress(OSError):
+                    os.close(int(descriptor))
+        if not os.fork():
+            work()
+    finally:
+        os._exit(0)

@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether a network lets this node speak for the VIPs that it has. Some drop what a machine may not send."""
+
+import contextlib
+import json
+from typing import Callable, Dict, Iterator, List
+
+from cloudvip.base.findings import Finding, failure
+from cloudvip.base.model import Truth
+from cloudvip.base.netdev import Interface, Ip, NetdevError, find
+from cloudvip.clouds.driver import NodeView
+from cloudvip.clouds.l2.neighbours import answered
+
+_SECONDS = 1.0
+
+
+def examine(node: NodeView, own_address: Callable[[Interface], str]) -> Iterator[Finding]:
+    """What the neighbours do not answer to. VIPs that are elsewhere are left out: asking would take them over."""
+    held: Dict[str, List[str]] = {}
+    for vip in node.vips:
+        interface, holder = find(node.interfaces, vip), node.held[vip.address]
+        alone = holder.truth is Truth.HERE and not holder.rival
+        if alone and not vip.ipv6 and interface and vip.address in interface.addresses:
+            held.setdefault(interface.name, []).append(vip.address)
+    for interface in node.interfaces:
+        for address in _dropped(own_address(interface), node, interface, held.get(interface.name, [])):
+            text = f"the network drops what {interface.name} sends from it, but not what it sends from its own address"
+            remedy = "permit it; in OpenStack, the port needs it as an allowed address pair, which the playbook adds"
+            yield failure(address, text, remedy, temporary=True)
+
+
+def _dropped(own: str, node: NodeView, interface: Interface, vips: List[str]) -> List[str]:
+    """The VIPs to which another node does not answer although it answers to the interface's own address."""
+    with contextlib.suppress(OSError):
+        for neighbour in _neighbours(node, interface) if vips else ():
+            heard = answered(interface.name, interface.mac, [own, *vips], neighbour, _SECONDS)
+            if own in heard:
+                return [address for address in vips if address not in heard]
+    return []
+
+
+def _neighbours(node: NodeView, interface: Interface) -> List[str]:
+    """The addresses of other nodes that this one has spoken to lately, as the members of a cluster do."""
+    try:
+        entries = json.loads(Ip().ask("-json", "-4", "neighbour", "show", "dev", interface.name) or "[]")
+        found = [entry["dst"] for entry in entries if entry.get("lladdr") in node.config.nodes]
+    except (NetdevError, ValueError, KeyError, TypeError, AttributeError):
+        return []
+    return [address for address in found if address not in node.held]

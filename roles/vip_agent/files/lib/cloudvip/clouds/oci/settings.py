@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the node's configuration has for Oracle Cloud."""
+
+import re
+from typing import NamedTuple, Optional
+
+from cloudvip.base.config import Config, Reader
+
+_OCID = re.compile(r"ocid1\.[a-z0-9]+\.\S+\Z")
+
+
+class Settings(NamedTuple):
+    """Where OCI is reached, and as which instance."""
+
+    tenancy_id: str
+    instance_id: str
+    endpoint: str
+    federation_endpoint: str
+    ca_bundle: Optional[str]
+    metadata_url: str
+
+
+def _is_ocid(value: str) -> bool:
+    return bool(_OCID.match(value))
+
+
+def _is_https(value: str) -> bool:
+    return value.startswith("https://")
+
+
+def _is_http(value: str) -> bool:
+    return value.startswith("http://")
+
+
+def read_settings(config: Config) -> Settings:
+    """What the configuration has for this driver, checked. Raises ConfigError."""
+    for vip in (vip for group in config.groups.values() for vip in group.vips):
+        reader = Reader(dict(vip.cloud), f"VIP {vip.name}")
+        reader.text("vnic_id", _is_ocid, "the OCID of a VNIC")
+        reader.text("private_ip_id", _is_ocid, "the OCID of a private IP")
+        reader.text("subnet_id", _is_ocid, "the OCID of a subnet")
+    return Settings(
+        config.settings.text("tenancy_id", _is_ocid, "the OCID of the tenancy"),
+        config.settings.text("instance_id", _is_ocid, "the OCID of this instance"),
+        config.settings.text("endpoint", _is_https, "an https:// URL"),
+        config.settings.text("federation_endpoint", _is_https, "an https:// URL"),
+        config.settings.optional_text("ca_bundle"),
+        config.settings.text("metadata_url", _is_http, "an http:// URL"),
+    )

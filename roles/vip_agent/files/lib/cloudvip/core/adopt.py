@@ -1,0 +1,48 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Before a cluster is there: what a node serves already becomes its claim."""
+
+from cloudvip.base.clock import Deadline
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.model import Claim, Group, Operation, Outcome, Truth
+from cloudvip.base.state import BusyError
+from cloudvip.core.mover import Mover, sightings
+
+
+def adopt(mover: Mover, name: str, seconds: float) -> bool:
+    """Claim a group that this node serves already without a claim, as before a cluster was there. Moves nothing.
+
+    Only if every address is on its interface and the cloud delivers every one here: a cluster that finds the claim
+    takes the group for running and leaves it where it is. Without such a group the cloud is not asked.
+    seconds: how long it may take. Returns whether there is a claim now that was not. Raises ConfigError, OSError,
+    NetdevError, and CloudError if the cloud does not say: then the cluster must not be let loose on the group.
+    """
+    config = mover.config()
+    group = config.group(name)
+    began = mover.clock.monotonic()
+    try:
+        lock = mover.state.lock(name)
+    except BusyError:
+        return False
+    with lock:
+        if mover.state.has_claim(name) or not _is_served(mover, group):
+            return False
+        located = mover.cloud(config).locate(group.vips, Deadline(mover.clock, seconds))
+        unknown = sorted({place.detail for place in located.values() if place.truth is Truth.UNKNOWN})
+        if unknown:
+            raise CloudError(ErrorKind.RETRYABLE, f"group {name} is served here, but {'; '.join(unknown)}")
+        # Whatever has served it may have let go while the cloud was asked.
+        if any(place.truth is not Truth.HERE for place in located.values()) or not _is_served(mover, group):
+            return False
+        since = dict.fromkeys([vip.address for vip in group.vips], mover.clock.now())
+        mover.state.write_claim(Claim(name, group.revision, True, group.vips, {}, since))
+        if lock.released():
+            mover.state.remove_claim(name)
+            return False
+    took = round((mover.clock.monotonic() - began) * 1000)
+    mover.log.decision(Operation.ADOPT.value, name, Outcome.SUCCESS.name.lower(), vips=len(group.vips), total_ms=took)
+    return True
+
+
+def _is_served(mover: Mover, group: Group) -> bool:
+    """Whether all addresses of a group are on their interfaces. Raises NetdevError."""
+    return all(s.local is Truth.HERE for s in sightings(group, None, mover.netdev.read()))

@@ -1,0 +1,292 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Health checks: whether what the VIPs are for works on this node. A node on which one fails holds no group.
+
+keepalived starts a process for each check every few seconds. So what only one type needs is imported where it runs.
+"""
+
+import importlib
+import json
+import math
+import os
+import re
+import threading
+from types import MappingProxyType
+from typing import Any, Callable, Dict, Iterable, List, Mapping, NamedTuple, Optional, Sequence, Tuple
+
+from cloudvip.base.clock import Clock, Deadline
+from cloudvip.base.config import Reader, is_group_name, read
+
+PROGRAM = "/usr/sbin/cloudvip"
+# A check fails with a reason that begins so if its user may not even start the program.
+LOCKED_OUT = "the program that runs the checks does not start"
+_ROOT = "root"
+# Stands for a user that is yet to be made: it may do as little.
+_NOBODY = "nobody"
+# Called with the seconds that it may take; returns why the check fails, empty if it passes.
+_Run = Callable[[float], str]
+
+# Seconds after its time for a check to say how far it got, and to end its script.
+_GRACE = 0.5
+# Seconds for the program to start on a busy node.
+_START = 10.0
+_PROC = "/proc"
+# So much of a program's name the kernel keeps.
+_COMM = 15
+# So much of what a script says is a reason.
+_LONGEST = 300
+_URL = re.compile(r"http://((\[[^\]]+\]|[^/?#:@\[\]]+)(?::([0-9]*))?)([/?][^#]*)?(?:#.*)?\Z", re.IGNORECASE)
+_STATUS = re.compile(rb"HTTP/1\.[0-9] ([0-9]{3})\b")
+
+
+class Check(NamedTuple):
+    """timeout: seconds. fall: how many failures in a row are one too many. run: see _Run. user: who runs it later.
+
+    definition: the check as the playbook has written it.
+    """
+
+    name: str
+    timeout: int
+    fall: int
+    run: _Run
+    user: str = _ROOT
+    definition: Mapping[str, Any] = MappingProxyType({})
+
+
+def _why(error: Exception) -> str:
+    # That the time is over is not the system's to say, so it has no text of the system.
+    return getattr(error, "strerror", None) or str(error)
+
+
+def _tcp(reader: Reader) -> _Run:
+    host = reader.text("host", bool, "a host name or an IP address")
+    port = reader.number("port", 1, 65535)
+
+    def run(seconds: float) -> str:
+        import socket
+
+        try:
+            socket.create_connection((host, port), seconds).close()
+        except (OSError, UnicodeError) as error:
+            return f"port {port} of {host}: {_why(error)}"
+        return ""
+
+    return run
+
+
+def _split(url: str) -> Tuple[str, str, int, str]:
+    """The host with its port as the URL has it, the host, the port, and the rest. Raises ValueError."""
+    found = _URL.match(url)
+    if not found or re.search("[^!-~]", url) or not 0 < int(found.group(3) or 80) < 65536:
+        raise ValueError(url)
+    authority, host, port, path = found.groups("")
+    return authority, host.strip("[]"), int(port or 80), path if path.startswith("/") else "/" + path
+
+
+def target(check: Check) -> Optional[Tuple[str, int]]:
+    """The host and the port to which a check connects, if it does."""
+    definition = check.definition
+    if definition["type"] == "http":
+        return _split(definition["url"])[1:3]
+    return (definition["host"], definition["port"]) if definition["type"] == "tcp" else None
+
+
+def _is_url(value: str) -> bool:
+    try:
+        _split(value)
+    except ValueError:
+        return False
+    return True
+
+
+def _http(reader: Reader) -> _Run:
+    url = reader.text("url", _is_url, "a URL such as http://127.0.0.1:8080/health")
+    expected = reader.number("status", 100, 599)
+    authority, host, port, path = _split(url)
+    # The reason of a failure goes to the journal and to the hooks, and the query may have a secret.
+    shown = url.partition("?")[0]
+    request = f"GET {path} HTTP/1.1\r\nHost: {authority}\r\nUser-Agent: cloudvip\r\nConnection: close\r\n\r\n"
+
+    def run(seconds: float) -> str:
+        # Python's own HTTP takes as long to load as all the rest, and only the first line is of interest.
+        import socket
+
+        try:
+            with socket.create_connection((host, port), seconds) as connection:
+                connection.sendall(request.encode("ascii"))
+                with connection.makefile("rb") as answer:
+                    found = _STATUS.match(answer.readline(1000))
+        except (OSError, UnicodeError) as error:
+            return f"{shown}: {_why(error)}"
+        if not found:
+            return f"{shown}: no answer in HTTP"
+        status = int(found.group(1))
+        return "" if status == expected else f"{shown}: status {status}, expected {expected}"
+
+    return run
+
+
+def is_called(pid: str, name: str) -> bool:
+    """Whether a process is that program. One that has ended and was not waited for has no command line any more."""
+    try:
+        with open(f"{_PROC}/{pid}/cmdline", "rb") as stream:
+            program = stream.read().split(b"\0")[0]
+        with open(f"{_PROC}/{pid}/comm", "rb") as stream:
+            comm = stream.read().rstrip(b"\n")
+    except OSError:
+        return False
+    wanted = os.fsencode(name)
+    return bool(program) and (os.path.basename(program) == wanted or comm == wanted[:_COMM])
+
+
+def _process(reader: Reader) -> _Run:
+    name = reader.text("process", bool, "the name of an executable")
+
+    def run(seconds: float) -> str:
+        del seconds
+        found = any(is_called(pid, name) for pid in os.listdir(_PROC) if pid.isdigit())
+        return "" if found else f"no process is called {name}"
+
+    return run
+
+
+def _script(reader: Reader) -> _Run:
+    import shlex
+
+    command = reader.text("command", lambda value: value.startswith("/"), "an absolute path and arguments")
+    try:
+        argv = shlex.split(command)
+    except ValueError:
+        raise reader.error("command", "an absolute path and arguments, with quotes in pairs") from None
+
+    def run(seconds: float) -> str:
+        from cloudvip.base import process
+
+        try:
+            process.run(argv, timeout=seconds, session=True)
+        except process.ProcessError as error:
+            return " ".join(str(error).split())[:_LONGEST]
+        return ""
+
+    return run
+
+
+_TYPES: Dict[str, Callable[[Reader], _Run]] = {"tcp": _tcp, "http": _http, "process": _process, "script": _script}
+
+
+def parse(reader: Reader, user: str = _ROOT) -> Check:
+    """One check. Raises ConfigError."""
+    kind = reader.text("type", lambda value: value in _TYPES, "one of: " + ", ".join(_TYPES))
+    return Check(
+        reader.text("name", is_group_name, "letters, digits, '.', '_' or '-'"),
+        reader.number("timeout", 1, 3600),
+        reader.number("fall", 1, 255),
+        _TYPES[kind](reader),
+        user,
+        reader.values(),
+    )
+
+
+def load(path: str) -> List[Check]:
+    """The checks of this node; without the file there are none. Raises ConfigError."""
+    if not os.path.exists(path):
+        return []
+    top = Reader(read(path), path)
+    # A file that was written by an earlier version names no user.
+    user = top.optional_text("user") or _ROOT
+    return [parse(reader, user) for reader in top.objects("checks")]
+
+
+def failing(checks: Iterable[Check], seconds: float = math.inf) -> Dict[str, str]:
+    """Run checks, all at the same time. Returns by its name why each one fails that does.
+
+    seconds: how long each may take, if that is less than its own time.
+    """
+    clock = Clock()
+    results: Dict[str, str] = {}
+
+    def attempt(check: Check, limit: float) -> None:
+        results[check.name] = check.run(limit)
+
+    running = []
+    for check in checks:
+        limit = min(check.timeout, seconds)
+        thread = threading.Thread(target=attempt, args=(check, limit), daemon=True)
+        thread.start()
+        running.append((check.name, limit, thread, Deadline(clock, limit + _GRACE)))
+    reasons = {}
+    for name, limit, thread, deadline in running:
+        # Nothing else limits how long a name takes to resolve, and an answer that comes byte by byte.
+        thread.join(max(0.0, deadline.remaining()))
+        reason = results.get(name, f"no result within {limit:g} s")
+        if reason:
+            reasons[name] = reason
+    return reasons
+
+
+def failing_later(checks: Sequence[Check], seconds: float = math.inf) -> Dict[str, str]:
+    """failing() as the node's engine will see it: root starts the program with the rights of the checks' user.
+
+    Who may see everything does not notice that a check sees nothing: a process that /proc hides, a file, a socket.
+    And fapolicyd lets root start a program that it forbids to all others.
+    """
+    name = checks[0].user if checks else _ROOT
+    if os.geteuid() != 0 or name == _ROOT:
+        return failing(checks, seconds)
+    import pwd
+
+    # Loaded while there are rights: a script is run by it, and only root may reach this program's file once it is open.
+    importlib.import_module("cloudvip.base.process")
+
+    try:
+        account = pwd.getpwnam(name)
+    except KeyError:
+        account = pwd.getpwnam(_NOBODY)
+    reader, writer = os.pipe()
+    child = os.fork()
+    if not child:
+        try:
+            os.close(reader)
+            # As keepalived does it: none of the groups that the user may be in besides.
+            os.setgroups([account.pw_gid])
+            os.setgid(account.pw_gid)
+            os.setuid(account.pw_uid)
+            with os.fdopen(writer, "w") as stream:
+                json.dump(_failing_in_program(checks, seconds, account.pw_name), stream)
+        finally:
+            os._exit(0)
+    os.close(writer)
+    with os.fdopen(reader) as stream:
+        said = stream.read()
+    os.waitpid(child, 0)
+    if not said:
+        return {check.name: f"cannot be run as {account.pw_name}" for check in checks}
+    reasons: Dict[str, str] = json.loads(said)
+    return reasons
+
+
+def _failing_in_program(checks: Sequence[Check], seconds: float, user: str) -> Dict[str, str]:
+    """failing(), by the installed program. This process does it on a node that has no program yet."""
+    import subprocess
+
+    if not os.path.lexists(PROGRAM):
+        return failing(checks, seconds)
+    limited = [dict(check.definition, timeout=math.ceil(min(check.timeout, max(1, seconds)))) for check in checks]
+    argv, pipe = [PROGRAM, "check", "--json", "--file", "/dev/stdin"], subprocess.PIPE
+    try:
+        program = subprocess.Popen(argv, stdin=pipe, stdout=pipe, stderr=pipe, cwd="/")
+        output, errors = program.communicate(
+            json.dumps({"checks": limited}).encode("ascii"), max(check["timeout"] for check in limited) + _START
+        )
+    except subprocess.TimeoutExpired:
+        program.kill()
+        return {check.name: "no result in time" for check in checks}
+    except OSError as error:
+        why = _why(error)
+    else:
+        try:
+            reasons: Dict[str, str] = json.loads(output.decode("utf-8"))["failing"]
+        except ValueError:
+            why = errors.decode("utf-8", "replace").strip().rpartition("\n")[2] or f"status {program.returncode}"
+        else:
+            return reasons
+    return {check.name: f"{LOCKED_OUT} for the user {user}: {PROGRAM}: {why}" for check in checks}

@@ -1,0 +1,153 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the fence agent does, whichever the cloud."""
+
+from typing import Dict, Optional
+
+from cloudvip.base.clock import Deadline
+from cloudvip.base.config import Config, ConfigError
+from cloudvip.base.errors import CloudError
+from cloudvip.clouds import CLOUDS
+from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver, Turn
+from cloudvip.core.mover import LET_GO, Mover
+
+# Seconds for one action. Less than the timeout in the cluster's configuration, so that the reason is reported.
+_POWER_SECONDS = 150.0
+# The cluster waits for the end of the agent before it starts anything that ran on the node. So a node that cannot be
+# started at once stays off.
+_START_SECONDS = 10.0
+_END_SECONDS = 3.0
+_CLAIM_SECONDS = 10.0
+# Seconds for which the neighbours are told where the VIPs are, once the node is off that has told them otherwise.
+_ANNOUNCED = 5.0
+
+
+class Fencing:
+    """Switches instances off and on through a cloud's driver. Its methods raise CloudError.
+
+    config: None on an instance that has only the fence agent.
+    """
+
+    def __init__(self, mover: Mover, config: Optional[Config], driver: FenceDriver) -> None:
+        self.mover = mover
+        self._config = config
+        self._driver = driver
+        self._power = driver.power
+
+    def instances(self) -> Dict[str, str]:
+        """What the cloud calls the instances that can be fenced, by name."""
+        return self._driver.instances()
+
+    def examine(self) -> None:
+        """Ask for the state of every node."""
+        self._driver.prepare()
+        deadline = self.within(ANSWER_SECONDS)
+        for name, instance_id in self._driver.nodes.items():
+            try:
+                self._power.state(instance_id, deadline)
+            except CloudError as error:
+                raise CloudError(error.kind, f"{name}: {error}") from error
+
+    def is_off(self, instance_id: str) -> bool:
+        """Whether the instance is known to be off. Any state in which it may still run counts as on."""
+        return self._power.state(instance_id, self.within(ANSWER_SECONDS)) in self._power.off.done
+
+    def switch_on(self, instance_id: str) -> None:
+        """Start an instance, and return when it runs."""
+        self._power.reach(instance_id, self._power.on, self.within(_POWER_SECONDS))
+
+    def switch_off(self, instance_id: str, name: str, start: bool) -> None:
+        """Switch an instance off, and return when the cloud says that it is.
+
+        name: of the node in the cluster. start: start it again; if that fails, it is off.
+        """
+        power, log, deadline = self._power, self.mover.log, self.within(_POWER_SECONDS)
+        turn = self._driver.turn()
+        log.info(f"fencing {name}: {instance_id} is to be switched off")
+        try:
+            power.reach(
+                instance_id,
+                power.off,
+                deadline,
+                tell=lambda state: self._take_back(instance_id, state),
+                may_act=lambda: self._overtaken(turn, deadline),
+                may_send=turn.over if turn else None,
+            )
+        except CloudError as error:
+            log.warning(f"fencing {name}: not known to be off: {error}")
+            raise CloudError(error.kind, f"not known to be off: {error}") from error
+        log.info(f"fencing {name}: it is off")
+        if start:
+            try:
+                power.reach(instance_id, power.started, self.within(_START_SECONDS))
+            except CloudError as error:
+                log.warning(f"fencing {name}: it is off and stays off, start it yourself: {error}")
+        if turn:
+            turn.end(self.within(_END_SECONDS))
+
+    def _take_back(self, instance_id: str, state: str) -> None:
+        """Take back the VIPs that a node has taken from this one. It is being switched off, and is in this state.
+
+        VIPs do not wait for the fencing. So in a split brain the loser takes them right before it goes, and only the
+        next audit would notice.
+        """
+        config, mover = self._config, self.mover
+        # Where both can answer, the other node goes on announcing the VIPs until it is off.
+        if config is None or not (config.exclusive or state in self._power.off.done):
+            return
+        for name in config.groups:
+            # If an audit has let the group go, that was for the sake of the other node.
+            mover.state.remove(LET_GO + name)
+            if not config.exclusive:
+                mover.announce(name, _ANNOUNCED)
+            elif self._has_taken(config, instance_id, name):
+                mover.claim(name, _CLAIM_SECONDS)
+
+    def _has_taken(self, config: Config, instance_id: str, group: str) -> bool:
+        """Whether the cloud delivers to an instance any VIP of a group that this node has claimed."""
+        claim = self.mover.state.claim(group)
+        if claim is None or not claim.complete:
+            return False
+        theirs = {owner for owner, node in config.nodes.items() if self._driver.nodes.get(node) == instance_id}
+        places = self.mover.cloud(config).locate(claim.vips, self.within(_CLAIM_SECONDS))
+        return any(place.owner in theirs for place in places.values())
+
+    def _overtaken(self, turn: Optional[Turn], deadline: Deadline) -> str:
+        """Why this node must switch off no other one, if so. Raises CloudError if that is not known yet.
+
+        Of two nodes that have lost sight of each other, the one whose request the cloud accepts first stays.
+        """
+        if turn:
+            turn.take(deadline)
+        state = self._power.state(self._driver.own, deadline)
+        is_leaving = state in self._power.off.done + self._power.off.under_way
+        return f"this node is {state} itself, so it switches off no other" if is_leaving else ""
+
+    def within(self, seconds: float) -> Deadline:
+        """The end of so much time."""
+        return Deadline(self.mover.clock, seconds)
+
+
+def configured(mover: Mover) -> Optional[Config]:
+    """The node's configuration; None on an instance that has none."""
+    try:
+        return mover.config()
+    except ConfigError as error:
+        if isinstance(error.__cause__, FileNotFoundError):
+            return None
+        raise
+
+
+def connect() -> Fencing:
+    """The fencing of this node's cloud, or else of the cloud that needs no configuration for it.
+
+    Raises ConfigError and CloudError.
+    """
+    mover = Mover()
+    config = configured(mover)
+    make = CLOUDS[config.cloud].fence_driver if config else None
+    if make is None:
+        config = None
+        make = next((cloud.fence_driver for cloud in CLOUDS.values() if cloud.fences_without_config), None)
+    if make is None:
+        raise ConfigError("the cloud of this node has no fencing")
+    return Fencing(mover, config, make(config, mover.state, mover.clock, mover.log))

@@ -1,0 +1,503 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Claim, release, monitor and apply. All engines, the playbooks and people move VIPs through these."""
+
+import contextlib
+from typing import Any, Callable, Dict, List, NamedTuple, Optional, Sequence, Tuple
+
+from cloudvip.base.clock import Clock, Deadline, Pulse
+from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError
+from cloudvip.base.log import Log
+from cloudvip.base.model import TRUCE, Claim, Decision, Group, Operation, Outcome, Sighting, Truth, Vip, decide
+from cloudvip.base.netdev import Interface, Netdev, NetdevError, sight
+from cloudvip.base.state import TROUBLE, BusyError, Lock, State
+from cloudvip.clouds import connect
+from cloudvip.clouds.driver import Assigned, Driver
+from cloudvip.core.config_file import load
+from cloudvip.core.events import MOVED, RELEASED, note, remember_trouble
+
+# The state files of what an audit saw, of its having let a group go, and of an apply() that has not been done yet.
+AUDITED = "audit-"
+CLAIMS = "claims-"
+LET_GO = "yielded-"
+APPLY_LATER = "due-"
+# Seconds: for how long a claim tells the neighbours where the addresses are now, and how long those may take to answer.
+_ANNOUNCED = 5.0
+_ANSWER = 10.0
+
+
+class Result(NamedTuple):
+    """How an operation ended. reason: for a person; empty if there is nothing to say."""
+
+    outcome: Outcome
+    reason: str = ""
+
+
+# What is done under the group's lock: with its name, the deadline, may_send of Driver.assign() and the fields to log.
+_Work = Callable[[str, Deadline, Callable[[], str], Dict[str, Any]], Result]
+
+
+def _nothing() -> str:
+    return ""
+
+
+class Mover:
+    """Moves VIP groups to and from this node.
+
+    connect: makes the driver of the cloud; only called when the cloud is needed.
+    """
+
+    def __init__(
+        self,
+        config_file: str = CONFIG_FILE,
+        state: Optional[State] = None,
+        netdev: Optional[Netdev] = None,
+        log: Optional[Log] = None,
+        clock: Optional[Clock] = None,
+        connect: Callable[[Config, State, Clock], Driver] = connect,
+        checks_file: str = CHECKS_FILE,
+    ) -> None:
+        self.config_file = config_file
+        self.checks_file = checks_file
+        self.state = state or State()
+        self.netdev = netdev or Netdev()
+        self.log = log or Log()
+        self.clock = clock or Clock()
+        self._connect = connect
+        # Seconds that this node may stand still for and go on: see Pulse.
+        self.patience = 1.0
+        # Why groups are claimed and released, where that is not for the cluster to say.
+        self.reason = ""
+
+    def config(self) -> Config:
+        """The configuration as it is now. Raises ConfigError."""
+        return load(self.config_file)
+
+    def cloud(self, config: Config) -> Driver:
+        """The driver of the configuration's cloud. Raises ConfigError."""
+        return self._connect(config, self.state, self.clock)
+
+    def claim(
+        self,
+        name: str,
+        seconds: float,
+        split: Callable[[], Dict[str, int]] = dict,
+        overtaken: Callable[[], str] = _nothing,
+    ) -> Result:
+        """Make the cloud deliver the group's addresses here and put them on the interfaces. All of them, or none.
+
+        seconds: how long it may take. split: says which nodes of the cluster are out of sight, if any, and how often
+        each had joined; as long as that is the same, a group that an audit has let go is not claimed again for a while.
+        overtaken: says why nothing more is to be sent, if so.
+        """
+        began = self.clock.monotonic()
+        if self.state.read(LET_GO + name):
+            reason = self._hold_down(name, split)
+            if reason:
+                return self.finish(Operation.CLAIM, name, Result(Outcome.FAILED, reason), began, {})
+        self.log.decision(Operation.CLAIM.value, name, "started")
+        before = self.state.claim(name)
+        left = seconds - (self.clock.monotonic() - began)
+        result = self._alone(Operation.CLAIM, name, left, self._claim, overtaken)
+        if result.outcome is Outcome.SUCCESS and not (before and before.complete):
+            claim = self.state.claim(name)
+            count = len(claim.vips) if claim else 0
+            note(self.state, self.clock, MOVED, name, count, self.reason, self.clock.monotonic() - began)
+        return result
+
+    def _hold_down(self, name: str, split: Callable[[], Dict[str, int]]) -> str:
+        """Why not to reclaim a group during a split brain, in which both nodes have quorum. Empty if it may be."""
+        let_go = self.state.read(LET_GO + name) or {}
+        left = let_go.get("at", 0.0) + TRUCE - self.clock.now()
+        if not 0 < left <= TRUCE:
+            return ""
+        missing = split()
+        if not missing or missing != let_go.get("split"):
+            return ""
+        if not self.exclusive() and not self.taken_by(name):
+            # The other node has died, or has let go as well.
+            return ""
+        names = ", ".join(sorted(missing))
+        return f"another node took the group over while this one did not see {names}; not taken back for {left:.0f} s"
+
+    def exclusive(self) -> bool:
+        """Whether the cloud delivers an address to one node only; yes if no configuration says so."""
+        return self._open_network() is None
+
+    def _open_network(self) -> Optional[Config]:
+        """The configuration, if it is one for a network where two nodes can both answer for an address."""
+        try:
+            config = self.config()
+        except ConfigError:
+            return None
+        return None if config.exclusive else config
+
+    def taken_by(self, name: str) -> str:
+        """The other nodes that answer for a group's addresses, and would go on if this one did too.
+
+        Empty where the cloud is exclusive: there the last claim wins.
+        """
+        config = self._open_network()
+        if config is None or name not in config.groups:
+            return ""
+        located = self.cloud(config).locate(config.groups[name].vips, Deadline(self.clock, _ANSWER))
+        return ", ".join(sorted({config.holder(p.owner) for p in located.values() if p.truth is Truth.ELSEWHERE}))
+
+    def announce(self, name: str, seconds: float = 0.0) -> None:
+        """Tell the neighbours that this node has what it has claimed of a group, where the cloud does not tell them.
+
+        seconds: for how long to repeat it, without the caller waiting.
+        """
+        config, claim = self._open_network(), self.state.claim(name)
+        if config is None or claim is None or not claim.complete:
+            return
+
+        def held() -> List[str]:
+            now = self.state.claim(name)
+            return [vip.address for vip in now.vips] if now else []
+
+        try:
+            self.cloud(config).announce(claim.vips, held, seconds)
+        except OSError as error:
+            self.log.warning(f"{name} is served, but its neighbours cannot be told: {error}")
+
+    def release(self, name: str) -> Result:
+        """Take the group's addresses off this node's interfaces. Needs neither network nor configuration.
+
+        It waits for nobody: a claim that is under way finds the mark and takes off what it has put on since. The second
+        mark is for one that began in between.
+        """
+        began = self.clock.monotonic()
+        fields: Dict[str, Any] = {}
+        claim = self.state.claim(name)
+        trouble = self.state.read(TROUBLE + name) or {}
+        self._mark(name)
+        try:
+            fields["vips"] = self.take_off(name)
+            result = Result(Outcome.SUCCESS)
+        except (NetdevError, OSError) as error:
+            result = Result(Outcome.FAILED, str(error))
+        self._mark(name)
+        self.finish(Operation.RELEASE, name, result, began, fields)
+        if claim and claim.complete and result.outcome is Outcome.SUCCESS:
+            note(self.state, self.clock, RELEASED, name, len(claim.vips), self.reason or trouble.get("reason", ""))
+        return result
+
+    def monitor(self, name: str, repair: bool) -> Result:
+        """Whether this node's interfaces carry what it has claimed. Looks at nothing else.
+
+        repair: put an address back that is missing although its interface is well.
+        """
+        began = self.clock.monotonic()
+        decision = self._look(name, repair)
+        result = Result(decision.outcome, decision.reason)
+        if decision.add:
+            try:
+                with self.state.lock(name) as lock:
+                    # Whoever had the lock may have changed everything.
+                    decision = self._look(name, repair, ask=True)
+                    self.netdev.change(self.interfaces() or [], decision.add)
+                    result = self.unless_released(name, lock, Result(decision.outcome, decision.reason))
+                    if decision.add:
+                        self.announce(name)
+            except BusyError:
+                return Result(Outcome.SUCCESS)
+            except (NetdevError, OSError) as error:
+                result = Result(Outcome.FAILED, f"{decision.reason}, which failed: {error}")
+        if decision.add or (result.reason and result.outcome is not Outcome.SUCCESS):
+            self.finish(Operation.MONITOR, name, result, began, {})
+        if repair and result.outcome is Outcome.FAILED:
+            remember_trouble(self.state, name, result.reason)
+        return result
+
+    def apply(self, name: str, seconds: float) -> Result:
+        """Take up a changed configuration: claim what it adds, release what it drops, leave the rest alone.
+
+        What cannot be done now fails nothing, because what was claimed before is in use: an address that cannot be
+        claimed stays pending, and a change that could not even be looked at is left to the audit.
+        seconds: how long it may take.
+        """
+        # Remembered, because the audit must not go by the configuration alone: that is written minutes before the
+        # cluster is told, and a VIP that changes groups would be dropped by the one before the other one serves it.
+        with contextlib.suppress(OSError):
+            self.state.write(APPLY_LATER + name, {})
+        return self._alone(Operation.APPLY, name, seconds, self.take_up)
+
+    def _alone(
+        self, operation: Operation, name: str, seconds: float, work: _Work, overtaken: Callable[[], str] = _nothing
+    ) -> Result:
+        """Do something to a group while no other process on this node does, and log how it ended."""
+        began = self.clock.monotonic()
+        deadline = Deadline(self.clock, seconds)
+        fields: Dict[str, Any] = {}
+        try:
+            with Pulse(self.clock, self.patience) as pulse, self._wait(name, deadline, seconds / 2) as lock:
+                fields["waited_ms"] = self._ms(began) or ""
+                result = work(name, deadline, lambda: pulse.stalled() or lock.released() or overtaken(), fields)
+                result = self.unless_released(name, lock, result)
+                if result.outcome is Outcome.SUCCESS:
+                    # By the word of the cluster or of a person: what the audits have counted and seen is void.
+                    self.state.remove(AUDITED + name)
+                    self.state.remove(LET_GO + name)
+        except (BusyError, ConfigError, NetdevError, OSError) as error:
+            in_use = operation is Operation.APPLY and isinstance(error, BusyError)
+            result = Result(Outcome.SUCCESS if in_use else Outcome.FAILED, str(error))
+        return self.finish(operation, name, result, began, fields)
+
+    def _wait(self, name: str, deadline: Deadline, spare: float) -> Lock:
+        while True:
+            try:
+                return self.state.lock(name)
+            except BusyError:
+                if deadline.remaining() < spare:
+                    raise
+            self.clock.sleep(0.1)
+
+    def unless_released(self, name: str, lock: Lock, result: Result) -> Result:
+        """The result, unless the group was released meanwhile: then nothing may be left of what was done since."""
+        if not lock.released():
+            return result
+        self.take_off(name)
+        return Result(Outcome.NOT_RUNNING, lock.released())
+
+    def _mark(self, name: str) -> None:
+        # Without it only a claim under way would not notice, and nothing may keep a release from going on.
+        with contextlib.suppress(OSError):
+            self.state.mark_released(name)
+
+    def take_off(self, name: str) -> int:
+        """Take every address of a group off and forget its claim; how many there were. Raises NetdevError, OSError."""
+        vips = self._own(
+            name, decide(Operation.RELEASE, sightings(self._group(name), self.state.claim(name), None)).remove
+        )
+        if not vips and self.state.has_claim(name):
+            self.log.warning(f"release {name}: neither the claim nor the configuration can be read")
+        try:
+            interfaces = self.netdev.read()
+        except NetdevError:
+            if self.state.has_claim(name):
+                raise
+            # Nothing was claimed since the boot: a node without a working `ip` cannot start the group, but can stop it.
+            return 0
+        self.netdev.change(interfaces, remove=vips)
+        self.state.remove_claim(name)
+        return sum(any(vip.address in i.addresses for i in interfaces) for vip in vips)
+
+    def _own(self, name: str, vips: Sequence[Vip]) -> Sequence[Vip]:
+        """Those of the VIPs that are still this group's to take off.
+
+        What changes groups belongs to the one that has it in the configuration, as soon as that is claimed here too:
+        the cluster tells both groups at the same moment, and the address is not to go off in between.
+        """
+        others = [group for group in self.state.claimed_groups() if group != name]
+        if not others:
+            return vips
+        taken: Dict[str, Vip] = {}
+        for other in others:
+            group, claim = self._group(other), self.state.claim(other)
+            if group and claim and claim.complete:
+                taken.update((vip.address, vip) for vip in group.vips)
+        return [vip for vip in vips if not vip.is_same(taken.get(vip.address))]
+
+    def _claim(self, name: str, deadline: Deadline, may_send: Callable[[], str], fields: Dict[str, Any]) -> Result:
+        config = self.config()
+        group = config.group(name)
+        fields["vips"] = len(group.vips)
+        before = self.state.claim(name)
+        held = before if before and before.complete else None
+        interfaces = self.netdev.read()
+        decision = decide(Operation.CLAIM, sightings(group, before, interfaces))
+        if decision.outcome is not Outcome.SUCCESS:
+            return Result(decision.outcome, decision.reason)
+        if held is None:
+            # Written first: whatever happens from here on, a release knows what to take off. A claim that stands stays
+            # as it is, because a monitor may look at it, and a release finds what is new in the configuration.
+            self.state.write_claim(Claim(name, group.revision, False, _union(group, before), {}, {}))
+        try:
+            problems = list(self.move(decision, interfaces, config, deadline, may_send, fields).values())
+            if not config.exclusive and may_send():
+                # No request was held back by that: where nobody has to agree, the address alone is the claim.
+                problems.append(may_send())
+            if not problems:
+                if decision.remove:
+                    self.netdev.change(self.netdev.read(), remove=self._own(name, decision.remove))
+                since = dict.fromkeys([vip.address for vip in group.vips], self.clock.now())
+                self.state.write_claim(Claim(name, group.revision, True, group.vips, {}, since))
+                if not config.exclusive:
+                    self.announce(name, _ANNOUNCED)
+                return Result(Outcome.SUCCESS)
+        except (NetdevError, OSError) as error:
+            problems = [str(error)]
+        try:
+            if held is None:
+                self.take_off(name)
+            else:
+                # What was held before stays: it is in use.
+                kept = {vip.address for vip in held.vips}
+                self.netdev.change(self.netdev.read(), remove=[vip for vip in group.vips if vip.address not in kept])
+        except (NetdevError, OSError) as error:
+            problems.append(str(error))
+        return Result(Outcome.FAILED, "; ".join(problems))
+
+    def take_up(self, name: str, deadline: Deadline, may_send: Callable[[], str], fields: Dict[str, Any]) -> Result:
+        claim = self.state.claim(name)
+        if claim is None or not claim.complete:
+            return Result(Outcome.NOT_RUNNING, f"group {name} is not claimed on this node: nothing to reload")
+        try:
+            config = self.config()
+            group = config.group(name)
+            interfaces = self.netdev.read()
+        except (ConfigError, NetdevError) as error:
+            return Result(Outcome.SUCCESS, f"nothing is changed: {error}")
+        decision = decide(Operation.APPLY, sightings(group, claim, interfaces))
+        pending = {vip.address: reason for vip, reason in decision.refused}
+        pending.update(self.move(decision, interfaces, config, deadline, may_send, fields))
+        # What is not claimed goes off again. Only when all is as it should be the new claim is written: until then the
+        # old one and the configuration together name every address that a release has to look for.
+        gone = [vip for vip in decision.assign if vip.address in pending]
+        dropped = self._own(name, decision.remove)
+        self.netdev.change(self.netdev.read(), remove=[*gone, *dropped])
+        self._keep(group, claim, pending)
+        self.state.remove(APPLY_LATER + name)
+        if not config.exclusive and decision.assign and not may_send():
+            self.announce(name, _ANNOUNCED)
+        fields.update(vips=len(decision.assign), removed=len(dropped) or "")
+        if pending != claim.pending:
+            fields["problem"] = "; ".join("pending: " + reason for reason in pending.values())
+        return Result(Outcome.SUCCESS)
+
+    def _keep(self, group: Group, before: Claim, pending: Dict[str, str]) -> None:
+        """Write the claim down as it is after an apply()."""
+        now = self.clock.now()
+        held = tuple(vip for vip in group.vips if vip.address not in pending)
+        known = {vip.address: vip for vip in before.vips}
+        since = {v.address: before.since.get(v.address, now) if v.is_same(known.get(v.address)) else now for v in held}
+        self.state.write_claim(Claim(group.name, group.revision, True, held, pending, since))
+
+    def move(
+        self,
+        decision: Decision,
+        interfaces: Sequence[Interface],
+        config: Config,
+        deadline: Deadline,
+        may_send: Callable[[], str],
+        fields: Dict[str, Any],
+    ) -> Dict[str, str]:
+        """Assign and add what was decided, in the cloud and on the interfaces at the same time.
+
+        fields: gets what the log should know. Returns why VIPs could not be moved, by address.
+        """
+        import threading
+
+        began = self.clock.monotonic()
+        results: Dict[str, Assigned] = {}
+        broken: List[str] = []
+
+        def done(result: Assigned) -> None:
+            results[result.vip.address] = result
+
+        def assign() -> None:
+            try:
+                client = self.cloud(config)
+                client.assign(decision.assign, deadline, done, lambda: may_send() or "".join(broken))
+            except (ConfigError, OSError) as error:
+                broken.append(str(error))
+            fields["cloud_ms"] = self._ms(began)
+
+        calls = threading.Thread(target=assign, daemon=True)
+        if decision.assign:
+            calls.start()
+        try:
+            self.netdev.change(interfaces, decision.add)
+        except NetdevError as error:
+            # Not sent any more: an address that this node cannot carry is better off where it is.
+            broken.append(str(error))
+        fields["interfaces_ms"] = self._ms(began)
+        if decision.assign:
+            calls.join()
+        moved = [results[vip.address] for vip in decision.assign if vip.address in results]
+        fields["retries"] = sum(max(0, result.attempts - 1) for result in moved) or ""
+        fields["requests"] = ",".join(result.request_id for result in moved if result.request_id)
+        fields["note"] = "; ".join(result.note for result in moved if result.note)
+        problems = {
+            vip.address: f"{vip.address} not claimed: {'; '.join(broken) or 'no answer'}" for vip in decision.assign
+        }
+        for result in moved:
+            if result.error:
+                problems[result.vip.address] = _explain(result)
+            elif not broken:
+                del problems[result.vip.address]
+        return problems
+
+    def _look(self, name: str, repair: bool, ask: bool = False) -> Decision:
+        """What a monitor has to do. ask: before an address is put back, ask whether another node has it by now."""
+        claim = self.state.claim(name)
+        # A claim that stands says all there is to compare: the configuration may be a step ahead of it.
+        group = None if claim and claim.complete else self._group(name)
+        seen = sightings(group, claim, self.interfaces())
+        interrupted = claim is not None and not claim.complete
+        decision = decide(Operation.MONITOR, seen, interrupted=interrupted, repair=repair)
+        config = self._open_network() if ask and decision.add else None
+        if config is None:
+            return decision
+        located = self.cloud(config).locate(decision.add, Deadline(self.clock, _ANSWER))
+        seen = tuple(s._replace(cloud=located[s.vip.address].truth) if s.vip in decision.add else s for s in seen)
+        return decide(Operation.MONITOR, seen, interrupted=interrupted, repair=repair, exclusive=False)
+
+    def interfaces(self) -> Optional[List[Interface]]:
+        try:
+            return self.netdev.read()
+        except NetdevError as error:
+            self.log.warning(f"the interfaces cannot be read: {error}")
+            return None
+
+    def _group(self, name: str) -> Optional[Group]:
+        """The configured group; None if there is none or if the configuration cannot be read."""
+        try:
+            return self.config().group(name)
+        except ConfigError:
+            return None
+
+    def _ms(self, began: float) -> int:
+        return round((self.clock.monotonic() - began) * 1000)
+
+    def finish(self, operation: Operation, name: str, result: Result, began: float, fields: Dict[str, Any]) -> Result:
+        """Log how an operation ended."""
+        fields = dict({"vips": "", "total_ms": self._ms(began), "problem": result.reason}, **fields)
+        self.log.decision(operation.value, name, result.outcome.name.lower(), **fields)
+        if operation is Operation.CLAIM:
+            self._count(name, result.outcome.name.lower(), fields["total_ms"] / 1000)
+        return result
+
+    def _count(self, name: str, outcome: str, seconds: float) -> None:
+        """Add a claim to those since the node booted: for each outcome their number and how long they took in all."""
+        counted = self.state.read(CLAIMS + name) or {}
+        number, total = counted.get(outcome, (0, 0.0))
+        with contextlib.suppress(OSError):
+            self.state.write(CLAIMS + name, dict(counted, **{outcome: (number + 1, total + seconds)}))
+
+
+def sightings(
+    group: Optional[Group], claim: Optional[Claim], interfaces: Optional[Sequence[Interface]]
+) -> Tuple[Sighting, ...]:
+    """Every VIP that is configured or claimed, as the interfaces show it. The cloud is not looked at."""
+    wanted = {vip.address: vip for vip in group.vips} if group else {}
+    claimed = {vip.address: vip for vip in claim.vips} if claim and claim.complete else {}
+    seen = []
+    for vip in _union(group, claim):
+        local, link = sight(interfaces, vip)
+        same = (vip.is_same(wanted.get(vip.address)), vip.is_same(claimed.get(vip.address)))
+        seen.append(Sighting(vip, *same, Truth.UNKNOWN, local, link))
+    return tuple(seen)
+
+
+def _union(group: Optional[Group], claim: Optional[Claim]) -> Tuple[Vip, ...]:
+    """The configured VIPs, and the claimed ones whose address the configuration no longer has."""
+    wanted = group.vips if group else ()
+    addresses = {vip.address for vip in wanted}
+    return wanted + tuple(vip for vip in (claim.vips if claim else ()) if vip.address not in addresses)
+
+
+def _explain(result: Assigned) -> str:
+    return (
+        f"{result.vip.address} not claimed after {result.attempts} attempts in {result.seconds:.1f} s: {result.error}"
+    )

@@ -1,0 +1,132 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the reports ask of every engine: above all, whether it would have this node take a group over."""
+
+import abc
+from typing import Dict, Iterator, List, NamedTuple, Optional, Tuple
+
+from cloudvip.base import process
+from cloudvip.base.config import Config
+from cloudvip.base.findings import Finding
+from cloudvip.base.process import ProcessError
+from cloudvip.clouds.driver import NodeView
+from cloudvip.core.mover import Mover
+
+# Kinds of obstacles. A person has asked for the first two.
+STANDBY, MAINTENANCE, NO_QUORUM, NO_MEMBER, SETUP = "standby", "maintenance", "no quorum", "no member", "setup"
+SILENT = "silent"
+# Those that do not go away by themselves.
+LASTING = (STANDBY, MAINTENANCE, SETUP)
+_SECONDS = 5.0
+NO_SPARE = "if one more node is lost, all VIPs stop"
+
+
+class Obstacle(NamedTuple):
+    """Why this node would not take over, and what to do about it. kind: for programs, of those that they ask for."""
+
+    text: str
+    remedy: str
+    kind: str = ""
+
+
+class Agent(NamedTuple):
+    """A service that Pacemaker runs with a resource agent. node: where; empty if nowhere."""
+
+    name: str
+    agent: str
+    node: str
+    state: str
+
+
+class Standing(NamedTuple):
+    """name: of the engine, empty if there is none yet. unknown: why nobody can tell.
+
+    master_of: the groups for which the engine has chosen this node, where it may choose two. unheard: the nodes that
+    this one does not hear, and which may be down. hearing_remedy: what to do if another node is up and not heard.
+    """
+
+    name: str
+    obstacles: Tuple[Obstacle, ...] = ()
+    unknown: str = ""
+    master_of: Tuple[str, ...] = ()
+    unheard: Tuple[str, ...] = ()
+    hearing_remedy: str = ""
+    agents: Tuple[Agent, ...] = ()
+
+
+class Votes(NamedTuple):
+    """What the votes mean, empty if that is not known, and what to do about it, empty if all is well.
+
+    device: whether the quorum device answers this node; None without one.
+    """
+
+    text: str = ""
+    remedy: str = ""
+    device: Optional[bool] = None
+
+    @property
+    def survives_loss(self) -> Optional[bool]:
+        """Whether the cluster would keep its quorum without one more node; None if that is not known."""
+        return not self.text.endswith(NO_SPARE) if self.text else None
+
+
+class Engine(abc.ABC):
+    """One engine. Its methods ask only what is answered within seconds.
+
+    name: what the inventory calls it. has_membership: it knows of standby and quorum.
+    """
+
+    name = ""
+    has_membership = False
+
+    @abc.abstractmethod
+    def is_set_up(self, config: Config) -> bool:
+        """Whether the playbook has set this engine up on this node."""
+
+    @abc.abstractmethod
+    def standing(self, mover: Mover, config: Config) -> Standing:
+        """Whether it would have this node take over. Raises ProcessError and OSError if it does not say."""
+
+    @abc.abstractmethod
+    def manual_move_warning(self, group: str, consequence: str) -> str:
+        """What to tell a person who claims or releases a group by hand; empty unless this engine manages the group.
+
+        consequence: what a cluster does that does not learn of it.
+        """
+
+    def votes(self, config: Config) -> Votes:
+        """What the loss of one more node would mean; nothing for an engine without quorum."""
+        del config
+        return Votes()
+
+    def examine(self, node: NodeView) -> Iterator[Finding]:
+        """What `cloudvip doctor` examines for this engine only, once it knows who has the VIPs."""
+        del node
+        return iter(())
+
+    def examine_fencing(self) -> Iterator[Finding]:
+        """What keeps the engine from using the fencing that the cloud offers."""
+        return iter(())
+
+
+def stopped_units(*units: str) -> Dict[str, Obstacle]:
+    """An obstacle for each of an engine's units that does not run, by the unit. Raises ProcessError."""
+    return {
+        unit: Obstacle(f"{unit} does not run ({state})", f"journalctl -u {unit}; systemctl start {unit}", NO_MEMBER)
+        for unit, state in zip(units, unit_property("ActiveState", *units))
+        if state not in ("active", "reloading")
+    }
+
+
+def unit_property(name: str, *units: str) -> List[str]:
+    """What systemd says of a property of each unit. Raises ProcessError."""
+    shown = process.run(["systemctl", "show", "--property=" + name, "--value", *units], timeout=_SECONDS)
+    return shown.decode("ascii", "replace").split()
+
+
+def is_active(unit: str) -> bool:
+    """Whether systemd says that a unit runs."""
+    try:
+        process.run(["systemctl", "is-active", "--quiet", unit], timeout=_SECONDS)
+    except ProcessError:
+        return False
+    return True

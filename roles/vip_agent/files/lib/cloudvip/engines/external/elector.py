@@ -1,0 +1,183 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""With `cloudvip_engine: external`: keep the VIP groups where somebody else's election says, such as Patroni's.
+
+The elector is asked whether it has chosen this node, and waits for nothing that is done here. While it is silent, it
+may have chosen another node. So this one lets go as soon as another one has the VIPs, and after a while in any case,
+unless the election was paused.
+"""
+
+import contextlib
+import math
+import threading
+from typing import Callable, Dict, NamedTuple, Optional
+
+from cloudvip.base.clock import Deadline
+from cloudvip.base.config import Config, ConfigError
+from cloudvip.base.errors import CloudError
+from cloudvip.base.transport import Endpoint
+from cloudvip.core.mover import Mover
+from cloudvip.engines.engine import SILENT
+from cloudvip.engines.external.engine import CHOSEN, ELECTOR, NOT_CHOSEN
+from cloudvip.engines.worker import GroupWorker
+
+# Seconds between two steps, and for how long a step waits for the answer.
+_EVERY = _WAIT = 0.5
+# Seconds until a question counts as unanswered. Patroni first asks PostgreSQL, and gives an overloaded one 5 s.
+_ANSWER = 8.0
+# Seconds until a silent elector has lost its say. Patroni's leader loses its lock after 30 s by default.
+_PATIENCE = 30.0
+# A Patroni that starts says no until it has the lock again. That takes one cycle, of 10 s by default.
+_STARTING = 15.0
+# Seconds between two questions to a cloud whether another node has the VIPs, and for its answer. It limits the rate of
+# calls, and there is no hurry: it delivers to one node only.
+_CLOUD_EVERY, _CLOUD_ANSWER = 10.0, 3.0
+
+
+class Answer(NamedTuple):
+    """word: CHOSEN, NOT_CHOSEN or SILENT. paused: this node is chosen, and no other one will be without a person."""
+
+    word: str
+    paused: bool = False
+
+
+def ask(url: str) -> Answer:
+    """What the elector says."""
+    endpoint = Endpoint(url)
+    target = url.split(endpoint.netloc, 1)[1] or "/"
+    try:
+        response = endpoint.call("GET", target, {"host": endpoint.netloc}, b"", _ANSWER)
+    except CloudError:
+        return Answer(SILENT)
+    if response.status != 200:
+        return Answer(NOT_CHOSEN)
+    body = None
+    # Only Patroni is known to answer with JSON.
+    with contextlib.suppress(CloudError):
+        body = response.json()
+    return Answer(CHOSEN, isinstance(body, dict) and body.get("pause") is True)
+
+
+class _Asker:
+    """Asks one question at a time in a thread, so that a slow elector does not hold up the guard."""
+
+    def __init__(self) -> None:
+        self._thread: Optional[threading.Thread] = None
+        self._answer = Answer(SILENT)
+
+    def poll(self, url: str) -> Optional[Answer]:
+        """The next answer; None while it has not come."""
+        if self._thread is None:
+            self._answer = Answer(SILENT)
+            self._thread = threading.Thread(target=self._ask, args=(url,), daemon=True)
+            self._thread.start()
+        self._thread.join(_WAIT)
+        if self._thread.is_alive():
+            return None
+        self._thread = None
+        return self._answer
+
+    def _ask(self, url: str) -> None:
+        self._answer = ask(url)
+
+
+class Guard:
+    """Asks the elector, and tells the groups' keepers."""
+
+    def __init__(self, mover: Mover, make_keeper: Callable[[Mover, str], GroupWorker] = GroupWorker) -> None:
+        self._mover = mover
+        self._asker = _Asker()
+        self._make_keeper = make_keeper
+        self._keepers: Dict[str, GroupWorker] = {}
+        self._word = ""
+        before = mover.state.read(ELECTOR) or {}
+        # Until the elector has said anything since the boot, it cannot have chosen another node.
+        self._heard = bool(before.get("heard"))
+        self._paused = bool(before.get("paused"))
+        # Since when an elector that was paused and silent has said no.
+        self._started: Optional[float] = None
+        self._next_look = -math.inf
+
+    def run(self) -> None:
+        """Go on until the configuration names no elector. Raises ConfigError and OSError."""
+        while self.step():
+            self._mover.clock.sleep(_EVERY)
+        self._mover.state.remove(ELECTOR)
+
+    def step(self) -> bool:
+        """Take in the elector's next answer, and have the groups follow. Returns whether there is an elector."""
+        mover = self._mover
+        config = mover.config()
+        if not config.elector:
+            return False
+        before = self._word
+        answer = self._asker.poll(config.elector)
+        if answer:
+            self._hear(config.elector, Answer(SILENT) if self._is_starting(answer) else answer)
+        if self._word:
+            mover.reason = f"the elector says: {self._word}"
+            for name in {*config.groups, *mover.state.claimed_groups()}:
+                self._follow(name, name in config.groups, self._word != before)
+        if self._word == SILENT:
+            self._give_way(config)
+        return True
+
+    def _is_starting(self, answer: Answer) -> bool:
+        """Whether a no may only mean that the elector, stopped during a pause, has only just started again."""
+        if not (answer.word == NOT_CHOSEN and self._paused and self._word != CHOSEN):
+            self._started = None
+            return False
+        now = self._mover.clock.monotonic()
+        if self._started is None:
+            self._started = now
+        return now < self._started + _STARTING
+
+    def _hear(self, url: str, answer: Answer) -> None:
+        paused = self._paused if answer.word == SILENT else answer.paused
+        if (answer.word, paused) == (self._word, self._paused):
+            return
+        self._word, self._paused = answer.word, paused
+        self._heard = self._heard or answer.word != SILENT
+        # The query may have a secret.
+        self._mover.log.decision("elector", url.partition("?")[0], self._word, note="paused" if paused else "")
+        self._mover.state.write(ELECTOR, {"word": self._word, "heard": self._heard, "paused": paused})
+
+    def _follow(self, name: str, configured: bool, changed: bool) -> None:
+        keeper = self._keeper(name)
+        if self._word == SILENT:
+            if changed:
+                # The node keeps what it has, but takes nothing back: another one may lead.
+                keeper.demote(_PATIENCE if self._heard and not self._paused else math.inf)
+        elif self._word == CHOSEN and configured:
+            if not keeper.keeping.master:
+                keeper.promote(resumed=True)
+        elif changed or self._mover.state.has_claim(name):
+            keeper.demote()
+
+    def _give_way(self, config: Config) -> None:
+        """Release the groups that another node has by now."""
+        mover = self._mover
+        claims = [claim for claim in map(mover.state.claim, mover.state.claimed_groups()) if claim and claim.vips]
+        if not claims or mover.clock.monotonic() < self._next_look:
+            return
+        if config.exclusive:
+            self._next_look = mover.clock.monotonic() + _CLOUD_EVERY
+        vips = [vip for claim in claims for vip in claim.vips]
+        try:
+            owners = mover.cloud(config).others(vips, Deadline(mover.clock, _CLOUD_ANSWER))
+        except (ConfigError, OSError):
+            # Not knowing is no reason to let go.
+            return
+        # In a cloud, a part that is elsewhere is a slip of a person, and this node still serves the rest.
+        enough = all if config.exclusive else any
+        for claim in claims:
+            if enough(vip.address in owners for vip in claim.vips):
+                names = {config.holder(owners[vip.address]) for vip in claim.vips if vip.address in owners}
+                mover.reason = f"the elector is silent, and {', '.join(sorted(names))} has the VIPs"
+                mover.log.warning(f"elector {claim.group}: {mover.reason}")
+                self._keeper(claim.group).demote()
+
+    def _keeper(self, name: str) -> GroupWorker:
+        if name not in self._keepers:
+            self._keepers[name] = self._make_keeper(self._mover, name)
+            self._keepers[name].start()
+        return self._keepers[name]

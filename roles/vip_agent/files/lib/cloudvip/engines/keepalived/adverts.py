@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether the adverts of keepalived on other nodes reach this one, and where they get lost. Only listens.
+
+A packet socket sees an advert before the node's firewall does, a raw socket after it, as keepalived does.
+"""
+
+import array
+import select
+import socket
+import struct
+import time
+from typing import Collection, Dict, NamedTuple
+
+_VRRP, _IPV4 = 112, 0x0800
+_SO_ATTACH_FILTER = 26
+# A socket filter: load the byte with the protocol, and keep 128 bytes of VRRP and nothing of the rest.
+_ONLY_VRRP = ((0x30, 0, 0, 9), (0x15, 0, 1, _VRRP), (0x06, 0, 0, 128), (0x06, 0, 0, 0))
+# Seconds that the firewall gets to pass on what has arrived.
+_GRACE = 0.1
+
+
+class Adverts(NamedTuple):
+    """For each virtual router id, the address of a node whose adverts arrive, and of one whose adverts get through."""
+
+    arrived: Dict[int, str]
+    heard: Dict[int, str]
+
+
+def listen(routers: Collection[int], seconds: float) -> Adverts:
+    """Listen until an advert of each virtual router has got through, at most for so long. Raises OSError."""
+    found = Adverts({}, {})
+    with socket.socket(socket.AF_INET, socket.SOCK_RAW, _VRRP) as inner, _wire() as outer:
+        for channels, limit in (([inner, outer], seconds), ([inner], _GRACE)):
+            end = time.monotonic() + limit
+            while not set(routers) <= set(found.heard) and time.monotonic() < end:
+                for channel in select.select(channels, (), (), max(0.0, end - time.monotonic()))[0]:
+                    packet, origin = channel.recvfrom(128)
+                    if channel is inner or origin[2] == socket.PACKET_HOST:
+                        _note(packet, found.heard if channel is inner else found.arrived)
+    return found
+
+
+def _wire() -> socket.socket:
+    channel = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(_IPV4))
+    program = array.array("B", b"".join(struct.pack("HBBI", *step) for step in _ONLY_VRRP))
+    channel.setsockopt(
+        socket.SOL_SOCKET, _SO_ATTACH_FILTER, struct.pack("HL", len(_ONLY_VRRP), program.buffer_info()[0])
+    )
+    return channel
+
+
+def _note(packet: bytes, senders: Dict[int, str]) -> None:
+    header = (packet[0] & 0x0F) * 4
+    # Ours are unicast. A multicast one is of somebody else's cluster.
+    if len(packet) > max(20, header + 1) and packet[9] == _VRRP and packet[16] < 224:
+        senders[packet[header + 1]] = socket.inet_ntoa(packet[12:16])

@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the consumer reads in keepalived's configuration, and the names of interfaces that it adds."""
+
+import re
+
+from cloudvip.base.netdev import find
+from cloudvip.core.mover import Mover
+
+KEEPALIVED = "/etc/keepalived/keepalived.conf"
+INTERFACES = "/run/cloudvip/interfaces.conf"
+# What keepalived listens for, before it becomes master for want of a word: its settings in its configuration.
+_DELAY = re.compile(r"vrrp_startup_delay ([\d.]+)")
+_INTERVAL = re.compile(r"advert_int ([\d.]+)(?:\s+down_timer_adverts (\d+))?")
+# And a bit more, as it may be late.
+_LATE = 1.0
+# How keepalived's configuration names an interface: by its address or MAC address, for what it was called.
+_DEFINITION = re.compile(r"^\$(address|mac)_(\w+)=(.+)$", re.MULTILINE)
+
+
+def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = INTERFACES) -> None:
+    """Tell keepalived what the kernel calls its interfaces now, where that is not what its configuration says.
+
+    Raises OSError, NetdevError and ConfigError.
+    """
+    with open(keepalived, encoding="utf-8") as stream:
+        definitions = _DEFINITION.findall(stream.read())
+    interfaces = mover.netdev.read()
+    vips = [vip for group in mover.config().groups.values() for vip in group.vips]
+    lines = []
+    for kind, value, before in definitions:
+        if kind == "mac":
+            # A VLAN has the MAC address of its parent, so the configured name decides between their VIPs.
+            alike = [vip for vip in vips if vip.mac.replace(":", "") == value]
+            meant = [vip for vip in alike if vip.interface == before] or alike
+            found = find(interfaces, meant[0]) if meant else None
+        else:
+            found = next((i for i in interfaces if value.replace("_", ".") in i.addresses), None)
+        if found and found.name != before:
+            lines.append(f"${kind}_{value}={found.name}\n")
+    with open(target, "w", encoding="utf-8") as stream:
+        stream.write("".join(lines) or "# All are called as the configuration says.\n")
+
+
+def patience(path: str = KEEPALIVED) -> float:
+    """Within how many seconds after its start keepalived is master if it hears nobody. Raises OSError."""
+    with open(path, encoding="utf-8") as stream:
+        text = stream.read()
+    # Without a number of adverts, it is three.
+    silence = max((float(each) * int(count or 3) for each, count in _INTERVAL.findall(text)), default=0.0)
+    return sum(map(float, _DELAY.findall(text))) + silence + _LATE

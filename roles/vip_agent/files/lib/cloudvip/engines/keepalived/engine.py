@@ -1,0 +1,103 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What keepalived says of this node."""
+
+import os
+import re
+from typing import List
+
+from cloudvip.base.config import Config
+from cloudvip.base.findings import PLAYBOOK
+from cloudvip.base.state import State
+from cloudvip.core.mover import Mover
+from cloudvip.engines.engine import SETUP, STANDBY, Engine, Obstacle, Standing, is_active, stopped_units, unit_property
+from cloudvip.engines.keepalived.adverts import Adverts, listen
+from cloudvip.engines.keepalived.config import KEEPALIVED
+from cloudvip.engines.keepalived.worker import WEIGHT
+from cloudvip.engines.peers import firewall_remedy, peers
+
+_KEEPALIVED_UNIT, _CONSUMER_UNIT = UNITS = ("keepalived.service", "cloudvip-vrrp.service")
+_MARK = "/etc/systemd/system/" + _CONSUMER_UNIT
+_VRRP_TRAFFIC = "VRRP (IP protocol 112)"
+_MANAGED = """cloudvip: keepalived decides where group {0} is, and the master takes it back within half a minute.
+  To move the group: systemctl restart keepalived, on the master. On a backup, run cloudvip release {0}.
+"""
+
+
+class Keepalived(Engine):
+    """keepalived, with the consumer that follows it."""
+
+    name = "keepalived"
+
+    def is_set_up(self, config: Config) -> bool:
+        """By the consumer's unit, which a node has only while keepalived decides."""
+        del config
+        return os.path.exists(_MARK)
+
+    def standing(self, mover: Mover, config: Config) -> Standing:
+        """By the units, the state of each instance, and the adverts that arrive."""
+        stopped, unit = stopped_units(*UNITS), _KEEPALIVED_UNIT
+        if not stopped:
+            return _instances(mover, config)
+        # keepalived has no standby of its own: a person disables it.
+        if unit_property("ActiveState", unit) == ["inactive"] and unit_property("UnitFileState", unit) == ["disabled"]:
+            text = f"this node is in standby: {unit} is disabled"
+            stopped[unit] = Obstacle(text, f"systemctl enable --now {unit}", STANDBY)
+        return Standing(self.name, tuple(stopped.values()))
+
+    def manual_move_warning(self, group: str, consequence: str) -> str:
+        """If the consumer runs."""
+        del consequence
+        return _MANAGED.format(group) if is_active(_CONSUMER_UNIT) else ""
+
+
+def last_state(state: State, group: str) -> str:
+    """The state that keepalived last reported for a group, such as MASTER. The consumer writes it down."""
+    return str((state.read("vrrp-" + group) or {}).get("word", ""))
+
+
+def _instances(mover: Mover, config: Config) -> Standing:
+    """What the VRRP instances say while keepalived runs. Raises OSError."""
+    with open(KEEPALIVED, encoding="utf-8", errors="replace") as stream:
+        text = stream.read()
+    instances = re.findall(r"^vrrp_instance (\S+)", text, re.MULTILINE)
+    interval = max(map(float, re.findall(r"^\s*advert_int ([\d.]+)", text, re.MULTILINE)), default=1.0)
+
+    # A master hears nobody if all is well, so it only listens for the one advert of a second master.
+    backups = [config.vrrp[group] for group in config.vrrp if last_state(mover.state, group) != "MASTER"]
+    adverts = listen(backups or list(config.vrrp.values()), 1 + 2 * interval if backups else 1.1 * interval)
+    remedy = firewall_remedy(config, _VRRP_TRAFFIC)
+    found = []
+    for group in config.vrrp:
+        if group in instances:
+            found += _instance(mover, config, group, last_state(mover.state, group), adverts)
+        else:
+            found.append(Obstacle(f"keepalived has no instance for group {group}", PLAYBOOK, SETUP))
+    master_of = tuple(group for group in config.vrrp if last_state(mover.state, group) == "MASTER")
+    return Standing(Keepalived.name, tuple(dict.fromkeys(found)), master_of=master_of, hearing_remedy=remedy)
+
+
+def _instance(mover: Mover, config: Config, group: str, word: str, adverts: Adverts) -> List[Obstacle]:
+    """The one cause, if any, for which keepalived would not have this node take a group over."""
+    router, others, remedy = config.vrrp[group], peers(config), firewall_remedy(config, _VRRP_TRAFFIC)
+    heard, sender = router in adverts.heard, adverts.arrived.get(router)
+    if sender and not heard:
+        text = f"it does not hear {others.get(sender, sender)}: the firewall of this node drops the VRRP adverts"
+        return [Obstacle(text, remedy, SETUP)]
+    fault, journal = f"keepalived is in FAULT for group {group}: ", "journalctl -u keepalived -u cloudvip-vrrp"
+    if word == "FAULT" and not _has_stepped_back(mover, group):
+        return [Obstacle(fault + "a health check fails, or an interface is down", journal)]
+    if word != "MASTER" and others and not heard:
+        text = f"it does not hear {' or '.join(others.values())}: no VRRP advert of group {group} arrives at this node"
+        return [Obstacle(text, f"if another node is master, {remedy}")]
+    if word == "FAULT":
+        return [Obstacle(fault + "this node has stepped back, because its claim or a service has failed", journal)]
+    return []
+
+
+def _has_stepped_back(mover: Mover, group: str) -> bool:
+    """Whether the consumer has put keepalived into FAULT, which it does with a weight below 0."""
+    try:
+        with open(mover.state.path(WEIGHT + group), encoding="ascii") as stream:
+            return stream.read().startswith("-")
+    except OSError:
+        return False

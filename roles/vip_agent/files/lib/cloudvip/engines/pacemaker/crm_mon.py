@@ -1,0 +1,125 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What crm_mon says of the cluster: obstacles to a takeover, services, and fencing."""
+
+from typing import Dict, Iterator, List, Optional
+from xml.etree import ElementTree
+
+from cloudvip.base import process
+from cloudvip.base.findings import PLAYBOOK, Finding, warning
+from cloudvip.base.process import ProcessError
+from cloudvip.engines.engine import MAINTENANCE, NO_MEMBER, NO_QUORUM, SETUP, STANDBY, Agent, Obstacle
+
+_AGENT, _UNIT_AGENT = "ocf:cloudvip:vips", "ocf:cloudvip:unit"
+_SERVICE = "cloudvip.service."
+_DEVICE = "cloudvip-fence"
+_SECONDS = 5.0
+
+
+def ask() -> ElementTree.Element:
+    """The state of the cluster. Raises ProcessError."""
+    shown = process.run(["crm_mon", "--one-shot", "--include=all", "--output-as=xml"], timeout=_SECONDS)
+    try:
+        return ElementTree.fromstring(shown)
+    except ElementTree.ParseError as error:
+        raise ProcessError(str(error)) from error
+
+
+def read(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
+    """What stands in the way of the node `me` in the output of crm_mon."""
+    options = _attributes(seen, "summary/cluster_options")
+    maintenance = options.get("maintenance-mode") == "true"
+    if maintenance:
+        remedy = "crm_attribute --name maintenance-mode --delete"
+        yield Obstacle("the cluster is in maintenance mode, so nobody takes over", remedy, MAINTENANCE)
+    if options.get("stop-all-resources") == "true":
+        yield Obstacle("the cluster is to stop everything", "crm_attribute --name stop-all-resources --delete", SETUP)
+    node = _named(seen.findall("nodes/node"), me)
+    if node is None or node.get("online") != "true":
+        remedy = "corosync-cfgtool -s; journalctl -u corosync -u pacemaker"
+        yield Obstacle("this node is not a member of the cluster", remedy, NO_MEMBER)
+        return
+    if _attributes(seen, "summary/current_dc").get("with_quorum") == "false":
+        yield Obstacle("the cluster has no quorum", "bring the other nodes back; see corosync-quorumtool", NO_QUORUM)
+    if node.get("standby") == "true":
+        yield Obstacle("this node is in standby", f"crm_standby --node {me} --delete", STANDBY)
+    if node.get("maintenance") == "true":
+        yield Obstacle(
+            "this node is in maintenance", f"crm_attribute --node {me} --name maintenance --delete", MAINTENANCE
+        )
+    history = _named(seen.findall("node_history/node"), me)
+    failed = {e.get("id") for e in history if _has_failed(e)} if history is not None else set()
+    bans = {b.get("resource"): b.get("id") for b in seen.findall("bans/ban") if b.get("node") == me}
+    # The essential services of a VIP group are a group of resources, which takes the VIPs along.
+    for name in [resource.get("id", "") for resource in seen.findall("resources/group/resource")]:
+        if name.startswith(_SERVICE) and name in failed:
+            text = f"service {name[len(_SERVICE) :]} has failed on this node"
+            yield Obstacle(text, f"repair it, and then: crm_resource --resource {name} --cleanup")
+    for resource in vip_resources(seen):
+        name = resource.get("id", "")
+        change = f"crm_resource --resource {name}"
+        if resource.get("managed") == "false" and not maintenance and node.get("maintenance") != "true":
+            yield Obstacle(f"{name} is not managed", f"{change} --meta --delete-parameter is-managed", MAINTENANCE)
+        if resource.get("target_role", "").lower() == "stopped":
+            yield Obstacle(f"{name} is to be stopped", f"{change} --meta --delete-parameter target-role", SETUP)
+        if name in bans:
+            yield Obstacle(
+                f"{name} is banned from this node by the constraint {bans[name]}", f"{change} --clear", SETUP
+            )
+        if name in failed:
+            yield Obstacle(f"{name} has failed on this node", f"journalctl -t cloudvip; {change} --cleanup")
+
+
+def _agent_of(resource: ElementTree.Element) -> str:
+    # Pacemaker 2.0 writes two colons after the standard.
+    return resource.get("resource_agent", "").replace("::", ":")
+
+
+def vip_resources(seen: ElementTree.Element) -> List[ElementTree.Element]:
+    """The resources of the VIP groups."""
+    return [resource for resource in seen.iter("resource") if _agent_of(resource) == _AGENT]
+
+
+def agents(seen: ElementTree.Element) -> Iterator[Agent]:
+    """The services that run by a resource agent of their own."""
+    for resource in seen.iter("resource"):
+        name = resource.get("id", "")
+        if name.startswith(_SERVICE) and _agent_of(resource) != _UNIT_AGENT:
+            state = "FAILED" if resource.get("failed") == "true" else resource.get("role", "")
+            yield Agent(
+                name[len(_SERVICE) :], _agent_of(resource), _attributes(resource, "node").get("name", ""), state
+            )
+
+
+def _has_failed(entry: ElementTree.Element) -> bool:
+    """Whether a resource has failed so often that the cluster does not start it on the node."""
+    # As Pacemaker writes an endless number.
+    failures, limit = (
+        1_000_000 if text == "INFINITY" else int(text)
+        for text in (entry.get("fail-count", "0"), entry.get("migration-threshold", "0"))
+    )
+    return 0 < limit <= failures
+
+
+def _attributes(seen: ElementTree.Element, path: str) -> Dict[str, str]:
+    element = seen.find(path)
+    return {} if element is None else dict(element.attrib)
+
+
+def _named(elements: List[ElementTree.Element], name: str) -> Optional[ElementTree.Element]:
+    return next((element for element in elements if element.get("name") == name), None)
+
+
+def fencing_findings(seen: ElementTree.Element) -> Iterator[Finding]:
+    """Why the cluster fences nobody, and which nodes it still waits to see off."""
+    if seen.find("summary/cluster_options[@stonith-enabled='false']") is not None:
+        yield warning("fencing", "the cluster fences nobody: stonith-enabled is false", PLAYBOOK)
+    # crm_mon shows the role as a person has written it, and Pacemaker ignores its case.
+    if any(r.get("target_role", "").lower() == "stopped" for r in seen.iterfind(f".//resource[@id='{_DEVICE}']")):
+        remedy = f"crm_resource --resource {_DEVICE} --meta --delete-parameter target-role"
+        yield warning("fencing", f"the cluster fences nobody: {_DEVICE} is disabled", remedy)
+    for node in seen.findall("nodes/node[@unclean='true']"):
+        name = node.get("name", "")
+        failed = seen.find(f"fence_history/fence_event[@target='{name}'][@status='failed']")
+        reason = "" if failed is None else f": {failed.get('exit-reason') or 'it has failed'}"
+        remedy = f"wait; or make sure that it is off, and then: stonith_admin --confirm {name}"
+        yield warning("fencing of " + name, "its services stay down until it is known to be off" + reason, remedy)

@@ -1,0 +1,83 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What Pacemaker says of this node."""
+
+import contextlib
+import os
+import re
+from typing import Iterator
+
+from cloudvip.base import process
+from cloudvip.base.config import Config
+from cloudvip.base.findings import PLAYBOOK, Finding
+from cloudvip.base.process import ProcessError
+from cloudvip.core.mover import Mover
+from cloudvip.engines.engine import Engine, Obstacle, Standing, Votes, stopped_units
+from cloudvip.engines.pacemaker.quorum import quorum
+from cloudvip.engines.peers import firewall_remedy
+
+UNITS = ("corosync.service", "pacemaker.service")
+_MARK = "/etc/corosync/corosync.conf"
+_AGENT_FILE = "/usr/lib/ocf/resource.d/cloudvip/vips"
+_SECONDS = 5.0
+_MANAGED = """cloudvip: the cluster manages group {0} as resource {1} and does not learn of this.
+  {2}
+  To move the group for good: crm_resource --move --resource {1} --node NODE (--clear undoes the constraint).
+"""
+
+
+class Pacemaker(Engine):
+    """crm_mon is imported late: it loads an XML parser, and `cloudvip claim` loads this module."""
+
+    name = "pacemaker"
+    has_membership = True
+
+    def is_set_up(self, config: Config) -> bool:
+        """By corosync's configuration."""
+        del config
+        return os.path.exists(_MARK)
+
+    def standing(self, mover: Mover, config: Config) -> Standing:
+        """By crm_mon, and by starting the resource agent."""
+        from cloudvip.engines.pacemaker import crm_mon
+
+        del mover
+        stopped = stopped_units(*UNITS)
+        if stopped:
+            return Standing(self.name, tuple(stopped.values()))
+        me = process.run(["crm_node", "--name"], timeout=_SECONDS).decode("utf-8", "replace").strip()
+        seen = crm_mon.ask()
+        found = list(crm_mon.read(seen, me))
+        if len(crm_mon.vip_resources(seen)) < len(config.groups):
+            found.append(Obstacle("Pacemaker does not have a resource for each VIP group", PLAYBOOK))
+        try:
+            process.run([_AGENT_FILE, "meta-data"], timeout=_SECONDS)
+        except ProcessError as error:
+            found.append(Obstacle(f"Pacemaker could not run the resource agent: {error}", PLAYBOOK))
+        return Standing(
+            self.name,
+            tuple(found),
+            unheard=tuple(node.get("name", "") for node in seen.findall("nodes/node[@online='false']")),
+            hearing_remedy=firewall_remedy(config, "corosync (UDP 5405)"),
+            agents=tuple(crm_mon.agents(seen)),
+        )
+
+    def manual_move_warning(self, group: str, consequence: str) -> str:
+        """If the cluster runs and has a resource for the group."""
+        having = f"instance_attributes/nvpair[@name='group' and @value='{group}']"
+        query = ["cibadmin", "--query", "--xpath", f"//primitive[@provider='cloudvip' and {having}]"]
+        try:
+            found = re.search(rb"<primitive\b[^>]*\sid=\"([^\"]+)\"", process.run(query, timeout=_SECONDS))
+        except ProcessError:
+            return ""
+        return _MANAGED.format(group, found.group(1).decode("utf-8", "replace"), consequence) if found else ""
+
+    def votes(self, config: Config) -> Votes:
+        """Those of corosync."""
+        return quorum(config)
+
+    def examine_fencing(self) -> Iterator[Finding]:
+        """By crm_mon. If that does not answer, standing() says so."""
+        from cloudvip.engines.pacemaker import crm_mon
+
+        with contextlib.suppress(ProcessError):
+            yield from crm_mon.fencing_findings(crm_mon.ask())

@@ -1,0 +1,129 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The fence agent fence_cloudvip. The only place where what is known of a node's power becomes an exit status.
+
+Pacemaker writes the parameters to its input, a `name=value` in each line. People may write them as options instead.
+"""
+
+import os
+from typing import TYPE_CHECKING, Callable, Dict, Sequence, TextIO
+
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.process import ProcessError, run
+
+if TYPE_CHECKING:
+    from cloudvip.core.fencing import Fencing
+
+DONE = 0
+FAILED = 1
+# What `status` returns for an instance that is off.
+IS_OFF = 2
+
+_OPTIONS = {"-o": "action", "--action": "action", "-n": "plug", "--plug": "plug"}
+_POWER = ("on", "off", "reboot", "status")
+_CRM_SECONDS = 5.0
+# What Pacemaker takes for true, in any case. pcs writes `on`.
+_TRUE = (b"true", b"on", b"yes", b"y", b"1")
+_USAGE = """usage: fence_cloudvip -o ACTION [-n ID]
+  on, off, reboot, status  the power of an instance; status returns 0 for on, 2 for off, and 1 if it is not known
+  list                     the instances that can be fenced
+  monitor, validate-all    whether the cloud answers this node
+  metadata                 the description for the cluster
+"""
+
+
+def _connect() -> "Fencing":
+    from cloudvip.core.fencing import connect
+
+    return connect()
+
+
+def main(
+    argv: Sequence[str], data: TextIO, output: TextIO, errors: TextIO, connect: Callable[[], "Fencing"] = _connect
+) -> int:
+    """Run one action and return its exit status.
+
+    argv: the program's name and options. data: the parameters, if there are no options. connect: makes what needs root
+    and the network.
+    """
+    options = _options(argv[1:]) if len(argv) > 1 else _parameters(data)
+    action, plug = options.get("action", "reboot"), options.get("plug", "")
+    # The cluster's controller asks for this as a user who can read nothing else.
+    if action == "metadata":
+        from cloudvip.engines.pacemaker.metadata import FENCE
+
+        output.write(FENCE)
+        return DONE
+    if action not in (*_POWER, "list", "monitor", "validate-all") or (action in _POWER and not plug):
+        errors.write(_USAGE)
+        return FAILED
+    if os.geteuid() != 0:
+        errors.write("fence_cloudvip: this needs root\n")
+        return FAILED
+    # Imported here: it is not needed for the metadata.
+    from cloudvip.base.config import ConfigError
+
+    name = options.get("nodename", plug)
+    try:
+        return _run(connect(), action, plug, name, output)
+    except (CloudError, ConfigError, OSError) as error:
+        errors.write(f"fence_cloudvip: {action} {name}: {error}\n")
+        return FAILED
+
+
+def _run(fencing: "Fencing", action: str, plug: str, name: str, output: TextIO) -> int:
+    if action == "status":
+        is_off = fencing.is_off(plug)
+        output.write("Status: {}\n".format("OFF" if is_off else "ON"))
+        return IS_OFF if is_off else DONE
+    if action == "list":
+        output.write("".join(f"{instance_id},{node}\n" for node, instance_id in fencing.instances().items()))
+    elif action == "on":
+        fencing.switch_on(plug)
+    elif action in _POWER:
+        _refuse_in_maintenance(plug, name)
+        fencing.switch_off(plug, name, start=action == "reboot")
+    else:
+        fencing.examine()
+    return DONE
+
+
+def _in_maintenance(name: str = "") -> bool:
+    """Whether a node is in maintenance, by default this one. Pacemaker would fence it all the same."""
+    node = ["--node", name] if name else []
+    # An attribute that lasts until the next reboot overrides a permanent one.
+    for lifetime in ("reboot", "forever"):
+        query = ["crm_attribute", *node, "--lifetime", lifetime, "--name", "maintenance", "--query", "--quiet"]
+        try:
+            value = run(query, timeout=_CRM_SECONDS).strip().lower()
+        except ProcessError:
+            # The attribute is not set, or a person has named an instance and no node.
+            continue
+        if value:
+            return value in _TRUE
+    return False
+
+
+def _refuse_in_maintenance(instance_id: str, name: str) -> None:
+    """Raise CloudError if maintenance forbids switching an instance off. name: that of its node."""
+    if _in_maintenance(name):
+        raise CloudError(ErrorKind.FATAL, "it is in maintenance, so the cluster is to leave it alone")
+    # It would switch off the node that serves, and then serve nothing. A person, who names no node, may do it.
+    if name != instance_id and _in_maintenance():
+        raise CloudError(ErrorKind.FATAL, "this node is in maintenance, so it switches off no other")
+
+
+def _parameters(data: TextIO) -> Dict[str, str]:
+    pairs = (line.strip().partition("=") for line in data)
+    return {name: value for name, _, value in pairs}
+
+
+def _options(words: Sequence[str]) -> Dict[str, str]:
+    """The options as parameters; no action for what is none."""
+    found: Dict[str, str] = {}
+    rest = list(words)
+    while rest:
+        name, given, value = rest.pop(0).partition("=")
+        if name not in _OPTIONS or not (given or rest):
+            return {"action": ""}
+        found[_OPTIONS[name]] = value if given else rest.pop(0)
+    return found

@@ -1,0 +1,187 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The OCF resource agent ocf:cloudvip:vips. The only place where results become OCF return codes."""
+
+import os
+import re
+from typing import Callable, Dict, Iterable, Mapping, Sequence, TextIO
+
+from cloudvip import VERSION
+from cloudvip.base import process
+from cloudvip.base.clock import Pulse
+from cloudvip.base.config import ConfigError, is_group_name
+from cloudvip.base.model import Operation, Outcome
+from cloudvip.base.state import FAILURES, State
+from cloudvip.core.events import remember_trouble
+from cloudvip.core.mover import Mover, Result
+
+OCF_SUCCESS = 0
+OCF_ERR_GENERIC = 1
+OCF_ERR_ARGS = 2
+OCF_ERR_UNIMPLEMENTED = 3
+OCF_NOT_RUNNING = 7
+
+_CODES = {
+    Outcome.SUCCESS: OCF_SUCCESS,
+    Outcome.NOT_RUNNING: OCF_NOT_RUNNING,
+    # Never ERR_CONFIGURED or ERR_INSTALLED: those block the resource until a person cleans up, and everything that can
+    # be wrong here can also become right by itself.
+    Outcome.FAILED: OCF_ERR_GENERIC,
+}
+
+# Seconds that are left for cleaning up and reporting when the work has taken all the time there is.
+_MARGIN = 4.0
+
+
+def main(
+    argv: Sequence[str],
+    environment: Mapping[str, str],
+    output: TextIO,
+    errors: TextIO,
+    make_mover: Callable[[], Mover] = Mover,
+) -> int:
+    """Run one action and return its OCF code.
+
+    argv: the program's name and the action. environment: OCF_RESKEY_group, OCF_RESKEY_CRM_meta_timeout (milliseconds)
+    and OCF_CHECK_LEVEL. errors: where a reason for a failure goes in the form that the cluster shows to people.
+    """
+    action = argv[1] if len(argv) == 2 else ""
+    if action == "meta-data":
+        from cloudvip.engines.pacemaker.metadata import VIPS
+
+        output.write(VIPS.format(version=VERSION))
+        return OCF_SUCCESS
+    handlers: Dict[str, Callable[[Mover, str, Mapping[str, str]], Result]] = {
+        "start": _start,
+        "stop": lambda mover, group, _: mover.release(group),
+        "monitor": _monitor,
+        "reload": lambda mover, group, env: mover.apply(group, _seconds(env, 60)),
+        "reload-agent": lambda mover, group, env: mover.apply(group, _seconds(env, 60)),
+        "validate-all": _validate,
+    }
+    if action not in handlers:
+        _explain(errors, "unknown action {!r}; expected one of: {}, meta-data".format(action, ", ".join(handlers)))
+        return OCF_ERR_UNIMPLEMENTED
+    group = environment.get("OCF_RESKEY_group", "")
+    if action == "stop" and not group:
+        # Pacemaker knows no parameters of a deleted resource that it had found running and not started itself.
+        group = environment.get("OCF_RESOURCE_INSTANCE", "").partition("-")[2]
+    if not is_group_name(group):
+        _explain(errors, f"parameter group: {group!r}: expected the name of a VIP group")
+        return OCF_ERR_ARGS
+    result = handlers[action](make_mover(), group, environment)
+    if result.outcome is not Outcome.SUCCESS and result.reason:
+        _explain(errors, result.reason)
+    return _CODES[result.outcome]
+
+
+def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
+    seconds = _seconds(environment, 60)
+    if os.path.exists(mover.checks_file):
+        # Imported here, as in _watch(): a node without checks is not to wait for it.
+        from cloudvip.core.checks import failing, load
+
+        began = mover.clock.monotonic()
+        try:
+            with Pulse(mover.clock, mover.patience) as pulse:
+                problem = _words(failing(load(mover.checks_file), seconds / 2)) or pulse.stalled()
+        except ConfigError as error:
+            problem = str(error)
+        if problem:
+            # Nothing has been touched: the cluster tries the next node at once.
+            mover.log.decision(Operation.CLAIM.value, group, Outcome.FAILED.name.lower(), problem=problem)
+            return Result(Outcome.FAILED, problem)
+        seconds -= mover.clock.monotonic() - began
+    return mover.claim(group, seconds, _split)
+
+
+def _monitor(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
+    # A probe, or a person: only those that the cluster repeats may act on what they see.
+    recurring = environment.get("OCF_RESKEY_CRM_meta_interval", "0") not in ("", "0")
+    if environment.get("OCF_CHECK_LEVEL", "0") not in ("", "0"):
+        from cloudvip.core.audit import audit
+
+        return audit(mover, group, _seconds(environment, 30), recurring, _split)
+    result = mover.monitor(group, recurring)
+    if recurring and result.outcome is Outcome.SUCCESS and os.path.exists(mover.checks_file):
+        return _watch(mover, group, _seconds(environment, 20))
+    return result
+
+
+def _watch(mover: Mover, group: str, seconds: float) -> Result:
+    """Run the checks of a node that serves the group, to see whether one has failed too often in a row."""
+    from cloudvip.core.checks import failing, load
+
+    try:
+        checks = load(mover.checks_file)
+        reasons = failing(checks, seconds)
+        counts = _count(mover.state, group, reasons)
+    except (ConfigError, OSError) as error:
+        # What is not known to be wrong moves nothing.
+        mover.log.warning(f"monitor {group}: the checks are not known to pass: {error}")
+        return Result(Outcome.SUCCESS)
+    fallen = any(counts.get(check.name, 0) >= check.fall for check in checks)
+    outcome = Outcome.FAILED if fallen else Outcome.SUCCESS
+    problem = _words({f"{name}, failure {counts[name]} in a row": reason for name, reason in reasons.items()})
+    if problem:
+        mover.log.decision(Operation.MONITOR.value, group, outcome.name.lower(), problem=problem)
+    if fallen:
+        remember_trouble(mover.state, group, problem)
+    return Result(outcome, problem)
+
+
+def _count(state: State, group: str, names: Iterable[str]) -> Dict[str, int]:
+    """How often in a row each of these checks has failed by now. All others have passed. Raises OSError."""
+    before = state.read(FAILURES + group) or {}
+    counts = {name: before.get(name, 0) + 1 for name in names}
+    if counts:
+        state.write(FAILURES + group, counts)
+    elif before:
+        state.remove(FAILURES + group)
+    return counts
+
+
+def _words(reasons: Mapping[str, str]) -> str:
+    return "; ".join(f"check {name}: {reason}" for name, reason in reasons.items())
+
+
+def _split() -> Dict[str, int]:
+    """The nodes that are out of sight, if this one sees no other: only the halves of a pair both have quorum.
+
+    With each, how often this node has seen it join, so that one that was back meanwhile is told from one that was not.
+    Empty as well if the cluster's manager does not answer.
+    """
+    try:
+        nodes = process.run(["crm_node", "--list"], timeout=5.0).decode("utf-8", "replace")
+        # A node a line: its number, its name and `member` or `lost`.
+        words = [line.split() for line in nodes.splitlines()]
+        missing = {w[0]: w[1] for w in words if len(w) == 3 and w[2] != "member"}
+        if not missing or len(words) - len(missing) > 1:
+            return {}
+        members = process.run(["corosync-cmapctl", "runtime.members."], timeout=5.0).decode("utf-8", "replace")
+    except process.ProcessError:
+        return {}
+    joins = {node: int(count) for node, count in re.findall(r"\.(\d+)\.join_count .*= (\d+)", members)}
+    return {name: joins.get(node, 0) for node, name in missing.items()}
+
+
+def _validate(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
+    del environment
+    try:
+        mover.config().group(group)
+    except ConfigError as error:
+        return Result(Outcome.FAILED, str(error))
+    return Result(Outcome.SUCCESS)
+
+
+def _seconds(environment: Mapping[str, str], default: float) -> float:
+    """How long an action may work: what the cluster allows, less what reporting the result takes."""
+    try:
+        allowed = float(environment["OCF_RESKEY_CRM_meta_timeout"]) / 1000
+    except (KeyError, ValueError):
+        allowed = default
+    return max(allowed - _MARGIN, allowed / 2)
+
+
+def _explain(errors: TextIO, reason: str) -> None:
+    # The cluster takes the one line with this prefix as the reason that it shows in its status.
+    errors.write("ocf-exit-reason:{}\n".format(reason.replace("\n", " ")))

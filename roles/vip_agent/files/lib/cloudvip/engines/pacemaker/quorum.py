@@ -1,0 +1,40 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the loss of one more node would mean, by the votes that corosync counts."""
+
+import re
+
+from cloudvip.base.config import Config
+from cloudvip.base.process import ProcessError, run
+from cloudvip.engines.engine import NO_SPARE, Votes
+
+_SECONDS = 5.0
+
+
+def quorum(config: Config) -> Votes:
+    """What corosync says of the votes."""
+    site = config.file.object("site").values() if "site" in config.file.names() else {}
+    # Beside another engine, a corosync is somebody else's, as on a Proxmox host.
+    if site.get("engine", "pacemaker") != "pacemaker":
+        return Votes()
+    try:
+        shown = run(["corosync-quorumtool", "-s"], timeout=_SECONDS).decode("utf-8", "replace")
+    except ProcessError:
+        return Votes()
+    return read(shown, site.get("quorum_device") or "")
+
+
+def read(shown: str, device: str) -> Votes:
+    """The same, from the output of corosync-quorumtool and the name of the quorum device, which may be empty."""
+    votes = re.search(r"^Total votes:\s+(\d+)$.*^Quorum:\s+(\d+)", shown, re.MULTILINE | re.DOTALL)
+    if not votes:
+        return Votes()
+    # Of two nodes without a device, one goes on with half of the votes. Corosync learns of a device after this node.
+    pair = votes.group(1) == "2" and re.search(r"^Flags:.*\b2Node\b", shown, re.MULTILINE)
+    spare = pair or int(votes.group(1)) > int(votes.group(2))
+    text = "one more node can be lost" if spare else NO_SPARE
+    # With a device, there is a column such as A,V,NMW: alive, votes, no master that wins alone.
+    answers = bool(re.search(r"^.*\bA,V,\w+ .*\(local\)$", shown, re.MULTILINE)) if device and not pair else None
+    if answers is False:
+        remedy = f"systemctl status corosync-qdevice; on {device}: systemctl status corosync-qnetd; is TCP 5403 open?"
+        return Votes(f"the quorum device {device} does not answer this node; {text}", remedy, answers)
+    return Votes(text, "" if spare else "bring the lost nodes back", answers)

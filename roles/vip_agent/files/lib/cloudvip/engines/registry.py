@@ -1,0 +1,36 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The engines, and which of them decides on this node."""
+
+from typing import Dict
+
+from cloudvip.base.config import Config
+from cloudvip.base.process import ProcessError
+from cloudvip.core.mover import Mover
+from cloudvip.engines.engine import Engine, Standing, Votes
+from cloudvip.engines.external.engine import External
+from cloudvip.engines.keepalived.engine import Keepalived
+from cloudvip.engines.pacemaker.engine import Pacemaker
+
+# A node that changes its engine has two for a while. The later one in this list decides then.
+ENGINES: Dict[str, Engine] = {engine.name: engine for engine in (Pacemaker(), Keepalived(), External())}
+
+
+def standing(mover: Mover, config: Config) -> Standing:
+    """What the engine of this node says."""
+    found = [engine for engine in ENGINES.values() if engine.is_set_up(config)]
+    if not found:
+        return Standing("")
+    try:
+        return found[-1].standing(mover, config)
+    except (ProcessError, OSError) as error:
+        return Standing(found[-1].name, (), str(error))
+
+
+def quorum(config: Config) -> Votes:
+    """The votes of the cluster, if its engine counts any."""
+    return next((votes for votes in (engine.votes(config) for engine in ENGINES.values()) if votes.text), Votes())
+
+
+def manual_move_warning(group: str, consequence: str) -> str:
+    """What the engine that manages a group tells a person who moves it by hand; empty if none does."""
+    return next(filter(None, (engine.manual_move_warning(group, consequence) for engine in ENGINES.values())), "")

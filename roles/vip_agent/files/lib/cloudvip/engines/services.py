@@ -1,0 +1,183 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run the services of a group where the group is, for an engine that does not do so itself as Pacemaker does.
+
+The election waits for no service. So the addresses come first, and a service starts and stops in a thread of its own.
+"""
+
+import threading
+from typing import Dict, List, Optional
+
+from cloudvip.base.config import ConfigError
+from cloudvip.base.process import ProcessError
+from cloudvip.base.systemd import RUNNING, Systemctl, Unit, systemctl
+from cloudvip.core.mover import Mover
+from cloudvip.core.service_check import CHECK_PAUSE, Health, Watch
+from cloudvip.core.services import Service, configured
+
+# Seconds: how long systemctl may take to answer, and between two looks at a unit that is about to change.
+_ANSWER = 10.0
+_PAUSE = 0.2
+# Until what did not work is tried again.
+_RETRY = 5.0
+# For so long a node keeps a group although one of its services has failed again: else a service that is broken on all
+# nodes would keep the group moving. The state file says when the node last gave it away.
+_TRUCE = 600.0
+_GAVE_AWAY = "gave-away-"
+
+
+class Follower:
+    """Keeps the services of one group as they are wanted, from a thread of its own."""
+
+    def __init__(self, mover: Mover, group: str, run: Systemctl = systemctl) -> None:
+        self._mover = mover
+        self._group = group
+        self._run = run
+        self._changed = threading.Condition()
+        self._wanted: Optional[bool] = None
+        self._thread: Optional[threading.Thread] = None
+        # What this process has started and not stopped: it may not be configured any more.
+        self._started: Dict[str, None] = {}
+        self._failed = self._forgiven = ""
+
+    def want(self, wanted: bool) -> None:
+        """Have the services run here, or not. Returns at once."""
+        with self._changed:
+            self._wanted = wanted
+            if not wanted:
+                self._failed = ""
+            if self._thread is None and self._services():
+                self._thread = threading.Thread(target=self._go_on, daemon=True)
+                self._thread.start()
+            self._changed.notify()
+
+    def failed(self) -> str:
+        """The essential service because of which another node is to have its turn, if any. Raises OSError.
+
+        Where the group stays nevertheless, what has failed is started again.
+        """
+        with self._changed:
+            failed, self._failed = self._failed, ""
+            self._forgiven = failed or self._forgiven
+        state, now = self._mover.state, self._mover.clock.monotonic()
+        before = state.read(_GAVE_AWAY + self._group) if failed else None
+        if not failed or (before and now < before.get("at", 0.0) + _TRUCE):
+            return ""
+        state.write(_GAVE_AWAY + self._group, {"at": now})
+        return failed
+
+    def _services(self) -> List[Service]:
+        try:
+            return configured(self._mover.config().file, self._group)
+        except ConfigError:
+            return []
+
+    def _go_on(self) -> None:
+        while True:
+            with self._changed:
+                while self._wanted is None:
+                    self._changed.wait()
+                wanted, self._wanted = self._wanted, None
+            if not self.settle(wanted):
+                with self._changed:
+                    if self._wanted is None:
+                        self._changed.wait(_RETRY)
+                    if self._wanted is None:
+                        self._wanted = wanted
+
+    def settle(self, wanted: bool) -> bool:
+        """Start what is missing in its order, or stop all in the reverse; until something else is wanted.
+
+        Returns whether it is done, as far as it can be.
+        """
+        with self._changed:
+            self._started.pop(self._forgiven, None)
+            self._forgiven = ""
+        services = self._services()
+        names = [service.unit for service in services]
+        gone = [name for name in self._started if name not in names]
+        for name in reversed(gone if wanted else names + gone):
+            if not self._reach(name, False):
+                return False
+            self._started.pop(name, None)
+        failed = ""
+        for service in services if wanted else []:
+            known = service.unit in self._started
+            reached = self._reach(service.unit, True)
+            if reached:
+                # An essential service first has to be reported as failed, so that another node gets its turn.
+                reached = self._check(service, restart=not (known and service.essential))
+            if reached is None or (not reached and self._wanted is False):
+                return False
+            if not reached and service.essential:
+                # Those after it may need it.
+                failed = service.unit
+                break
+        with self._changed:
+            self._failed = failed
+        return True
+
+    def _check(self, service: Service, restart: bool) -> Optional[bool]:
+        """Whether a running service is well by its own check; None if that is not known.
+
+        Waits for an essential one that is starting, because those after it may need it. restart: if it is not well.
+        """
+        name = service.unit
+        watch = self._watch(name)
+        try:
+            health = watch.look()
+            while health is Health.STARTING and service.essential:
+                if self._wanted is False or Unit(name, _ANSWER, self._run).look() not in RUNNING:
+                    return None
+                self._mover.clock.sleep(CHECK_PAUSE)
+                health, restart = watch.look(), False
+        except ProcessError as error:
+            self._mover.log.warning(f"service {name}: {error}")
+            return None
+        if health is not Health.FAILED:
+            return True
+        self._mover.log.decision("service", self._group, "failed", unit=name, problem=watch.reason)
+        if not restart:
+            return False
+        if not self._reach(name, False):
+            return None
+        # A stop may leave it as failed, which is no reason not to start it.
+        self._started.pop(name, None)
+        return self._reach(name, True) and self._check(service, restart=False)
+
+    def _watch(self, name: str) -> Watch:
+        def started() -> float:
+            return Unit(name, _ANSWER, self._run).started()
+
+        return Watch(name + ".service", started, self._mover.state, self._mover.clock)
+
+    def _reach(self, name: str, running: bool) -> Optional[bool]:
+        """Start or stop a unit, and return whether it is so; None if systemd does not tell, which is no failure.
+
+        Gives up as soon as the opposite is wanted.
+        """
+        opposite = not running
+        try:
+            unit = Unit(name, _ANSWER, self._run)
+            state = unit.look()
+            if state == "failed" and running and name in self._started:
+                # systemd has tried as often as the unit wants it to.
+                return False
+            if running:
+                unit.permit()
+                self._started[name] = None
+            else:
+                unit.forbid()
+            if (state in RUNNING) is not running and (running or state != "failed"):
+                self._mover.log.decision("service", self._group, "start" if running else "stop", unit=name)
+                self._watch(name).forget()
+                unit.do("start" if running else "stop")
+            while self._wanted is not opposite:
+                # systemctl may have given up on a slow service, not systemd.
+                state = Unit(name, _ANSWER, self._run).look()
+                if state in RUNNING or state in ("inactive", "failed"):
+                    return (state in RUNNING) is running
+                self._mover.clock.sleep(_PAUSE)
+        except (ProcessError, OSError) as error:
+            self._mover.log.warning(f"service {name}: {error}")
+            return None
+        return False

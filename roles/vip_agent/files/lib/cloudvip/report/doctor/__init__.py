@@ -1,0 +1,295 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether a takeover would work, and what to do if not: everything that one needs, tried without moving anything."""
+
+import math
+from typing import Callable, Dict, Iterator, List, Optional, Tuple
+
+from cloudvip.base.clock import Deadline
+from cloudvip.base.config import Config, ConfigError
+from cloudvip.base.findings import PLAYBOOK, Finding, Level, failure, ok, warning
+from cloudvip.base.model import Truth, Vip
+from cloudvip.base.netdev import NetdevError, find, sysctl
+from cloudvip.base.systemd import RUNNING
+from cloudvip.clouds.driver import Location
+from cloudvip.core import checks
+from cloudvip.core.mover import Mover
+from cloudvip.core.services import states
+from cloudvip.engines.engine import LASTING
+from cloudvip.engines.registry import ENGINES, quorum, standing
+from cloudvip.report.doctor import cloud_cache, forwarding, hooks, prerequisites, routing
+from cloudvip.report.doctor.node import Node
+from cloudvip.report.verdict import CHECK, ENGINE, NO_ENGINE, UNKNOWN, WOULD_NOT, Verdict
+
+# How long the health checks may take, and the cloud to say who has the VIPs, in seconds.
+_SECONDS = 20.0
+# For all that status and the metrics look at. The unit of the metrics is ended after 50 s.
+_SPARING_SECONDS = 40.0
+# Between two rounds.
+_PAUSE = 3.0
+_HOLDER = "holder of "
+
+
+def doctor(mover: Mover, wait: float = 0.0) -> List[Finding]:
+    """All findings, in the order in which a person would look.
+
+    wait: for how many seconds to look again while there are failures that may go away by themselves, and no other ones.
+    The first round takes the time that it needs. What is returned is the last one that was not cut short.
+    """
+    deadline = Deadline(mover.clock, wait)
+    began = mover.clock.monotonic()
+    findings = _examine(mover, Deadline(mover.clock, math.inf))
+    while _may_become_well(findings):
+        took = mover.clock.monotonic() - began
+        if deadline.remaining() < _PAUSE + max(_PAUSE, took):
+            break
+        mover.clock.sleep(_PAUSE)
+        began = mover.clock.monotonic()
+        latest = _examine(mover, deadline)
+        # One that was cut short says less than the one before it.
+        if deadline.remaining() > 0:
+            findings = latest
+    return findings
+
+
+def _may_become_well(findings: List[Finding]) -> bool:
+    # The run that waits for permissions starts the engine after that.
+    failures = [f for f in findings if f.level is Level.FAILURE and f.subject != ENGINE]
+    return bool(failures) and all(finding.temporary for finding in failures)
+
+
+def _examine(mover: Mover, deadline: Deadline) -> List[Finding]:
+    try:
+        node = Node(mover, mover.config(), deadline)
+    except ConfigError as error:
+        return [failure("configuration", str(error), PLAYBOOK)]
+    return examine(node).findings
+
+
+def examine(node: Node) -> Verdict:
+    """Go through every step that a takeover needs on this node."""
+    findings: List[Finding] = []
+    for look in _LOOKS:
+        try:
+            findings += look(node)
+        except ConfigError as error:
+            findings.append(failure("configuration", str(error), PLAYBOOK))
+    return Verdict(findings)
+
+
+def sparing(mover: Mover, config: Config, held: Optional[Dict[str, Location]] = None) -> Node:
+    """The node for examine() by whoever may be run often. held: who has each VIP, if that has just been asked."""
+    node = Node(mover, config, Deadline(mover.clock, _SPARING_SECONDS))
+    node.spares_cloud, node.held = True, held or {}
+    return node
+
+
+def _configuration(node: Node) -> Iterator[Finding]:
+    groups, vips = len(node.config.groups), len(node.vips)
+    yield ok("configuration", f"{groups} group{'s' * (groups != 1)}, {vips} VIP{'s' * (vips != 1)}")
+
+
+def _interfaces(node: Node) -> Iterator[Finding]:
+    """Whether each VIP has an interface that can carry it."""
+    try:
+        node.interfaces = node.mover.netdev.read()
+    except NetdevError as error:
+        yield failure("interfaces", str(error), "install iproute2")
+        return
+    for vip in node.by_interface.values():
+        problems = list(_interface(node, vip))
+        yield from problems
+        if not problems:
+            interface = find(node.interfaces, vip)
+            name = interface.name if interface else vip.interface
+            yield ok(name, f"has {vip.mac}, a carrier and no strict reverse-path check")
+
+
+def _interface(node: Node, vip: Vip) -> Iterator[Finding]:
+    """What is wrong with the interface of a VIP."""
+    interface = find(node.interfaces, vip)
+    name = interface.name if interface else vip.interface
+    if interface is None:
+        yield failure(name, vip.missing, f"attach it, or {PLAYBOOK}")
+        return
+    if not interface.carrier:
+        yield failure(name, "no carrier", f"ip link set {name} up; is it attached?")
+    if name != vip.interface:
+        yield warning(name, f"was called {vip.interface} when it was configured", PLAYBOOK)
+    # The kernel takes the higher one.
+    if max(sysctl(f"conf/{scope}/rp_filter") for scope in ("all", name)) == "1":
+        text = "strict reverse-path check: what arrives here and is answered through another is dropped"
+        key = f"net.ipv4.conf.{name.replace('.', '/')}.rp_filter"
+        yield warning(name, text, f"sysctl -w {key}=2, and the same in /etc/sysctl.d")
+
+
+def _engine(node: Node) -> Iterator[Finding]:
+    """Whether the cluster would have this node take over."""
+    found = node.standing = standing(node.mover, node.config)
+    if not found.name:
+        text = "there is none yet that would have this node take over"
+        yield Finding(Level.WARNING, ENGINE, text, PLAYBOOK, kind=NO_ENGINE)
+    elif found.unknown:
+        text = f"whether {found.name} would have this node take over is unknown: {found.unknown}"
+        yield Finding(Level.FAILURE, ENGINE, text, "is it starting? Look again", True, kind=UNKNOWN)
+    for text, remedy, kind in found.obstacles:
+        yield Finding(Level.FAILURE, ENGINE, WOULD_NOT + text, remedy, kind not in LASTING, kind=kind)
+    if found.name and not found.unknown and not found.obstacles:
+        yield ok(ENGINE, f"{found.name} would have this node take over")
+
+
+def _quorum(node: Node) -> Iterator[Finding]:
+    """Whether one more node could be lost."""
+    votes = quorum(node.config)
+    if votes.text:
+        yield warning("quorum", votes.text, votes.remedy) if votes.remedy else ok("quorum", votes.text)
+
+
+def _election(node: Node) -> Iterator[Finding]:
+    for engine in ENGINES.values():
+        yield from engine.examine(node)
+
+
+def _fencing(node: Node) -> Iterator[Finding]:
+    if node.standing.name and "fencing" in node.driver.facts():
+        yield from ENGINES[node.standing.name].examine_fencing()
+
+
+def _checks(node: Node) -> Iterator[Finding]:
+    try:
+        configured = checks.load(node.mover.checks_file)
+    except ConfigError as error:
+        yield failure("health checks", str(error), PLAYBOOK)
+        return
+    reasons = checks.failing_later(configured, node.at_most(_SECONDS))
+    node.failing = reasons
+    for name, reason in reasons.items():
+        # It is the engine that keeps the node from serving, and what is checked may start after the engine.
+        remedy = f"cloudvip check {name}; until it passes, this node holds no group"
+        yield Finding(Level.FAILURE, ENGINE, f"{WOULD_NOT}check {name} fails: {reason}", remedy, True, kind=CHECK)
+    if configured and not reasons:
+        yield ok("health checks", "all pass")
+
+
+def _services(node: Node) -> Iterator[Finding]:
+    """Whether the units that follow a group run where it is, and could run here."""
+    for name in node.config.groups:
+        claim = node.mover.state.claim(name)
+        for unit, state in states(node.config.file, name).items():
+            subject = f"service {unit}"
+            if state in RUNNING or (state in ("inactive", "failed") and not claim):
+                yield ok(subject, state)
+            elif claim:
+                yield warning(subject, f"{state}, although this node serves {name}", f"journalctl -u {unit}")
+            elif state in ("activating", "deactivating") or state.startswith("unknown"):
+                yield failure(subject, state, f"wait for it; systemctl status {unit}", temporary=True)
+            else:
+                yield failure(subject, f"cannot run here: {state}", "install it, as on the other nodes")
+
+
+def _cloud(node: Node) -> Iterator[Finding]:
+    """Whether the cloud or the network would let this node have the VIPs, and who has them."""
+    if not node.spares_cloud:
+        yield from _ask_cloud(node)
+        return
+    now = _with_unknown_holders(node, list(_holders(node))) if node.held else []
+    # What is wrong now counts at once, and a cloud that does not answer is not waited for a second time.
+    if Verdict(now).failures:
+        cloud_cache.forget(node)
+    else:
+        yield from _remembered(node)
+    yield from now
+
+
+def _remembered(node: Node) -> List[Finding]:
+    # Who has a VIP changes, so the warnings about that are not kept.
+    return cloud_cache.remembered(
+        node, lambda _: [f for f in _ask_cloud(node) if f.level is Level.FAILURE or not f.subject.startswith(_HOLDER)]
+    )
+
+
+def _ask_cloud(node: Node) -> List[Finding]:
+    node.held = {}
+    return _with_unknown_holders(node, [*node.driver.examine(node), *_fencing(node), *_holders(node)])
+
+
+def _with_unknown_holders(node: Node, findings: List[Finding]) -> List[Finding]:
+    """The findings, and a failure if they have none although the cloud or the neighbours cannot be asked."""
+    unknown = [place.detail for place in node.held.values() if place.truth is Truth.UNKNOWN]
+    if not unknown or Verdict(findings).failures:
+        return findings
+    subject = "cloud" if node.config.exclusive else "network"
+    return [failure(subject, unknown[0], "cloudvip doctor", temporary=True), *findings]
+
+
+def _holders(node: Node) -> Iterator[Finding]:
+    held = node.held = node.held or node.driver.holders(node.vips, node.at_most(_SECONDS))
+    for name, group in node.config.groups.items():
+        claim = node.mover.state.claim(name)
+        claimed = {vip.address for vip in claim.vips} if claim and claim.complete else set()
+        for vip in group.vips:
+            holder, subject = held[vip.address], _HOLDER + vip.address
+            mine = vip.address in claimed
+            if holder.truth is Truth.UNKNOWN:
+                text = f"cannot be read, so any other node or instance may have it: {holder.detail}"
+                yield warning(subject, text, "see the findings above")
+            elif holder.detail:
+                yield failure(subject, holder.detail, PLAYBOOK)
+            elif holder.rival:
+                # One that no node has would be answered by two as soon as one has it.
+                finding = warning if mine or holder.owner in node.config.nodes else failure
+                text = f"give that device another address; on a node: cloudvip release {name}"
+                yield finding(subject, holder.rival, text)
+            elif mine is (holder.truth is Truth.HERE):
+                here = "this node" if mine else node.config.holder(holder.owner)
+                yield ok(subject, here)
+            elif mine:
+                text = f"{node.config.holder(holder.owner)}, although this node has claimed it"
+                yield warning(subject, text, f"cloudvip audit {name}; what does the cluster say?")
+            else:
+                text = "this node, which has not claimed it and does not serve it"
+                yield warning(subject, text, f"what does the cluster say? by hand: cloudvip claim {name}")
+
+
+def _stale(node: Node) -> Iterator[Finding]:
+    config, interfaces = node.config, node.interfaces
+    names = sorted({*config.groups, *node.mover.state.claimed_groups()})
+    claims = [claim for claim in map(node.mover.state.claim, names) if claim]
+    for claim in claims:
+        if claim.group not in config.groups:
+            text = "is claimed by this node, but no longer configured"
+            yield warning("group " + claim.group, text, f"{PLAYBOOK}; by hand: cloudvip release {claim.group}")
+    covered = {vip.address for claim in claims for vip in claim.vips}
+    configured = {vip.address: name for name, group in config.groups.items() for vip in group.vips}
+    # The mover puts every address on as a /32. In a cloud nothing else on the interfaces of VIPs does.
+    vips = node.by_interface.values() if config.exclusive else ()
+    ours = {interface.name for interface in interfaces if any(find([interface], vip) for vip in vips)}
+    found = False
+    for interface in interfaces:
+        for address, prefixes in interface.addresses.items():
+            foreign = 32 in prefixes and interface.name in ours and address not in node.primary
+            if address not in covered and (address in configured or foreign):
+                group = configured.get(address)
+                remedy = f"cloudvip release {group}" if group else f"ip address delete {address}/{prefixes[0]} dev "
+                text = f"is on {interface.name}, but no claim of this node covers it"
+                yield warning("stale " + address, text, remedy if group else remedy + interface.name)
+                found = True
+    if interfaces and not found:
+        yield ok("addresses", "none on the interfaces that is not claimed")
+
+
+# In the order in which a person would look. A look may use what an earlier one has written down in the node.
+_LOOKS: Tuple[Callable[[Node], Iterator[Finding]], ...] = (
+    _configuration,
+    _interfaces,
+    prerequisites.look,
+    routing.look,
+    forwarding.look,
+    _engine,
+    _quorum,
+    _checks,
+    _services,
+    _cloud,
+    _election,
+    _stale,
+    hooks.look,
+)

@@ -1,0 +1,121 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether notifications arrive: the findings of `cloudvip doctor`, and the message of `cloudvip notify --test`.
+
+No takeover depends on a hook, so no finding here is a failure.
+"""
+
+import json
+import os
+import pwd
+import shlex
+from typing import Any, Dict, Iterator, List, TextIO
+
+from cloudvip.base.config import Config, ConfigError, read
+from cloudvip.base.findings import PLAYBOOK, Finding, ok, warning
+from cloudvip.base.state import State
+from cloudvip.clouds import CLOUDS
+from cloudvip.core.events import TEST
+from cloudvip.core.mover import Mover
+from cloudvip.report import history, notify
+from cloudvip.report.doctor.node import Node
+from cloudvip.report.notify import Hook
+
+_SUBJECT = "notifications"
+_TRY = "cloudvip notify --test"
+_SERVICE = "systemctl status cloudvip-notify.path cloudvip-notify.service"
+# Seconds after which an event that still waits is late, and that a test waits for each hook.
+_LATE = 60.0
+_PAUSE = 0.1
+
+
+def _hooks() -> List[Hook]:
+    """The hooks of this node. Raises ConfigError."""
+    if not os.path.exists(history.NOTIFY_FILE):
+        return []
+    try:
+        return notify.hooks_of(read(history.NOTIFY_FILE))
+    except (KeyError, TypeError):
+        raise ConfigError(f"{history.NOTIFY_FILE}: expected a list of hooks") from None
+
+
+def _noted(name: str) -> Dict[str, Any]:
+    """What the notifier has noted. Its user owns the directory, so root opens no link and waits for no pipe there."""
+    try:
+        descriptor = os.open(State(notify.RUN_DIRECTORY).path(name), os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
+        with os.fdopen(descriptor, encoding="ascii") as stream:
+            data = json.load(stream)
+    except (OSError, ValueError):
+        return {}
+    return data if isinstance(data, dict) else {}
+
+
+def _ages(now: float) -> Iterator[float]:
+    """For how many seconds each event in the spool has waited."""
+    spool = State(history.SPOOL)
+    for name in spool.names():
+        try:
+            yield now - os.lstat(spool.path(name)).st_mtime
+        except FileNotFoundError:
+            continue
+
+
+def _advice(hook: Hook, config: Config) -> str:
+    advice = CLOUDS[config.cloud].topic_advice if hook.kind == "topic" else ""
+    return advice and "; " + advice
+
+
+def look(node: Node) -> Iterator[Finding]:
+    """Whether each hook's program exists, its last message has arrived, and no event is late."""
+    try:
+        hooks = _hooks()
+    except ConfigError as error:
+        yield warning(_SUBJECT, str(error), PLAYBOOK)
+        return
+    findings = []
+    for hook in hooks:
+        subject, failure = f"hook {hook.label}", _noted(notify.LAST + hook.key).get("error")
+        if hook.kind == "command" and not os.access(shlex.split(hook.target)[0], os.X_OK):
+            findings.append(warning(subject, "there is no such program", f"install it, then: {_TRY}"))
+        elif failure:
+            text = f"the last message did not arrive: {failure}"
+            findings.append(warning(subject, text, f"repair the hook, then: {_TRY}{_advice(hook, node.config)}"))
+    ages = list(_ages(node.mover.clock.now()))
+    if ages and (findings or max(ages) > _LATE):
+        text = "1 event waits" if len(ages) == 1 else f"{len(ages)} events wait"
+        findings.append(warning(_SUBJECT, f"{text} to be sent", _SERVICE))
+    yield from findings
+    if hooks and not findings:
+        yield ok(_SUBJECT, "no message has failed, and none is late")
+
+
+def send_test(mover: Mover, output: TextIO) -> int:
+    """Have the notifier send a test message to each hook, as it sends real ones, and return the exit status.
+
+    Raises ConfigError and OSError.
+    """
+    hooks = _hooks()
+    if not hooks:
+        output.write(f"This node has no hooks. Set cloudvip_notify, and {PLAYBOOK}.\n")
+        return 1
+    try:
+        owner = pwd.getpwnam(history.USER)
+    except KeyError:
+        raise ConfigError(f"there is no user {history.USER}") from None
+    config, now = mover.config(), mover.clock.now()
+    node = config.node or os.uname().nodename
+    name = f"{node}-{now * 1000:.0f}-{TEST}"
+    event = {"event": TEST, "id": name, "at": round(now, 3), "cluster": config.cluster, "node": node}
+    history.enqueue(event, State(history.DIRECTORY), history.SPOOL, owner)
+    spool, end = State(history.SPOOL), mover.clock.monotonic() + _LATE * len(hooks)
+    while name in spool.names() and mover.clock.monotonic() < end:
+        mover.clock.sleep(_PAUSE)
+    spool.remove(name)
+    status = 0
+    for hook in hooks:
+        result = _noted(notify.TESTED + hook.key)
+        failure = result.get("error") if result.get("id") == name else f"the notifier has not tried it; see {_SERVICE}"
+        output.write(
+            f"{hook.label}: FAILED: {failure}{_advice(hook, config)}\n" if failure else f"{hook.label}: sent\n"
+        )
+        status = 1 if failure else status
+    return status

@@ -1,0 +1,180 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The events of this node: taken from where the mover leaves them, explained, kept, and handed to whoever is told."""
+
+import contextlib
+import os
+import pwd
+import time
+from typing import Any, Callable, Dict, List, Optional, Sequence
+
+from cloudvip.base import process
+from cloudvip.base.config import Config, ConfigError, read
+from cloudvip.base.state import BusyError, State
+from cloudvip.core.events import BOX, FENCED, LEFT, LET_GO, LOST, MOVED, RELEASED, RETURNED, TEST
+from cloudvip.core.mover import Mover
+from cloudvip.core.services import states
+from cloudvip.engines.keepalived.engine import last_state
+from cloudvip.engines.pacemaker import alerts
+from cloudvip.engines.pacemaker.members import Members
+
+DIRECTORY = "/var/lib/cloudvip"
+NOTIFY_FILE = "/etc/cloudvip/notify.json"
+# What is to be told waits here for a service without privileges, which owns the directory.
+SPOOL = "/var/lib/cloudvip-notify"
+USER = "cloudvip-notify"
+_FILE = "history"
+_KEPT = 1000
+_WORDS = {MOVED: "moved to", RELEASED: "released by", LET_GO: "let go by"}
+_OF_PEER = {LOST: "is lost", LEFT: "has left the cluster", FENCED: "was fenced", RETURNED: "is back"}
+
+
+def _ask(argv: Sequence[str]) -> bytes:
+    return process.run(argv, timeout=5.0)
+
+
+class HistoryWriter:
+    """Moves what has been noted into the history, and a copy of what somebody is to be told into the spool."""
+
+    def __init__(
+        self,
+        mover: Mover,
+        directory: str = DIRECTORY,
+        notify_file: str = NOTIFY_FILE,
+        spool: str = SPOOL,
+        user: str = USER,
+        alerted: str = alerts.DIRECTORY,
+        ask: Callable[[Sequence[str]], bytes] = _ask,
+    ) -> None:
+        self._mover = mover
+        self._history = State(directory)
+        self._notify_file = notify_file
+        self._spool = spool
+        self._user = user
+        self._alerts = alerted
+        self._ask = ask
+
+    def keep(self) -> int:
+        """Take what there is, and return how many events that were. Raises OSError."""
+        while True:
+            # A person may ask while the service is at work.
+            with contextlib.suppress(BusyError), self._history.lock(_FILE):
+                return self._keep()
+            self._mover.clock.sleep(0.1)
+
+    def _keep(self) -> int:
+        box = self._mover.state.within(BOX)
+        noted = {name: box.read(name) for name in box.names()}
+        alerted = alerts.waiting(self._alerts)
+        if not noted and not alerted:
+            return 0
+        members = Members(self._ask)
+        try:
+            config: Optional[Config] = self._mover.config()
+        except ConfigError:
+            config = None
+        node = (config and config.node) or os.uname().nodename
+        known_events = [event for event in noted.values() if event and event.get("event") in _WORDS]
+        events = [self._explained(event, members, config) for event in known_events]
+        before = kept(self._history)
+        events += alerts.events(alerted, before, self._ask)
+        for event in events:
+            about = event.get("group") or alerts.about(event)
+            event.update(node=node, id=f"{node}-{event['at'] * 1000:.0f}-{event['event']}-{about}")
+        events.sort(key=_time)
+        known = {event.get("id") for event in before}
+        # An earlier run may have ended before it could clear up.
+        new = [event for event in events if event["id"] not in known]
+        # Handed on first: a double is named by its id, and a loss would be silent.
+        self._hand_on([event for event in new if _is_ours_to_tell(event, node, members)], config)
+        self._history.write(_FILE, {"events": sorted(before + new, key=_time)[-_KEPT:]})
+        for name in noted:
+            box.remove(name)
+        alerts.remove(self._alerts, alerted)
+        return len(new)
+
+    def _explained(self, event: Dict[str, Any], members: Members, config: Optional[Config]) -> Dict[str, Any]:
+        """The event with a reason, if the mover knew none: it is told what to do, and not why."""
+        if event.get("reason"):
+            return event
+        vrrp = last_state(self._mover.state, str(event.get("group")))
+        if members.present:
+            verb = "started it here" if event["event"] == MOVED else "stopped it here"
+            reason = f"the cluster {verb}"
+            if event["event"] == MOVED and members.lost:
+                reason += f", and has lost {', '.join(members.lost)}"
+        elif vrrp:
+            reason = f"keepalived says {vrrp.lower()}"
+        else:
+            reason = "no cluster runs on this node any more"
+        if config and event["event"] == RELEASED:
+            services = states(config.file, str(event.get("group")), lambda words, _: self._ask(["systemctl", *words]))
+            reason += "".join(f"; {unit} has failed" for unit, state in services.items() if state == "failed")
+        return dict(event, reason=reason)
+
+    def _hand_on(self, events: Sequence[Dict[str, Any]], config: Optional[Config]) -> None:
+        if not os.path.exists(self._notify_file):
+            return
+        try:
+            wanted = {kind for hook in read(self._notify_file)["hooks"] for kind in hook["on"]}
+            events = [event for event in events if event["event"] in wanted]
+            if not events:
+                return
+            owner = pwd.getpwnam(self._user)
+        except (ConfigError, KeyError, TypeError) as error:
+            self._mover.log.warning(f"nobody can be told what has moved: {error}")
+            return
+        for event in events:
+            enqueue(dict(event, cluster=config.cluster if config else ""), self._history, self._spool, owner)
+
+
+def enqueue(event: Dict[str, Any], beside: State, spool: str, owner: pwd.struct_passwd) -> None:
+    """Put an event into the notifier's spool. beside: a directory of root on the same file system. Raises OSError."""
+    os.makedirs(spool, mode=0o700, exist_ok=True)
+    os.chown(spool, owner.pw_uid, owner.pw_gid)
+    # It is complete, and its owner's, before it is there.
+    name = "news-" + event["event"]
+    beside.write(name, event)
+    os.chown(beside.path(name), owner.pw_uid, owner.pw_gid)
+    os.replace(beside.path(name), os.path.join(spool, event["id"] + ".json"))
+
+
+def _is_ours_to_tell(event: Dict[str, Any], node: str, members: Members) -> bool:
+    """Whether this node tells the hooks. All other nodes notice what happens to one, and the first of them says so."""
+    witnesses = [name for name in members.present if name != alerts.about(event)]
+    return event["event"] not in _OF_PEER or node not in witnesses or node == witnesses[0]
+
+
+def _time(event: Dict[str, Any]) -> float:
+    return float(event.get("at", 0.0))
+
+
+def kept(state: State) -> List[Dict[str, Any]]:
+    """The events that a node has kept, the oldest first."""
+    events = (state.read(_FILE) or {}).get("events")
+    return [event for event in events if isinstance(event, dict)] if isinstance(events, list) else []
+
+
+def sentence(event: Dict[str, Any]) -> str:
+    """An event in words."""
+    if event["event"] == TEST:
+        return f"Test from {event['node']}: this hook works; nothing has moved"
+    if event["event"] in _OF_PEER:
+        text = f"{alerts.about(event)} {_OF_PEER[event['event']]}"
+    else:
+        text = f"{event['group']} {_WORDS[event['event']]} {event['node']}"
+    if event.get("reason"):
+        text += f": {event['reason']}"
+    if "outage_seconds" in event:
+        text += f" (the claim alone took {event['outage_seconds']:.1f} s)"
+    return text
+
+
+def table(events: Sequence[Dict[str, Any]]) -> str:
+    """The events as lines for people, in this node's time."""
+    lines = [f"{time.strftime('%Y-%m-%d %H:%M:%S', time.localtime(_time(e)))}  {sentence(e)}\n" for e in events]
+    return "".join(lines) or "nothing has moved since this node keeps a history\n"
+
+
+def history(directory: str = DIRECTORY) -> List[Dict[str, Any]]:
+    """What this node has kept."""
+    return kept(State(directory))

@@ -1,0 +1,170 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What monitoring has to know of this node, in the text format of Prometheus.
+
+Monitoring asks every minute, so the cloud's part of the verdict is mostly a remembered one: see doctor/cloud_cache.py.
+"""
+
+import os
+import tempfile
+from typing import Any, Dict, Iterator, List, Mapping, NamedTuple, Optional
+
+from cloudvip import VERSION
+from cloudvip.base.config import Config
+from cloudvip.base.model import Claim, Truth
+from cloudvip.core import checks
+from cloudvip.core.mover import AUDITED, CLAIMS, Mover, sightings
+from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, Standing
+from cloudvip.engines.registry import ENGINES, quorum
+from cloudvip.report.doctor import examine, sparing
+
+FILE = "cloudvip.prom"
+
+
+class Sample(NamedTuple):
+    """One value. suffix: what the name of a summary's series ends with."""
+
+    value: float
+    labels: Mapping[str, str] = {}
+    suffix: str = ""
+
+
+class Family(NamedTuple):
+    """A metric with all its samples. Without samples, nothing is known."""
+
+    name: str
+    kind: str
+    help: str
+    samples: List[Sample]
+
+
+def metrics(mover: Mover) -> str:
+    """Everything that is known about this node. Raises ConfigError."""
+    config = mover.config()
+    return render(collect(mover, config), {"vip_cluster": config.cluster})
+
+
+def render(families: "Iterator[Family]", labels: Mapping[str, str]) -> str:
+    """Families in the text format. labels: what every sample gets besides its own."""
+    lines = []
+    for family in families:
+        if family.samples:
+            lines += [f"# HELP {family.name} {family.help}", f"# TYPE {family.name} {family.kind}"]
+        for sample in family.samples:
+            pairs = ",".join(f'{key}="{_escape(text)}"' for key, text in {**labels, **sample.labels}.items())
+            lines.append(f"{family.name}{sample.suffix}{{{pairs}}} {sample.value!r}")
+    return "\n".join(lines) + "\n"
+
+
+def _escape(text: str) -> str:
+    return text.replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n")
+
+
+def write(directory: str, text: str) -> None:
+    """Replace the file that node_exporter reads in its directory, in one step. Raises OSError."""
+    # node_exporter reads what ends in .prom, and it does not run as root.
+    descriptor, temporary = tempfile.mkstemp(prefix="." + FILE, dir=directory)
+    try:
+        with os.fdopen(descriptor, "w", encoding="utf-8") as stream:
+            stream.write(text)
+            os.fchmod(stream.fileno(), 0o644)
+        os.replace(temporary, os.path.join(directory, FILE))
+    except OSError:
+        os.unlink(temporary)
+        raise
+
+
+def collect(mover: Mover, config: Config) -> Iterator[Family]:
+    """The metrics of a node."""
+    known = checks.load(mover.checks_file)
+    node = sparing(mover, config)
+    ready = bool(examine(node).would_take_over)
+    engine, failing = node.standing, node.failing
+    labels = {"version": VERSION, "cloud": config.cloud, "engine": engine.name}
+    yield Family("cloudvip_build_info", "gauge", "The version, the cloud and the engine.", [Sample(1, labels)])
+    text = "Whether this node is known to be able to take VIPs over."
+    yield Family("cloudvip_takeover_ready", "gauge", text, [Sample(int(ready))])
+    yield from _membership(engine, config)
+    results = [Sample(int(check.name not in failing), {"check": check.name}) for check in known]
+    yield Family("cloudvip_check_success", "gauge", "Whether a health check passes on this node.", results)
+    yield from _groups(mover, config)
+    yield from _token(mover, config)
+
+
+def _membership(engine: Standing, config: Config) -> Iterator[Family]:
+    kinds = {obstacle.kind for obstacle in engine.obstacles}
+    # Only a member of the cluster can tell.
+    if not engine.name or not ENGINES[engine.name].has_membership or engine.unknown or NO_MEMBER in kinds:
+        return
+    text = "Whether a person has put this node into standby."
+    yield Family("cloudvip_standby", "gauge", text, [Sample(int(STANDBY in kinds))])
+    yield Family("cloudvip_quorum", "gauge", "Whether the cluster has quorum.", [Sample(int(NO_QUORUM not in kinds))])
+    answers = quorum(config).device
+    samples = [] if answers is None else [Sample(int(answers))]
+    yield Family("cloudvip_quorum_device", "gauge", "Whether the quorum device answers this node.", samples)
+
+
+def _groups(mover: Mover, config: Config) -> Iterator[Family]:
+    names = sorted({*config.groups, *mover.state.claimed_groups()})
+    claims = {name: mover.state.claim(name) for name in names}
+    held = {name: claim for name, claim in claims.items() if claim and claim.complete}
+    interfaces = mover.interfaces()
+    text = "Whether this node holds the VIP group."
+    yield Family("cloudvip_group_held", "gauge", text, [Sample(int(n in held), {"group": n}) for n in names])
+    text = "When this node claimed the newest VIP of a group that it holds."
+    since = [Sample(max(c.since.values()), {"group": n}) for n, c in held.items() if c.since]
+    yield Family("cloudvip_group_claimed_timestamp_seconds", "gauge", text, since)
+    yield Family(
+        "cloudvip_vip_held",
+        "gauge",
+        "Whether this node has claimed the VIP and has it on its interface.",
+        [
+            Sample(
+                int(seen.claimed and seen.local is Truth.HERE),
+                {"group": name, "vip": seen.vip.name, "address": seen.vip.address},
+            )
+            for name in names
+            for seen in sightings(config.groups.get(name), claims[name], interfaces)
+            # Interfaces that cannot be read say nothing.
+            if seen.local is not Truth.UNKNOWN
+        ],
+    )
+    yield from _audits(mover, held)
+    text = "How long the claims of a group took on this node since it booted, by their outcome."
+    durations = [sample for name in names for sample in _durations(mover, name)]
+    yield Family("cloudvip_claim_duration_seconds", "summary", text, durations)
+
+
+def _audits(mover: Mover, held: Mapping[str, Claim]) -> Iterator[Family]:
+    audits = {name: mover.state.read(AUDITED + name) or {} for name in held}
+    audits = {name: audit for name, audit in audits.items() if isinstance(audit.get("at"), (int, float))}
+    text = "When the cloud was last compared with what this node holds."
+    times = [Sample(audit["at"], {"group": name}) for name, audit in audits.items()]
+    yield Family("cloudvip_audit_timestamp_seconds", "gauge", text, times)
+    text = "Whether all was as it should be then."
+    results = [Sample(int(not audit.get("problem")), {"group": name}) for name, audit in audits.items()]
+    yield Family("cloudvip_audit_success", "gauge", text, results)
+
+
+def _durations(mover: Mover, group: str) -> Iterator[Sample]:
+    counted = mover.state.read(CLAIMS + group) or {}
+    # These two from the start on: a series that only appears with its first claim has no increase.
+    for outcome in sorted({"success", "failed", *counted}):
+        number, seconds = counted.get(outcome, (0, 0))
+        labels = {"group": group, "outcome": outcome}
+        yield Sample(seconds, labels, "_sum")
+        yield Sample(number, labels, "_count")
+
+
+def _token(mover: Mover, config: Config) -> Iterator[Family]:
+    facts: Dict[str, Any] = mover.cloud(config).facts()
+    if "token_seconds_left" not in facts:
+        return
+    now = mover.clock.now()
+    # Without a token: the beginning of time, which every alert takes for too old.
+    for name, text, distance in (
+        ("issued", "When this node got the token with which it moves VIPs; 0 without one.", "token_age_seconds"),
+        ("expiry", "When that token expires; 0 without one.", "token_seconds_left"),
+    ):
+        seconds: Optional[float] = facts[distance]
+        at = 0 if seconds is None else round(now - seconds if name == "issued" else now + seconds)
+        yield Family(f"cloudvip_token_{name}_timestamp_seconds", "gauge", text, [Sample(at)])

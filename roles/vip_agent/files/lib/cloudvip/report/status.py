@@ -1,0 +1,118 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What people ask most: where every VIP is, and whether this node would take over. Moves nothing."""
+
+from typing import Any, Dict, Optional, Tuple
+
+from cloudvip.base.config import Config
+from cloudvip.base.findings import Level
+from cloudvip.base.model import Claim, Group, Sighting
+from cloudvip.base.netdev import NetdevError
+from cloudvip.clouds.driver import Location
+from cloudvip.core.mover import Mover, sightings
+from cloudvip.core.services import states
+from cloudvip.engines.registry import quorum
+from cloudvip.report.doctor import examine, sparing
+from cloudvip.report.verdict import CHECK, ENGINE, UNKNOWN, Verdict
+
+# How long the cloud may take to answer before its part of the picture is "unknown".
+_SECONDS = 5.0
+# How the subjects of the warnings begin for which the status has keys of its own.
+_SAID = (ENGINE, "quorum", "holder of ", "service ")
+
+
+def status(mover: Mover) -> Dict[str, Any]:
+    """Everything that is known about this node, as JSON-ready data. Raises ConfigError."""
+    return judged(mover)[0]
+
+
+def judged(mover: Mover) -> Tuple[Dict[str, Any], Verdict]:
+    """status(), and the verdict in it. Raises ConfigError."""
+    config = mover.config()
+    where, held = places(mover, config)
+    node = sparing(mover, config, held)
+    verdict = examine(node)
+    engine, votes = node.standing, quorum(config)
+    warnings = [f for f in verdict.findings if f.level is Level.WARNING and not f.subject.startswith(_SAID)]
+    data = {
+        **mover.cloud(config).facts(),
+        "failing_checks": node.failing,
+        "engine": engine.name,
+        "would_take_over": verdict.would_take_over,
+        # The keys beside it have the others.
+        "obstacles": [reason["text"] for reason in verdict.reasons() if reason["kind"] not in (CHECK, UNKNOWN)],
+        "reasons": verdict.reasons(),
+        "warnings": [f"{finding.subject}: {finding.text}" for finding in warnings],
+        "engine_problem": engine.unknown,
+        "master_of": list(engine.master_of),
+        "unheard": list(engine.unheard),
+        "hearing_remedy": engine.hearing_remedy,
+        "quorum": votes.text,
+        "quorum_problem": votes.text if votes.remedy else "",
+        "quorum_survives_loss": votes.survives_loss,
+        "agents": {a.name: {"agent": a.agent, "node": a.node or None, "state": a.state} for a in engine.agents},
+        **where,
+    }
+    return data, verdict
+
+
+def places(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[str, Location]]:
+    """The part of status() that says where the VIPs are, and who has each by its address."""
+    problem = ""
+    try:
+        interfaces = mover.netdev.read()
+    except NetdevError as error:
+        interfaces, problem = None, str(error)
+    names = sorted({*config.groups, *mover.state.claimed_groups()})
+    claims = {name: mover.state.claim(name) for name in names}
+    seen = {name: sightings(config.groups.get(name), claims[name], interfaces) for name in names}
+    held = mover.cloud(config).holders([s.vip for group in seen.values() for s in group], _SECONDS)
+    now = mover.clock.now()
+    groups = {
+        name: {
+            **_group(config.groups.get(name), claims[name]),
+            "audit": _audit(mover, name, now),
+            "services": states(config.file, name),
+            "vips": [_vip(s, claims[name], held[s.vip.address], now, config) for s in group],
+        }
+        for name, group in seen.items()
+    }
+    return {"interfaces_problem": problem, "groups": groups}, held
+
+
+def _group(group: Optional[Group], claim: Optional[Claim]) -> Dict[str, Any]:
+    held = claim is not None and claim.complete
+    return {
+        "claimed": held,
+        "revision": group.revision if group else None,
+        "claimed_revision": claim.revision if claim and held else None,
+    }
+
+
+def _audit(mover: Mover, name: str, now: float) -> Optional[Dict[str, Any]]:
+    """What the last audit said, None if there was none since the group was claimed."""
+    found = mover.state.read("audit-" + name)
+    if not found or not isinstance(found.get("at"), (int, float)):
+        return None
+    return {"age_seconds": round(now - found["at"]), "problem": str(found.get("problem", ""))}
+
+
+def _vip(seen: Sighting, claim: Optional[Claim], holder: Location, now: float, config: Config) -> Dict[str, Any]:
+    vip = seen.vip
+    since = claim.since.get(vip.address) if claim else None
+    return {
+        "name": vip.name,
+        "address": vip.address,
+        "interface": vip.interface,
+        "wanted": seen.wanted,
+        "claimed": seen.claimed,
+        "claimed_at": since,
+        "claimed_seconds_ago": None if since is None else round(now - since),
+        "pending": claim.pending.get(vip.address) if claim else None,
+        "local": seen.local.value,
+        "link": seen.link.value,
+        "cloud": holder.truth.value,
+        "cloud_vnic_id": holder.owner,
+        "cloud_node": config.holder(holder.owner) if holder.owner else None,
+        "detail": holder.detail,
+        "rival": holder.rival or None,
+    }

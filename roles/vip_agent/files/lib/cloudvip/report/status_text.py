@@ -1,0 +1,94 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The status in words: the table of `cloudvip status`, and the lines of `cloudvip audit`."""
+
+from typing import Any, Dict, List, Tuple
+
+from cloudvip.base.clock import duration
+from cloudvip.base.model import Link, Truth
+from cloudvip.report.verdict import Verdict
+
+
+def disagreements(group: Dict[str, Any]) -> Tuple[List[str], List[str]]:
+    """What does not agree with this node's claim in one group of status(), and what is unknown."""
+    wrong, unknown = [], []
+    for vip in group["vips"]:
+        address, interface = vip["address"], vip["interface"]
+        if vip["local"] == Truth.UNKNOWN.value:
+            unknown.append(f"{address}: the interfaces cannot be read")
+        elif vip["claimed"] and vip["local"] == Truth.ELSEWHERE.value:
+            wrong.append(f"{address} is claimed, but not on {interface}")
+        elif not vip["claimed"] and vip["local"] == Truth.HERE.value:
+            wrong.append(f"{address} is on {interface}, but not claimed")
+        if vip["claimed"] and vip["link"] == Link.NO_CARRIER.value:
+            wrong.append(f"{address} is claimed, but {interface} has no carrier")
+        if vip["cloud"] == Truth.UNKNOWN.value:
+            unknown.append(f"{address}: {vip['detail']}")
+        elif vip["claimed"] and vip["cloud"] == Truth.ELSEWHERE.value:
+            wrong.append(f"{address} is claimed, but {_note(vip)}")
+        elif vip["claimed"] and vip["rival"]:
+            wrong.append(f"{address}: {vip['rival']}")
+        elif vip["cloud"] == Truth.HERE.value and not vip["claimed"] and vip["local"] != Truth.HERE.value:
+            wrong.append(f"{address} is delivered here by the cloud, but not claimed")
+        if vip["pending"]:
+            wrong.append(f"{address} is pending: {vip['pending']}")
+    return wrong, unknown
+
+
+def _note(vip: Dict[str, Any]) -> str:
+    if vip["pending"]:
+        return str(vip["pending"])
+    if vip["detail"] and vip["cloud"] != Truth.UNKNOWN.value:
+        return str(vip["detail"])
+    if vip["cloud"] == Truth.ELSEWHERE.value:
+        return f"held by {vip['cloud_node'] or 'nobody'}"
+    if vip["rival"]:
+        return str(vip["rival"])
+    return "" if vip["wanted"] else "no longer configured"
+
+
+def table(data: Dict[str, Any], verdict: Verdict) -> str:
+    """status() for people."""
+    rows = [("GROUP", "VIP", "ADDRESS", "INTERFACE", "WANTED", "CLAIMED", "CLOUD", "LOCAL", "LINK", "NOTE")]
+    lines: List[str] = []
+    for name, group in data["groups"].items():
+        for vip in group["vips"]:
+            age = vip["claimed_seconds_ago"]
+            claimed = "no" if not vip["claimed"] else "yes" if age is None else f"{duration(age)} ago"
+            wanted = "yes" if vip["wanted"] else "no"
+            known = (vip["name"], vip["address"], vip["interface"], wanted, claimed)
+            rows.append((name, *known, vip["cloud"], vip["local"], vip["link"], _note(vip)))
+            unknown = f"cloud: unknown: {vip['detail']}"
+            if vip["cloud"] == Truth.UNKNOWN.value and unknown not in lines:
+                lines.append(unknown)
+    if data["interfaces_problem"]:
+        lines.append(f"interfaces: unknown: {data['interfaces_problem']}")
+    if data["quorum"]:
+        lines.append(f"quorum: {data['quorum']}")
+    for name, group in data["groups"].items():
+        audit = group["audit"]
+        if audit:
+            age, problem = duration(audit["age_seconds"]), audit["problem"] or "all as it should be"
+            lines.append(f"audit of {name}: {age} ago: {problem}")
+        elif group["claimed"]:
+            lines.append(f"audit of {name}: none since it was claimed")
+        # They are not to run anywhere else.
+        shown = [(unit, state) for unit, state in group["services"].items() if group["claimed"] or state != "inactive"]
+        lines += [f"service {unit} of {name}: {state}" for unit, state in shown]
+    for name, agent in data["agents"].items():
+        lines.append(
+            f"service {name} ({agent['agent']}): {agent['state']}" + f" on {agent['node']}" * bool(agent["node"])
+        )
+    if "token_seconds_left" in data:
+        age, left = data["token_age_seconds"], data["token_seconds_left"]
+        lines.append("token: none" if left is None else f"token: {duration(age)} old, {duration(left)} left")
+    if "fencing" in data:
+        lines.append(f"fencing is enabled for {', '.join(data['fencing'])}: a node that stops answering is powered off")
+    skew = data.get("clock_skew_seconds")
+    if skew:
+        side = "behind" if skew > 0 else "ahead of"
+        lines.append(f"clock: {duration(abs(skew))} {side} the cloud's, which is corrected for; is time synchronised?")
+    lines += [f"warning: {text}" for text in data["warnings"]]
+    lines += [f"{verdict.sentence()}: {reason['text']}" for reason in verdict.reasons()] or [verdict.sentence()]
+    widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
+    cells = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in rows]
+    return "\n".join(cells + lines)

@@ -1,0 +1,100 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`cloudvip trial`: whether a new program and configuration work on this node, before the playbook switches to them.
+
+The playbook has put both into a directory of their own, and runs this from there. Nothing outside of it is written.
+What the playbook only sets up after the switch (interfaces, services, the engine) is left to `cloudvip doctor`.
+"""
+
+import importlib
+import os
+import pwd
+import subprocess
+import sys
+import zipfile
+from typing import Iterator, List
+
+from cloudvip.base import process
+from cloudvip.base.clock import Deadline
+from cloudvip.base.config import ConfigError, read
+from cloudvip.base.findings import Finding, Level, failure
+from cloudvip.base.model import Truth
+from cloudvip.base.netdev import NetdevError, find
+from cloudvip.base.state import State
+from cloudvip.core import checks
+from cloudvip.core.mover import Mover
+from cloudvip.report.doctor.node import Node
+
+_SECONDS = 60.0
+_PYTHON = "set vip_agent_python to a Python that all users can run, such as the distribution's"
+
+
+def trial(directory: str) -> List[Finding]:
+    """The failures of the program and the configuration in a directory."""
+    mover = Mover(f"{directory}/config.json", State(f"{directory}/run"), checks_file=f"{directory}/checks.json")
+    broken = [*_modules(f"{directory}/cloudvip.zip"), *_agents(directory)]
+    return broken or configuration(mover)
+
+
+def configuration(mover: Mover) -> List[Finding]:
+    """What would make a claim with the mover's configuration fail."""
+    try:
+        node = Node(mover, mover.config(), Deadline(mover.clock, _SECONDS))
+        node.interfaces = mover.netdev.read()
+        findings = [*_checks(mover.checks_file), *_interfaces(node), *node.driver.examine(node), *_objects(node)]
+    except (ConfigError, NetdevError) as error:
+        return [failure("configuration", str(error), "correct the inventory")]
+    return [finding for finding in findings if finding.level is Level.FAILURE]
+
+
+def _modules(archive: str) -> Iterator[Finding]:
+    """Load all modules. Most are only loaded when they are needed, which may be in the middle of a failover."""
+    with zipfile.ZipFile(archive) as packed:
+        sources = [name[len("src/") : -len(".py")] for name in packed.namelist() if name.startswith("src/")]
+    for name in sorted(source.replace("/__init__", "").replace("/", ".") for source in sources):
+        try:
+            importlib.import_module(name)
+        except Exception as error:
+            text = f"{sys.executable} cannot load {name}: {type(error).__name__}: {error}"
+            yield failure("program", text, "keep the version of cloudvip that the nodes run, or use another Python")
+            return
+
+
+def _agents(directory: str) -> Iterator[Finding]:
+    """Start the resource agents. /run may forbid to execute them directly."""
+    for name in ("vips", "unit"):
+        try:
+            process.run([sys.executable, "-IS", f"{directory}/{name}", "meta-data"], timeout=_SECONDS)
+        except process.ProcessError as error:
+            yield failure(f"resource agent {name}", str(error), f"correct templates/vip_agent/{name}.j2")
+
+
+def _checks(file: str) -> Iterator[Finding]:
+    """Whether keepalived, which does not run health checks as root, could start this Python. Raises ConfigError."""
+    if not checks.load(file) or read(file).get("user", "root") == "root":
+        return
+    # keepalived's user may not exist yet.
+    nobody = pwd.getpwnam("nobody")
+
+    def drop_root() -> None:
+        os.setgroups([])
+        os.setgid(nobody.pw_gid)
+        os.setuid(nobody.pw_uid)
+
+    try:
+        subprocess.run([sys.executable, "-ISc", "import json"], cwd="/", preexec_fn=drop_root, check=True)
+    except (OSError, subprocess.SubprocessError) as error:
+        yield failure("health checks", f"only root can run {sys.executable}: {error}", _PYTHON)
+
+
+def _interfaces(node: Node) -> Iterator[Finding]:
+    for vip in node.vips:
+        if find(node.interfaces, vip) is None:
+            text = f"this node has no interface {vip.interface} with the MAC address {vip.mac}"
+            yield failure(vip.address, text, "attach it, or correct the inventory")
+
+
+def _objects(node: Node) -> Iterator[Finding]:
+    """The VIPs that the cloud does not have as the configuration names them."""
+    for address, holder in node.held.items():
+        if holder.detail and holder.truth is not Truth.UNKNOWN:
+            yield failure(address, holder.detail, "correct or remove vip_agent_private_ips")

@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a health check depends on: the addresses that it asks, and the systemd services that answer it."""
+
+import contextlib
+import os
+import socket
+import struct
+from typing import Iterator, List, Set
+
+from cloudvip.core.checks import Check, is_called, target
+
+_LISTEN = "0A"
+
+
+def addresses(check: Check) -> List[str]:
+    """The addresses to which a check connects."""
+    found = target(check)
+    try:
+        return sorted({str(entry[4][0]) for entry in socket.getaddrinfo(*found)}) if found else []
+    except (OSError, UnicodeError):
+        return []
+
+
+def units(check: Check) -> List[str]:
+    """The services to which the processes belong that make a check pass. An empty name stands for other processes."""
+    found = target(check)
+    if found:
+        sockets = _listening({address for address in addresses(check) if _is_local(address)}, found[1])
+        pids = [pid for pid in _pids() if sockets and sockets & _open_files(pid)]
+    else:
+        name = check.definition.get("process")
+        pids = [pid for pid in _pids() if name and is_called(pid, name)]
+    return sorted({_unit(pid) for pid in pids})
+
+
+def _pids() -> Iterator[str]:
+    return (name for name in os.listdir("/proc") if name.isdigit())
+
+
+def _is_local(address: str) -> bool:
+    """The kernel sends from an address to itself only if the node has it. This sends no packet."""
+    family = socket.AF_INET6 if ":" in address else socket.AF_INET
+    with contextlib.suppress(OSError), socket.socket(family, socket.SOCK_DGRAM) as probe:
+        probe.connect((address, 9))
+        return address.startswith("127.") or probe.getsockname()[0] == address
+    return False
+
+
+def _listening(local: Set[str], port: int) -> Set[str]:
+    """The sockets that accept connections to a port of these addresses, as /proc/PID/fd names them."""
+    found = set()
+    for table, family in (("tcp", socket.AF_INET), ("tcp6", socket.AF_INET6)) if local else ():
+        with contextlib.suppress(OSError), open(f"/proc/net/{table}", encoding="ascii") as stream:
+            for row in (line.split() for line in list(stream)[1:]):
+                host, _, number = row[1].partition(":")
+                if row[3] == _LISTEN and int(number, 16) == port:
+                    words = [int(host[at : at + 8], 16) for at in range(0, len(host), 8)]
+                    bound = socket.inet_ntop(family, struct.pack(f"={len(words)}I", *words))
+                    if not any(words) or bound.replace("::ffff:", "") in local:
+                        found.add(f"socket:[{row[9]}]")
+    return found
+
+
+def _open_files(pid: str) -> Set[str]:
+    found = set()
+    with contextlib.suppress(OSError):
+        for descriptor in os.listdir(f"/proc/{pid}/fd"):
+            with contextlib.suppress(OSError):
+                found.add(os.readlink(f"/proc/{pid}/fd/{descriptor}"))
+    return found
+
+
+def _unit(pid: str) -> str:
+    with contextlib.suppress(OSError), open(f"/proc/{pid}/cgroup", encoding="utf-8") as stream:
+        for line in stream:
+            _, controller, path = line.strip().split(":", 2)
+            services = [part for part in path.split("/") if part.endswith(".service")]
+            if services and controller in ("", "name=systemd"):
+                return services[-1][: -len(".service")]
+    return ""
