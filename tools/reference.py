@@ -2,11 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Write docs/reference.md, and each role's variables into its README, from what the roles and modules declare.
 
-With --check, fail if any of them is not up to date.
+Also write the tables of `tables.py` into their pages. With --check, fail if any of them is not up to date.
 """
 
 from __future__ import annotations
 
+import importlib
 import itertools
 import re
 import sys
@@ -188,10 +189,12 @@ def reference(roles: list[Path]) -> str:
 def main() -> int:
     roles = sorted(p for p in (ROOT / "roles").iterdir())
     pages = {REFERENCE: reference(roles), **{role / "README.md": readme(role) for role in roles}}
+    # It is beside this program, where Python looks first.
+    pages.update(importlib.import_module("tables").pages())
     stale = [path for path, page in pages.items() if not path.exists() or path.read_text(encoding="utf-8") != page]
     if "--check" in sys.argv[1:]:
         for path in stale:
-            sys.stderr.write(f"{path.relative_to(ROOT)} does not match the roles: run `make reference`\n")
+            sys.stderr.write(f"{path.relative_to(ROOT)} does not match the code: run `make reference`\n")
         return 1 if stale else 0
     for path in stale:
         path.write_text(pages[path], encoding="utf-8")

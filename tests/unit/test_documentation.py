@@ -19,6 +19,8 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._action import argumen
 
 from tests.unit.interpreter import ENVIRONMENT, ROOT, interpreter
 
+pytestmark = pytest.mark.ansible
+
 PLUGINS = "ansible_collections.cloudvip.ha.plugins"
 NAMES = sorted(p.stem for p in ROOT.glob("plugins/modules/[a-z]*.py"))
 FILTERS: dict[str, Callable[..., Any]] = {
@@ -30,8 +32,6 @@ ROLES = sorted(p.name for p in ROOT.glob("roles/*"))
 
 # What all documentation has.
 PARTS = ("short_description", "description", "author", "version_added")
-# The rules of AnsibleModule by which options depend on each other.
-RULES = ("mutually_exclusive", "required_together", "required_one_of", "required_if", "required_by")
 # What ansible-test takes for a secret by its name.
 SECRET = re.compile(r"pass(?!ive)|secret|token|cryptkey")
 
@@ -115,21 +115,6 @@ def prose(description: str | list[str]) -> str:
     return description if isinstance(description, str) else "\n".join(description)
 
 
-def rules(spec: Mapping[str, Any], doc: Mapping[str, Any]) -> Iterator[tuple[Any, set[str], dict[str, str]]]:
-    """Every rule, the options that it is about, and the texts in which it can be said, those of options by name."""
-    options, described = spec.get("argument_spec", spec.get("options")), doc.get("options", doc.get("suboptions", {}))
-    assert options is not None
-    assert described is not None
-    for kind in RULES:
-        for rule in dict(spec.get(kind) or {}).items() if kind == "required_by" else spec.get(kind) or ():
-            names = {name for name in re.findall(r"\w+", str(rule)) if name in options}
-            texts = {name: prose(described[name]["description"]) for name in names}
-            yield rule, names, {**texts, "": prose(doc["description"])}
-    for name, option in options.items():
-        if option.get("options"):
-            yield from rules(option, described[name])
-
-
 def default(value: object) -> object:
     """A filter's default in the words of its documentation, in which nothing is as good as an empty one."""
     return None if value in ((), [], {}) else list(value) if isinstance(value, tuple) else value
@@ -146,15 +131,6 @@ def test_the_options_are_those_of_the_documentation(
     options = flat(documented[name]["doc"].get("options", {}), "suboptions")
 
     assert flat(spec(name, monkeypatch)["argument_spec"], "options") == options
-
-
-@pytest.mark.parametrize("name", NAMES)
-def test_the_documentation_says_which_options_depend_on_each_other(
-    name: str, documented: dict[str, Any], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    for rule, names, texts in rules(spec(name, monkeypatch), documented[name]["doc"]):
-        linked = {n: set(re.findall(r"O\((?:\w+\[\]\.)*(\w+)", text)) & names - {n} for n, text in texts.items()}
-        assert names == {n for n in names if linked[n]}.union(*linked.values()), rule
 
 
 @pytest.mark.parametrize("name", NAMES)

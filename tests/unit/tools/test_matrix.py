@@ -3,10 +3,13 @@
 
 from __future__ import annotations
 
+import tomllib
+
 import pytest
+import yaml
 
 from tools import matrix
-from tools.matrix import RELEASES, choose
+from tools.matrix import RELEASES, ROOT, choose
 
 
 def test_a_release_is_named_by_its_minor_or_its_full_number_and_by_default_all_are_run() -> None:
@@ -46,3 +49,19 @@ def test_it_is_a_success_if_some_passed_and_none_failed(
         matrix.main()
 
     assert bool(ended.value.code) is not success
+
+
+def test_the_oldest_release_of_the_matrix_is_the_oldest_that_is_allowed() -> None:
+    oldest = ".".join(RELEASES[0].core.split(".")[:2])
+
+    assert yaml.safe_load((ROOT / "meta/runtime.yml").read_text())["requires_ansible"] == f">={oldest}.0"
+    for file in ROOT.glob("roles/*/meta/main.yml"):
+        assert yaml.safe_load(file.read_text())["galaxy_info"]["min_ansible_version"] == oldest
+
+
+def test_the_release_of_development_is_in_the_matrix() -> None:
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
+
+    assert {pin for pin in project["dependencies"] if pin.startswith("ansible-core")} < {
+        f"ansible-core=={release.core}" for release in RELEASES
+    }
