@@ -3,18 +3,24 @@
 
 from __future__ import annotations
 
+import io
 import json
 import os
 import stat
 import subprocess
 import sys
 import zipfile
+from contextlib import redirect_stdout
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils import _program
 from ansible_collections.cloudvip.ha.plugins.modules import files
+
+from tests.unit.plugins.conftest import give
+
+pytestmark = pytest.mark.ansible
 
 ROOT = Path(__file__).parents[4]
 MODULE = "ansible_collections.cloudvip.ha.plugins.modules.files"
@@ -28,10 +34,30 @@ def run(path: Path, files: dict[str, str], *, check: bool = False, mode: str = "
 
 
 def run_module(options: dict[str, Any], *, check: bool = False, **environment: str) -> dict[str, Any]:
-    arguments = {"ANSIBLE_MODULE_ARGS": {**options, "_ansible_check_mode": check}}
+    """The module's answer. It gets a process of its own only for an environment of its own: that takes long."""
+    arguments = {**options, "_ansible_check_mode": check}
+    answer = json.loads(_in_a_process(arguments, environment) if environment else _in_this_process(arguments))
+    assert isinstance(answer, dict)
+    return answer
+
+
+def _in_this_process(arguments: dict[str, Any]) -> str:
+    # What the module leaves to the umask would be closed.
+    umask = os.umask(0o077)
+    try:
+        with pytest.MonkeyPatch.context() as patch, redirect_stdout(io.StringIO()) as output:
+            give(patch, arguments)
+            with pytest.raises(SystemExit):
+                files.main()
+    finally:
+        os.umask(umask)
+    return output.getvalue()
+
+
+def _in_a_process(arguments: dict[str, Any], environment: dict[str, str]) -> str:
     result = subprocess.run(
         [sys.executable, "-W", "ignore", "-m", MODULE],
-        input=json.dumps(arguments),
+        input=json.dumps({"ANSIBLE_MODULE_ARGS": arguments}),
         capture_output=True,
         text=True,
         timeout=60,
@@ -39,9 +65,7 @@ def run_module(options: dict[str, Any], *, check: bool = False, **environment: s
         cwd=ROOT / "collections",
         env={**os.environ, **environment},
     )
-    answer = json.loads(result.stdout)
-    assert isinstance(answer, dict)
-    return answer
+    return result.stdout
 
 
 def content(path: Path) -> dict[str, str]:

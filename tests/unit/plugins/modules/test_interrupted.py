@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 import oci
 import pytest
@@ -53,6 +53,15 @@ class InterruptedRunError(Exception):
     """A module has failed."""
 
 
+class Step(NamedTuple):
+    """A module of a run that went well, its calls of the API, and what takes the cloud back to the moment before it."""
+
+    module: Any
+    options: dict[str, Any]
+    calls: list[tuple[str, str]]
+    restore: Callable[[], None]
+
+
 class Cluster:
     """What the role does for a cluster, module by module, without a second try."""
 
@@ -61,9 +70,12 @@ class Cluster:
         self._run = run
         self._session = Session(oci, world.params, _Once())
         self.vnics = [world.vnic(node, "ens5") for node in NODES]
+        self.steps: list[Step] = []
 
     def do(self, module: Any, **options: Any) -> dict[str, Any]:
+        restore = self.world.lab.remember()
         answer = self._run(module.main, lambda _module: self._session, **options)
+        self.steps.append(Step(module, options, self.world.calls(), restore))
         if answer.get("failed"):
             raise InterruptedRunError(answer["msg"])
         return answer
@@ -182,34 +194,30 @@ def test_a_run_that_breaks_off_at_any_call_is_finished_by_the_next(
     lab = world.lab
     if what == "remove":
         Cluster(world, run).make()
-    restore = lab.remember()
-
-    def fresh() -> Cluster:
-        lab.call(lab.faults.clear)
-        restore()
-        cluster = Cluster(world, run)
-        world.calls()
-        return cluster
-
-    whole = fresh()
+    whole = Cluster(world, run)
     getattr(whole, what)()
-    calls, expected = world.calls(), whole.state()
+    expected = whole.state()
     broken = 0
-    for number, (method, _) in enumerate(calls, 1):
-        # A lost answer to a question is no other failure than any.
-        if method == "GET" and fault["effect"] == "apply_then_fail":
-            continue
-        cluster = fresh()
-        chance.left = number
-        lab.fault(**fault, probability=0.5)
-        try:
+    for step in whole.steps:
+        for number, call in enumerate(step.calls, 1):
+            # A lost answer to a question is no other failure than any.
+            if call[0] == "GET" and fault["effect"] == "apply_then_fail":
+                continue
+            step.restore()
+            cluster = Cluster(world, run)
+            chance.left = number
+            lab.fault(**fault, probability=0.5)
+            try:
+                cluster.do(step.module, **step.options)
+            except InterruptedRunError:
+                broken += 1
+            lab.call(lab.faults.clear)
+            # A module that has only read leaves the same cloud as one that broke off at its first call.
+            if number > 1 and all(method == "GET" for method, _ in cluster.steps[0].calls):
+                continue
+
             getattr(cluster, what)()
-        except InterruptedRunError:
-            broken += 1
-        lab.call(lab.faults.clear)
 
-        getattr(cluster, what)()
-
-        assert cluster.state() == expected, f"broken off at call {number}, {calls[number - 1]}"
+            assert cluster.state() == expected, f"{step.module.__name__} broke off at call {number}, {call}"
     # A few calls are repeated even so, because they wait for something.
     assert broken > 10

@@ -26,46 +26,57 @@ RESOURCE = {
 }
 # The patch is the new configuration itself. A file named after a tool makes it fail with the file's content. In `finds`
 # the checker has what to say of a configuration, and before a colon what that must have in it.
-TOOL = """#!{python}
-import pathlib, sys, xml.etree.ElementTree as ET
-state, tool, args = pathlib.Path({state!r}), pathlib.Path(sys.argv[0]).name, sys.argv[1:]
-with state.joinpath("calls").open("a") as calls:
+# It starts hundreds of times, so it imports as little as it can.
+TOOL = """#!{python} -IS
+import posix, sys
+tool, args = sys.argv[0].rpartition("/")[2], sys.argv[1:]
+posix.chdir({state!r})
+there = posix.listdir()
+def read(path):
+    with open(path) as file:
+        return file.read()
+def write(path, text):
+    with open(path, "w") as file:
+        file.write(text)
+if tool in ("crm_node", "crm_attribute"):
+    import xml.etree.ElementTree as ET
+with open("calls", "a") as calls:
     print(tool, *(arg.split("=")[0] for arg in args), file=calls)
-if state.joinpath(tool).exists():
-    sys.exit(state.joinpath(tool).read_text())
+if tool in there:
+    sys.exit(read(tool))
 if tool == "cibadmin" and args[0] == "--query":
-    print(state.joinpath("cib.xml").read_text())
+    print(read("cib.xml"))
 elif tool == "cibadmin":
-    state.joinpath("forgetful").exists() or state.joinpath("cib.xml").write_text(sys.stdin.read())
+    "forgetful" in there or write("cib.xml", sys.stdin.read())
 elif tool == "crm_node":
-    root = ET.fromstring(state.joinpath("cib.xml").read_text())
+    root = ET.fromstring(read("cib.xml"))
     nodes = root.find("configuration/nodes")
     nodes.remove(nodes.find("node[@uname='" + args[1].split("=")[1] + "']"))
-    state.joinpath("forgetful").exists() or state.joinpath("cib.xml").write_text(ET.tostring(root, "unicode"))
+    "forgetful" in there or write("cib.xml", ET.tostring(root, "unicode"))
 elif tool == "crm_attribute":
     assert args[1:] == ["--name=maintenance", "--lifetime=reboot", "--delete"]
-    root = ET.fromstring(state.joinpath("cib.xml").read_text())
+    root = ET.fromstring(read("cib.xml"))
     node = root.find("status/node_state[@uname='" + args[0].split("=")[1] + "']")
     node.remove(node.find("transient_attributes"))
-    state.joinpath("forgetful").exists() or state.joinpath("cib.xml").write_text(ET.tostring(root, "unicode"))
+    "forgetful" in there or write("cib.xml", ET.tostring(root, "unicode"))
 elif tool == "crm_mon":
-    print(state.joinpath("status.xml").read_text())
-elif tool == "crm_verify" and state.joinpath("finds").exists():
-    checked = pathlib.Path(args[0].split("=")[1]).read_text()
-    found = [line.split(":", 1) for line in state.joinpath("finds").read_text().splitlines()]
+    print(read("status.xml"))
+elif tool == "crm_verify" and "finds" in there:
+    checked = read(args[0].split("=")[1])
+    found = [line.split(":", 1) for line in read("finds").splitlines()]
     said = [text for cause, text in found if cause in checked]
     worst = "errors" if "error:" in str(said) else "warnings"
     if said:
         print(*said, "Configuration invalid (with " + worst + ")", sep="\\n", file=sys.stderr)
         sys.exit(78)
 elif tool == "crm_simulate" and args[0] == "--live-check":
-    action, _, later = state.joinpath("to_do").read_text().partition("\\n")
-    state.joinpath("to_do").write_text(later)
+    action, _, later = read("to_do").partition("\\n")
+    write("to_do", later)
     print("Executing Cluster Transition:", action, sep="\\n")
 elif tool == "crm_simulate":
-    print(state.joinpath("simulated").read_text() if state.joinpath("simulated").exists() else "")
+    print(read("simulated") if "simulated" in there else "")
 elif tool == "crm_diff":
-    old, new = (pathlib.Path(arg.split("=")[1]).read_text() for arg in args[:2])
+    old, new = (read(arg.split("=")[1]) for arg in args[:2])
     # The cluster writes it all the time.
     if old.partition("<status")[2] != new.partition("<status")[2]:
         sys.exit(2)
