@@ -4,10 +4,12 @@ requires_ansible: ">=2.16.0"
 action_groups:
   oci:
     - oci_assumptions
+    - oci_attach
     - oci_dynamic_group
     - oci_dynamic_group_info
     - oci_network_security_group
     - oci_network_security_group_info
+    - oci_plan
     - oci_policy
     - oci_policy_info
     - oci_preview

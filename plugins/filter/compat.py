@@ -16,11 +16,15 @@ from ..plugin_utils._problems import RefusalError
 # The names of the filters, by the module that has their functions.
 _FILTERS = {
     "_agent.config": "agent_config notify_hooks site_changes vip_interfaces vip_revisions",
+    "_clouds.oci.identity": "oci_features oci_permissions oci_statements",
+    "_clouds.oci.pods": "oci_new_addresses oci_new_vnics oci_old_vnics",
+    "_clouds.oci.released": """
+        oci_foreign_group oci_foreign_members oci_foreign_policy oci_foreign_routes oci_is_own oci_old_rules
+        oci_peer_rules oci_shared_addresses
+    """,
     "_clouds.oci.requests": """
-        oci_features oci_foreign_group oci_foreign_members oci_foreign_policy oci_foreign_references
-        oci_foreign_routes oci_forwarding_vnics oci_is_own oci_model oci_new_addresses oci_new_vnics oci_old_rules
-        oci_old_vnics oci_peer_rules oci_permissions oci_private_ip_requests oci_public_ip_requests oci_route_rules
-        oci_shared_addresses oci_statements oci_unlisted_vips
+        oci_foreign_references oci_forwarding_vnics oci_model oci_private_ip_requests oci_public_ip_requests
+        oci_route_rules oci_unlisted_vips
     """,
     "_clouds.openstack.requests": """
         openstack_failures openstack_model openstack_needed openstack_old_rules openstack_requests

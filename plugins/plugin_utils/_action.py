@@ -35,10 +35,19 @@ class SharedVariables(dict[str, Any]):
         return dict(self)
 
 
+def fragment_options(name: str) -> dict[str, Any]:
+    """Return the options that a documentation fragment of the collection declares."""
+    module = importlib.import_module(f"..doc_fragments.{name.split('.')[2]}", __package__)
+    return dict(yaml_load(module.ModuleDocFragment.DOCUMENTATION).get("options", {}))
+
+
 def argument_spec(name: str) -> dict[str, dict[str, Any]]:
     """Return the arguments of an action, as its documentation declares them."""
-    documentation = importlib.import_module(f"..modules.{name}", __package__).DOCUMENTATION
-    options = yaml_load(documentation).get("options", {})
+    documentation = yaml_load(importlib.import_module(f"..modules.{name}", __package__).DOCUMENTATION)
+    options = documentation.get("options", {})
+    # A cloud's actions also take the options that say how to reach it.
+    if isinstance(fragments := documentation.get("extends_documentation_fragment"), list):
+        options |= fragment_options(fragments[0])
     return {name: {key: option[key] for key in _SPEC_KEYS if key in option} for name, option in options.items()}
 
 
@@ -65,6 +74,10 @@ class Action(ActionBase):
     def node(self) -> str:
         """The node for which the task runs."""
         return str(self.variables["inventory_hostname"])
+
+    def given(self, names: Iterable[str]) -> dict[str, Any]:
+        """Return those of the arguments that the task sets, without defaults."""
+        return {name: self._task.args[name] for name in names if name in self._task.args}
 
     @property
     def check_mode(self) -> bool:

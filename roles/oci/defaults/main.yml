@@ -13,7 +13,7 @@ oci_metadata_url: "{{ cloudvip_oci_metadata_url | default('http://169.254.169.25
 oci_config_file: "{{ cloudvip_oci_config_file | default(none) }}"
 oci_config_profile: "{{ cloudvip_oci_config_profile | default(none) }}"
 oci_auth_type: "{{ cloudvip_oci_auth_type | default(none) }}"
-oci_region: "{{ cloudvip_oci_region | default(hostvars[__oci_present_nodes | first].ansible_facts.cloudvip_vnic.region) }}"
+oci_region: "{{ cloudvip_oci_region | default(__oci_metadata.region) }}"
 oci_endpoint: "{{ cloudvip_oci_endpoint | default(none) }}"
 oci_identity_endpoint: "{{ cloudvip_oci_identity_endpoint | default(none) }}"
 oci_ca_bundle: "{{ cloudvip_oci_ca_bundle | default(none) }}"
@@ -22,8 +22,8 @@ oci_ca_bundle: "{{ cloudvip_oci_ca_bundle | default(none) }}"
 oci_timeout: "{{ cloudvip_oci_timeout | default(120) }}"
 
 # The instances that get permissions, and the names of the objects that grant them
-oci_tenancy_id: "{{ hostvars[__oci_present_nodes | first].ansible_facts.cloudvip_vnic.tenancy_id }}"
-oci_compartment_id: "{{ hostvars[__oci_present_nodes | first].ansible_facts.cloudvip_vnic.compartment_id }}"
+oci_tenancy_id: "{{ __oci_metadata.tenancy_id }}"
+oci_compartment_id: "{{ __oci_metadata.compartment_id }}"
 oci_instance_ids: "{{ oci_nodes | map('extract', hostvars, ['ansible_facts', 'cloudvip_vnic', 'instance_id']) | list }}"
 oci_dynamic_group: "cloudvip-{{ oci_cluster }}"
 oci_policy: "cloudvip-{{ oci_model.cluster }}"
@@ -34,7 +34,7 @@ oci_whole_verbs: "{{ cloudvip_oci_whole_verbs | default(false) }}"
 # The identity domain of the dynamic group, if not the default one
 oci_domain: "{{ cloudvip_oci_domain | default(none) }}"
 
-# Whether a network security group lets the nodes talk to each other, and its name
+# Whether a network security group allows the cluster's traffic between the nodes, and its name
 oci_security: "{{ cloudvip_oci_security | default(true) }}"
 oci_network_security_group: "cloudvip-{{ oci_model.cluster }}"
 oci_engine: "{{ oci_model.engine }}"

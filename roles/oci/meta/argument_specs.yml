@@ -176,7 +176,7 @@ argument_specs:
     description:
       - Run it after C(cloudvip.ha.vip_agent) has examined the nodes (C(tasks_from=examine)). Runs on the controller.
       - If the cloud refused a node anything, looks for the needed permissions in the policies, and sets the fact
-        C(oci_missing_permissions) of the first node to those that no policy grants.
+        C(oci_missing_permissions) of the first node that is still in the play to those that no policy grants.
     author: The cloudvip authors
     version_added: "0.1.0"
     options:
@@ -196,7 +196,7 @@ argument_specs:
       oci_dynamic_group: *dynamic_group
       oci_domain: *domain
   assumptions:
-    short_description: Try what the cluster takes for granted of OCI
+    short_description: Test the assumptions that a failover makes about OCI
     description:
       - Reserves an address of its own, moves it between the primary VNICs of the first two nodes, and deletes it. Runs on the controller.
       - Fails if something is not as the documentation says.
@@ -228,7 +228,7 @@ argument_specs:
       oci_nodes: *nodes
       oci_timeout: *timeout
   remove:
-    short_description: Delete all that the role has made for a cluster
+    short_description: Delete everything that the role has made for a cluster
     description:
       - Run it after C(removable), when the nodes have given up the VIPs. Runs on the controller.
       - A policy or dynamic group that somebody has changed stays.

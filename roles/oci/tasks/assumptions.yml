@@ -1,5 +1,5 @@
 ---
-- name: Assumptions | Try them
+- name: Assumptions | Work on the controller, once for the cluster
   when: inventory_hostname == oci_nodes | first
   delegate_to: localhost
   vars:
@@ -11,13 +11,13 @@
   block:
     - name: Assumptions | Move an address between two nodes
       cloudvip.ha.oci_assumptions:
-        vnic_ids: "{{ __oci_primary_vnics[:2] }}"
+        vnic_ids: "{{ oci_nodes[:2] | map('extract', hostvars, ['ansible_facts', 'cloudvip_vnic', 'vnics', 0, 'vnic_id']) | list }}"
         address: "{{ oci_free_address }}"
       register: __oci_tried
-      # It leaves nothing behind.
+      # The module deletes the address again.
       changed_when: false
 
-    - name: Assumptions | Say what is so
+    - name: Assumptions | Report which assumptions hold
       ansible.builtin.assert:
         that: __oci_wrong | length == 0
         success_msg: "{{ __oci_said }}"

@@ -9,17 +9,34 @@
   module_defaults:
     group/cloudvip.ha.oci: "{{ __oci_connection }}"
   block:
-    - name: Check the plans against the cloud
-      ansible.builtin.import_tasks: preflight.yml
+    - name: Compare the cluster with the cloud, and refuse to change what belongs to others
+      cloudvip.ha.oci_plan:
+        step: main
+        model: "{{ oci_model }}"
+        nodes: "{{ oci_nodes }}"
+        engine: "{{ oci_engine }}"
+        tenancy_id: "{{ oci_tenancy_id }}"
+        compartment_id: "{{ oci_compartment_id }}"
+        instance_ids: "{{ oci_instance_ids }}"
+        dynamic_group: "{{ oci_dynamic_group }}"
+        domain: "{{ oci_domain | default(omit, true) }}"
+        policy: "{{ oci_policy }}"
+        whole_verbs: "{{ oci_whole_verbs | bool }}"
+        security: "{{ oci_security | bool }}"
+        security_group: "{{ oci_network_security_group }}"
+      register: __oci_planned
 
-    - name: Permit the nodes to move the addresses
-      ansible.builtin.import_tasks: identity.yml
+    - name: Refuse a VIP that two clusters have
+      cloudvip.ha.shared_addresses:
+        plan: __oci_planned
+        objects: private_ips
+      run_once: true
 
-    - name: Reserve the addresses
-      ansible.builtin.import_tasks: addresses.yml
+    - name: Create what the cloud lacks
+      ansible.builtin.include_tasks: converge.yml
+      when: __oci_planned.requests | length > 0
 
-    - name: Let the nodes talk to each other
-      ansible.builtin.import_tasks: security.yml
-
-    - name: Let the VNICs of routers forward packets
-      ansible.builtin.import_tasks: vnics.yml
+    - name: Store the private IPs and the completed model
+      ansible.builtin.set_fact:
+        oci_private_ips: "{{ (__oci_completed if 'private_ips' in __oci_planned.requests else __oci_planned).private_ips }}"
+        oci_completed_model: "{{ (__oci_completed if 'private_ips' in __oci_planned.requests else __oci_planned).completed_model }}"

@@ -1,16 +1,6 @@
 ---
-- name: Work on the controller, once for the cluster
-  when: inventory_hostname == __oci_present_nodes | first
-  delegate_to: localhost
-  vars:
-    # Not the keyword `become`: a variable of the inventory would override it.
-    ansible_become: false
-    ansible_python_interpreter: "{{ ansible_playbook_python }}"
-  module_defaults:
-    group/cloudvip.ha.oci: "{{ __oci_connection }}"
-  block:
-    - name: Assign public IPs
-      ansible.builtin.import_tasks: public_ips.yml
-
-    - name: Create route rules
-      ansible.builtin.import_tasks: routes.yml
+- name: References | Update public IPs and routes
+  ansible.builtin.include_tasks: assign.yml
+  when:
+    - inventory_hostname == __oci_present_nodes | first
+    - __oci_planned.changes_references

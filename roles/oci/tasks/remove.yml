@@ -12,48 +12,41 @@
   module_defaults:
     group/cloudvip.ha.oci: "{{ __oci_connection }}"
   block:
-    - name: Remove | Find the policies
-      cloudvip.ha.oci_policy_info:
-        name: "{{ oci_policy }}{{ __oci_policy_suffix }}"
-        compartment_id: "{{ __oci_compartment }}"
-      register: __oci_policies_left
-      loop: "{{ __oci_compartments }}"
-      loop_control:
-        loop_var: __oci_compartment
+    - name: Remove | Find the policies and the dynamic group that the role has made
+      cloudvip.ha.oci_plan:
+        step: remove
+        model: "{{ oci_model }}"
+        nodes: "{{ oci_nodes }}"
+        tenancy_id: "{{ oci_tenancy_id }}"
+        compartment_id: "{{ oci_compartment_id }}"
+        dynamic_group: "{{ oci_dynamic_group }}"
+        domain: "{{ oci_domain | default(omit, true) }}"
+        policy: "{{ oci_policy }}"
+        compartments: "{{ (__oci_removable | default(__oci_planned)).compartments }}"
+      register: __oci_remaining
 
-    # Whoever has changed one has made it their own.
-    - name: Remove | Delete those of the cluster
+    - name: Remove | Delete the policies
       cloudvip.ha.oci_policy:
-        name: "{{ __oci_policy.policies[0].name }}"
-        compartment_id: "{{ __oci_policy.__oci_compartment }}"
+        name: "{{ __oci_policy.name }}"
+        compartment_id: "{{ __oci_policy.compartment_id }}"
         state: absent
-      loop: "{{ __oci_policies_left.results | selectattr('policies') }}"
+      loop: "{{ __oci_remaining.policies }}"
       loop_control:
         loop_var: __oci_policy
-        label: "{{ __oci_policy.policies[0].name }}"
-      when: __oci_policy.policies[0] | cloudvip.ha.oci_is_own(__oci_policy_description)
+        label: "{{ __oci_policy.name }}"
 
-    - name: Remove | Find the dynamic group
-      cloudvip.ha.oci_dynamic_group_info:
-        name: "{{ oci_dynamic_group }}"
-        domain: "{{ oci_domain | default(omit, true) }}"
-        compartment_id: "{{ oci_tenancy_id }}"
-      register: __oci_groups_left
-
-    - name: Remove | Delete it if it is the cluster's
+    - name: Remove | Delete the dynamic group
       cloudvip.ha.oci_dynamic_group:
         name: "{{ oci_dynamic_group }}"
         domain: "{{ oci_domain | default(omit, true) }}"
         compartment_id: "{{ oci_tenancy_id }}"
         state: absent
-      when:
-        - __oci_groups_left.dynamic_groups | length > 0
-        - __oci_groups_left.dynamic_groups[0] | cloudvip.ha.oci_is_own(__oci_group_description)
+      when: __oci_remaining.dynamic_group | length > 0
 
-    # Fails if other machines are in it, and says which.
+    # The module fails if other machines are in the group, and names them.
     - name: Remove | Delete the network security group
       cloudvip.ha.oci_network_security_group:
         name: "{{ oci_network_security_group }}"
         compartment_id: "{{ oci_compartment_id }}"
-        vnic_ids: "{{ __oci_primary_vnics }}"
+        vnic_ids: "{{ __oci_remaining.security_group.vnic_ids }}"
         state: absent

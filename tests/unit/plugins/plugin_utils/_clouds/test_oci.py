@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The filters of the role `oci`."""
+"""The options that the OCI modules get for a model."""
 
 from __future__ import annotations
 
@@ -7,17 +7,18 @@ import json
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.requests import (
-    oci_features,
-    oci_foreign_references,
-    oci_forwarding_vnics,
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.identity import oci_features, oci_statements
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.pods import (
     oci_new_addresses,
     oci_new_vnics,
     oci_old_vnics,
+)
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.requests import (
+    oci_foreign_references,
+    oci_forwarding_vnics,
     oci_private_ip_requests,
     oci_public_ip_requests,
     oci_route_rules,
-    oci_statements,
     oci_unlisted_vips,
 )
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError

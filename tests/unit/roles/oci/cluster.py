@@ -1,0 +1,139 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A cluster in the lab's cloud. Its nodes have no machines: the role `oci` works on the controller only."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from typing import Any
+
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci import creation, identity
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.inputs import Inputs
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.preview import Preview, succeeded
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+
+from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID, TENANCY_ID
+from lab.cloud.testing import Running
+from lab.topology import REGION, Topology, ocid
+from tests.unit.plugins.plugin_utils._clouds.running import run_module
+
+NODES = ("vr1", "vr2", "vr3")
+NAME = "cloudvip-vrouters"
+# No route of the topology leads to the last two.
+POD1, POD2, WEB = "10.0.0.4", "10.0.0.40", "10.0.0.9"
+TABLE, DESTINATION = ocid("routetable", "isv"), "192.0.2.0/24"
+ROUTES = [{"route_table_id": TABLE, "destination": DESTINATION}]
+
+
+@dataclass
+class Cluster:
+    """Makes models and plans, and creates objects without Ansible."""
+
+    lab: Running
+    topology: Topology
+
+    def vip(self, name: str, address: str, interface: str, state: str = "present") -> dict[str, Any]:
+        bindings = {
+            node: {"vnic_id": v.id, "interface": v.interface, "mac": v.mac, "primary": str(v.address)}
+            for node in NODES
+            for v in self.topology.instance(node).vnics
+            if v.interface == interface
+        }
+        return {
+            "name": name,
+            "address": address,
+            "prefix": 28,
+            "state": state,
+            "display_name": f"vrouters-{name}",
+            "tags": {},
+            "public_ip": None,
+            "routes": [],
+            "subnet_id": None,
+            "group": "main",
+            "bindings": bindings,
+        }
+
+    def model(self, *vips: dict[str, Any]) -> dict[str, Any]:
+        present = [v for v in vips if v["state"] == "present"]
+        return {
+            "cluster": "vrouters",
+            "engine": "pacemaker",
+            "router": True,
+            "nodes": list(NODES),
+            "groups": [{"name": "main", "preferred_node": None, "vips": present}],
+            "absent": [v for v in vips if v["state"] == "absent"],
+        }
+
+    def facts(self, node: str) -> dict[str, Any]:
+        instance = self.topology.instance(node)
+        vnics = [
+            {
+                "vnic_id": v.id,
+                "mac": v.mac,
+                "private_ip": str(v.address),
+                "subnet_cidr": str(self.topology.subnet(v.subnet).cidr),
+                "virtual_router_ip": str(self.topology.subnet(v.subnet).gateway),
+                "interface": v.interface,
+            }
+            for v in instance.vnics
+        ]
+        place = {"tenancy_id": TENANCY_ID, "compartment_id": COMPARTMENT_ID, "region": REGION}
+        return {"instance_id": instance.id, "vnics": vnics, **place}
+
+    def addresses(self) -> dict[str, Any]:
+        """The secondary private IPs of the cloud, by address."""
+        return {str(p.address): p for p in self.lab.cloud.private_ips.values() if not p.is_primary}
+
+    def move_to_another_compartment(self, subnet: str) -> None:
+        subnets, subnet_id = self.lab.cloud.subnets, self.topology.subnet(subnet).id
+        subnets[subnet_id] = replace(subnets[subnet_id], compartment_id=FURTHER_COMPARTMENT_ID)
+
+    def run(self, module: str, options: dict[str, Any], check: bool = True) -> dict[str, Any]:
+        connection = {
+            "config_file_location": str(self.lab.sdk_config_file),
+            "endpoint": self.lab.url,
+            "ca_bundle": str(self.lab.pki.ca_file),
+        }
+        return run_module(module, {**connection, **options}, check)
+
+    def plan(self, step: Callable[..., dict[str, Any]], model: dict[str, Any], **options: Any) -> dict[str, Any]:
+        """The plan for the role's default inputs, with `refusal`, the text of its problems."""
+        vnics = {node: self.facts(node) for node in NODES}
+        defaults = {
+            "engine": model.get("engine"),
+            "tenancy_id": TENANCY_ID,
+            "compartment_id": COMPARTMENT_ID,
+            "instance_ids": [fact["instance_id"] for fact in vnics.values()],
+            **dict.fromkeys(("dynamic_group", "policy", "security_group"), NAME),
+        }
+        preview = Preview(self.run)
+        try:
+            plan = step(Inputs(NODES[0], vnics, model=model, **{**defaults, **options}), preview)
+        except RefusalError as refusal:
+            return {"refusal": str(refusal)}
+        return {**plan, "refusal": "\n".join(preview.problems)}
+
+    def build(self, model: dict[str, Any]) -> None:
+        """Make the first run's requests."""
+
+        def apply(module: str, **options: Any) -> dict[str, Any]:
+            return succeeded(self.run(module, options, check=False))
+
+        plan = self.plan(creation.plan_main, model)
+        assert not plan["refusal"], plan["refusal"]
+        requests = plan["requests"]
+        group_id = apply("oci_dynamic_group", **requests["dynamic_group"])["dynamic_group"]["id"]
+        policies = self.plan(
+            identity.plan_policies, model, compartments=requests["policies"], dynamic_group_id=group_id
+        )
+        for policy in policies["policies"]:
+            apply("oci_policy", **policy)
+        reserved = apply("oci_private_ip", cluster=model["cluster"], private_ips=requests["private_ips"])
+        apply("oci_network_security_group", **requests["security_group"])
+        if model["router"]:
+            apply("oci_vnic", vnic_ids=requests["routers"], skip_source_dest_check=True)
+        references = self.plan(creation.plan_references, model, private_ips=reserved["private_ips"])
+        if references["public_ips"]:
+            apply("oci_public_ip", compartment_id=COMPARTMENT_ID, public_ips=references["public_ips"])
+        for table, rules in references["route_tables"].items():
+            apply("oci_route_rule", route_table_id=table, rules=rules)
