@@ -27,16 +27,16 @@
 
     - name: Report what is wrong
       ansible.builtin.include_tasks: tasks/report.yml
-      # In OpenStack, a standby cannot see what it lacks in the cloud.
+      # In some clouds, only the controller can see what a standby lacks.
       when: >-
-        cloudvip_cloud | default('oci', true) | trim | lower == 'openstack'
+        __cloudvip_cloud.standby_is_blind
         or cloudvip_nodes | select('in', ansible_play_hosts) | map('extract', hostvars, 'vip_agent_failures') | flatten | length > 0
 
 - name: Compare the answers of the nodes
   hosts: cloudvip
   gather_facts: false
   tasks:
-    - name: Go on with whole clusters
+    - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Say whether all is well

@@ -13,35 +13,26 @@
       ansible.builtin.import_tasks: tasks/inventory.yml
 
     - name: Ask the nodes
-      ansible.builtin.command:
-        argv: [/usr/sbin/cloudvip, status, --json]
+      cloudvip.ha.node_status:
       register: drill_before
-      changed_when: false
-      check_mode: false
-      # The next task names the nodes that did not answer.
-      failed_when: false
-      ignore_unreachable: true
       become: true
 
-    - name: Plan the drill
-      ansible.builtin.set_fact:
-        drill_planned: >-
-          {{ ansible_play_hosts_all | cloudvip.ha.drill_plan(hostvars, 'drill_before', kind=drill_kind | default('move'),
-               group=drill_group | default(''), prober=drill_prober, flows=drill_flows | default([])) }}
-        drill_token: "{{ lookup('ansible.builtin.password', '/dev/null', length=16, chars=['hexdigits']) }}"
-      run_once: true
-
-    - name: Refuse a drill that would do harm
-      ansible.builtin.fail:
-        msg: "{{ (['There can be no drill. Nothing was moved.'] + drill_planned.problems) | join('\n- ') }}"
-      when: drill_planned.problems | length > 0
+    - name: Plan the drill, or refuse one that would do harm
+      cloudvip.ha.drill_setup:
+        nodes: "{{ ansible_play_hosts_all }}"
+        answers: drill_before
+        kind: "{{ drill_kind | default('move') }}"
+        group: "{{ drill_group | default('') }}"
+        prober: "{{ drill_prober }}"
+        flows: "{{ drill_flows | default([]) }}"
+      register: drill_planned
       run_once: true
 
     - name: Move nothing in check mode
       ansible.builtin.meta: end_play
       when: ansible_check_mode
 
-    - name: Try what can only be read about Oracle Cloud
+    - name: Test the assumptions about the cloud's API
       when: drill_planned.kind == 'assumptions'
       block:
         - name: Learn the nodes' interfaces
@@ -51,7 +42,7 @@
 
         - name: Try the API
           ansible.builtin.include_role:
-            name: cloudvip.ha.oci
+            name: cloudvip.ha.{{ __cloudvip_cloud.role }}
             tasks_from: assumptions
 
     - name: Make the prober's file
@@ -71,7 +62,7 @@
             - name: Start the prober
               cloudvip.ha.probe:
                 addresses: "{{ drill_planned.pinged | list }}"
-                token: "{{ drill_token }}"
+                token: "{{ drill_planned.token }}"
                 file: "{{ drill_file.path }}"
               async: 1200
               poll: 0
@@ -82,13 +73,13 @@
             - name: Ask the holder whether it sees the pings
               cloudvip.ha.probe:
                 addresses: "{{ drill_planned.pinged | list }}"
-                token: "{{ drill_token }}"
+                token: "{{ drill_planned.token }}"
                 listen: true
               register: drill_heard
               delegate_to: "{{ drill_planned.holder }}"
               become: true
 
-            - name: Ask the prober why
+            - name: Ask the prober why its pings do not arrive
               ansible.builtin.async_status:
                 jid: "{{ drill_probing.ansible_job_id }}"
               register: drill_prevented
@@ -120,7 +111,7 @@
                 msg: "{{ drill_planned.holder }} sees the pings, but {{ drill_prober }} does not get all answers. {{ drill_advice }}"
               delegate_to: "{{ drill_prober }}"
 
-            - name: Begin the report
+            - name: Make sure that the report can be written
               ansible.builtin.file:
                 path: "{{ drill_report }}"
                 state: touch
@@ -146,15 +137,9 @@
               ignore_unreachable: true
 
         - name: Wait until every node would take over
-          ansible.builtin.command:
-            argv: [/usr/sbin/cloudvip, status, --json]
+          cloudvip.ha.node_status:
+            wait: 180
           register: drill_after
-          until: (drill_after.stdout | default('{}', true) | from_json).would_take_over | default(false)
-          retries: 60
-          delay: 2
-          changed_when: false
-          failed_when: false
-          ignore_unreachable: true
           become: true
 
         - name: Wait until everything answers again
@@ -175,7 +160,7 @@
           delegate_to: "{{ drill_prober }}"
           run_once: true
 
-    - name: Take what it has measured
+    - name: Collect the prober's measurements
       ansible.builtin.async_status:
         jid: "{{ drill_probing.ansible_job_id }}"
       register: drill_measured
@@ -195,10 +180,15 @@
       become: true
 
     - name: Judge the drill
-      ansible.builtin.set_fact:
-        drill_judged: >-
-          {{ ansible_play_hosts_all | cloudvip.ha.drill_result(hostvars, 'drill_after', 'drill_journal', drill_planned, drill_measured,
-               drill_disturbed.stdout_lines | first | float) }}
+      cloudvip.ha.drill_verdict:
+        nodes: "{{ ansible_play_hosts_all }}"
+        answers: drill_after
+        journals: drill_journal
+        plan: "{{ drill_planned }}"
+        measured: "{{ drill_measured }}"
+        began: "{{ drill_disturbed.stdout_lines | first }}"
+        path: "{{ drill_report }}"
+      register: drill_judged
       run_once: true
 
     - name: Write the report
@@ -212,13 +202,13 @@
 
     - name: Fail if the drill went wrong
       ansible.builtin.fail:
-        msg: "{{ ([drill_judged.verdict ~ ' See ' ~ drill_report] + drill_judged.problems) | join('\n- ') }}"
+        msg: "{{ drill_judged.summary }}"
       when: not drill_judged.well
       run_once: true
 
     - name: Say how it went
       ansible.builtin.debug:
-        msg: "{{ drill_judged.verdict }} See {{ drill_report }}"
+        msg: "{{ drill_judged.summary }}"
       run_once: true
 
     - name: Say where the VIPs are, and whether the cluster would fail over again

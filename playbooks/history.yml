@@ -17,9 +17,17 @@
       failed_when: false
       ignore_unreachable: true
 
+    - name: Merge the answers
+      cloudvip.ha.report:
+        of: history
+        nodes: "{{ ansible_play_hosts_all }}"
+        results: history_of_node
+      register: history_report
+      run_once: true
+
     - name: Show the answers
       ansible.builtin.debug:
-        msg: "{{ ansible_play_hosts_all | cloudvip.ha.cluster_history(hostvars, 'history_of_node') }}"
+        msg: "{{ history_report.lines }}"
       run_once: true
 
     - name: Fail for the nodes that did not answer

@@ -23,46 +23,36 @@
       when: cloudvip_removed_node | default('') not in groups.cloudvip
       run_once: true
 
-    - name: Leave the other clusters to site.yml
+    - name: Skip the other clusters until site.yml runs
       ansible.builtin.meta: end_host
       when: cloudvip_removed_node not in cloudvip_nodes
 
+    # A new node does not have the program, and the one to remove may be dead.
     - name: Ask which node serves what
-      ansible.builtin.command:
-        argv: [/usr/sbin/cloudvip, status, --json]
-      register: update_status
-      # A node whose claim has just failed would take over again within a minute. After that, the plan says what is wrong with it.
-      until: >-
-        inventory_hostname == cloudvip_removed_node
-        or (update_status.stdout | default('{}', true) | from_json).would_take_over | default(true)
-        or update_status.attempts == 12
-      retries: 12
-      delay: 5
-      changed_when: false
-      check_mode: false
-      # A new node does not have the program, and the one to remove may be dead.
-      failed_when: false
-      ignore_unreachable: true
-      any_errors_fatal: false
+      cloudvip.ha.node_status:
+        # A node whose claim has just failed would take over again within a minute. After that, the plan says what is wrong with it.
+        wait: "{{ 0 if inventory_hostname == cloudvip_removed_node else 70 }}"
+      register: remove_asked
       become: true
 
-    - name: Plan the removal
-      ansible.builtin.set_fact:
-        remove_plan: "{{ cloudvip_nodes | cloudvip.ha.removal_plan(cloudvip_removed_node, cloudvip_present_nodes, hostvars, 'update_status') }}"
-
-    - name: Refuse a removal that would do harm
-      ansible.builtin.fail:
-        msg: "{{ (['No node was removed, and nothing was touched.'] + remove_plan.problems) | join('\n- ') }}"
-      when: remove_plan.problems | length > 0
+    - name: Plan the removal, or refuse one that would do harm
+      cloudvip.ha.node_removal:
+        node: "{{ cloudvip_removed_node }}"
+        cluster: "{{ cloudvip_cluster }}"
+        nodes: "{{ cloudvip_nodes }}"
+        present: "{{ cloudvip_present_nodes }}"
+        answers: remove_asked
+      register: remove_plan
       run_once: true
 
-    - name: Go on as if the inventory did not have the node
+    - name: Take the node off the list of the cluster's nodes
       ansible.builtin.set_fact:
-        # Not `difference`, which loses the order.
-        cloudvip_nodes: "{{ cloudvip_nodes | reject('eq', cloudvip_removed_node) | list }}"
+        cloudvip_nodes: "{{ remove_plan.remaining }}"
+        # The last play must not see the verdict of an earlier playbook of the same command.
+        verdict_asked: {}
 
     # site.yml checks the rest, and nothing is to be done before.
-    - name: Go on at once if the node does not answer
+    - name: Skip to site.yml if the node does not answer
       ansible.builtin.meta: end_play
       when: not remove_plan.answers
 
@@ -78,7 +68,7 @@
     - name: Build the model
       ansible.builtin.import_tasks: tasks/model.yml
 
-    - name: Go on with a whole cluster
+    - name: Stop if a node of the cluster has failed
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Group the node
@@ -93,16 +83,20 @@
   any_errors_fatal: true
   force_handlers: true
   become: true
-  vars_files: [vars/service.yml]
   vars:
-    update_order: "{{ remove_plan.others + [inventory_hostname] }}"
+    handover_order: "{{ remove_plan.others + [inventory_hostname] }}"
     keepalived_nodes: "{{ cloudvip_present_nodes }}"
   tasks:
+    - name: Build the model of a cluster of one node without VIPs
+      cloudvip.ha.leaving_model:
+        model: "{{ hostvars[cloudvip_nodes | first].node_built_model }}"
+      register: remove_leaving
+
     # Facts, because site.yml may have set them earlier in this run.
-    - name: Show the roles a cluster of one node without VIPs
+    - name: Give the roles that model
       ansible.builtin.set_fact:
         cloudvip_present_nodes: ["{{ inventory_hostname }}"]
-        cloudvip_model: "{{ hostvars[cloudvip_nodes | first].node_built_model | cloudvip.ha.without_vips(node=inventory_hostname) }}"
+        cloudvip_model: "{{ remove_leaving.model }}"
 
     - name: Hand over what it serves
       ansible.builtin.include_tasks: tasks/hand_over.yml
@@ -131,14 +125,13 @@
   hosts: cloudvip
   gather_facts: false
   tasks:
-    - name: Go on with the first node of each cluster
-      ansible.builtin.import_tasks: tasks/first_nodes.yml
+    # The other nodes may have failed the verdict, which comes after they have forgotten this one.
+    - name: Skip all but the removed node
+      ansible.builtin.meta: end_host
+      when: inventory_hostname != cloudvip_removed_node
 
     - name: Say what became of the node, and what is left to do
       ansible.builtin.debug:
-        msg: >-
-          {{ cloudvip_removed_node }} {{ 'would leave' if ansible_check_mode else 'has left' }} cluster '{{ cloudvip_cluster }}', which goes on with
-          {{ cloudvip_nodes | join(', ') }}.{{
-            '' if remove_plan.answers else ' ' ~ cloudvip_removed_node ~ ' does not answer, so cloudvip stays on it: keep it switched off.' }}
-          {{ '' if ansible_check_mode else 'Delete ' ~ cloudvip_removed_node ~ ' from hosts.yml now, or the next run of site.yml sets it up again.' }}
-      when: cloudvip_cluster == hostvars[cloudvip_removed_node].cloudvip_cluster
+        msg: "{{ remove_plan.summary }}"
+      when: hostvars[remove_plan.remaining | first].verdict_asked | length > 0
+      run_once: true

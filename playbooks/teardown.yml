@@ -11,10 +11,17 @@
     - name: Check the inventory as a whole
       ansible.builtin.import_tasks: tasks/inventory.yml
 
+    - name: List what belongs to each cluster
+      cloudvip.ha.report:
+        of: clusters
+        nodes: "{{ ansible_play_hosts_all }}"
+      register: teardown_clusters
+      run_once: true
+
     - name: Ask for its name
       ansible.builtin.pause:
         prompt: |-
-          {{ ansible_play_hosts_all | cloudvip.ha.belongings(hostvars) }}
+          {{ teardown_clusters.text }}
 
           Packages stay, and so does what others have made. To remove a cluster with all of the above, type its name
       register: teardown_asked
@@ -24,13 +31,13 @@
     - name: Refuse anything but the name of a cluster
       ansible.builtin.fail:
         msg: |-
-          {{ ansible_play_hosts_all | cloudvip.ha.belongings(hostvars) }}
+          {{ teardown_clusters.text }}
           cloudvip_teardown = '{{ teardown_name }}': expected the name of the cluster to remove, {{ teardown_names | join(' or ') }}. Nothing was touched.
       when: teardown_name not in teardown_names
       any_errors_fatal: true
       run_once: true
 
-    - name: Leave the other clusters alone
+    - name: Skip the other clusters
       ansible.builtin.meta: end_host
       when: cloudvip_cluster != teardown_name
 
@@ -54,7 +61,7 @@
         tasks_from: without_vips
         rolespec_validate: false
 
-    - name: Go on with a whole cluster
+    - name: Stop if a node of the cluster has failed
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Keep that model
@@ -69,11 +76,11 @@
 
     - name: Refuse to delete what something else in the cloud needs
       ansible.builtin.include_role:
-        name: cloudvip.ha.oci
+        name: cloudvip.ha.{{ __cloudvip_cloud.role }}
         tasks_from: removable
-      when: cloudvip_model.cloud == 'oci'
+      when: __cloudvip_cloud.checks_removal
 
-    - name: Go on with a whole cluster
+    - name: Stop if a node of the cluster has failed
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Group its nodes
@@ -94,29 +101,27 @@
   hosts: cloudvip_leaving
   gather_facts: false
   tasks:
-    - name: Go on with a whole cluster
+    - name: Stop if a node of the cluster has failed
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Delete its objects
       ansible.builtin.include_role:
-        name: cloudvip.ha.{{ cloudvip_model.cloud }}
+        name: cloudvip.ha.{{ __cloudvip_cloud.role }}
         tasks_from: remove
-      when: cloudvip_model.cloud != 'none'
+      when: __cloudvip_cloud.role | length > 0
 
     - name: Stop if the cloud has kept something
       ansible.builtin.import_tasks: tasks/whole.yml
 
+    - name: Sum up what stays
+      cloudvip.ha.report:
+        of: teardown
+        nodes: "{{ cloudvip_nodes }}"
+        results: strip_left
+      register: teardown_report
+      run_once: true
+
     - name: Say what is left
       ansible.builtin.debug:
-        msg: |-
-          Cluster '{{ cloudvip_cluster }}' {{ 'would be' if ansible_check_mode else 'is' }} removed. These stay:
-          - the packages
-          {% if cloudvip_model.quorum_device | default('') %}
-          - the quorum device on {{ cloudvip_model.quorum_device }}, which other clusters may use
-          {% endif %}
-          {% for node in cloudvip_nodes %}
-          {% for left in hostvars[node].strip_left | default(['everything, because the node was absent. It must not start again as it is']) %}
-          - {{ node }}: {{ left }}
-          {% endfor %}
-          {% endfor %}
+        msg: "{{ teardown_report.text }}"
       run_once: true

@@ -1,30 +1,53 @@
 ---
+# Take a node out of service, and wait until others serve its groups. Needs `handover_order`: the nodes of its cluster, in the order
+# in which they leave service. Registers `handover_planned`, which says how the node returns.
+- name: Plan the handover
+  cloudvip.ha.handover_plan:
+    order: "{{ handover_order }}"
+  register: handover_planned
+
 - name: Hand over what the node serves
   when: not ansible_check_mode
-  vars:
-    update_ready: "{{ update_order[: update_order.index(inventory_hostname)] }}"
-    # The cluster might choose a node whose turn is still to come, and the group would have to move again.
-    update_steered: "{{ update_held if update_engine == 'pacemaker' and 0 < update_ready | length < update_others | length else [] }}"
   block:
     - name: Move its groups to a node that is up to date
       ansible.builtin.command:
-        argv: [crm_resource, --resource, "cloudvip-{{ update_group }}", --move, --lifetime=PT10M, --node, "{{ update_ready | first }}"]
+        argv: "{{ handover_command }}"
       changed_when: true
-      loop: "{{ update_steered }}"
+      loop: "{{ handover_planned.steer }}"
       loop_control:
-        loop_var: update_group
+        loop_var: handover_command
 
     - name: Take the node out of service
       ansible.builtin.command:
-        argv: "{{ update_leave }}"
+        argv: "{{ handover_planned.leave }}"
       changed_when: true
 
-    - name: Wait until other nodes serve all groups
-      ansible.builtin.include_tasks: served.yml
+    - name: See whether other nodes serve all groups
+      ansible.builtin.import_tasks: handover_round.yml
+
+    - name: Wait until they do
+      ansible.builtin.include_tasks:
+        file: handover_round.yml
+        apply:
+          # A round that is skipped leaves no list.
+          when: handover_found.awaited | default([]) | length > 0
+      loop: "{{ handover_found.rounds[:8] }}"
+      loop_control:
+        loop_var: handover_round
+
+    # A task of its own, because skipping all these rounds would take longer than most handovers.
+    - name: Wait for slow services
+      ansible.builtin.include_tasks:
+        file: handover_round.yml
+        apply:
+          when: handover_found.awaited | default([]) | length > 0
+      loop: "{{ (handover_found.rounds | default([]))[8:] }}"
+      loop_control:
+        loop_var: handover_round
   rescue:
     - name: Put it back into service
       ansible.builtin.command:
-        argv: "{{ update_return }}"
+        argv: "{{ handover_planned.resume }}"
       changed_when: true
 
     - name: Say that the node may serve again
@@ -35,8 +58,8 @@
   always:
     - name: Let the cluster place the groups again
       ansible.builtin.command:
-        argv: [crm_resource, --resource, "cloudvip-{{ update_group }}", --clear]
+        argv: "{{ handover_command }}"
       changed_when: true
-      loop: "{{ update_steered }}"
+      loop: "{{ handover_planned.unpin }}"
       loop_control:
-        loop_var: update_group
+        loop_var: handover_command

@@ -10,7 +10,7 @@
     name: cloudvip.ha.keepalived
     tasks_from: remove
 
-- name: Go on with a whole cluster
+- name: Stop if a node of the cluster has failed
   ansible.builtin.import_tasks: whole.yml
 
 - name: Remove the rules from the firewall

@@ -8,7 +8,7 @@ import time
 from typing import Any
 
 from ..plugin_utils._action import Action
-from ..plugin_utils._handover import judge
+from ..plugin_utils._handover import ROUNDS, judge
 from ..plugin_utils._problems import RefusalError
 
 
@@ -17,10 +17,11 @@ class ActionModule(Action):
 
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
         """Say what the hand-over still needs, and pause if it needs anything."""
-        found = judge(self.node, arguments["before"], arguments["seen"], arguments["clock"], time.monotonic())
+        seen = {look[look["ansible_loop_var"]]: look for look in arguments["seen"]}
+        found = judge(self.node, arguments["before"], seen, arguments["clock"], time.monotonic())
         if found.overdue:
             raise RefusalError(found.overdue)
         if found.awaited:
             self.progress(f"waiting, as {'; '.join(found.awaited)}")
             time.sleep(found.pause)
-        return {"awaited": found.awaited, "clock": found.clock}
+        return {"awaited": found.awaited, "clock": found.clock, "rounds": ROUNDS if found.awaited else []}

@@ -11,6 +11,11 @@ author: The cloudvip authors
 description:
   - This module is internal to the collection's playbooks, and may change in any release. Needs root.
 extends_documentation_fragment: cloudvip.ha.attributes.info
+options:
+  has_cib:
+    description: Whether to read from the CIB what is starting or stopping, and not from systemd.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -84,7 +89,7 @@ def busy_units(groups: Mapping[str, Any], run: Run) -> Iterator[Dict[str, str]]:
 
 def main() -> None:
     """Run the module."""
-    module = AnsibleModule(argument_spec={}, supports_check_mode=True)
+    module = AnsibleModule(argument_spec={"has_cib": {"type": "bool", "default": False}}, supports_check_mode=True)
 
     def run(*argv: str) -> str:
         code, output, error = module.run_command(list(argv), environ_update={"LC_ALL": "C"})
@@ -94,7 +99,7 @@ def main() -> None:
         return str(output).strip()
 
     status = json.loads(run(PROGRAM, "status", "--json"))
-    if status["engine"] == "pacemaker":
+    if module.params["has_cib"]:
         busy = busy_resources(ET.fromstring(run("cibadmin", "--query")), run("crm_node", "--name"))
     else:
         busy = busy_units(status["groups"], run)

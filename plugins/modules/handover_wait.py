@@ -18,8 +18,9 @@ options:
     type: dict
     required: true
   seen:
-    description: For each node of the cluster what M(cloudvip.ha.handover_info) has returned there.
-    type: dict
+    description: The results of M(cloudvip.ha.handover_info), in a loop over the nodes of the cluster.
+    type: list
+    elements: dict
     required: true
   clock:
     description: RV(clock) of the round before.
@@ -30,8 +31,8 @@ options:
 EXAMPLES = r"""
 - name: See whether the others have taken over
   cloudvip.ha.handover_wait:
-    before: "{{ (status.stdout | from_json).groups }}"
-    seen: "{{ seen }}"
+    before: "{{ handover_planned.groups }}"
+    seen: "{{ handover_seen.results }}"
   register: handover
 """
 
@@ -41,6 +42,11 @@ awaited:
   returned: success
   type: list
   elements: str
+rounds:
+  description: Enough rounds for the longest wait. Empty when the other nodes have taken over.
+  returned: success
+  type: list
+  elements: int
 clock:
   description: Since when the run waits for what. Empty when the other nodes have taken over.
   returned: success

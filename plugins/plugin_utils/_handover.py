@@ -1,20 +1,28 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Decide whether other nodes have taken over what a node served, and for how long to wait if they have not."""
+"""Plan how a node leaves service, and decide whether other nodes have taken over what it served."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from ._units import seconds
+from ._engines import engine_of
+from ._engines.record import Control, filled
+from ._problems import RefusalError
+from ._rounds import pause, rounds
+from ._units import ENDLESS, seconds
 
 Groups = Mapping[str, Mapping[str, Any]]
 Seen = Mapping[str, Mapping[str, Any]]
 
 # Seconds for which the wait goes on while nothing is starting or stopping within its time.
 PATIENCE = 60
+# Seconds after which it ends in any case: enough for a stop and a start of units that have no time limit.
+LONGEST = 3 * ENDLESS
+_SHORTEST_PAUSE = 1
+ROUNDS = rounds(LONGEST, _SHORTEST_PAUSE)
 _VERBS = {"start": "starting", "stop": "stopping", "promote": "being promoted", "demote": "being demoted"}
 _RUNNING = ("active", "reloading")
 
@@ -32,6 +40,40 @@ class Round(NamedTuple):
     overdue: str
     clock: dict[str, Any]
     pause: float
+
+
+def control_of(node: str, status: Mapping[str, Any]) -> Control:
+    """Return the commands of the engine that a node's status names. Raises RefusalError if there are none."""
+    control = engine_of(status).control
+    if control is None:
+        raise RefusalError(f"{node} has no engine that could hand its VIPs over. Run cloudvip doctor there.")
+    return control
+
+
+def plan(node: str, order: Sequence[str], status: Mapping[str, Any], units: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the commands with which a node leaves service and returns.
+
+    :param order: the nodes of its cluster, in the order in which they leave service
+    :param units: what ``node_info`` says of the engine's daemons
+    """
+    control = control_of(node, status)
+    held = [name for name, group in status["groups"].items() if group["claimed"]]
+    # The cluster might choose a node whose turn is still to come, and the group would have to move again.
+    steered = held if control.steer and node not in (order[0], order[-1]) else []
+    resume, enabled = filled(control.resume, node=node), list(units["started"])
+    by_hand = [["systemctl", "enable", "--now", *enabled], resume] if enabled else [resume]
+    return {
+        "nodes": list(order),
+        "groups": status["groups"],
+        "has_cib": control.has_cib,
+        "steer": [filled(control.steer, group=group, node=order[0]) for group in steered],
+        "unpin": [filled(control.unpin, group=group) for group in steered],
+        "leave": filled(control.leave, node=node),
+        "resume": resume,
+        "running": [unit for unit, state in units["states"].items() if state == "active"],
+        "enabled": enabled,
+        "by_hand": "; ".join(map(" ".join, by_hand)),
+    }
 
 
 def judge(node: str, before: Groups, seen: Seen, clock: Mapping[str, Any], now: float) -> Round:
@@ -57,10 +99,11 @@ def judge(node: str, before: Groups, seen: Seen, clock: Mapping[str, Any], now: 
     if not awaited:
         return Round([], "", {}, 0)
     overdue = ""
-    if now - moved > PATIENCE:
+    if now - moved > PATIENCE or now - began >= LONGEST:
         overdue = f"The other nodes have not taken over from {node} after {now - began:.0f} s: {'; '.join(awaited)}"
-    # Ansible nests the rounds, so a long wait must not have hundreds of them.
-    return Round(awaited, overdue, {"began": began, "moved": moved, "since": since}, max(1, (now - began) / 8))
+    return Round(
+        awaited, overdue, {"began": began, "moved": moved, "since": since}, pause(now - began, _SHORTEST_PAUSE)
+    )
 
 
 def _missing(node: str, before: Groups, seen: Seen) -> Iterator[str]:

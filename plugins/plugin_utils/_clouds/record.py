@@ -40,6 +40,7 @@ class Cloud:
     :param fencing_credential: whether they need the fact `NAME_fencing_credential` of the cloud's role for that
     :param standby_is_blind: whether only the controller can see what a standby lacks in the cloud
     :param checks_removal: whether the role has the entry point `removable`, which may refuse a teardown
+    :param tries_assumptions: whether the role has the entry point `assumptions`, which a drill may play
     :param objects: what teardown deletes there, for the person who confirms it; `{cluster}` is the cluster's name
     """
 
@@ -61,4 +62,5 @@ class Cloud:
     fencing_credential: bool = False
     standby_is_blind: bool = False
     checks_removal: bool = False
+    tries_assumptions: bool = False
     objects: str = ""

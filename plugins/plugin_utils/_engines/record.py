@@ -21,6 +21,35 @@ class Range(NamedTuple):
 
 
 @dataclass(frozen=True)
+class Control:
+    """The commands with which a playbook makes an engine move VIP groups. They may name `{node}` and `{group}`.
+
+    :param leave: takes the node out of service, so that others take over its groups
+    :param resume: puts it back into service
+    :param daemons: the units that may still run on a node that is out of service
+    :param drilled: the units that a drill stops or freezes
+    :param move: moves the group off the node on which it runs
+    :param steer: moves the group to the node; empty if the engine cannot be told where to
+    :param unpin: lets the engine place the group again after `move` or `steer`; empty if they leave nothing behind
+    :param has_cib: whether the CIB says what is starting or stopping and how long it may take; otherwise systemd does
+    """
+
+    leave: tuple[str, ...]
+    resume: tuple[str, ...]
+    daemons: tuple[str, ...]
+    drilled: tuple[str, ...]
+    move: tuple[str, ...]
+    steer: tuple[str, ...] = ()
+    unpin: tuple[str, ...] = ()
+    has_cib: bool = False
+
+
+def filled(command: tuple[str, ...], **names: str) -> list[str]:
+    """Return a command of `Control` with the names of the node and the group."""
+    return [word.format(**names) for word in command]
+
+
+@dataclass(frozen=True)
 class Engine:
     """A program that decides which node serves a VIP group. Its role has its name.
 
@@ -28,6 +57,7 @@ class Engine:
     :param traffic: what its nodes send to each other
     :param preflights: the roles whose entry point `preflight` may refuse a run, its own and those that it replaces
     :param timers: the inputs of its role that are times
+    :param control: how a playbook makes it move VIP groups; None if no playbook can
     :param check_user: the user that runs the health checks
     :param fences: whether it can switch off a silent node, and so run services that must not run twice
     :param has_quorum: whether it can use a quorum device
@@ -39,6 +69,7 @@ class Engine:
     traffic: tuple[Traffic, ...] = ()
     preflights: tuple[str, ...] = ()
     timers: Mapping[str, Range] = field(default_factory=dict)
+    control: Control | None = None
     check_user: str = "root"
     fences: bool = False
     has_quorum: bool = False

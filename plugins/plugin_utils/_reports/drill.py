@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The filters of the playbook ``drill``; their documentation is in files beside this one."""
+"""Plan a drill, and judge what it has measured."""
 
 from __future__ import annotations
 
@@ -11,13 +11,14 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from .._clouds import CLOUDS, cloud_named
+from .._engines import engine_of
+from .._engines.record import Control, filled
 from . import page as pages
 from .status import problems_of
 
 Answers = Mapping[str, Mapping[str, Any]]
 
-# Not the service that reads what keepalived says: systemd would start it anew, and it would claim the group back.
-_UNITS = {"pacemaker": "corosync pacemaker", "keepalived": "keepalived"}
 # What is done to the holder; for the report, and as the filter's documentation lists it.
 _WHAT = {
     "move": "group {group} moved off {holder}",
@@ -64,10 +65,12 @@ def drill_plan(
     others = {node: said for node, said in statuses.items() if node != holder}
     if not any(said["would_take_over"] and not said["failing_checks"] for said in others.values()):
         return {"problems": [f"no node could take group {group} over from {holder}; see playbooks/status.yml"]}
-    if kind == "assumptions" and "instance_id" not in statuses[holder]:
-        return {"problems": [f"drill_kind = {kind!r}: expected a cluster in Oracle Cloud"]}
-    engine = statuses[holder]["engine"]
-    if engine not in _UNITS:
+    cloud = cloud_named(hostvars[holder].get("cloudvip_cloud"))
+    if kind == "assumptions" and not (cloud.tries_assumptions and "instance_id" in statuses[holder]):
+        titles = " or ".join(known.title for known in CLOUDS.values() if known.tries_assumptions)
+        return {"problems": [f"drill_kind = {kind!r}: expected a cluster in {titles}"]}
+    engine, control = statuses[holder]["engine"], engine_of(statuses[holder]).control
+    if control is None:
         return {"problems": ["somebody else's election decides where the VIPs are: have it choose another node"]}
     return {
         "problems": [],
@@ -81,7 +84,7 @@ def drill_plan(
             **{vip["address"]: vip["name"] for vip in statuses[holder]["groups"][group]["vips"] if vip["claimed"]},
             **dict.fromkeys(flows, f"{prober} →"),
         },
-        "command": _command(kind, engine, group),
+        "command": _command(kind, control, group),
         "seconds": _MOVED if kind in ("move", "assumptions") else _BROKEN,
     }
 
@@ -100,7 +103,7 @@ def _statuses(hosts: Sequence[str], hostvars: Answers, answers: str) -> dict[str
     return {host: json.loads(answer["stdout"]) for host, answer in found.items() if answer.get("rc") == 0}
 
 
-def _command(kind: str, engine: str, group: str) -> str:
+def _command(kind: str, control: Control, group: str) -> str:
     """Return the shell command that says the time and disturbs the holder.
 
     What mends it is left to the node beforehand, because nobody may be able to reach the node afterwards.
@@ -109,8 +112,7 @@ def _command(kind: str, engine: str, group: str) -> str:
     def later(seconds: int, command: str) -> str:
         return f"systemd-run --quiet --on-active={seconds} --timer-property=AccuracySec=10ms {command}"
 
-    units, now = _UNITS[engine], "date +%s.%N"
-    resource = f"crm_resource --resource cloudvip-{group}"
+    units, now = " ".join(control.drilled), "date +%s.%N"
     if kind == "stop":
         return f"{later(_BROKEN, f'systemctl start {units}')} && {now} && systemctl stop {units}"
     if kind == "freeze":
@@ -119,9 +121,8 @@ def _command(kind: str, engine: str, group: str) -> str:
     if kind == "reboot":
         # The answer has to get out first.
         return f"{later(1, 'systemctl reboot')} && {now} --date='1 second'"
-    if engine == "keepalived":
-        return f"{now} && systemctl restart keepalived"
-    return f"{later(_MOVED, f'{resource} --clear')} && {now} && {resource} --move --lifetime=PT10M"
+    move, unpin = (" ".join(filled(command, group=group)) for command in (control.move, control.unpin))
+    return f"{later(_MOVED, unpin)} && {now} && {move}" if unpin else f"{now} && {move}"
 
 
 def drill_result(

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The filter of the playbook ``history``; its documentation stands beside this file."""
+"""Merge what ``cloudvip history --json`` says on each node into one table."""
 
 from __future__ import annotations
 

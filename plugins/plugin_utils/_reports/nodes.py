@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from .._engines import engine_named
+from .update import least_serving_first
 
 
 def _vip_problems(
@@ -170,11 +171,7 @@ def update_order(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]
 
     :param register: the variable with each node's ``cloudvip status --json``
     """
-    held = {
-        node: sum(group["claimed"] for group in json.loads(hostvars[node][register]["stdout"])["groups"].values())
-        for node in nodes
-    }
-    return sorted(nodes, key=lambda node: held[node])
+    return least_serving_first({node: json.loads(hostvars[node][register]["stdout"]) for node in nodes})
 
 
 def checks_report(tried: str, node: str, serving: bool) -> str:

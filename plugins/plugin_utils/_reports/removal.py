@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The filters of the playbooks that remove a cluster or a node, documented beside this file."""
+"""Decide whether a node may leave its cluster, and say what the removal of a node or a cluster does."""
 
 from __future__ import annotations
 
@@ -45,6 +45,37 @@ def belongings(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) 
             *([f"  in the cloud: {cloud.format(cluster=name)}"] if cloud else []),
         ]
     return "\n".join(line for found in lines.values() for line in found)
+
+
+def teardown_summary(
+    cluster: str, model: Mapping[str, Any], left: Mapping[str, Sequence[str] | None], check_mode: bool
+) -> list[str]:
+    """Return the lines that say what stays of a cluster.
+
+    :param left: node -> what stays there; None if the node was absent
+    """
+    lines = [
+        f"Cluster '{cluster}' {'would be' if check_mode else 'is'} removed. These stay:",
+        "- the packages",
+    ]
+    if model.get("quorum_device"):
+        lines.append(f"- the quorum device on {model['quorum_device']}, which other clusters may use")
+    everything = ["everything, because the node was absent. It must not start again as it is"]
+    return lines + [f"- {node}: {what}" for node, its in left.items() for what in (everything if its is None else its)]
+
+
+def removal_summary(cluster: str, node: str, remaining: Sequence[str], answers: bool, check_mode: bool) -> str:
+    """Say what became of a removed node, and what is left to do.
+
+    :param answers: whether the run could reach the node
+    """
+    verb = "would leave" if check_mode else "has left"
+    sentences = [f"{node} {verb} cluster '{cluster}', which goes on with {', '.join(remaining)}."]
+    if not answers:
+        sentences.append(f"{node} does not answer, so cloudvip stays on it: keep it switched off.")
+    if not check_mode:
+        sentences.append(f"Delete {node} from hosts.yml now, or the next run of site.yml sets it up again.")
+    return " ".join(sentences)
 
 
 def removal_plan(

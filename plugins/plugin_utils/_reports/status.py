@@ -12,6 +12,7 @@ from typing import Any
 
 from .._engines import engine_of
 from .._inventory.clusters import nodes_of, why_silent
+from .._problems import RefusalError
 from .verdict import ALL_IS_WELL, Cluster, judge, of_node, tables
 
 STATUS = ("/usr/sbin/cloudvip", "status", "--json")
@@ -33,6 +34,13 @@ def problems_of(status: Mapping[str, Any]) -> list[str]:
     """What is not well on a node, in its own words."""
     quorum = [status["quorum_problem"]] if status.get("quorum_problem") else []
     return list(dict.fromkeys([*(problem.text for problem in of_node(status)), *quorum]))
+
+
+def status_of(node: str, answer: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the status of a node, from the result of the command. Raises RefusalError if there is none."""
+    if answer.get("rc") != 0:
+        raise RefusalError(f"{node} does not say what it serves: {why_silent(answer)}")
+    return dict(json.loads(answer["stdout"]))
 
 
 def obstacle(answer: Mapping[str, Any], needs_quorum: bool = False) -> str:

@@ -1,37 +1,82 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The steps of a node's update."""
+"""The steps of a node's update, played on stand-ins."""
 
 from __future__ import annotations
 
 import subprocess
+import sys
 
 import pytest
 import yaml
 
 from tests.unit.interpreter import ROOT
+from tests.unit.playing import play
 
 TASKS = ROOT / "playbooks/tasks"
+# In place of Python: it answers for each module, and notes what would change the node. Node b holds the group, and
+# a has it from the second look on.
+NODE = """#!{python} -IS
+import ast, json, pathlib, re, sys
+me, source = pathlib.Path(sys.argv[0]), sys.stdin.read()
+module = re.search(r"modules[.](\\w+)['\\"]", source)[1]
+arguments = json.loads(ast.literal_eval(re.search("'{{.ANSIBLE_MODULE_ARGS.*}}'", source)[0]))["ANSIBLE_MODULE_ARGS"]
+call, calls = " ".join(arguments.get("argv") or [module]), me.with_name("calls")
+holder = "a" if calls.read_text().count("a: handover_info") > 0 else "b"
+groups = {{"main": {{"claimed": me.name == holder}}}}
+output = {{"status": {{"engine": "pacemaker", "groups": groups, "would_take_over": True}}, "doctor": []}}
+with calls.open("a") as file:
+    print(f"{{me.name}}: {{call}}", file=file)
+print(json.dumps({{
+    "rc": 0, "stdout": next((json.dumps(output[word]) for word in call.split() if word in output), ""),
+    "groups": groups,
+    "states": {{"corosync.service": "active"}}, "started": ["corosync.service"], "ansible_facts": {{"pkg_mgr": "apt"}},
+}}))
+"""
 
 
-def flat(tasks):
-    """The tasks of a run that goes well, in their order."""
-    for task in tasks:
-        file = task.get("ansible.builtin.import_tasks") or task.get("ansible.builtin.include_tasks")
-        if file and file != "served.yml":
-            yield from flat(yaml.safe_load((TASKS / file).read_text()))
-        else:
-            yield from flat(task["block"]) if "block" in task else [task]
+def test_no_engine_runs_or_starts_from_the_handover_until_the_node_has_proved_itself(tmp_path):
+    (tmp_path / "calls").touch()
+    for name in "abc":
+        (tmp_path / name).write_text(NODE.format(python=sys.executable))
+        (tmp_path / name).chmod(0o755)
+    plays = [{"hosts": "b", "gather_facts": False, "tasks": [{"import_tasks": str(TASKS / "update_node.yml")}]}]
+    interpreter = f"{tmp_path}/{{{{ handover_node | default('b') }}}}"
+
+    played = play(
+        tmp_path,
+        plays,
+        "a,b,c",
+        "--connection=local",
+        update_planned={"order": ["a", "b", "c"]},
+        ansible_python_interpreter=interpreter,
+    )
+
+    assert played.good, played.output
+    assert (tmp_path / "calls").read_text().replace("b: ", "").splitlines() == [
+        "/usr/sbin/cloudvip status --json",
+        "node_info",
+        "crm_resource --resource cloudvip-main --move --lifetime=PT10M --node a",
+        "crm_standby --node b --update on",
+        *["a: handover_info", "handover_info", "c: handover_info"] * 2,
+        "crm_resource --resource cloudvip-main --clear",
+        "systemctl disable corosync.service",
+        "systemctl stop corosync.service",
+        "apt",
+        # The look for a reason to reboot.
+        "command",
+        "/usr/sbin/cloudvip doctor --json --wait 60",
+        "systemctl enable corosync.service",
+        "systemctl start corosync.service",
+        "crm_standby --node b --delete",
+        "/usr/sbin/cloudvip status --json",
+    ]
 
 
-STEPS = list(flat([{"ansible.builtin.import_tasks": "update_node.yml"}]))
+def test_the_reboot_comes_between_the_packages_and_the_proof():
+    """The stand-in asks for no reboot."""
+    text = (TASKS / "update_node.yml").read_text()
 
-
-def test_no_engine_runs_or_starts_from_the_hand_over_until_the_node_has_proved_itself():
-    marks = ("served.yml", "'disable'", "'stop'", ".apt'", ".reboot'", "'doctor'", "'enable'", "'start'", "_return }}")
-
-    found = [mark for step in STEPS for mark in marks if mark in str(step)]
-
-    assert found == list(marks)
+    assert text.index("packages.yml") < text.index("ansible.builtin.reboot:") < text.index("doctor")
 
 
 @pytest.mark.parametrize(
@@ -46,7 +91,9 @@ def test_no_engine_runs_or_starts_from_the_hand_over_until_the_node_has_proved_i
 def test_only_an_answer_of_dnf_decides_about_the_reboot(tmp_path, status, said, reason):
     (tmp_path / "dnf").write_text(f"#!/bin/sh\necho '{said}'\nexit {status}\n")
     (tmp_path / "dnf").chmod(0o755)
-    (script,) = (step["ansible.builtin.shell"]["cmd"] for step in STEPS if step.get("register") == "update_reboot")
+    (script,) = (
+        task["ansible.builtin.shell"]["cmd"] for task in yaml.safe_load((TASKS / "reboot_reason.yml").read_text())
+    )
 
     done = subprocess.run(
         ["/bin/sh", "-c", script], env={"PATH": str(tmp_path)}, capture_output=True, text=True, check=False

@@ -176,7 +176,8 @@ def meant(name: str, entry: str) -> Iterable[str]:
         return [name]
     if "engine" in name:
         return CHOICES["engine"]
-    return [name for name, cloud in CLOUDS.items() if name != "none" and (entry != "pods" or cloud.pods)]
+    flag = {"pods": "pods", "removable": "checks_removal", "assumptions": "tries_assumptions"}.get(entry, "role")
+    return [cloud.role for cloud in CLOUDS.values() if getattr(cloud, flag)]
 
 
 def test_what_is_played_is_an_entry_point_with_a_specification() -> None:

@@ -44,6 +44,7 @@ CLOUD = Cloud(
     units=("cloudvip-token.timer",),
     fences=True,
     checks_removal=True,
+    tries_assumptions=True,
     objects=(
         "the VIPs' private IPs with their public IPs and routes, the VNICs of PODs, and the security group, the "
         "policies and the dynamic group 'cloudvip-{cluster}'"

@@ -4,7 +4,7 @@
 """The record of keepalived."""
 
 from ....module_utils._peers import VRRP
-from ..record import Engine, Range
+from ..record import Control, Engine, Range
 
 ENGINE = Engine(
     units=("keepalived.service",),
@@ -17,6 +17,14 @@ ENGINE = Engine(
         "keepalived_startup_delay": Range(0, 900, "seconds"),
         "keepalived_preempt_delay": Range(0, 1000, "seconds"),
     },
+    control=Control(
+        leave=("systemctl", "disable", "--now", "keepalived.service"),
+        resume=("systemctl", "enable", "--now", "keepalived.service"),
+        daemons=("cloudvip-vrrp.service",),
+        # Not the service that reads what keepalived says: systemd would restart it, and it would claim the group back.
+        drilled=("keepalived",),
+        move=("systemctl", "restart", "keepalived"),
+    ),
     check_user="keepalived_script",
     has_virtual_routers=True,
 )

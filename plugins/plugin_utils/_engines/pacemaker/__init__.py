@@ -4,7 +4,10 @@
 """The record of Pacemaker."""
 
 from ....module_utils._peers import COROSYNC
-from ..record import Engine, Range
+from ..record import Control, Engine, Range
+
+_RESOURCE = ("crm_resource", "--resource", "cloudvip-{group}")
+_MOVE = (*_RESOURCE, "--move", "--lifetime=PT10M")
 
 ENGINE = Engine(
     units=("corosync.service", "pacemaker.service"),
@@ -16,6 +19,16 @@ ENGINE = Engine(
         "pacemaker_consensus": Range(51, 360_000, "milliseconds"),
         "pacemaker_dc_deadtime": Range(1, 900, "seconds"),
     },
+    control=Control(
+        leave=("crm_standby", "--node", "{node}", "--update", "on"),
+        resume=("crm_standby", "--node", "{node}", "--delete"),
+        daemons=("pacemaker.service", "corosync-qdevice.service", "corosync.service"),
+        drilled=("corosync", "pacemaker"),
+        move=_MOVE,
+        steer=(*_MOVE, "--node", "{node}"),
+        unpin=(*_RESOURCE, "--clear"),
+        has_cib=True,
+    ),
     fences=True,
     has_quorum=True,
 )

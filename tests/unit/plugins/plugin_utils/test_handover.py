@@ -7,7 +7,7 @@ import xml.etree.ElementTree as ET
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.modules.handover_info import busy_resources, busy_units
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._handover import judge
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._handover import LONGEST, ROUNDS, judge, plan
 
 BEFORE = {"main": {"claimed": True, "services": {"slow": "active"}}}
 
@@ -20,12 +20,12 @@ def node(state="inactive", *, claimed=False, stopping=""):
 def wait(seen_at):
     """Play the rounds; when they end, how many there were, and the last one."""
     now, clock = 0.0, {}
-    for rounds in range(1, 100):
+    for rounds in (1, *ROUNDS):
         found = judge("n1", BEFORE, seen_at(now), clock, now)
         if found.overdue or not found.awaited:
             return now, rounds, found
         now, clock = now + found.pause, found.clock
-    pytest.fail("Ansible cannot nest so many rounds")
+    pytest.fail("The playbook would go on as if the others had taken over")
 
 
 @pytest.mark.parametrize(("needs", "timeout"), [(75, "100s"), (75, "100"), (280, "5min"), (3000, "infinity")])
@@ -63,6 +63,38 @@ def test_the_wait_ends_after_a_minute_in_which_nothing_happens(other, said):
 
     assert 60 < ended < 70
     assert said in last.overdue
+
+
+def test_the_rounds_do_not_run_out_while_one_thing_stops_after_the_other():
+    def seen_at(now):
+        return {"n1": {**node(), "busy": [{"name": f"service at {now}", "operation": "stop", "timeout": "1h"}]}}
+
+    ended, _, last = wait(seen_at)
+
+    assert ended >= LONGEST
+    assert last.overdue
+
+
+def planned(name, engine="pacemaker", started=()):
+    status = {"engine": engine, "groups": {"main": {"claimed": True}, "db": {"claimed": False}}}
+    units = {"states": {"a.service": "active", "b.service": "inactive"}, "started": started}
+    return plan(name, ["n1", "n2", "n3"], status, units)
+
+
+def test_groups_are_steered_only_if_the_cluster_could_choose_a_node_that_is_still_to_leave():
+    (steer,), (unpin,) = planned("n2")["steer"], planned("n2")["unpin"]
+
+    assert " ".join(steer) == "crm_resource --resource cloudvip-main --move --lifetime=PT10M --node n1"
+    assert " ".join(unpin) == "crm_resource --resource cloudvip-main --clear"
+    assert planned("n1")["steer"] == planned("n3")["steer"] == planned("n2", "keepalived")["steer"] == []
+
+
+def test_a_node_gets_back_only_the_daemons_that_it_had():
+    found = planned("n1", started=["a.service"])
+
+    assert (found["running"], found["enabled"]) == (["a.service"], ["a.service"])
+    assert found["by_hand"] == "systemctl enable --now a.service; crm_standby --node n1 --delete"
+    assert planned("n1", "keepalived")["by_hand"] == "systemctl enable --now keepalived.service"
 
 
 def test_the_time_of_an_operation_is_that_in_the_cib():

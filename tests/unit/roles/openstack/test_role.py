@@ -336,7 +336,8 @@ def test_doctor_names_the_node_that_may_not_use_an_address(built: Player) -> Non
     def report() -> Played:
         """What the playbook says when the nodes themselves have found nothing."""
         report = str(ROOT / "playbooks/tasks/report.yml")
-        return built.play(shop, blog, tasks=(report,), players="all", vip_agent_failures=[])
+        cloud = {"__cloudvip_cloud": {"role": "openstack"}}
+        return built.play(shop, blog, tasks=(report,), players="all", vip_agent_failures=[], **cloud)
 
     before = report()
     built.me.network.update_port(built.ports["web2"], allowed_address_pairs=[{"ip_address": BLOG}])

@@ -7,7 +7,13 @@ import json
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.removal import belongings, removal_plan, without_vips
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.removal import (
+    belongings,
+    removal_plan,
+    removal_summary,
+    teardown_summary,
+    without_vips,
+)
 
 from tests.unit.plugins.plugin_utils._model.test_model import POD1, TRANSIT, model
 
@@ -83,3 +89,22 @@ def test_a_node_stays_if_the_cluster_would_suffer(answers: dict[str, dict[str, A
     (found,) = removal_plan(list(answers), "a", present, {n: {"said": answers[n]} for n in answers}, "said")["problems"]
 
     assert problem in found
+
+
+def test_a_teardown_says_what_stays_also_on_a_node_that_was_absent() -> None:
+    lines = teardown_summary("web", {"quorum_device": "q"}, {"a": [], "b": ["/etc/x"], "c": None}, check_mode=False)
+
+    assert [line.partition(",")[0] for line in lines] == [
+        "Cluster 'web' is removed. These stay:",
+        "- the packages",
+        "- the quorum device on q",
+        "- b: /etc/x",
+        "- c: everything",
+    ]
+
+
+def test_a_removal_says_what_is_left_to_do() -> None:
+    said = removal_summary("web", "a", ["b", "c"], answers=False, check_mode=False)
+
+    assert "keep it switched off. Delete a from hosts.yml now" in said
+    assert removal_summary("web", "a", ["b", "c"], answers=True, check_mode=True).endswith("goes on with b, c.")

@@ -1,0 +1,55 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Decide whether a cluster can be updated and in which order, and say what became of it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from .._engines import engine_of
+from .._handover import control_of
+from .._problems import RefusalError
+from .status import quorum_problem, status_of
+
+
+def least_serving_first(statuses: Mapping[str, Mapping[str, Any]]) -> list[str]:
+    """Return the nodes by the number of groups that they hold."""
+    return sorted(statuses, key=lambda node: sum(group["claimed"] for group in statuses[node]["groups"].values()))
+
+
+def plan(cluster: str, node: str, answers: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
+    """Return when a node has its turn. Raises RefusalError if its cluster cannot be updated.
+
+    :param answers: node -> the result of ``cloudvip status --json``, for all nodes of the cluster
+    """
+    statuses = {name: status_of(name, answer) for name, answer in answers.items()}
+    for name, status in statuses.items():
+        if engine_of(status).has_elector:
+            raise RefusalError(
+                f"Cluster '{cluster}' has the engine '{status['engine']}'. Move its leader with the program that "
+                "elects it, and update one node after the other by hand. Nothing was touched."
+            )
+        if problem := quorum_problem(status):
+            raise RefusalError(
+                f"Cluster '{cluster}' cannot spare a node for an update: {problem}. Nothing was touched."
+            )
+        control_of(name, status)
+    order = least_serving_first(statuses)
+    turn = order.index(node)
+    return {"order": order, "turn": f"cloudvip_turn_{turn:02}", "previous": order[turn - 1] if turn else ""}
+
+
+def summary(cluster: str, updates: Mapping[str, Mapping[str, Any]], check_mode: bool) -> list[str]:
+    """Return the lines that say what became of a cluster.
+
+    :param updates: node -> whether it got `new_packages`, and the `reboot_reason`
+    """
+    state = "would be updated" if check_mode else "is updated, and all its nodes are back in service"
+    lines = [f"Cluster '{cluster}' {state}."]
+    for node, update in updates.items():
+        packages = "new packages" if update["new_packages"] else "no new packages"
+        reboot = f"reboot ({update['reboot_reason']})" if update["reboot_reason"] else "no reboot"
+        lines.append(f"- {node}: {packages}, {reboot}")
+    return lines
