@@ -17,7 +17,7 @@ from cloudvip.base.state import State
 from cloudvip.clouds.oci.signing import run_openssl
 from cloudvip.core.audit import audit
 from cloudvip.core.mover import Mover
-from cloudvip.engines.engine import Standing
+from cloudvip.engines.engine import EngineStatus
 
 from lab.cloud.testing import Running, running
 from lab.topology import Topology
@@ -37,7 +37,7 @@ from tests.unit.roles.vip_agent.fakes import (
 @pytest.fixture(autouse=True)
 def engine(monkeypatch: pytest.MonkeyPatch) -> None:
     """An engine that would have the node take over, whatever runs on this machine."""
-    monkeypatch.setattr("cloudvip.report.doctor.standing", lambda *_: Standing("pacemaker"))
+    monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: EngineStatus("pacemaker"))
 
 
 class Bench:

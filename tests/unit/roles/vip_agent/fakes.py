@@ -24,7 +24,7 @@ import jwt
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.log import Log
-from cloudvip.base.model import Truth, Vip
+from cloudvip.base.model import Presence, Vip
 from cloudvip.base.process import ProcessError
 from cloudvip.clouds.driver import Assigned, Driver, Location
 from cryptography import x509
@@ -155,7 +155,7 @@ class FakeDriver(Driver):
 
     def locate(self, vips: Sequence[Vip], deadline: Deadline) -> dict[str, Location]:
         del deadline
-        return {v.address: Location(Truth.ELSEWHERE if v.address in self.elsewhere else Truth.HERE) for v in vips}
+        return {v.address: Location(Presence.ELSEWHERE if v.address in self.elsewhere else Presence.HERE) for v in vips}
 
     def announce(self, vips: Sequence[Vip], held: Callable[[], Collection[str]], seconds: float) -> None:
         assert {vip.address for vip in vips} == set(held())

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import threading
 
-from cloudvip.base.clock import Clock, Pulse
+from cloudvip.base.clock import Clock, StallGuard
 
 from tests.unit.roles.vip_agent.fakes import FakeClock
 
@@ -31,47 +31,47 @@ class ObservedClock(FakeClock):
 def test_a_node_that_runs_did_not_stand_still() -> None:
     clock = FakeClock()
 
-    with Pulse(clock, 1.0) as pulse:
+    with StallGuard(clock, 1.0) as guard:
         clock.frozen += 0.9
-        assert pulse.stalled() == ""
+        assert guard.stalled() == ""
 
 
 def test_a_freeze_is_noticed_by_the_first_who_asks() -> None:
     clock = FakeClock()
 
-    with Pulse(clock, 1.0) as pulse:
+    with StallGuard(clock, 1.0) as guard:
         clock.frozen += 31
-        assert pulse.stalled() == "this node stood still for 31 s"
-        assert pulse.stalled() == "this node stood still for 31 s"
+        assert guard.stalled() == "this node stood still for 31 s"
+        assert guard.stalled() == "this node stood still for 31 s"
 
 
 def test_a_freeze_that_nobody_asked_about_is_not_forgotten() -> None:
     clock = ObservedClock()
 
-    with Pulse(clock, 1.0) as pulse:
+    with StallGuard(clock, 1.0) as guard:
         clock.wait_for_reads(1)
         clock.frozen += 31
         clock.wait_for_reads(3)
-        assert pulse.stalled() == "this node stood still for 31 s"
+        assert guard.stalled() == "this node stood still for 31 s"
 
 
 def test_many_short_waits_are_not_one_freeze() -> None:
     clock = ObservedClock()
 
-    with Pulse(clock, 1.0) as pulse:
+    with StallGuard(clock, 1.0) as guard:
         for _ in range(3):
             clock.frozen += 0.8
             clock.wait_for_reads(1)
-        assert pulse.stalled() == ""
+        assert guard.stalled() == ""
 
 
 def test_time_before_the_claim_does_not_count() -> None:
     clock = FakeClock()
-    pulse = Pulse(clock, 1.0)
+    guard = StallGuard(clock, 1.0)
     clock.frozen += 31
 
-    with pulse:
-        assert pulse.stalled() == ""
+    with guard:
+        assert guard.stalled() == ""
 
 
 def test_the_real_uptime_passes() -> None:

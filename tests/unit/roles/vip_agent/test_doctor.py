@@ -14,7 +14,7 @@ from cloudvip.base.clock import Clock
 from cloudvip.base.findings import Finding, Level
 from cloudvip.base.model import Outcome
 from cloudvip.clouds.oci.permissions import statement
-from cloudvip.engines.engine import Obstacle, Standing
+from cloudvip.engines.engine import EngineStatus, Obstacle
 from cloudvip.report.doctor import doctor
 
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
@@ -95,20 +95,20 @@ def test_no_configuration(node: Node) -> None:
 
 
 def test_a_node_that_the_cluster_would_not_have_take_over(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
-    standby = Standing("pacemaker", (Obstacle("this node is in standby", "crm_standby --node vr1 --delete"),))
-    monkeypatch.setattr("cloudvip.report.doctor.standing", lambda *_: standby)
+    standby = EngineStatus("pacemaker", (Obstacle("this node is in standby", "crm_standby --node vr1 --delete"),))
+    monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: standby)
 
     finding = only(node)
 
     assert (finding.level, finding.text) == (Level.FAILURE, "this node would not take over: this node is in standby")
-    monkeypatch.setattr("cloudvip.report.doctor.standing", lambda *_: Standing("pacemaker", (), "no answer"))
+    monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: EngineStatus("pacemaker", (), "no answer"))
     assert (only(node).level, "unknown: no answer" in only(node).text) == (Level.FAILURE, True)
 
 
 def test_a_run_that_waits_for_permissions_does_not_wait_for_the_cluster_that_it_forms_later(
     node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("cloudvip.report.doctor.standing", lambda *_: Standing(""))
+    monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: EngineStatus(""))
     grant(node.lab)
     meanwhile(node, monkeypatch, lambda: grant(node.lab, *V4))
 

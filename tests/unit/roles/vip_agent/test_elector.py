@@ -12,8 +12,8 @@ from pathlib import Path
 
 import pytest
 from cloudvip.base.state import State
-from cloudvip.engines.external.elector import Guard
-from cloudvip.engines.registry import standing
+from cloudvip.engines.external.elector import ElectorService
+from cloudvip.engines.registry import engine_status
 from cloudvip.engines.worker import GroupWorker
 from cloudvip.report.doctor import doctor
 
@@ -59,7 +59,7 @@ class ByHand(GroupWorker):
 
     def work(self, clock: FakeClock) -> None:
         """Do what is due."""
-        while (due := self.keeping.next()) and due[0] <= clock.monotonic():
+        while (due := self.schedule.next()) and due[0] <= clock.monotonic():
             self.step()
 
 
@@ -69,7 +69,7 @@ class Scene:
     def __init__(self, bench: Bench, elector: Elector) -> None:
         self.bench = bench
         self.elector = elector
-        self.keepers: list[ByHand] = []
+        self.workers: list[ByHand] = []
         self.name(elector.url)
         self.guard = self.start()
 
@@ -77,19 +77,19 @@ class Scene:
         config = json.loads(self.bench.config_file.read_text())
         self.bench.config_file.write_text(json.dumps({**config, "elector": url}))
 
-    def start(self) -> Guard:
+    def start(self) -> ElectorService:
         def make(*arguments: object) -> ByHand:
-            self.keepers.append(ByHand(*arguments))  # type: ignore[arg-type]
-            return self.keepers[-1]
+            self.workers.append(ByHand(*arguments))  # type: ignore[arg-type]
+            return self.workers[-1]
 
-        return Guard(self.bench.mover, make_keeper=make)
+        return ElectorService(self.bench.mover, make_worker=make)
 
     def hear(self, answer: bool | None, body: bytes = b"") -> bool:
         """Have the guard ask once, and the keepers do what is due. Returns whether the node serves the group."""
         self.elector.leads, self.elector.body = answer, body
         assert self.guard.step()
-        for keeper in self.keepers:
-            keeper.work(self.bench.clock)
+        for worker in self.workers:
+            worker.work(self.bench.clock)
         return self.bench.has(POD1["address"])
 
 
@@ -240,13 +240,13 @@ def test_services_go_on_if_the_elector_falls_silent_during_a_monitor(
     scene: Scene, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     scene.hear(True)
-    (keeper,) = scene.keepers
+    (worker,) = scene.workers
     wanted: list[bool] = []
-    monkeypatch.setattr(keeper.following, "want", wanted.append)
-    monkeypatch.setattr(keeper.following, "failed", lambda: scene.hear(None) and "")
+    monkeypatch.setattr(worker.services, "want", wanted.append)
+    monkeypatch.setattr(worker.services, "failed", lambda: scene.hear(None) and "")
     scene.bench.clock.sleep(5)
 
-    keeper.work(scene.bench.clock)
+    worker.work(scene.bench.clock)
 
     assert False not in wanted
 
@@ -271,7 +271,7 @@ def test_status_and_doctor_know_an_elector_that_does_not_answer(scene: Scene, mo
     monkeypatch.setattr("cloudvip.base.process.run", lambda *_, **__: b"active")
     scene.hear(None)
 
-    found = standing(scene.bench.mover, scene.bench.mover.config())
+    found = engine_status(scene.bench.mover, scene.bench.mover.config())
 
     assert found.name == "external"
     assert [obstacle.text for obstacle in found.obstacles] == [f"the elector does not answer at {scene.elector.url}"]
@@ -305,7 +305,7 @@ def test_in_a_cloud_the_last_leader_says_when_nobody_has_followed_it(scene: Scen
 def test_whoever_elects_without_a_url_is_taken_at_his_word(scene: Scene) -> None:
     scene.name("")
 
-    assert standing(scene.bench.mover, scene.bench.mover.config())[:3] == ("external", (), "")
+    assert engine_status(scene.bench.mover, scene.bench.mover.config())[:3] == ("external", (), "")
 
 
 @pytest.mark.parametrize("heard", [True, False])

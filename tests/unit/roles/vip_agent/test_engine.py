@@ -11,12 +11,12 @@ from xml.etree import ElementTree
 import pytest
 from cloudvip.base import process
 from cloudvip.base.process import ProcessError
-from cloudvip.engines.engine import LASTING, STANDBY, Agent, Standing
+from cloudvip.engines.engine import LASTING, STANDBY, Agent, EngineStatus
 from cloudvip.engines.keepalived import engine as keepalived
 from cloudvip.engines.keepalived.adverts import Adverts
 from cloudvip.engines.pacemaker import engine as pacemaker
 from cloudvip.engines.pacemaker.crm_mon import read
-from cloudvip.engines.registry import standing
+from cloudvip.engines.registry import engine_status
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
@@ -99,13 +99,13 @@ def systemd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
     return units
 
 
-def look(bench: Bench) -> Standing:
-    return standing(bench.mover, bench.mover.config())
+def look(bench: Bench) -> EngineStatus:
+    return engine_status(bench.mover, bench.mover.config())
 
 
 @pytest.mark.usefixtures("systemd")
 def test_before_there_is_a_cluster_nothing_is_asked(bench: Bench) -> None:
-    assert look(bench) == Standing("")
+    assert look(bench) == EngineStatus("")
 
 
 def test_a_node_whose_pacemaker_was_stopped(bench: Bench, systemd: dict[str, str], tmp_path: Path) -> None:

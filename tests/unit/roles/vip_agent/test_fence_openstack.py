@@ -13,7 +13,7 @@ import pytest
 from cloudvip.base.clock import Deadline
 from cloudvip.base.findings import Finding, Level
 from cloudvip.base.state import State
-from cloudvip.clouds.fencing_findings import look
+from cloudvip.clouds.fencing_findings import examine_fencing
 from cloudvip.clouds.openstack.fencing import OpenStackFenceDriver
 from cloudvip.clouds.openstack.nova import Nova
 from cloudvip.core.fencing import Fencing
@@ -185,7 +185,7 @@ def test_a_credential_that_was_deleted_is_named_as_the_cause(hypervisor: Hypervi
 def findings(agent: Agent) -> list[Finding]:
     """What `cloudvip doctor` says of fencing on n1."""
     nova = Nova(agent.state, agent.clock, str(agent.credential))
-    return list(look(nova, SERVERS, Deadline(agent.clock, 30)))
+    return list(examine_fencing(nova, SERVERS, Deadline(agent.clock, 30)))
 
 
 def test_doctor_says_who_could_be_fenced_and_stops_nobody(agent: Agent) -> None:

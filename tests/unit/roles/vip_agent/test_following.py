@@ -12,7 +12,7 @@ from cloudvip.base.config import Reader
 from cloudvip.base.process import ProcessError
 from cloudvip.core.services import states
 from cloudvip.engines.keepalived.worker import VrrpWorker
-from cloudvip.engines.services import Follower
+from cloudvip.engines.services import ServiceRunner
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1
@@ -53,7 +53,7 @@ def configure(bench: Bench, *units: str, essential: bool = True) -> None:
 
 def test_they_start_in_their_order_and_stop_in_the_reverse(bench: Bench, systemd: Systemd) -> None:
     configure(bench, "db", "web")
-    follower = Follower(bench.mover, "main", systemd)
+    follower = ServiceRunner(bench.mover, "main", systemd)
 
     follower.settle(True)
     follower.settle(True)
@@ -66,14 +66,14 @@ def test_what_runs_already_goes_on(bench: Bench, systemd: Systemd) -> None:
     configure(bench, "web")
     systemd.states["web"] = "active"
 
-    Follower(bench.mover, "main", systemd).settle(True)
+    ServiceRunner(bench.mover, "main", systemd).settle(True)
 
     assert systemd.done == []
 
 
 def test_a_service_that_is_no_longer_listed_stops(bench: Bench, systemd: Systemd) -> None:
     configure(bench, "db", "web")
-    follower = Follower(bench.mover, "main", systemd)
+    follower = ServiceRunner(bench.mover, "main", systemd)
     follower.settle(True)
     configure(bench, "web")
 
@@ -85,7 +85,7 @@ def test_a_service_that_is_no_longer_listed_stops(bench: Bench, systemd: Systemd
 def test_a_broken_service_gives_another_node_its_turn_once_in_ten_minutes(bench: Bench, systemd: Systemd) -> None:
     configure(bench, "db", "web")
     systemd.broken.add("db")
-    follower = Follower(bench.mover, "main", systemd)
+    follower = ServiceRunner(bench.mover, "main", systemd)
 
     follower.settle(True)
     follower.settle(True)
@@ -97,7 +97,7 @@ def test_a_broken_service_gives_another_node_its_turn_once_in_ten_minutes(bench:
     assert systemd.done == ["start db", "start db"]
     assert follower.failed() == ""
     # The program was upgraded.
-    follower = Follower(bench.mover, "main", systemd)
+    follower = ServiceRunner(bench.mover, "main", systemd)
     follower.settle(True)
     assert follower.failed() == ""
     bench.clock.sleep(601)
@@ -108,7 +108,7 @@ def test_a_broken_service_gives_another_node_its_turn_once_in_ten_minutes(bench:
 
 def test_a_service_that_failed_where_the_group_stays_is_started_again(bench: Bench, systemd: Systemd) -> None:
     configure(bench, "web")
-    follower = Follower(bench.mover, "main", systemd)
+    follower = ServiceRunner(bench.mover, "main", systemd)
     follower.settle(True)
     for _ in range(2):
         systemd.states["web"] = "failed"
@@ -126,7 +126,7 @@ def test_a_systemd_that_does_not_answer_moves_nothing(bench: Bench) -> None:
     def busy(*_: object) -> bytes:
         raise ProcessError("systemctl: no answer within 10 s")
 
-    follower = Follower(bench.mover, "main", busy)
+    follower = ServiceRunner(bench.mover, "main", busy)
 
     assert not follower.settle(True)
     assert follower.failed() == ""
@@ -135,7 +135,7 @@ def test_a_systemd_that_does_not_answer_moves_nothing(bench: Bench) -> None:
 def test_a_service_that_is_not_essential_moves_nothing(bench: Bench, systemd: Systemd) -> None:
     configure(bench, "reports", "web", essential=False)
     systemd.broken.add("reports")
-    follower = Follower(bench.mover, "main", systemd)
+    follower = ServiceRunner(bench.mover, "main", systemd)
 
     follower.settle(True)
 
@@ -146,19 +146,19 @@ def test_a_service_that_is_not_essential_moves_nothing(bench: Bench, systemd: Sy
 def test_they_are_wanted_after_the_claim_and_no_release_waits_for_them(
     bench: Bench, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    keeper = VrrpWorker(bench.mover, "main")
+    worker = VrrpWorker(bench.mover, "main")
     wanted = []
-    monkeypatch.setattr(keeper.following, "want", lambda on: wanted.append((on, bench.has(POD1["address"]))))
+    monkeypatch.setattr(worker.services, "want", lambda on: wanted.append((on, bench.has(POD1["address"]))))
 
-    keeper.promote()
-    keeper.step()
-    keeper.demote()
+    worker.promote()
+    worker.step()
+    worker.demote()
 
     assert wanted == [(True, True), (False, False)]
 
 
 def test_a_group_without_services_needs_no_thread(bench: Bench, systemd: Systemd) -> None:
-    follower = Follower(bench.mover, "main", systemd)
+    follower = ServiceRunner(bench.mover, "main", systemd)
 
     follower.want(True)
     follower.want(False)

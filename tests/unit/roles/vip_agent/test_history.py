@@ -36,7 +36,7 @@ class Kept:
         self.expected_down = False
         user = pwd.getpwuid(os.getuid()).pw_name
         places = str(directory / "history"), str(self.notify), str(self.spool), user, str(self.alerts)
-        self.keeper = HistoryWriter(bench.mover, *places, self._ask)
+        self.worker = HistoryWriter(bench.mover, *places, self._ask)
 
     def _ask(self, argv: Sequence[str]) -> bytes:
         if argv[0] == "systemctl":
@@ -51,7 +51,7 @@ class Kept:
         return self.members.encode()
 
     def events(self) -> list[dict[str, Any]]:
-        self.keeper.keep()
+        self.worker.keep()
         return kept(self.state)
 
     def alert(self, kind: str, description: str, node: str = "vr3", rc: str = "0") -> None:

@@ -4,14 +4,14 @@
 from __future__ import annotations
 
 import pytest
-from cloudvip.engines.schedule import Keeping, Task
+from cloudvip.engines.schedule import Schedule, Task
 
 
 class World:
     """A group on a node, and what it does in a time of which nothing passes by itself."""
 
     def __init__(self) -> None:
-        self.keeping = Keeping()
+        self.schedule = Schedule()
         self.now = 100.0
         self.done: list[tuple[float, Task]] = []
         # So many claims fail; whether the cloud delivers elsewhere, for which an audit lets go; whether a claim stands.
@@ -23,9 +23,9 @@ class World:
         """Do what is due within so many seconds; when, from the start of them, and what."""
         start, end = self.now, self.now + seconds
         done: list[tuple[float, Task]] = []
-        while (due := self.keeping.next()) is not None and due[0] <= end:
+        while (due := self.schedule.next()) is not None and due[0] <= end:
             self.now = max(self.now, due[0])
-            self.keeping.begin(due[1])
+            self.schedule.begin(due[1])
             done.append((round(self.now - start, 3), due[1]))
             self._do(due[1])
         self.now = end
@@ -35,16 +35,16 @@ class World:
         if task is Task.CLAIM:
             self.failures -= 1
             self.held = self.failures < 0
-            self.keeping.claimed(self.now, self.held)
+            self.schedule.claimed(self.now, self.held)
         elif task is Task.RELEASE:
-            self.keeping.released(self.now, success=True)
+            self.schedule.released(self.now, success=True)
         elif task is Task.CHECK:
-            self.keeping.checked(self.now, self.elsewhere)
+            self.schedule.checked(self.now, self.elsewhere)
         elif task is Task.MONITOR:
-            self.keeping.monitored(self.now, self.held)
+            self.schedule.monitored(self.now, self.held)
         elif task is Task.AUDIT:
             self.held = self.held and not self.elsewhere
-            self.keeping.audited(self.now, self.held)
+            self.schedule.audited(self.now, self.held)
 
 
 def times(done: list[tuple[float, Task]], task: Task) -> list[float]:
@@ -59,21 +59,21 @@ def world() -> World:
 @pytest.fixture
 def holder(world: World) -> World:
     """Master for a minute already."""
-    world.keeping.promote(world.now)
+    world.schedule.promote(world.now)
     world.pass_time(60)
     return world
 
 
 def test_a_backup_has_nothing_to_do(world: World) -> None:
-    assert world.keeping.next() is None
-    world.keeping.contest(world.now)
+    assert world.schedule.next() is None
+    world.schedule.contest(world.now)
     assert world.pass_time(1000) == []
 
 
 def test_a_new_master_claims_at_once_and_looks_again_while_the_old_one_may_still_have_a_request_under_way(
     world: World,
 ) -> None:
-    world.keeping.promote(world.now)
+    world.schedule.promote(world.now)
 
     done = world.pass_time(20)
 
@@ -92,25 +92,25 @@ def test_a_holder_looks_at_its_interfaces_often_and_at_the_cloud_rarely(holder: 
 
 def test_a_claim_that_fails_is_tried_for_as_long_as_it_is_master(world: World) -> None:
     world.failures = 6
-    world.keeping.promote(world.now)
+    world.schedule.promote(world.now)
 
     assert times(world.pass_time(60), Task.CLAIM) == [0.0, 1.0, 3.0, 7.0, 12.0, 17.0, 22.0]
 
 
 def test_what_was_due_is_void_when_it_is_not_master_any_more(world: World) -> None:
     world.failures = 100
-    world.keeping.promote(world.now)
+    world.schedule.promote(world.now)
     world.pass_time(5)
-    before = world.keeping.generation
+    before = world.schedule.generation
 
-    assert world.keeping.demote(world.now)
+    assert world.schedule.demote(world.now)
 
-    assert world.keeping.generation > before
+    assert world.schedule.generation > before
     assert world.pass_time(1000) == []
 
 
 def test_a_master_that_was_one_already_when_the_program_started_looks_before_it_claims(world: World) -> None:
-    world.keeping.promote(world.now, claimed=True)
+    world.schedule.promote(world.now, claimed=True)
 
     done = world.pass_time(20)
 
@@ -120,7 +120,7 @@ def test_a_master_that_was_one_already_when_the_program_started_looks_before_it_
 
 def test_what_another_master_took_in_a_flap_is_taken_back_at_once(holder: World) -> None:
     holder.elsewhere = True
-    holder.keeping.contest(holder.now)
+    holder.schedule.contest(holder.now)
 
     done = holder.pass_time(0.5)
 
@@ -128,7 +128,7 @@ def test_what_another_master_took_in_a_flap_is_taken_back_at_once(holder: World)
 
 
 def test_a_request_of_the_other_master_that_lands_late_is_noticed(holder: World) -> None:
-    holder.keeping.contest(holder.now)
+    holder.schedule.contest(holder.now)
     assert times(holder.pass_time(2), Task.CLAIM) == []
 
     holder.elsewhere = True
@@ -140,7 +140,7 @@ def test_a_request_of_the_other_master_that_lands_late_is_noticed(holder: World)
 def test_adverts_of_another_master_that_come_all_the_time_do_not_become_as_many_calls(holder: World) -> None:
     checks = 0
     for _ in range(600):
-        holder.keeping.contest(holder.now)
+        holder.schedule.contest(holder.now)
         checks += len(times(holder.pass_time(0.1), Task.CHECK))
 
     # Each second for a quarter of a minute, then each five.
@@ -150,7 +150,7 @@ def test_adverts_of_another_master_that_come_all_the_time_do_not_become_as_many_
 @pytest.mark.parametrize("words", [300, 310, 320, 330, 340])
 def test_what_was_taken_in_the_last_of_many_flaps_is_taken_back_as_soon(holder: World, words: int) -> None:
     for _ in range(words):
-        holder.keeping.contest(holder.now)
+        holder.schedule.contest(holder.now)
         holder.pass_time(0.1)
     holder.elsewhere = True
 
@@ -170,7 +170,7 @@ def test_two_masters_that_do_not_see_each_other_do_not_fight(holder: World) -> N
 def test_a_fight_that_was_given_up_is_settled_when_they_see_each_other(holder: World) -> None:
     holder.elsewhere = True
     holder.pass_time(125)
-    holder.keeping.contest(holder.now)
+    holder.schedule.contest(holder.now)
 
     assert times(holder.pass_time(5), Task.CLAIM)[:1] == [0.0]
 
@@ -205,8 +205,8 @@ def test_a_group_that_is_lost_again_much_later_is_taken_back_at_once(holder: Wor
 
 
 def test_a_release_that_failed_is_tried_again(holder: World) -> None:
-    holder.keeping.demote(holder.now)
-    holder.keeping.released(holder.now, success=False)
+    holder.schedule.demote(holder.now)
+    holder.schedule.released(holder.now, success=False)
 
     assert holder.pass_time(60) == [(1.0, Task.RELEASE)]
 
@@ -218,14 +218,14 @@ def test_what_a_person_released_is_claimed_again(holder: World) -> None:
 
 
 def test_while_the_engines_are_switched_a_release_waits_for_the_other_one(holder: World) -> None:
-    assert not holder.keeping.demote(holder.now, spare=30)
+    assert not holder.schedule.demote(holder.now, spare=30)
 
     assert holder.pass_time(60) == [(30.0, Task.RELEASE)]
 
 
 def test_a_release_that_waits_is_void_when_it_is_master_again(holder: World) -> None:
-    holder.keeping.demote(holder.now, spare=30)
+    holder.schedule.demote(holder.now, spare=30)
     holder.pass_time(2)
-    holder.keeping.promote(holder.now)
+    holder.schedule.promote(holder.now)
 
     assert Task.RELEASE not in [task for _, task in holder.pass_time(60)]

@@ -9,7 +9,7 @@ import re
 from pathlib import Path
 
 import pytest
-from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, Obstacle, Standing, Votes
+from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, EngineStatus, Obstacle, Votes
 from cloudvip.report import metrics as module
 from cloudvip.report.metrics import Family, Sample, metrics, render
 
@@ -21,15 +21,15 @@ SAMPLE = re.compile(r'([a-z_]+)\{((?:[a-z_]+="(?:[^"\\]|\\.)*",?)*)\} (\S+)')
 
 
 @pytest.fixture(autouse=True)
-def standing(monkeypatch: pytest.MonkeyPatch) -> None:
+def engine_status(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0)
-    stand(monkeypatch, Standing("pacemaker"))
+    stand(monkeypatch, EngineStatus("pacemaker"))
     # What the cloud adds to the verdict is in test_verdict.py.
-    monkeypatch.setattr("cloudvip.report.doctor.cloud_cache.remembered", lambda *_: [])
+    monkeypatch.setattr("cloudvip.report.doctor.cloud_cache.cached", lambda *_: [])
 
 
-def stand(monkeypatch: pytest.MonkeyPatch, engine: Standing) -> None:
-    monkeypatch.setattr("cloudvip.report.doctor.standing", lambda *_: engine)
+def stand(monkeypatch: pytest.MonkeyPatch, engine: EngineStatus) -> None:
+    monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: engine)
 
 
 def values(text: str, name: str, **labels: str) -> list[float]:
@@ -73,7 +73,7 @@ def test_claims_by_outcome_and_duration(bench: Bench) -> None:
         bench.clock.sleep(1)
         return ""
 
-    bench.mover.claim("main", 20, overtaken=take_a_second)
+    bench.mover.claim("main", 20, superseded=take_a_second)
     bench.config_file.unlink()
     bench.mover.claim("main", 20)
     bench.configure(TRANSIT, POD1)
@@ -107,20 +107,20 @@ def test_a_claim_that_cannot_be_counted_succeeds_all_the_same(bench: Bench, monk
 @pytest.mark.parametrize(
     ("engine", "ready", "standby", "quorum"),
     [
-        (Standing("pacemaker"), 1, [0], [1]),
-        (Standing("pacemaker", (Obstacle("", "", STANDBY),)), 0, [1], [1]),
-        (Standing("pacemaker", (Obstacle("", "", NO_QUORUM),)), 0, [0], [0]),
+        (EngineStatus("pacemaker"), 1, [0], [1]),
+        (EngineStatus("pacemaker", (Obstacle("", "", STANDBY),)), 0, [1], [1]),
+        (EngineStatus("pacemaker", (Obstacle("", "", NO_QUORUM),)), 0, [0], [0]),
         # Whoever is not a member cannot tell.
-        (Standing("pacemaker", (Obstacle("", "", NO_MEMBER),)), 0, [], []),
-        (Standing("pacemaker", (), "crm_mon does not answer"), 0, [], []),
-        (Standing("keepalived"), 1, [], []),
-        (Standing(""), 0, [], []),
+        (EngineStatus("pacemaker", (Obstacle("", "", NO_MEMBER),)), 0, [], []),
+        (EngineStatus("pacemaker", (), "crm_mon does not answer"), 0, [], []),
+        (EngineStatus("keepalived"), 1, [], []),
+        (EngineStatus(""), 0, [], []),
     ],
 )
 def test_what_the_engine_says(
     bench: Bench,
     monkeypatch: pytest.MonkeyPatch,
-    engine: Standing,
+    engine: EngineStatus,
     ready: int,
     standby: list[int],
     quorum: list[int],

@@ -6,12 +6,12 @@ from __future__ import annotations
 import itertools
 
 import pytest
-from cloudvip.base.model import Decision, Link, Operation, Outcome, Sighting, Truth, Vip, decide, may_take_back
+from cloudvip.base.model import Decision, Link, Observation, Operation, Outcome, Presence, Vip, decide, may_take_back
 
 A = Vip("a", "10.0.0.4", 28, "ens5", "02:00:17:00:00:05")
 B = Vip("b", "10.0.0.36", 28, "ens6", "02:00:17:00:00:06")
 C = Vip("c", "2001:db8::4", 64, "ens6", "02:00:17:00:00:06")
-HERE, ELSEWHERE, UNKNOWN = Truth.HERE, Truth.ELSEWHERE, Truth.UNKNOWN
+HERE, ELSEWHERE, UNKNOWN = Presence.HERE, Presence.ELSEWHERE, Presence.UNKNOWN
 
 
 def seen(
@@ -19,11 +19,11 @@ def seen(
     *,
     wanted: bool = True,
     claimed: bool = True,
-    cloud: Truth = UNKNOWN,
-    local: Truth = HERE,
+    cloud: Presence = UNKNOWN,
+    local: Presence = HERE,
     link: Link = Link.UP,
-) -> Sighting:
-    return Sighting(vip, wanted, claimed, cloud, local, link)
+) -> Observation:
+    return Observation(vip, wanted, claimed, cloud, local, link)
 
 
 BOTH = (A, B)
@@ -113,7 +113,12 @@ NO, OK, BAD = Outcome.NOT_RUNNING, Outcome.SUCCESS, Outcome.FAILED
     ],
 )
 def test_monitor(
-    first: Sighting, second: Sighting, interrupted: bool, back: tuple[Vip, ...], recurring: Outcome, probe: Outcome
+    first: Observation,
+    second: Observation,
+    interrupted: bool,
+    back: tuple[Vip, ...],
+    recurring: Outcome,
+    probe: Outcome,
 ) -> None:
     acting = decide(Operation.MONITOR, [first, second], interrupted, repair=True)
     looking = decide(Operation.MONITOR, [first, second], interrupted)
@@ -140,8 +145,8 @@ def test_a_probe_of_a_node_that_knows_nothing_is_not_running() -> None:
         ),
     ],
 )
-def test_a_failed_monitor_names_the_address_and_what_is_wrong_with_it(sighting: Sighting, reason: str) -> None:
-    assert decide(Operation.MONITOR, [seen(A), sighting]).reason == reason
+def test_a_failed_monitor_names_the_address_and_what_is_wrong_with_it(observation: Observation, reason: str) -> None:
+    assert decide(Operation.MONITOR, [seen(A), observation]).reason == reason
 
 
 # The cloud's two answers, and what a recurring audit does about them while everything is well on the interfaces.
@@ -160,11 +165,13 @@ def test_a_failed_monitor_names_the_address_and_what_is_wrong_with_it(sighting: 
         (ELSEWHERE, ELSEWHERE, NO, (), BOTH),
     ],
 )
-def test_audit(first: Truth, second: Truth, outcome: Outcome, assign: tuple[Vip, ...], remove: tuple[Vip, ...]) -> None:
-    sightings = [seen(A, cloud=first), seen(B, cloud=second)]
+def test_audit(
+    first: Presence, second: Presence, outcome: Outcome, assign: tuple[Vip, ...], remove: tuple[Vip, ...]
+) -> None:
+    observations = [seen(A, cloud=first), seen(B, cloud=second)]
 
-    acting = decide(Operation.AUDIT, sightings, repair=True)
-    looking = decide(Operation.AUDIT, sightings)
+    acting = decide(Operation.AUDIT, observations, repair=True)
+    looking = decide(Operation.AUDIT, observations)
 
     assert acting == Decision(outcome, acting.reason, assign=assign, remove=remove)
     assert looking == Decision(outcome, acting.reason)
@@ -179,18 +186,18 @@ def test_a_group_of_one_that_is_elsewhere_is_all_elsewhere() -> None:
 
 
 def test_audit_does_not_take_back_what_was_taken_back_too_often() -> None:
-    sightings = [seen(A, cloud=ELSEWHERE), seen(B, cloud=ELSEWHERE), seen(C, cloud=HERE)]
+    observations = [seen(A, cloud=ELSEWHERE), seen(B, cloud=ELSEWHERE), seen(C, cloud=HERE)]
 
-    decision = decide(Operation.AUDIT, sightings, repair=True, not_again=["10.0.0.4"])
+    decision = decide(Operation.AUDIT, observations, repair=True, not_again=["10.0.0.4"])
 
     assert (decision.outcome, decision.assign) == (OK, (B,))
     assert "10.0.0.4 on ens5" in decision.reason
 
 
 def test_audit_counts_what_is_claimed_and_not_what_is_configured() -> None:
-    sightings = [seen(A, cloud=ELSEWHERE), seen(B, claimed=False, local=ELSEWHERE, cloud=HERE)]
+    observations = [seen(A, cloud=ELSEWHERE), seen(B, claimed=False, local=ELSEWHERE, cloud=HERE)]
 
-    assert decide(Operation.AUDIT, sightings, repair=True).remove == (A,)
+    assert decide(Operation.AUDIT, observations, repair=True).remove == (A,)
 
 
 @pytest.mark.parametrize(
@@ -213,25 +220,29 @@ def test_an_address_is_taken_back_at_once_then_after_ten_minutes_and_three_times
     assert may_take_back(count, 1e9, 1e9 + waited) is allowed
 
 
-@pytest.mark.parametrize(("cloud", "repair"), list(itertools.product(Truth, (True, False))))
-def test_audit_says_what_the_interfaces_say_first(cloud: Truth, repair: bool) -> None:
-    sightings = [seen(A, cloud=cloud, link=Link.NO_CARRIER)]
+@pytest.mark.parametrize(("cloud", "repair"), list(itertools.product(Presence, (True, False))))
+def test_audit_says_what_the_interfaces_say_first(cloud: Presence, repair: bool) -> None:
+    observations = [seen(A, cloud=cloud, link=Link.NO_CARRIER)]
 
-    assert decide(Operation.AUDIT, sightings, repair=repair) == decide(Operation.MONITOR, sightings, repair=repair)
+    assert decide(Operation.AUDIT, observations, repair=repair) == decide(
+        Operation.MONITOR, observations, repair=repair
+    )
 
 
 @pytest.mark.parametrize(
-    ("operation", "cloud", "local"), list(itertools.product((Operation.MONITOR, Operation.AUDIT), Truth, Truth))
+    ("operation", "cloud", "local"), list(itertools.product((Operation.MONITOR, Operation.AUDIT), Presence, Presence))
 )
-def test_only_clear_knowledge_fails_and_unknown_never_does(operation: Operation, cloud: Truth, local: Truth) -> None:
+def test_only_clear_knowledge_fails_and_unknown_never_does(
+    operation: Operation, cloud: Presence, local: Presence
+) -> None:
     decision = decide(operation, [seen(A, cloud=cloud, local=local)])
 
     clearly_lost = local is ELSEWHERE or (operation is Operation.AUDIT and cloud is ELSEWHERE)
     assert (decision.outcome is Outcome.SUCCESS) == (not clearly_lost)
 
 
-@pytest.mark.parametrize(("cloud", "local", "claimed"), list(itertools.product(Truth, Truth, (True, False))))
-def test_claim_assigns_always_and_adds_what_is_not_there(cloud: Truth, local: Truth, claimed: bool) -> None:
+@pytest.mark.parametrize(("cloud", "local", "claimed"), list(itertools.product(Presence, Presence, (True, False))))
+def test_claim_assigns_always_and_adds_what_is_not_there(cloud: Presence, local: Presence, claimed: bool) -> None:
     decision = decide(Operation.CLAIM, [seen(A, claimed=claimed, cloud=cloud, local=local)])
 
     assert decision == Decision(Outcome.SUCCESS, assign=(A,), add=() if local is HERE else (A,))
@@ -252,10 +263,10 @@ def test_claim_takes_off_what_is_no_longer_wanted() -> None:
 
 
 @pytest.mark.parametrize(
-    ("cloud", "local", "wanted", "claimed"), list(itertools.product(Truth, Truth, (True, False), (True, False)))
+    ("cloud", "local", "wanted", "claimed"), list(itertools.product(Presence, Presence, (True, False), (True, False)))
 )
 def test_release_takes_everything_off_and_never_asks_the_cloud(
-    cloud: Truth, local: Truth, wanted: bool, claimed: bool
+    cloud: Presence, local: Presence, wanted: bool, claimed: bool
 ) -> None:
     decision = decide(Operation.RELEASE, [seen(A, wanted=wanted, claimed=claimed, cloud=cloud, local=local)])
 
@@ -279,5 +290,5 @@ def test_release_takes_everything_off_and_never_asks_the_cloud(
         ),
     ],
 )
-def test_apply_touches_only_what_changed(sighting: Sighting, expected: Decision) -> None:
-    assert decide(Operation.APPLY, [seen(A), sighting]) == expected
+def test_apply_touches_only_what_changed(observation: Observation, expected: Decision) -> None:
+    assert decide(Operation.APPLY, [seen(A), observation]) == expected

@@ -38,9 +38,9 @@ class FakeMover(Mover):
         return self.result
 
     def claim(
-        self, name: str, seconds: float, split: Callable[[], dict[str, int]] = dict, overtaken: Callable[[], str] = str
+        self, name: str, seconds: float, split: Callable[[], dict[str, int]] = dict, superseded: Callable[[], str] = str
     ) -> Result:
-        del overtaken
+        del superseded
         self.split = split
         return self._answer("claim", name, seconds)
 
@@ -343,7 +343,7 @@ def test_checks_leave_an_operation_the_time_that_it_needs(
     monkeypatch.setattr("cloudvip.core.checks.failing", slow)
     write(bench.checks_file, exists("web", tmp_path))
     mover = FakeMover(Result(Outcome.SUCCESS))
-    mover.checks_file, mover.clock, mover.state, mover.patience = str(bench.checks_file), clock, bench.state, 1.0
+    mover.checks_file, mover.clock, mover.state, mover.stall_limit = str(bench.checks_file), clock, bench.state, 1.0
 
     run("start", mover)
     run("monitor", mover, **RECURRING)

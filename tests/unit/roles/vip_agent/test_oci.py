@@ -15,7 +15,7 @@ import pytest
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import ConfigError
 from cloudvip.base.errors import ErrorKind
-from cloudvip.base.model import Truth, Vip
+from cloudvip.base.model import Presence, Vip
 from cloudvip.base.state import State
 from cloudvip.clouds.driver import Assigned, Location
 from cloudvip.clouds.oci.driver import Oci
@@ -142,7 +142,7 @@ def test_only_the_lists_that_are_needed_are_asked_for(
     client.claim(*vips)
     cloud.calls.clear()
 
-    assert client.places(*vips) == {vip.address: Location(Truth.HERE) for vip in vips}
+    assert client.places(*vips) == {vip.address: Location(Presence.HERE) for vip in vips}
     assert {c.path for c in cloud.calls} == lists
     assert len(cloud.calls) == len(lists)
 
@@ -151,14 +151,14 @@ def test_an_address_is_not_taken_for_another_that_begins_like_it(client: Client,
     for address in ("10.0.0.40", "10.0.0.14", "110.0.0.4"):
         cloud.private_ips[address] = {"id": address, "ipAddress": address, "vnicId": VNIC_ID}
 
-    assert client.places(VIP)[VIP.address].truth is Truth.ELSEWHERE
+    assert client.places(VIP)[VIP.address].presence is Presence.ELSEWHERE
 
 
 def test_an_address_whose_object_is_another_one_now_is_still_here(client: Client, cloud: FakeCloud) -> None:
     replace_object(cloud)
     cloud.private_ips[NEW_ID]["vnicId"] = VNIC_ID
 
-    assert client.places(VIP)[VIP.address].truth is Truth.HERE
+    assert client.places(VIP)[VIP.address].presence is Presence.HERE
 
 
 def test_the_vnics_are_asked_at_the_same_time(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -174,7 +174,7 @@ def test_the_vnics_are_asked_at_the_same_time(client: Client, monkeypatch: pytes
 
     located = client.places(Vip.read(TRANSIT), VIP, VIP6)
 
-    assert {place.truth for place in located.values()} == {Truth.ELSEWHERE}
+    assert {place.presence for place in located.values()} == {Presence.ELSEWHERE}
 
 
 def test_one_vnic_that_cannot_be_asked_leaves_the_others_known(client: Client, cloud: FakeCloud) -> None:
@@ -183,8 +183,8 @@ def test_one_vnic_that_cannot_be_asked_leaves_the_others_known(client: Client, c
 
     located = client.places(VIP, VIP6)
 
-    assert located[VIP.address].truth is Truth.HERE
-    assert located[VIP6.address].truth is Truth.UNKNOWN
+    assert located[VIP.address].presence is Presence.HERE
+    assert located[VIP6.address].presence is Presence.UNKNOWN
     assert "ListIpv6s: 503" in located[VIP6.address].detail
 
 
@@ -203,20 +203,21 @@ def test_a_list_that_lags_behind_a_move_is_not_believed(client: Client, cloud: F
 
     located = client.places(VIP, VIP6)
 
-    assert {place.truth for place in located.values()} == {Truth.HERE}
+    assert {place.presence for place in located.values()} == {Presence.HERE}
     assert len(cloud.of("GET", f"{OBJECTS}/")) == 1
 
 
 @pytest.mark.parametrize(
-    ("status", "truth"), [(200, Truth.ELSEWHERE), (404, Truth.ELSEWHERE), (500, Truth.UNKNOWN), (429, Truth.UNKNOWN)]
+    ("status", "truth"),
+    [(200, Presence.ELSEWHERE), (404, Presence.ELSEWHERE), (500, Presence.UNKNOWN), (429, Presence.UNKNOWN)],
 )
 def test_what_a_list_misses_is_elsewhere_only_by_the_object_s_own_word(
-    client: Client, cloud: FakeCloud, status: int, truth: Truth
+    client: Client, cloud: FakeCloud, status: int, presence: Presence
 ) -> None:
     if status != 200:
         cloud.faults.append(Fault("GET", f"{OBJECTS}/", status, NOT_FOUND))
 
-    assert client.places(VIP)[VIP.address].truth is truth
+    assert client.places(VIP)[VIP.address].presence is presence
 
 
 def test_an_api_that_never_answers_is_unknown_at_the_deadline(deaf: Client) -> None:
@@ -225,7 +226,7 @@ def test_an_api_that_never_answers_is_unknown_at_the_deadline(deaf: Client) -> N
     located = deaf.places(VIP, VIP6, seconds=0.3)
 
     assert time.monotonic() - began < 5
-    assert {place.truth for place in located.values()} == {Truth.UNKNOWN}
+    assert {place.presence for place in located.values()} == {Presence.UNKNOWN}
     assert all(place.detail for place in located.values())
 
 

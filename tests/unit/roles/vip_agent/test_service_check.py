@@ -14,7 +14,7 @@ import pytest
 from cloudvip.base.config import Reader
 from cloudvip.core.services import states
 from cloudvip.engines.pacemaker import unit
-from cloudvip.engines.services import Follower
+from cloudvip.engines.services import ServiceRunner
 from cloudvip_check_trial.trial import Trial
 
 from tests.unit.roles.vip_agent.checking import exists
@@ -57,11 +57,11 @@ class Web:
         environment = {"OCF_RESKEY_unit": "web", "OCF_RESKEY_CRM_meta_interval": interval}
         return unit.main(["unit", action], environment, io.StringIO(), errors, self), errors.getvalue()
 
-    def follower(self, *, essential: bool = True) -> Follower:
+    def follower(self, *, essential: bool = True) -> ServiceRunner:
         config = json.loads(self.bench.config_file.read_text())
         config["services"] = {"main": [{"unit": "web", "essential": essential}]}
         self.bench.config_file.write_text(json.dumps(config))
-        return Follower(self.bench.mover, "main", self)
+        return ServiceRunner(self.bench.mover, "main", self)
 
 
 @pytest.fixture

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from cloudvip.engines.engine import Obstacle, Standing
+from cloudvip.engines.engine import EngineStatus, Obstacle
 
 from tests.unit.roles.vip_agent.checking import exists, write
 from tests.unit.roles.vip_agent.emulated import Node
@@ -60,12 +60,13 @@ def test_what_would_fail_a_claim_is_a_no_of_all(node: Node, fault: str) -> None:
 
 
 @pytest.mark.parametrize(
-    "engine", [Standing("pacemaker", (Obstacle("this node is in standby", "end it"),)), Standing("pacemaker", (), "?")]
+    "engine",
+    [EngineStatus("pacemaker", (Obstacle("this node is in standby", "end it"),)), EngineStatus("pacemaker", (), "?")],
 )
 def test_so_is_an_engine_that_would_not_choose_it(
-    node: Node, monkeypatch: pytest.MonkeyPatch, engine: Standing
+    node: Node, monkeypatch: pytest.MonkeyPatch, engine: EngineStatus
 ) -> None:
-    monkeypatch.setattr("cloudvip.report.doctor.standing", lambda *_: engine)
+    monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: engine)
 
     assert answers(node) == {False}
 

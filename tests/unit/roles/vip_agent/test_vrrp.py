@@ -15,7 +15,7 @@ from cloudvip.base.model import Outcome
 from cloudvip.core.mover import Result
 from cloudvip.engines.keepalived.adverts import Adverts
 from cloudvip.engines.keepalived.config import name_interfaces
-from cloudvip.engines.keepalived.consumer import Consumer, Event, fold
+from cloudvip.engines.keepalived.consumer import Consumer, Event, latest_events
 from cloudvip.engines.keepalived.handover import handover
 from cloudvip.engines.keepalived.worker import VrrpWorker
 from cloudvip.engines.schedule import Task
@@ -33,12 +33,15 @@ MASTER, BACKUP, CONTESTED = (
 def test_of_events_that_come_together_only_the_last_one_counts() -> None:
     lines = (MASTER + BACKUP + b'INSTANCE "pods" MASTER 160\n' + MASTER + CONTESTED).split(b"\n")
 
-    assert fold(lines) == [Event("main", "MASTER", True), Event("pods", "MASTER", False)]
-    assert fold((CONTESTED + MASTER + BACKUP).split(b"\n")) == [Event("main", "BACKUP", False)]
+    assert latest_events(lines) == [Event("main", "MASTER", True), Event("pods", "MASTER", False)]
+    assert latest_events((CONTESTED + MASTER + BACKUP).split(b"\n")) == [Event("main", "BACKUP", False)]
 
 
 def test_lines_that_are_not_about_an_instance_s_state_are_passed_over() -> None:
-    assert fold([b'GROUP "main" MASTER 0', b'INSTANCE "main" MASTER_PRIORITY 100', b"", b'INSTANCE "x" MAST']) == []
+    assert (
+        latest_events([b'GROUP "main" MASTER 0', b'INSTANCE "main" MASTER_PRIORITY 100', b"", b'INSTANCE "x" MAST'])
+        == []
+    )
 
 
 def until(condition: Callable[[], bool]) -> None:
@@ -132,7 +135,7 @@ class Rig:
         self.bench.clock.sleep(2)
 
     def next(self) -> Task | None:
-        due = self.consumer.keeper("main").keeping.next()
+        due = self.consumer.worker("main").schedule.next()
         return due and due[1] if due and due[0] > self.bench.clock.monotonic() else None
 
     def lose(self) -> None:
@@ -205,9 +208,9 @@ def test_a_claim_that_begins_after_its_release_sends_nothing(rig: Rig, monkeypat
     rig.open()
     claim = rig.bench.mover.claim
 
-    def late(name: str, seconds: float, overtaken: Callable[[], str]) -> Result:
+    def late(name: str, seconds: float, superseded: Callable[[], str]) -> Result:
         rig.hear(BACKUP)
-        return claim(name, seconds, overtaken=overtaken)
+        return claim(name, seconds, superseded=superseded)
 
     monkeypatch.setattr(rig.bench.mover, "claim", late)
     rig.hear(MASTER)
@@ -275,39 +278,39 @@ def test_for_a_vip_that_stays_pending_the_others_are_not_claimed_again_and_again
     bench.configure(TRANSIT, POD1, vip("pod9", "10.0.0.9", "ens5"))
     bench.mover.apply("main", 20)
     bench.cloud.calls.clear()
-    keeper = VrrpWorker(bench.mover, "main")
-    keeper.promote(resumed)
+    worker = VrrpWorker(bench.mover, "main")
+    worker.promote(resumed)
 
     while bench.clock.monotonic() < 600:
-        due = keeper.keeping.next()
+        due = worker.schedule.next()
         assert due
         bench.clock.sleep(max(0.0, due[0] - bench.clock.monotonic()))
-        keeper.step()
+        worker.step()
 
     assert len(bench.cloud.of("PUT", POD1["private_ip_id"])) == (0 if resumed else 1)
 
 
-def work(bench: Bench, keeper: VrrpWorker, seconds: float) -> None:
+def work(bench: Bench, worker: VrrpWorker, seconds: float) -> None:
     """Have a keeper do what is due within so many seconds, as soon as it is."""
     end = bench.clock.monotonic() + seconds
     while True:
-        due = keeper.keeping.next()
+        due = worker.schedule.next()
         if due is None or due[0] > end:
             bench.clock.sleep(end - bench.clock.monotonic())
             return
         bench.clock.sleep(max(0.0, due[0] - bench.clock.monotonic()))
-        keeper.step()
+        worker.step()
 
 
 def test_the_survivor_of_a_split_tells_the_neighbours_at_once(bench: Bench) -> None:
     driver = bench.share()
-    keeper = VrrpWorker(bench.mover, "main")
-    keeper.promote()
-    work(bench, keeper, 100)
+    worker = VrrpWorker(bench.mover, "main")
+    worker.promote()
+    work(bench, worker, 100)
     driver.told.clear()
 
-    keeper.contest()
-    work(bench, keeper, 0)
+    worker.contest()
+    work(bench, worker, 0)
 
     assert driver.told == [0.0]
 
@@ -315,20 +318,20 @@ def test_the_survivor_of_a_split_tells_the_neighbours_at_once(bench: Bench) -> N
 def test_a_master_that_let_go_to_another_one_is_back_when_that_has_died_and_not_before(bench: Bench) -> None:
     """Neither hears the other one's advertisements, and both would answer."""
     driver = bench.share()
-    keeper = VrrpWorker(bench.mover, "main")
-    keeper.promote()
-    work(bench, keeper, 20)
+    worker = VrrpWorker(bench.mover, "main")
+    worker.promote()
+    work(bench, worker, 20)
     driver.elsewhere = {TRANSIT["address"], POD1["address"]}
-    work(bench, keeper, 20)
+    work(bench, worker, 20)
     assert not bench.has(POD1["address"])
     lines = len(bench.log.lines)
 
-    work(bench, keeper, 300)
+    work(bench, worker, 300)
     assert not bench.has(POD1["address"])
     assert len(bench.log.lines) == lines
 
     driver.elsewhere.clear()
-    work(bench, keeper, 5)
+    work(bench, worker, 5)
     assert bench.has(POD1["address"])
 
 
@@ -346,16 +349,16 @@ def test_a_master_that_has_heard_nobody_keeps_off_while_others_serve(
         return next(answers, "")
 
     monkeypatch.setattr(bench.mover, "taken_by", taken_by)
-    keeper = VrrpWorker(bench.mover, "main")
-    keeper.promote(alone=True)
+    worker = VrrpWorker(bench.mover, "main")
+    worker.promote(alone=True)
 
-    keeper.step()
+    worker.step()
 
     assert not bench.has(POD1["address"])
     assert weights[:12] == ["", *["-254"] * 11]
     assert weight.read_text() == "0"
     assert "n2 has the group and does not tell this node" in bench.log.lines[-1]
-    work(bench, keeper, 5)
+    work(bench, worker, 5)
     assert bench.has(POD1["address"])
 
 
@@ -370,10 +373,10 @@ def test_a_node_that_keeps_off_is_a_backup_again_as_soon_as_it_hears_the_master(
     answers, heard = iter(["n2"] * 20), iter([{}, {51: "10.0.0.99"}, {51: "10.0.0.2"}])
     monkeypatch.setattr(bench.mover, "taken_by", lambda _: next(answers))
     monkeypatch.setattr("cloudvip.engines.keepalived.adverts.listen", lambda *_: Adverts({}, next(heard)))
-    keeper = VrrpWorker(bench.mover, "main")
-    keeper.promote(alone=True)
+    worker = VrrpWorker(bench.mover, "main")
+    worker.promote(alone=True)
 
-    keeper.step()
+    worker.step()
 
     assert next(heard, None) is None
     assert (bench.run / "weight-main.json").read_text() == "0"
@@ -387,24 +390,24 @@ def test_a_master_that_has_heard_nobody_serves_as_soon_as_the_holder_has_let_go(
     bench.share()
     answers = iter(["n2", "n2"])
     monkeypatch.setattr(bench.mover, "taken_by", lambda _: next(answers, ""))
-    keeper = VrrpWorker(bench.mover, "main")
-    keeper.promote(alone=True)
+    worker = VrrpWorker(bench.mover, "main")
+    worker.promote(alone=True)
     lines = len(bench.log.lines)
 
-    keeper.step()
+    worker.step()
 
     assert (bench.run / "weight-main.json").read_text() == "0"
     assert (bench.clock.sleeps, bench.log.lines[lines:]) == ([], [])
-    work(bench, keeper, 5)
+    work(bench, worker, 5)
     assert bench.has(POD1["address"])
 
 
 def test_the_first_master_of_all_claims_at_once(bench: Bench) -> None:
     bench.share()
-    keeper = VrrpWorker(bench.mover, "main")
-    keeper.promote(alone=True)
+    worker = VrrpWorker(bench.mover, "main")
+    worker.promote(alone=True)
 
-    keeper.step()
+    worker.step()
 
     assert bench.has(POD1["address"])
 
@@ -444,7 +447,7 @@ def test_a_node_that_is_alone_keeps_its_addresses_although_a_service_is_broken(
 ) -> None:
     rig.open()
     rig.settle()
-    monkeypatch.setattr(rig.consumer.keeper("main").following, "failed", lambda: "web")
+    monkeypatch.setattr(rig.consumer.worker("main").services, "failed", lambda: "web")
     rig.bench.clock.sleep(5)
     rig.hear(CONTESTED)
     until((rig.bench.run / "handover.json").exists)
@@ -550,12 +553,12 @@ def test_the_marker_that_a_killed_keepalived_left_is_not_believed_at_once(rig: R
     rig.consumer.step()
     rig.bench.clock.sleep(1)
     rig.consumer.step()
-    assert not rig.consumer.keeper("main").keeping.master
+    assert not rig.consumer.worker("main").schedule.master
 
     rig.bench.clock.sleep(3)
     rig.consumer.step()
 
-    assert rig.consumer.keeper("main").keeping.master
+    assert rig.consumer.worker("main").schedule.master
 
 
 def test_a_group_that_is_not_keepalived_s_any_more_is_released(rig: Rig) -> None:

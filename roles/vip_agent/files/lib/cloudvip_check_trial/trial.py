@@ -115,7 +115,7 @@ class Trial:
         return Unit(service["unit"], _ANSWER, self._run)
 
     def _runs(self, service: Mapping[str, Any]) -> bool:
-        return self._unit(service).look() in RUNNING
+        return self._unit(service).active_state() in RUNNING
 
     def _try(self, service: Mapping[str, Any]) -> str:
         """Run the check of a running service, again and again while the service is within its start period."""
@@ -149,11 +149,11 @@ class Trial:
                 reason = str(result["reason"])
                 if not reason or time.monotonic() >= self._unit(service).started() + check["start_period"]:
                     return reason
-            elif not reason and any(self._unit(other).look() == "activating" for other in self._services):
+            elif not reason and any(self._unit(other).active_state() == "activating" for other in self._services):
                 # This service, or one before it, is slow to start.
                 end = min(time.monotonic() + patience, latest)
             time.sleep(CHECK_PAUSE)
-        state = self._unit(service).look()
+        state = self._unit(service).active_state()
         return reason or ("the cluster does not watch the service" if state in RUNNING else f"the service is {state}")
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Time and chance, in one place so that tests can hold them still."""
+"""Clocks, deadlines and jitter, in one place so that tests can control them."""
 
 import time
 from typing import Any
@@ -45,8 +45,8 @@ class Deadline:
         return self._end - self._clock.monotonic()
 
 
-class Pulse:
-    """Notices that this node stood still. Use it as a context manager around what must not go on after that.
+class StallGuard:
+    """Notices that this node was frozen. Use it as a context manager around work that must stop then.
 
     A node that was frozen in mid-claim must not take the addresses from whoever took over meanwhile. Within `limit`
     seconds nobody can have taken over: with its shortest timers the cluster takes longer to notice a silent node.
@@ -65,7 +65,7 @@ class Pulse:
         self._over = threading.Event()
         self._thread = threading.Thread(target=self._beat, daemon=True)
 
-    def __enter__(self) -> "Pulse":
+    def __enter__(self) -> "StallGuard":
         self._last = self._clock.uptime()
         self._thread.start()
         return self

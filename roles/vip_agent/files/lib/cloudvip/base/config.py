@@ -107,7 +107,7 @@ class Config(NamedTuple):
 
     @property
     def elector(self) -> Optional[str]:
-        """The URL that tells whether somebody else's election has chosen this node. Empty if whoever elects calls the
+        """The URL that tells whether an external election has chosen this node. Empty if whoever elects calls the
         program, None if the cluster elects."""
         url = self.file.values().get("elector")
         return url if isinstance(url, str) else None

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The way out of the answers of VIPs, and all the rest of the interfaces that nothing else configures.
+"""Source routing for VIPs, and the whole configuration of the interfaces that nothing else configures.
 
 A packet from a VIP has to leave by the VIP's interface: a network that checks sources drops it elsewhere. Whoever
 configures an interface sees to this for its primary address at best. So each interface has a table with its subnet and
@@ -28,7 +28,7 @@ _INSIDE = PRIORITY - 1
 _GROUP = "7000"
 _WIDEST = 3
 _MAIN = 254
-# As the kernel's IPv4 is to have its own "default".
+# Tells the default route of IPv6 from that of IPv4, which ip also calls "default".
 _ALL_IPV6 = "::/0"
 _PAUSE = 0.5
 
@@ -166,7 +166,7 @@ def _rule_words(rule: Rule) -> str:
 def plan(desired: Sequence[VipInterface], current: Current) -> List[str]:
     """What `ip -batch` has to do, in this order. Of an interface that is not there, nothing is wanted.
 
-    Of one that something else configures, only the way out is wanted, and that once it is up.
+    Of one that something else configures, only the routing table and the rules are wanted, and that once it is up.
 
     What is in our tables and is not wanted was an interface that is configured no more: its rules, its routes and its
     primary address go. They stay while a VIP is on it that is configured no more: it is in use until it is released.

@@ -5,14 +5,14 @@ import enum
 from types import MappingProxyType
 from typing import Any, Container, Dict, Iterable, Mapping, NamedTuple, Optional, Sequence, Tuple
 
-# Seconds for which nodes that both believe in their claims leave things as they are: long enough not to be a fight,
-# short enough for the case that the other one has died meanwhile, which nobody may see.
-TRUCE = 600.0
+# Seconds for which nodes that both believe in their claims leave things as they are: long enough not to flap,
+# short enough in case the other one has died unnoticed.
+HOLD_DOWN = 600.0
 # How often an address of a held group that the cloud delivers elsewhere is taken back.
 _RECLAIMS = 3
 
 
-class Truth(enum.Enum):
+class Presence(enum.Enum):
     """Where something is, as seen from this node. UNKNOWN means that it could not be looked at, never "not here"."""
 
     HERE = "here"
@@ -125,14 +125,14 @@ class Claim(NamedTuple):
     since: Dict[str, float]
 
 
-class Sighting(NamedTuple):
-    """One VIP: what should be, and the two independent truths, the cloud's and the interface's (`local`)."""
+class Observation(NamedTuple):
+    """One VIP: what should be, and where the cloud and the interface (`local`) each have it."""
 
     vip: Vip
     wanted: bool
     claimed: bool
-    cloud: Truth
-    local: Truth
+    cloud: Presence
+    local: Presence
     link: Link
 
 
@@ -151,22 +151,22 @@ class Decision(NamedTuple):
     refused: Tuple[Tuple[Vip, str], ...] = ()
 
 
-def _names(sightings: Iterable[Sighting]) -> str:
-    return ", ".join(f"{s.vip.address} on {s.vip.interface}" for s in sightings)
+def _names(observations: Iterable[Observation]) -> str:
+    return ", ".join(f"{s.vip.address} on {s.vip.interface}" for s in observations)
 
 
-def _link_fault(sighting: Sighting) -> str:
+def _link_fault(observation: Observation) -> str:
     """Why the VIP's interface cannot carry it, or an empty string. An unknown state is not a fault."""
-    vip = sighting.vip
-    if sighting.link is Link.MISSING:
+    vip = observation.vip
+    if observation.link is Link.MISSING:
         return f"{vip.address}: {vip.missing}; is it attached?"
-    if sighting.link is Link.NO_CARRIER:
+    if observation.link is Link.NO_CARRIER:
         return f"{vip.address}: interface {vip.interface} has no carrier; is it up?"
     return ""
 
 
-def _claim(sightings: Sequence[Sighting]) -> Decision:
-    wanted = [s for s in sightings if s.wanted]
+def _claim(observations: Sequence[Observation]) -> Decision:
+    wanted = [s for s in observations if s.wanted]
     refused = tuple((s.vip, _link_fault(s)) for s in wanted if _link_fault(s))
     if refused:
         return Decision(Outcome.FAILED, "; ".join(reason for _, reason in refused), refused=refused)
@@ -174,19 +174,19 @@ def _claim(sightings: Sequence[Sighting]) -> Decision:
         Outcome.SUCCESS,
         # Every address is assigned, wherever the cloud has it: one PUT is cheaper than asking first, and idempotent.
         assign=tuple(s.vip for s in wanted),
-        add=tuple(s.vip for s in wanted if s.local is not Truth.HERE),
-        remove=tuple(s.vip for s in sightings if not s.wanted),
+        add=tuple(s.vip for s in wanted if s.local is not Presence.HERE),
+        remove=tuple(s.vip for s in observations if not s.wanted),
     )
 
 
-def _apply(sightings: Sequence[Sighting]) -> Decision:
-    new = [s for s in sightings if s.wanted and not s.claimed]
+def _apply(observations: Sequence[Observation]) -> Decision:
+    new = [s for s in observations if s.wanted and not s.claimed]
     able = [s for s in new if not _link_fault(s)]
     return Decision(
         Outcome.SUCCESS,
         assign=tuple(s.vip for s in able),
-        add=tuple(s.vip for s in able if s.local is not Truth.HERE),
-        remove=tuple(s.vip for s in sightings if not s.wanted),
+        add=tuple(s.vip for s in able if s.local is not Presence.HERE),
+        remove=tuple(s.vip for s in observations if not s.wanted),
         refused=tuple((s.vip, _link_fault(s)) for s in new if _link_fault(s)),
     )
 
@@ -194,23 +194,23 @@ def _apply(sightings: Sequence[Sighting]) -> Decision:
 def may_take_back(count: int, last: float, now: float) -> bool:
     """Whether an address may be taken back that was taken back `count` times since its claim, most recently at `last`.
 
-    At once, and then so rarely and so seldom that two nodes which both believe in their claim cannot fight.
+    At once, and then so rarely that it cannot flap between two nodes that both have a claim.
     """
-    return count == 0 or (count < _RECLAIMS and now - last >= TRUCE)
+    return count == 0 or (count < _RECLAIMS and now - last >= HOLD_DOWN)
 
 
-def _monitor(sightings: Sequence[Sighting], interrupted: bool, repair: bool, exclusive: bool) -> Decision:
+def _monitor(observations: Sequence[Observation], interrupted: bool, repair: bool, exclusive: bool) -> Decision:
     # What is claimed counts, not what is configured: the configuration changes before the cluster says "reload".
-    claimed = [s for s in sightings if s.claimed]
-    counted = claimed or list(sightings)
-    present = [s for s in counted if s.local is Truth.HERE]
-    missing = [s for s in counted if s.local is Truth.ELSEWHERE]
+    claimed = [s for s in observations if s.claimed]
+    counted = claimed or list(observations)
+    present = [s for s in counted if s.local is Presence.HERE]
+    missing = [s for s in counted if s.local is Presence.ELSEWHERE]
     if claimed and len(present) + len(missing) < len(counted):
         return Decision(Outcome.SUCCESS, "the interfaces cannot be read; the claim stands until they can")
     problems = [_link_fault(s) for s in counted if _link_fault(s)]
     if missing and not problems:
         problems = [f"address missing: {_names(missing)}"]
-        taken = [s for s in missing if s.cloud is Truth.ELSEWHERE and not exclusive]
+        taken = [s for s in missing if s.cloud is Presence.ELSEWHERE and not exclusive]
         if taken:
             problems += [f"another node has {_names(taken)}"]
         elif claimed and repair:
@@ -226,35 +226,35 @@ def _monitor(sightings: Sequence[Sighting], interrupted: bool, repair: bool, exc
 
 
 def _audit(
-    sightings: Sequence[Sighting], interrupted: bool, repair: bool, not_again: Container[str], exclusive: bool
+    observations: Sequence[Observation], interrupted: bool, repair: bool, not_again: Container[str], exclusive: bool
 ) -> Decision:
-    local = _monitor(sightings, interrupted, repair, exclusive)
+    local = _monitor(observations, interrupted, repair, exclusive)
     if local.outcome is not Outcome.SUCCESS:
         return local
-    claimed = [s for s in sightings if s.claimed]
-    lost = [s for s in claimed if s.cloud is Truth.ELSEWHERE]
+    claimed = [s for s in observations if s.claimed]
+    lost = [s for s in claimed if s.cloud is Presence.ELSEWHERE]
     if not lost:
         return local
     reason = f"{'the cloud delivers elsewhere' if exclusive else 'another node has'}: {_names(lost)}"
     if len(lost) == len(claimed):
         # Another node has taken the group over (a split cluster, or this node was frozen), or a person has. Taking it
-        # back would be a fight, so this node lets go and the cluster decides. Pacemaker treats "not running" and
+        # back would make it flap, so this node lets go and the cluster decides. Pacemaker treats "not running" and
         # "failed" alike here: with migration-threshold=1 it stops the group on this node, which has no effect any more,
         # and starts it elsewhere or leaves it where it runs. "Not running" is the one that is true, that every later
         # monitor and probe will confirm, and that asks nothing of a stop.
         reason = f"the whole group was moved away; {reason} (cloudvip status shows where)"
         return Decision(Outcome.NOT_RUNNING, reason, remove=tuple(s.vip for s in claimed) if repair else ())
-    # A part elsewhere is a slip of a person or a change that got lost, and a restart would interrupt the rest. It is
+    # A part elsewhere was moved by mistake or by a lost change, and a restart would interrupt the rest. It is
     # taken back only while the cloud still delivers something here: that is what tells it from a takeover.
     # Where the cloud is not exclusive, nobody can take it from the other node.
-    held = repair and exclusive and any(s.cloud is Truth.HERE for s in claimed)
+    held = repair and exclusive and any(s.cloud is Presence.HERE for s in claimed)
     assign = tuple(s.vip for s in lost if held and s.vip.address not in not_again)
     return Decision(Outcome.SUCCESS, reason, assign=assign)
 
 
 def decide(
     operation: Operation,
-    sightings: Sequence[Sighting],
+    observations: Sequence[Observation],
     interrupted: bool = False,
     repair: bool = False,
     not_again: Container[str] = (),
@@ -266,12 +266,12 @@ def decide(
     not_again: addresses that an audit must not take back now. exclusive: whether the cloud delivers to one node only.
     """
     if operation is Operation.CLAIM:
-        return _claim(sightings)
+        return _claim(observations)
     if operation is Operation.RELEASE:
         # Not only those seen on their own interface: an address has to go from wherever on this node it is.
-        return Decision(Outcome.SUCCESS, remove=tuple(s.vip for s in sightings))
+        return Decision(Outcome.SUCCESS, remove=tuple(s.vip for s in observations))
     if operation is Operation.APPLY:
-        return _apply(sightings)
+        return _apply(observations)
     if operation is Operation.AUDIT:
-        return _audit(sightings, interrupted, repair, not_again, exclusive)
-    return _monitor(sightings, interrupted, repair, exclusive)
+        return _audit(observations, interrupted, repair, not_again, exclusive)
+    return _monitor(observations, interrupted, repair, exclusive)

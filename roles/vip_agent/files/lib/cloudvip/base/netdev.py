@@ -5,7 +5,7 @@ import json
 from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base import process
-from cloudvip.base.model import Link, Truth, Vip
+from cloudvip.base.model import Link, Presence, Vip
 
 # Called with the arguments and the input of a program, returns its output, raises process.ProcessError.
 Run = Callable[[Sequence[str], bytes], bytes]
@@ -83,19 +83,19 @@ def _is_in_subnet(interface: Interface, vip: Vip) -> bool:
     )
 
 
-def sight(interfaces: Optional[Sequence[Interface]], vip: Vip) -> Tuple[Truth, Link]:
+def observe(interfaces: Optional[Sequence[Interface]], vip: Vip) -> Tuple[Presence, Link]:
     """Where a VIP is as far as this node's interfaces tell. `interfaces` is None when they could not be read."""
     if interfaces is None:
-        return Truth.UNKNOWN, Link.UNKNOWN
+        return Presence.UNKNOWN, Link.UNKNOWN
     interface = find(interfaces, vip)
     if interface is None:
-        return Truth.ELSEWHERE, Link.MISSING
-    local = Truth.HERE if vip.address in interface.addresses else Truth.ELSEWHERE
+        return Presence.ELSEWHERE, Link.MISSING
+    local = Presence.HERE if vip.address in interface.addresses else Presence.ELSEWHERE
     return local, Link.UP if interface.carrier else Link.NO_CARRIER
 
 
 def run_ip(argv: Sequence[str], data: bytes) -> bytes:
-    """Run it for real."""
+    """Run the real program."""
     return process.run(argv, data)
 
 
@@ -106,7 +106,7 @@ class Ip:
         self._run = run
 
     def ask(self, *arguments: str) -> str:
-        """What it says. Raises NetdevError."""
+        """Its output. Raises NetdevError."""
         try:
             return self._run(["ip", *arguments], b"").decode("utf-8", "replace")
         except process.ProcessError as error:
@@ -161,7 +161,7 @@ class Netdev(Ip):
 
     def _verify(self, add: Sequence[Vip], remove: Sequence[Vip], problem: str) -> None:
         now = self.read()
-        wrong = [f"{v.address} is not on {v.interface}" for v in add if sight(now, v)[0] is not Truth.HERE]
+        wrong = [f"{v.address} is not on {v.interface}" for v in add if observe(now, v)[0] is not Presence.HERE]
         wrong += [line.replace("address delete", "still there:") for line in self._removals(now, remove)]
         if wrong:
             raise NetdevError("; ".join(wrong) + problem)

@@ -34,9 +34,9 @@ def run(
     """
     try:
         if data or fds or session or environment or not hasattr(os, "posix_spawn"):
-            status, output, errors = _converse(argv, data, timeout, fds, session, environment)
+            status, output, errors = _run_with_subprocess(argv, data, timeout, fds, session, environment)
         else:
-            status, output, errors = _listen(argv, timeout)
+            status, output, errors = _run_with_spawn(argv, timeout)
     except OSError as error:
         raise ProcessError(f"{argv[0]} cannot be run: {error.strerror}") from error
     if status is None:
@@ -51,7 +51,7 @@ def run(
 # whose time is over is not waited for: `ip` may hang in the kernel, where a signal does not reach it.
 
 
-def _converse(
+def _run_with_subprocess(
     argv: Sequence[str],
     data: bytes,
     timeout: float,
@@ -78,8 +78,8 @@ def _converse(
     return child.returncode, output, errors
 
 
-def _listen(argv: Sequence[str], timeout: float) -> Tuple[Optional[int], bytes, bytes]:
-    """For a program that needs no more than its arguments: a monitor would spend a sixth of its time on subprocess."""
+def _run_with_spawn(argv: Sequence[str], timeout: float) -> Tuple[Optional[int], bytes, bytes]:
+    """Run a program that needs only arguments: a monitor would spend a sixth of its time on subprocess."""
     end = time.monotonic() + timeout
     (reader, writer), (error_reader, error_writer) = os.pipe(), os.pipe()
     with open(reader, "rb", 0), open(error_reader, "rb", 0):
@@ -88,11 +88,11 @@ def _listen(argv: Sequence[str], timeout: float) -> Tuple[Optional[int], bytes, 
         finally:
             os.close(writer)
             os.close(error_writer)
-        said = {reader: b"", error_reader: b""}
+        received = {reader: b"", error_reader: b""}
         poll = select.poll()
-        for end_of_pipe in said:
+        for end_of_pipe in received:
             poll.register(end_of_pipe, select.POLLIN)
-        unfinished = len(said)
+        unfinished = len(received)
         while unfinished:
             ready = poll.poll(max(0.0, end - time.monotonic()) * 1000)
             if not ready:
@@ -100,12 +100,12 @@ def _listen(argv: Sequence[str], timeout: float) -> Tuple[Optional[int], bytes, 
                 return None, b"", b""
             for end_of_pipe, _ in ready:
                 part = os.read(end_of_pipe, _PIPE)
-                said[end_of_pipe] += part
+                received[end_of_pipe] += part
                 if not part:
                     poll.unregister(end_of_pipe)
                     unfinished -= 1
     status = os.waitpid(child, 0)[1]
-    return status >> 8 or -(status & 0x7F), said[reader], said[error_reader]
+    return status >> 8 or -(status & 0x7F), received[reader], received[error_reader]
 
 
 # novermin: run() calls it only where there is posix_spawn.

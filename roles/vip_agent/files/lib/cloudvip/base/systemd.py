@@ -71,7 +71,7 @@ class Unit:
         state = self._run(["show", "--property=SystemState", "--value"], self.left()).decode("utf-8", "replace")
         return ["--job-mode=ignore-dependencies"] if state.strip() == "stopping" else ()
 
-    def look(self) -> str:
+    def active_state(self) -> str:
         """What systemd calls its state now. Raises ProcessError."""
         shown = self._run(["show", "--property=ActiveState", "--value", self.name], self.left())
         return shown.decode("utf-8", "replace").strip()
@@ -84,7 +84,7 @@ class Unit:
     def state(self) -> str:
         """What systemd calls its state, as soon as that lasts. Raises ProcessError."""
         while True:
-            state = self.look()
+            state = self.active_state()
             if state not in _CHANGING or self.left() <= _PAUSE:
                 return state
             time.sleep(_PAUSE)

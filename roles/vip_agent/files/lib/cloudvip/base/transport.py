@@ -149,7 +149,7 @@ class Endpoint:
         except (OSError, ValueError) as error:
             if _is_untrusted(error):
                 raise CloudError(ErrorKind.FATAL, f"{self.netloc}: {error}") from error
-            # Whoever runs `cloudvip doctor` behind one would look for the fault elsewhere.
+            # Name the proxy, or whoever relies on it would look for the fault elsewhere.
             proxy = self._tls and next((name for name in ("https_proxy", "HTTPS_PROXY") if os.environ.get(name)), None)
             note = f"; cloudvip connects directly and does not use {proxy}" if proxy else ""
             raise OSError((str(error) or type(error).__name__) + note) from error
@@ -206,7 +206,7 @@ class Endpoint:
         if isinstance(answer, Exception):
             raise answer
         addresses = list(dict.fromkeys(str(entry[4][0]) for entry in answer))
-        # What cannot be remembered can still be used.
+        # A failed write only costs the cache.
         with contextlib.suppress(OSError):
             if self._state and addresses != self._remembered():
                 self._state.write(self._memory, {"addresses": addresses})
@@ -269,7 +269,7 @@ def _receive(connection: socket.socket, end: float) -> Response:
 
 
 def check(response: Response, what: str) -> Response:
-    """Return an answer that says yes, raise a CloudError for one that says no. `what` names the call."""
+    """Return a successful answer, and raise a CloudError for any other. `what` names the call."""
     if 200 <= response.status < 300:
         return response
     try:

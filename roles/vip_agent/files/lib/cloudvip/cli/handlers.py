@@ -97,11 +97,11 @@ def run_apply(call: Call) -> int:
 
 def run_status(call: Call) -> int:
     """`cloudvip status`."""
-    from cloudvip.report.status import judged
+    from cloudvip.report.status import status_and_verdict
     from cloudvip.report.status_text import table
 
     mover, options, output = call.mover, call.options, call.output
-    data, verdict = judged(mover)
+    data, verdict = status_and_verdict(mover)
     output.write((json.dumps(data, indent=2) if options.json else table(data, verdict)) + "\n")
     # Programs find the verdict in the JSON, and take every other exit status for no answer.
     return 0 if options.json else verdict.exit_status
@@ -271,7 +271,7 @@ def run_handover(call: Call) -> int:
 
 def run_elector(call: Call) -> int:
     """`cloudvip elector`."""
-    from cloudvip.engines.external.elector import Guard
+    from cloudvip.engines.external.elector import ElectorService
 
-    Guard(call.mover).run()
+    ElectorService(call.mover).run()
     return 0

@@ -20,7 +20,7 @@ from typing import (
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.errors import CloudError
-from cloudvip.base.model import Truth, Vip
+from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import Interface
 from cloudvip.base.state import State
 
@@ -50,10 +50,10 @@ class Location(NamedTuple):
 
     detail: why that is unknown, or what is odd about it. owner: the interface that gets it, as the cloud calls it.
     refused: it is unknown because a permission is missing. rival: who else answers for it, in words; empty where the
-    cloud is exclusive. contested: that is a node. lasting: it is unknown for a reason that time does not mend.
+    cloud is exclusive. contested: that is a node. lasting: it is unknown for a reason that waiting does not fix.
     """
 
-    truth: Truth
+    presence: Presence
     detail: str = ""
     owner: Optional[str] = None
     refused: bool = False
@@ -109,7 +109,9 @@ class Driver(abc.ABC):
     def others(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, str]:
         """The VIPs that another machine is known to have, by address, each with its interface as the cloud calls it."""
         located = self.locate(vips, deadline).items()
-        return {address: place.owner for address, place in located if place.truth is Truth.ELSEWHERE and place.owner}
+        return {
+            address: place.owner for address, place in located if place.presence is Presence.ELSEWHERE and place.owner
+        }
 
     def announce(self, vips: Sequence[Vip], held: Callable[[], Collection[str]], seconds: float) -> None:
         """Tell the neighbours that this node has the VIPs on its interfaces, where nobody else tells them.

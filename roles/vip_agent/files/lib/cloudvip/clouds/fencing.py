@@ -11,8 +11,8 @@ from cloudvip.clouds.power import Instances
 ANSWER_SECONDS = 30.0
 
 
-class Turn(abc.ABC):
-    """What a node of a pair has to take before it may switch off the other one."""
+class TieBreaker(abc.ABC):
+    """Prevents a fence race: a node of a pair takes its turn before it switches off the other one."""
 
     @abc.abstractmethod
     def take(self, deadline: Deadline) -> None:
@@ -39,7 +39,7 @@ class FenceDriver(abc.ABC):
         self.nodes = nodes
 
     @abc.abstractmethod
-    def turn(self) -> Optional[Turn]:
+    def tie_breaker(self) -> Optional[TieBreaker]:
         """The tie-breaker for a split brain; None if only one side would fence the other."""
 
     def instances(self) -> Dict[str, str]:

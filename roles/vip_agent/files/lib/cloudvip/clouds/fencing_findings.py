@@ -9,7 +9,7 @@ from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
 from cloudvip.clouds.power import Instances
 
 
-def look(instances: Instances, nodes: Dict[str, str], deadline: Deadline) -> Iterator[Finding]:
+def examine_fencing(instances: Instances, nodes: Dict[str, str], deadline: Deadline) -> Iterator[Finding]:
     """Read the state of each node's instance, and try the permission to stop it. Stops and starts nothing."""
     for name, instance_id in nodes.items():
         subject = "fencing of " + name

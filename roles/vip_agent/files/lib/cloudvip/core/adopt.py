@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Before a cluster is there: what a node serves already becomes its claim."""
+"""Adopt the VIPs that a node serves before its cluster exists: write their claim, and move nothing."""
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
-from cloudvip.base.model import Claim, Group, Operation, Outcome, Truth
+from cloudvip.base.model import Claim, Group, Operation, Outcome, Presence
 from cloudvip.base.state import BusyError
-from cloudvip.core.mover import Mover, sightings
+from cloudvip.core.mover import Mover, observations
 
 
 def adopt(mover: Mover, name: str, seconds: float) -> bool:
@@ -14,7 +14,7 @@ def adopt(mover: Mover, name: str, seconds: float) -> bool:
     Only if every address is on its interface and the cloud delivers every one here: a cluster that finds the claim
     takes the group for running and leaves it where it is. Without such a group the cloud is not asked.
     seconds: how long it may take. Returns whether there is a claim now that was not. Raises ConfigError, OSError,
-    NetdevError, and CloudError if the cloud does not say: then the cluster must not be let loose on the group.
+    NetdevError, and CloudError if the cloud does not say: then the cluster must not be started for the group.
     """
     config = mover.config()
     group = config.group(name)
@@ -27,11 +27,11 @@ def adopt(mover: Mover, name: str, seconds: float) -> bool:
         if mover.state.has_claim(name) or not _is_served(mover, group):
             return False
         located = mover.cloud(config).locate(group.vips, Deadline(mover.clock, seconds))
-        unknown = sorted({place.detail for place in located.values() if place.truth is Truth.UNKNOWN})
+        unknown = sorted({place.detail for place in located.values() if place.presence is Presence.UNKNOWN})
         if unknown:
             raise CloudError(ErrorKind.RETRYABLE, f"group {name} is served here, but {'; '.join(unknown)}")
         # Whatever has served it may have let go while the cloud was asked.
-        if any(place.truth is not Truth.HERE for place in located.values()) or not _is_served(mover, group):
+        if any(place.presence is not Presence.HERE for place in located.values()) or not _is_served(mover, group):
             return False
         since = dict.fromkeys([vip.address for vip in group.vips], mover.clock.now())
         mover.state.write_claim(Claim(name, group.revision, True, group.vips, {}, since))
@@ -45,4 +45,4 @@ def adopt(mover: Mover, name: str, seconds: float) -> bool:
 
 def _is_served(mover: Mover, group: Group) -> bool:
     """Whether all addresses of a group are on their interfaces. Raises NetdevError."""
-    return all(s.local is Truth.HERE for s in sightings(group, None, mover.netdev.read()))
+    return all(s.local is Presence.HERE for s in observations(group, None, mover.netdev.read()))

@@ -3,14 +3,14 @@
 
 from typing import Any, Callable, Dict, List, NamedTuple, Optional, Sequence, Set, Tuple
 
-from cloudvip.base.clock import Deadline, Pulse
+from cloudvip.base.clock import Deadline, StallGuard
 from cloudvip.base.config import Config, ConfigError
-from cloudvip.base.model import Claim, Decision, Operation, Outcome, Truth, decide, may_take_back
+from cloudvip.base.model import Claim, Decision, Operation, Outcome, Presence, decide, may_take_back
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.state import BusyError, Lock
 from cloudvip.clouds.driver import Location
 from cloudvip.core import events
-from cloudvip.core.mover import APPLY_LATER, AUDITED, LET_GO, Mover, Result, sightings
+from cloudvip.core.mover import APPLY_LATER, AUDITED, LET_GO, Mover, Result, observations
 
 # Seconds: how old an audit may be and still answer, how long one may wait before its first call and how long it works.
 _FRESH = 30.0
@@ -34,7 +34,7 @@ class _Answer(NamedTuple):
 
     def unknown(self) -> List[str]:
         """Why it is not known where VIPs are."""
-        return sorted({place.detail for place in self.places.values() if place.truth is Truth.UNKNOWN})
+        return sorted({place.detail for place in self.places.values() if place.presence is Presence.UNKNOWN})
 
     def rivals(self) -> List[str]:
         """Who else answers for VIPs, in words."""
@@ -62,7 +62,7 @@ def audit(mover: Mover, name: str, seconds: float, repair: bool, split: Callable
     if last:
         if 0 <= mover.clock.now() - last.get("at", 0.0) < _FRESH:
             return local
-        # Many clusters may have been started by the same hand at the same moment. The first audit does not wait: it
+        # The jitter keeps clusters that were started together from asking at once. The first audit does not wait: it
         # follows a claim, and a busy cluster starts nothing else until it has ended.
         mover.clock.sleep(mover.clock.uniform(0.0, min(_JITTER, seconds / 4)))
     try:
@@ -81,13 +81,15 @@ def _ask(mover: Mover, claim: Claim, deadline: Deadline) -> _Answer:
         config = mover.config()
         return _Answer(config, mover.cloud(config).locate(claim.vips, deadline))
     except (ConfigError, OSError) as error:
-        unknown = Location(Truth.UNKNOWN, f"the cloud cannot be asked: {error}")
+        unknown = Location(Presence.UNKNOWN, f"the cloud cannot be asked: {error}")
         return _Answer(None, {vip.address: unknown for vip in claim.vips})
 
 
 def _decide(mover: Mover, claim: Claim, answer: _Answer, not_again: Optional[Set[str]]) -> Decision:
     """not_again: the addresses that are not to be taken back now; None if nothing is to be changed at all."""
-    seen = [s._replace(cloud=answer.places[s.vip.address].truth) for s in sightings(None, claim, mover.interfaces())]
+    seen = [
+        s._replace(cloud=answer.places[s.vip.address].presence) for s in observations(None, claim, mover.interfaces())
+    ]
     repair, leave = not_again is not None, not_again or ()
     return decide(Operation.AUDIT, seen, repair=repair, not_again=leave, exclusive=answer.exclusive)
 
@@ -104,10 +106,10 @@ def _repair(mover: Mover, name: str, seconds: float, lock: Lock, split: Callable
     # How often each address was taken back, and when most recently.
     counts: Dict[str, Any] = before.get("reclaims", {})
     fields: Dict[str, Any] = {}
-    with Pulse(mover.clock, mover.patience) as pulse:
+    with StallGuard(mover.clock, mover.stall_limit) as guard:
 
         def may_send() -> str:
-            return pulse.stalled() or lock.released()
+            return guard.stalled() or lock.released()
 
         answer = _ask(mover, claim, deadline)
         config, rivals = answer.config, answer.rivals()
@@ -118,12 +120,12 @@ def _repair(mover: Mover, name: str, seconds: float, lock: Lock, split: Callable
         decision = _decide(mover, claim, answer, not_again)
         result = Result(decision.outcome, decision.reason)
         if decision.remove:
-            fields["vips"] = mover.take_off(name)
+            fields["vips"] = mover.remove_addresses(name)
             taken = any(not place.detail for place in answer.places.values())
             mover.state.write(LET_GO + name, {"at": now, "split": split() if taken else {}})
             events.note(mover.state, mover.clock, events.LET_GO, name, len(claim.vips), result.reason)
             return mover.finish(Operation.AUDIT, name, result, began, fields)
-        truths = {address: place.truth for address, place in answer.places.items()}
+        presences = {address: place.presence for address, place in answer.places.items()}
         problems = answer.unknown()
         if config and decision.assign:
             failed = mover.move(decision._replace(add=()), [], config, deadline, may_send, fields)
@@ -131,20 +133,20 @@ def _repair(mover: Mover, name: str, seconds: float, lock: Lock, split: Callable
             for vip in decision.assign:
                 counts[vip.address] = [counts.get(vip.address, [0])[0] + 1, now]
                 if vip.address not in failed:
-                    truths[vip.address] = Truth.HERE
-        # Only as long as the cloud delivers something here: otherwise it would be the first blow in a fight.
-        if config and Truth.HERE in truths.values() and _is_left_undone(mover, claim, config):
+                    presences[vip.address] = Presence.HERE
+        # Only as long as the cloud delivers something here: otherwise two holders would take it in turns.
+        if config and Presence.HERE in presences.values() and _has_pending_work(mover, claim, config):
             try:
-                mover.take_up(name, deadline, may_send, fields)
+                mover.apply_changes(name, deadline, may_send, fields)
             except NetdevError as error:
                 problems.append(str(error))
         if not answer.exclusive and not may_send():
             # Another node that has them too has to hear this one in its next audit, and so have the neighbours.
             mover.announce(name, _CONTEST if any(place.contested for place in answer.places.values()) else 0.0)
-    cloud = {address: truth.value for address, truth in truths.items()}
+    cloud = {address: presence.value for address, presence in presences.items()}
     problem = "; ".join([decision.reason] * bool(decision.reason) + problems + rivals)
-    news = _episode(cloud, rivals) != _episode(before.get("cloud", {}), before.get("rivals", []))
-    if decision.assign or "problem" in fields or news:
+    is_new = _log_key(cloud, rivals) != _log_key(before.get("cloud", {}), before.get("rivals", []))
+    if decision.assign or "problem" in fields or is_new:
         mover.finish(Operation.AUDIT, name, result, began, dict(fields, vips=len(claim.vips), problem=problem))
     seen = {"at": now, "cloud": cloud, "problem": problem, "reclaims": counts}
     try:
@@ -154,7 +156,7 @@ def _repair(mover: Mover, name: str, seconds: float, lock: Lock, split: Callable
     return result
 
 
-def _is_left_undone(mover: Mover, claim: Claim, config: Config) -> bool:
+def _has_pending_work(mover: Mover, claim: Claim, config: Config) -> bool:
     """Whether an apply() could not look, or could not claim an address that is still to be claimed."""
     if mover.state.read(APPLY_LATER + claim.group) is not None:
         return True
@@ -162,6 +164,6 @@ def _is_left_undone(mover: Mover, claim: Claim, config: Config) -> bool:
     return bool(claim.pending) and group is not None and group.revision == claim.revision
 
 
-def _episode(cloud: Dict[str, str], rivals: Sequence[str]) -> Tuple[bool, List[str], Sequence[str]]:
-    """What makes an audit worth a line: an outage is one, however often its error or its extent changes."""
-    return "unknown" in cloud.values(), sorted(a for a, truth in cloud.items() if truth == "elsewhere"), rivals
+def _log_key(cloud: Dict[str, str], rivals: Sequence[str]) -> Tuple[bool, List[str], Sequence[str]]:
+    """An audit is logged when this changes. An outage is logged once, however its error or extent varies."""
+    return "unknown" in cloud.values(), sorted(a for a, presence in cloud.items() if presence == "elsewhere"), rivals

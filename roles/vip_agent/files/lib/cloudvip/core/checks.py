@@ -20,7 +20,7 @@ PROGRAM = "/usr/sbin/cloudvip"
 # A check fails with a reason that begins so if its user may not even start the program.
 LOCKED_OUT = "the program that runs the checks does not start"
 _ROOT = "root"
-# Stands for a user that is yet to be made: it may do as little.
+# Stands in for a user that does not exist yet, and has as few rights.
 _NOBODY = "nobody"
 # Called with the seconds that it may take; returns why the check fails, empty if it passes.
 _Run = Callable[[float], str]
@@ -30,16 +30,16 @@ _GRACE = 0.5
 # Seconds for the program to start on a busy node.
 _START = 10.0
 _PROC = "/proc"
-# So much of a program's name the kernel keeps.
+# The kernel keeps this many characters of a program's name.
 _COMM = 15
-# So much of what a script says is a reason.
+# A reason has at most this many characters of a script's output.
 _LONGEST = 300
 _URL = re.compile(r"http://((\[[^\]]+\]|[^/?#:@\[\]]+)(?::([0-9]*))?)([/?][^#]*)?(?:#.*)?\Z", re.IGNORECASE)
 _STATUS = re.compile(rb"HTTP/1\.[0-9] ([0-9]{3})\b")
 
 
 class Check(NamedTuple):
-    """timeout: seconds. fall: how many failures in a row are one too many. run: see _Run. user: who runs it later.
+    """timeout: seconds. fall: after how many failures in a row it counts. run: see _Run. user: who runs it later.
 
     definition: the check as the playbook has written it.
     """
@@ -53,7 +53,7 @@ class Check(NamedTuple):
 
 
 def _why(error: Exception) -> str:
-    # That the time is over is not the system's to say, so it has no text of the system.
+    # A timeout has no strerror.
     return getattr(error, "strerror", None) or str(error)
 
 
@@ -226,7 +226,7 @@ def failing(checks: Iterable[Check], seconds: float = math.inf) -> Dict[str, str
 def failing_later(checks: Sequence[Check], seconds: float = math.inf) -> Dict[str, str]:
     """failing() as the node's engine will see it: root starts the program with the rights of the checks' user.
 
-    Who may see everything does not notice that a check sees nothing: a process that /proc hides, a file, a socket.
+    Root would not notice what is hidden from that user: a process in /proc, a file, a socket.
     And fapolicyd lets root start a program that it forbids to all others.
     """
     name = checks[0].user if checks else _ROOT
@@ -234,7 +234,7 @@ def failing_later(checks: Sequence[Check], seconds: float = math.inf) -> Dict[st
         return failing(checks, seconds)
     import pwd
 
-    # Loaded while there are rights: a script is run by it, and only root may reach this program's file once it is open.
+    # Script checks need this module. Load it now, because only root can read the open archive.
     importlib.import_module("cloudvip.base.process")
 
     try:

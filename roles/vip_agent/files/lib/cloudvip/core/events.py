@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What has become of a group on this node, written down after the work is done.
+"""Record the events of a group on this node, after the work is done.
 
 The file goes to /run, where no broken disk can hold up a takeover or a release. A service that a path unit starts takes
 it from there: see history.py.
@@ -36,7 +36,7 @@ def note(
         state.put(BOX, f"{now * 1000:.0f}-{kind}-{group}", event)
 
 
-def remember_trouble(state: State, group: str, reason: str) -> None:
-    """Keep what is wrong with a group that is held: the cluster will stop it, and does not say why."""
+def record_failure(state: State, group: str, reason: str) -> None:
+    """Store why a held group has failed, for the history: the cluster stops it without giving a reason."""
     with contextlib.suppress(OSError):
         state.write(TROUBLE + group, {"reason": reason})

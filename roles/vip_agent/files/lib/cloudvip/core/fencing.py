@@ -7,7 +7,7 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.errors import CloudError
 from cloudvip.clouds import CLOUDS
-from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver, Turn
+from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver, TieBreaker
 from cloudvip.core.mover import LET_GO, Mover
 
 # Seconds for one action. Less than the timeout in the cluster's configuration, so that the reason is reported.
@@ -61,7 +61,7 @@ class Fencing:
         name: of the node in the cluster. start: start it again; if that fails, it is off.
         """
         power, log, deadline = self._power, self.mover.log, self.within(_POWER_SECONDS)
-        turn = self._driver.turn()
+        turn = self._driver.tie_breaker()
         log.info(f"fencing {name}: {instance_id} is to be switched off")
         try:
             power.reach(
@@ -69,7 +69,7 @@ class Fencing:
                 power.off,
                 deadline,
                 tell=lambda state: self._take_back(instance_id, state),
-                may_act=lambda: self._overtaken(turn, deadline),
+                may_act=lambda: self._must_not_fence(turn, deadline),
                 may_send=turn.over if turn else None,
             )
         except CloudError as error:
@@ -111,10 +111,10 @@ class Fencing:
         places = self.mover.cloud(config).locate(claim.vips, self.within(_CLAIM_SECONDS))
         return any(place.owner in theirs for place in places.values())
 
-    def _overtaken(self, turn: Optional[Turn], deadline: Deadline) -> str:
+    def _must_not_fence(self, turn: Optional[TieBreaker], deadline: Deadline) -> str:
         """Why this node must switch off no other one, if so. Raises CloudError if that is not known yet.
 
-        Of two nodes that have lost sight of each other, the one whose request the cloud accepts first stays.
+        In a split brain, the node whose request the cloud accepts first stays.
         """
         if turn:
             turn.take(deadline)

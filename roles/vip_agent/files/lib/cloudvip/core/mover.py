@@ -4,16 +4,27 @@
 import contextlib
 from typing import Any, Callable, Dict, List, NamedTuple, Optional, Sequence, Tuple
 
-from cloudvip.base.clock import Clock, Deadline, Pulse
+from cloudvip.base.clock import Clock, Deadline, StallGuard
 from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError
 from cloudvip.base.log import Log
-from cloudvip.base.model import TRUCE, Claim, Decision, Group, Operation, Outcome, Sighting, Truth, Vip, decide
-from cloudvip.base.netdev import Interface, Netdev, NetdevError, sight
+from cloudvip.base.model import (
+    HOLD_DOWN,
+    Claim,
+    Decision,
+    Group,
+    Observation,
+    Operation,
+    Outcome,
+    Presence,
+    Vip,
+    decide,
+)
+from cloudvip.base.netdev import Interface, Netdev, NetdevError, observe
 from cloudvip.base.state import TROUBLE, BusyError, Lock, State
 from cloudvip.clouds import connect
 from cloudvip.clouds.driver import Assigned, Driver
 from cloudvip.core.config_file import load
-from cloudvip.core.events import MOVED, RELEASED, note, remember_trouble
+from cloudvip.core.events import MOVED, RELEASED, note, record_failure
 
 # The state files of what an audit saw, of its having let a group go, and of an apply() that has not been done yet.
 AUDITED = "audit-"
@@ -63,8 +74,8 @@ class Mover:
         self.log = log or Log()
         self.clock = clock or Clock()
         self._connect = connect
-        # Seconds that this node may stand still for and go on: see Pulse.
-        self.patience = 1.0
+        # Seconds for which this node may freeze and still go on: see StallGuard.
+        self.stall_limit = 1.0
         # Why groups are claimed and released, where that is not for the cluster to say.
         self.reason = ""
 
@@ -81,13 +92,13 @@ class Mover:
         name: str,
         seconds: float,
         split: Callable[[], Dict[str, int]] = dict,
-        overtaken: Callable[[], str] = _nothing,
+        superseded: Callable[[], str] = _nothing,
     ) -> Result:
         """Make the cloud deliver the group's addresses here and put them on the interfaces. All of them, or none.
 
-        seconds: how long it may take. split: says which nodes of the cluster are out of sight, if any, and how often
+        seconds: how long it may take. split: says which nodes of the cluster are unreachable, if any, and how often
         each had joined; as long as that is the same, a group that an audit has let go is not claimed again for a while.
-        overtaken: says why nothing more is to be sent, if so.
+        superseded: says why nothing more is to be sent, if so.
         """
         began = self.clock.monotonic()
         if self.state.read(LET_GO + name):
@@ -97,7 +108,7 @@ class Mover:
         self.log.decision(Operation.CLAIM.value, name, "started")
         before = self.state.claim(name)
         left = seconds - (self.clock.monotonic() - began)
-        result = self._alone(Operation.CLAIM, name, left, self._claim, overtaken)
+        result = self._with_lock(Operation.CLAIM, name, left, self._claim, superseded)
         if result.outcome is Outcome.SUCCESS and not (before and before.complete):
             claim = self.state.claim(name)
             count = len(claim.vips) if claim else 0
@@ -107,8 +118,8 @@ class Mover:
     def _hold_down(self, name: str, split: Callable[[], Dict[str, int]]) -> str:
         """Why not to reclaim a group during a split brain, in which both nodes have quorum. Empty if it may be."""
         let_go = self.state.read(LET_GO + name) or {}
-        left = let_go.get("at", 0.0) + TRUCE - self.clock.now()
-        if not 0 < left <= TRUCE:
+        left = let_go.get("at", 0.0) + HOLD_DOWN - self.clock.now()
+        if not 0 < left <= HOLD_DOWN:
             return ""
         missing = split()
         if not missing or missing != let_go.get("split"):
@@ -121,9 +132,9 @@ class Mover:
 
     def exclusive(self) -> bool:
         """Whether the cloud delivers an address to one node only; yes if no configuration says so."""
-        return self._open_network() is None
+        return self._non_exclusive_config() is None
 
-    def _open_network(self) -> Optional[Config]:
+    def _non_exclusive_config(self) -> Optional[Config]:
         """The configuration, if it is one for a network where two nodes can both answer for an address."""
         try:
             config = self.config()
@@ -136,18 +147,18 @@ class Mover:
 
         Empty where the cloud is exclusive: there the last claim wins.
         """
-        config = self._open_network()
+        config = self._non_exclusive_config()
         if config is None or name not in config.groups:
             return ""
         located = self.cloud(config).locate(config.groups[name].vips, Deadline(self.clock, _ANSWER))
-        return ", ".join(sorted({config.holder(p.owner) for p in located.values() if p.truth is Truth.ELSEWHERE}))
+        return ", ".join(sorted({config.holder(p.owner) for p in located.values() if p.presence is Presence.ELSEWHERE}))
 
     def announce(self, name: str, seconds: float = 0.0) -> None:
         """Tell the neighbours that this node has what it has claimed of a group, where the cloud does not tell them.
 
         seconds: for how long to repeat it, without the caller waiting.
         """
-        config, claim = self._open_network(), self.state.claim(name)
+        config, claim = self._non_exclusive_config(), self.state.claim(name)
         if config is None or claim is None or not claim.complete:
             return
 
@@ -172,7 +183,7 @@ class Mover:
         trouble = self.state.read(TROUBLE + name) or {}
         self._mark(name)
         try:
-            fields["vips"] = self.take_off(name)
+            fields["vips"] = self.remove_addresses(name)
             result = Result(Outcome.SUCCESS)
         except (NetdevError, OSError) as error:
             result = Result(Outcome.FAILED, str(error))
@@ -188,13 +199,13 @@ class Mover:
         repair: put an address back that is missing although its interface is well.
         """
         began = self.clock.monotonic()
-        decision = self._look(name, repair)
+        decision = self._decide_monitor(name, repair)
         result = Result(decision.outcome, decision.reason)
         if decision.add:
             try:
                 with self.state.lock(name) as lock:
                     # Whoever had the lock may have changed everything.
-                    decision = self._look(name, repair, ask=True)
+                    decision = self._decide_monitor(name, repair, ask=True)
                     self.netdev.change(self.interfaces() or [], decision.add)
                     result = self.unless_released(name, lock, Result(decision.outcome, decision.reason))
                     if decision.add:
@@ -206,11 +217,11 @@ class Mover:
         if decision.add or (result.reason and result.outcome is not Outcome.SUCCESS):
             self.finish(Operation.MONITOR, name, result, began, {})
         if repair and result.outcome is Outcome.FAILED:
-            remember_trouble(self.state, name, result.reason)
+            record_failure(self.state, name, result.reason)
         return result
 
     def apply(self, name: str, seconds: float) -> Result:
-        """Take up a changed configuration: claim what it adds, release what it drops, leave the rest alone.
+        """Apply a changed configuration: claim what it adds, release what it drops, leave the rest alone.
 
         What cannot be done now fails nothing, because what was claimed before is in use: an address that cannot be
         claimed stays pending, and a change that could not even be looked at is left to the audit.
@@ -220,22 +231,22 @@ class Mover:
         # cluster is told, and a VIP that changes groups would be dropped by the one before the other one serves it.
         with contextlib.suppress(OSError):
             self.state.write(APPLY_LATER + name, {})
-        return self._alone(Operation.APPLY, name, seconds, self.take_up)
+        return self._with_lock(Operation.APPLY, name, seconds, self.apply_changes)
 
-    def _alone(
-        self, operation: Operation, name: str, seconds: float, work: _Work, overtaken: Callable[[], str] = _nothing
+    def _with_lock(
+        self, operation: Operation, name: str, seconds: float, work: _Work, superseded: Callable[[], str] = _nothing
     ) -> Result:
         """Do something to a group while no other process on this node does, and log how it ended."""
         began = self.clock.monotonic()
         deadline = Deadline(self.clock, seconds)
         fields: Dict[str, Any] = {}
         try:
-            with Pulse(self.clock, self.patience) as pulse, self._wait(name, deadline, seconds / 2) as lock:
+            with StallGuard(self.clock, self.stall_limit) as guard, self._wait(name, deadline, seconds / 2) as lock:
                 fields["waited_ms"] = self._ms(began) or ""
-                result = work(name, deadline, lambda: pulse.stalled() or lock.released() or overtaken(), fields)
+                result = work(name, deadline, lambda: guard.stalled() or lock.released() or superseded(), fields)
                 result = self.unless_released(name, lock, result)
                 if result.outcome is Outcome.SUCCESS:
-                    # By the word of the cluster or of a person: what the audits have counted and seen is void.
+                    # The cluster or a person has decided anew, so the audits start from scratch.
                     self.state.remove(AUDITED + name)
                     self.state.remove(LET_GO + name)
         except (BusyError, ConfigError, NetdevError, OSError) as error:
@@ -256,7 +267,7 @@ class Mover:
         """The result, unless the group was released meanwhile: then nothing may be left of what was done since."""
         if not lock.released():
             return result
-        self.take_off(name)
+        self.remove_addresses(name)
         return Result(Outcome.NOT_RUNNING, lock.released())
 
     def _mark(self, name: str) -> None:
@@ -264,10 +275,10 @@ class Mover:
         with contextlib.suppress(OSError):
             self.state.mark_released(name)
 
-    def take_off(self, name: str) -> int:
+    def remove_addresses(self, name: str) -> int:
         """Take every address of a group off and forget its claim; how many there were. Raises NetdevError, OSError."""
         vips = self._own(
-            name, decide(Operation.RELEASE, sightings(self._group(name), self.state.claim(name), None)).remove
+            name, decide(Operation.RELEASE, observations(self._group(name), self.state.claim(name), None)).remove
         )
         if not vips and self.state.has_claim(name):
             self.log.warning(f"release {name}: neither the claim nor the configuration can be read")
@@ -305,7 +316,7 @@ class Mover:
         before = self.state.claim(name)
         held = before if before and before.complete else None
         interfaces = self.netdev.read()
-        decision = decide(Operation.CLAIM, sightings(group, before, interfaces))
+        decision = decide(Operation.CLAIM, observations(group, before, interfaces))
         if decision.outcome is not Outcome.SUCCESS:
             return Result(decision.outcome, decision.reason)
         if held is None:
@@ -315,7 +326,7 @@ class Mover:
         try:
             problems = list(self.move(decision, interfaces, config, deadline, may_send, fields).values())
             if not config.exclusive and may_send():
-                # No request was held back by that: where nobody has to agree, the address alone is the claim.
+                # A plain network has no request that could be held back, so fail the claim here.
                 problems.append(may_send())
             if not problems:
                 if decision.remove:
@@ -329,7 +340,7 @@ class Mover:
             problems = [str(error)]
         try:
             if held is None:
-                self.take_off(name)
+                self.remove_addresses(name)
             else:
                 # What was held before stays: it is in use.
                 kept = {vip.address for vip in held.vips}
@@ -338,7 +349,9 @@ class Mover:
             problems.append(str(error))
         return Result(Outcome.FAILED, "; ".join(problems))
 
-    def take_up(self, name: str, deadline: Deadline, may_send: Callable[[], str], fields: Dict[str, Any]) -> Result:
+    def apply_changes(
+        self, name: str, deadline: Deadline, may_send: Callable[[], str], fields: Dict[str, Any]
+    ) -> Result:
         claim = self.state.claim(name)
         if claim is None or not claim.complete:
             return Result(Outcome.NOT_RUNNING, f"group {name} is not claimed on this node: nothing to reload")
@@ -348,7 +361,7 @@ class Mover:
             interfaces = self.netdev.read()
         except (ConfigError, NetdevError) as error:
             return Result(Outcome.SUCCESS, f"nothing is changed: {error}")
-        decision = decide(Operation.APPLY, sightings(group, claim, interfaces))
+        decision = decide(Operation.APPLY, observations(group, claim, interfaces))
         pending = {vip.address: reason for vip, reason in decision.refused}
         pending.update(self.move(decision, interfaces, config, deadline, may_send, fields))
         # What is not claimed goes off again. Only when all is as it should be the new claim is written: until then the
@@ -356,7 +369,7 @@ class Mover:
         gone = [vip for vip in decision.assign if vip.address in pending]
         dropped = self._own(name, decision.remove)
         self.netdev.change(self.netdev.read(), remove=[*gone, *dropped])
-        self._keep(group, claim, pending)
+        self._write_applied_claim(group, claim, pending)
         self.state.remove(APPLY_LATER + name)
         if not config.exclusive and decision.assign and not may_send():
             self.announce(name, _ANNOUNCED)
@@ -365,7 +378,7 @@ class Mover:
             fields["problem"] = "; ".join("pending: " + reason for reason in pending.values())
         return Result(Outcome.SUCCESS)
 
-    def _keep(self, group: Group, before: Claim, pending: Dict[str, str]) -> None:
+    def _write_applied_claim(self, group: Group, before: Claim, pending: Dict[str, str]) -> None:
         """Write the claim down as it is after an apply()."""
         now = self.clock.now()
         held = tuple(vip for vip in group.vips if vip.address not in pending)
@@ -428,19 +441,19 @@ class Mover:
                 del problems[result.vip.address]
         return problems
 
-    def _look(self, name: str, repair: bool, ask: bool = False) -> Decision:
+    def _decide_monitor(self, name: str, repair: bool, ask: bool = False) -> Decision:
         """What a monitor has to do. ask: before an address is put back, ask whether another node has it by now."""
         claim = self.state.claim(name)
         # A claim that stands says all there is to compare: the configuration may be a step ahead of it.
         group = None if claim and claim.complete else self._group(name)
-        seen = sightings(group, claim, self.interfaces())
+        seen = observations(group, claim, self.interfaces())
         interrupted = claim is not None and not claim.complete
         decision = decide(Operation.MONITOR, seen, interrupted=interrupted, repair=repair)
-        config = self._open_network() if ask and decision.add else None
+        config = self._non_exclusive_config() if ask and decision.add else None
         if config is None:
             return decision
         located = self.cloud(config).locate(decision.add, Deadline(self.clock, _ANSWER))
-        seen = tuple(s._replace(cloud=located[s.vip.address].truth) if s.vip in decision.add else s for s in seen)
+        seen = tuple(s._replace(cloud=located[s.vip.address].presence) if s.vip in decision.add else s for s in seen)
         return decide(Operation.MONITOR, seen, interrupted=interrupted, repair=repair, exclusive=False)
 
     def interfaces(self) -> Optional[List[Interface]]:
@@ -476,17 +489,17 @@ class Mover:
             self.state.write(CLAIMS + name, dict(counted, **{outcome: (number + 1, total + seconds)}))
 
 
-def sightings(
+def observations(
     group: Optional[Group], claim: Optional[Claim], interfaces: Optional[Sequence[Interface]]
-) -> Tuple[Sighting, ...]:
+) -> Tuple[Observation, ...]:
     """Every VIP that is configured or claimed, as the interfaces show it. The cloud is not looked at."""
     wanted = {vip.address: vip for vip in group.vips} if group else {}
     claimed = {vip.address: vip for vip in claim.vips} if claim and claim.complete else {}
     seen = []
     for vip in _union(group, claim):
-        local, link = sight(interfaces, vip)
+        local, link = observe(interfaces, vip)
         same = (vip.is_same(wanted.get(vip.address)), vip.is_same(claimed.get(vip.address)))
-        seen.append(Sighting(vip, *same, Truth.UNKNOWN, local, link))
+        seen.append(Observation(vip, *same, Presence.UNKNOWN, local, link))
     return tuple(seen)
 
 

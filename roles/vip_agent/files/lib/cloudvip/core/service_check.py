@@ -24,15 +24,15 @@ CHECK_PAUSE = 0.5
 class Health(enum.Enum):
     """STARTING: the check has not passed since the service started, and still has time."""
 
-    WELL = "well"
+    HEALTHY = "well"
     STARTING = "starting"
     FAILED = "failed"
 
 
-class Watch:
+class ServiceHealth:
     """Judges one running service by its check.
 
-    unit: with `.service`. started: returns when systemd last started it. reason: why the last look failed.
+    unit: with `.service`. started: returns when systemd last started it. reason: why the last check failed.
     """
 
     def __init__(
@@ -49,15 +49,15 @@ class Watch:
         with contextlib.suppress(OSError):
             self._state.remove(HEALTH + self._unit)
 
-    def look(self, seconds: float = math.inf) -> Health:
+    def check(self, seconds: float = math.inf) -> Health:
         """Run the check once, for at most so long. Raises what `started` raises.
 
-        A service is well unless it is known not to be.
+        A service is healthy unless it is known not to be.
         """
         path = IN_FORCE.format(self._unit)
         candidate = self._state.read(CANDIDATE + self._unit)
         if not candidate and not os.path.exists(path):
-            return Health.WELL
+            return Health.HEALTHY
         # Imported here: a service without a check is not to wait for it.
         from cloudvip.base.config import ConfigError, Reader, read
         from cloudvip.base.log import Log
@@ -73,12 +73,12 @@ class Watch:
             if candidate:
                 self._state.write(RESULT + self._unit, {"check": candidate, "reason": reasons.get("candidate", "")})
             if "own" not in checks:
-                return Health.WELL
+                return Health.HEALTHY
             self.reason = f"the check of {self._unit} fails: {reasons['own']}" if "own" in reasons else ""
             return self._judge(checks["own"].fall, readers["own"].number("start_period", 1, 3600))
         except (ConfigError, OSError) as error:
             Log().warning(f"the check of {self._unit} is not known to pass: {error}")
-            return Health.WELL
+            return Health.HEALTHY
 
     def _judge(self, fall: int, start_period: int) -> Health:
         now, started = self._clock.monotonic(), self._started()
@@ -95,7 +95,7 @@ class Watch:
         if seen != before:
             self._state.write(HEALTH + self._unit, seen)
         if seen["passed"]:
-            return Health.FAILED if seen["failures"] >= fall else Health.WELL
+            return Health.FAILED if seen["failures"] >= fall else Health.HEALTHY
         return Health.FAILED if now >= seen["since"] + start_period else Health.STARTING
 
 

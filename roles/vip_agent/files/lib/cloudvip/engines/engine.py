@@ -37,7 +37,7 @@ class Agent(NamedTuple):
     state: str
 
 
-class Standing(NamedTuple):
+class EngineStatus(NamedTuple):
     """name: of the engine, empty if there is none yet. unknown: why nobody can tell.
 
     master_of: the groups for which the engine has chosen this node, where it may choose two. unheard: the nodes that
@@ -83,7 +83,7 @@ class Engine(abc.ABC):
         """Whether the playbook has set this engine up on this node."""
 
     @abc.abstractmethod
-    def standing(self, mover: Mover, config: Config) -> Standing:
+    def engine_status(self, mover: Mover, config: Config) -> EngineStatus:
         """Whether it would have this node take over. Raises ProcessError and OSError if it does not say."""
 
     @abc.abstractmethod

@@ -6,7 +6,7 @@ from typing import Dict
 from cloudvip.base.config import Config
 from cloudvip.base.process import ProcessError
 from cloudvip.core.mover import Mover
-from cloudvip.engines.engine import Engine, Standing, Votes
+from cloudvip.engines.engine import Engine, EngineStatus, Votes
 from cloudvip.engines.external.engine import External
 from cloudvip.engines.keepalived.engine import Keepalived
 from cloudvip.engines.pacemaker.engine import Pacemaker
@@ -15,15 +15,15 @@ from cloudvip.engines.pacemaker.engine import Pacemaker
 ENGINES: Dict[str, Engine] = {engine.name: engine for engine in (Pacemaker(), Keepalived(), External())}
 
 
-def standing(mover: Mover, config: Config) -> Standing:
+def engine_status(mover: Mover, config: Config) -> EngineStatus:
     """What the engine of this node says."""
     found = [engine for engine in ENGINES.values() if engine.is_set_up(config)]
     if not found:
-        return Standing("")
+        return EngineStatus("")
     try:
-        return found[-1].standing(mover, config)
+        return found[-1].engine_status(mover, config)
     except (ProcessError, OSError) as error:
-        return Standing(found[-1].name, (), str(error))
+        return EngineStatus(found[-1].name, (), str(error))
 
 
 def quorum(config: Config) -> Votes:

@@ -1,19 +1,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What has to be done for one VIP group, and when, so that it is where keepalived says. Neither input nor output."""
+"""The schedule of one VIP group: when to claim, release, monitor and audit it. No input or output."""
 
 import enum
 import math
 from typing import Dict, Optional, Tuple
 
-from cloudvip.base.model import TRUCE
+from cloudvip.base.model import HOLD_DOWN
 
 # Seconds. The interfaces are looked at as often as Pacemaker's monitor does it, the cloud less often.
 MONITOR_EVERY = 5.0
 AUDIT_EVERY = 30.0
 # After a takeover or a flap the other node's last request may still be on its way, for as long as a call may take.
 _SETTLE = (0.0, 1.0, 3.0, 9.0)
-# While the other node goes on advertising, which it does several times a second, looks are at least so far apart. It
-# may do so for hours, and from then on is looked at more rarely.
+# While the other node goes on advertising, which it does several times a second, checks are at least so far apart. It
+# may do so for hours, so they become rarer after a while.
 _PAUSE, _LONG_PAUSE, _LONG = 1.0, 5.0, 15.0
 _LONGEST_RETRY = 5.0
 
@@ -28,10 +28,10 @@ class Task(enum.Enum):
     AUDIT = "audit"
 
 
-class Keeping:
+class Schedule:
     """One group. All times are seconds on a clock that is never set.
 
-    generation: changes with every word that makes earlier work void.
+    generation: changes with every promotion and demotion, which cancel the work under way.
     """
 
     def __init__(self) -> None:
@@ -39,16 +39,16 @@ class Keeping:
         self.generation = 0
         self._planned: Dict[Task, float] = {}
         self._failures = 0
-        self._taken_back = -TRUCE
+        self._taken_back = -HOLD_DOWN
         self._settling: Optional[float] = None
-        self._contested = self._episode = self._checked = -TRUCE
+        self._contested = self._episode = self._checked = -HOLD_DOWN
 
     def promote(self, now: float, claimed: bool = False) -> None:
         """This node is master. claimed: it has been for a while, and serves the group already."""
         self.generation += 1
         self.master = True
         self._failures = 0
-        self._taken_back = -TRUCE
+        self._taken_back = -HOLD_DOWN
         self._planned = {Task.MONITOR: now + MONITOR_EVERY, Task.AUDIT: now + AUDIT_EVERY}
         self._settling = now
         self._planned[Task.CHECK if claimed else Task.CLAIM] = now
@@ -61,20 +61,20 @@ class Keeping:
         return spare <= 0
 
     def contest(self, now: float) -> None:
-        """Another node was master as well, and has just been told otherwise. It may have moved the group to itself."""
+        """Another node was master as well, and has just stepped down. It may have moved the group to itself."""
         if not self.master:
             return
         if now - self._contested > _SETTLE[-1]:
             self._episode = now
         self._contested = self._settling = now
-        self._taken_back = -TRUCE
+        self._taken_back = -HOLD_DOWN
         at = max(now, self._checked + _PAUSE)
         if Task.CLAIM in self._planned:
             self._planned[Task.CLAIM] = min(self._planned[Task.CLAIM], at)
         elif now - self._episode < _LONG:
             self._planned[Task.CHECK] = at
         else:
-            # Put off by each further word, but not for ever, and soon done when the words cease.
+            # Each further advert defers the check, up to a limit; it follows soon after the last one.
             self._planned[Task.CHECK] = max(at, min(self._checked + _LONG_PAUSE, now + _PAUSE))
 
     def next(self) -> Optional[Tuple[float, Task]]:
@@ -127,7 +127,7 @@ class Keeping:
         self._checked = now
         if Task.CLAIM in self._planned:
             return
-        at = max(now, self._taken_back + TRUCE)
+        at = max(now, self._taken_back + HOLD_DOWN)
         self._planned[Task.CLAIM] = self._taken_back = at
 
     def _look_again(self, now: float) -> None:

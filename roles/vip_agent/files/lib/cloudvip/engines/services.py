@@ -11,7 +11,7 @@ from cloudvip.base.config import ConfigError
 from cloudvip.base.process import ProcessError
 from cloudvip.base.systemd import RUNNING, Systemctl, Unit, systemctl
 from cloudvip.core.mover import Mover
-from cloudvip.core.service_check import CHECK_PAUSE, Health, Watch
+from cloudvip.core.service_check import CHECK_PAUSE, Health, ServiceHealth
 from cloudvip.core.services import Service, configured
 
 # Seconds: how long systemctl may take to answer, and between two looks at a unit that is about to change.
@@ -21,11 +21,11 @@ _PAUSE = 0.2
 _RETRY = 5.0
 # For so long a node keeps a group although one of its services has failed again: else a service that is broken on all
 # nodes would keep the group moving. The state file says when the node last gave it away.
-_TRUCE = 600.0
-_GAVE_AWAY = "gave-away-"
+_HOLD_DOWN = 600.0
+_FAILED_OVER = "gave-away-"
 
 
-class Follower:
+class ServiceRunner:
     """Keeps the services of one group as they are wanted, from a thread of its own."""
 
     def __init__(self, mover: Mover, group: str, run: Systemctl = systemctl) -> None:
@@ -37,7 +37,7 @@ class Follower:
         self._thread: Optional[threading.Thread] = None
         # What this process has started and not stopped: it may not be configured any more.
         self._started: Dict[str, None] = {}
-        self._failed = self._forgiven = ""
+        self._failed = self._to_restart = ""
 
     def want(self, wanted: bool) -> None:
         """Have the services run here, or not. Returns at once."""
@@ -51,18 +51,18 @@ class Follower:
             self._changed.notify()
 
     def failed(self) -> str:
-        """The essential service because of which another node is to have its turn, if any. Raises OSError.
+        """The failed essential service that calls for a failover, if any. Raises OSError.
 
         Where the group stays nevertheless, what has failed is started again.
         """
         with self._changed:
             failed, self._failed = self._failed, ""
-            self._forgiven = failed or self._forgiven
+            self._to_restart = failed or self._to_restart
         state, now = self._mover.state, self._mover.clock.monotonic()
-        before = state.read(_GAVE_AWAY + self._group) if failed else None
-        if not failed or (before and now < before.get("at", 0.0) + _TRUCE):
+        before = state.read(_FAILED_OVER + self._group) if failed else None
+        if not failed or (before and now < before.get("at", 0.0) + _HOLD_DOWN):
             return ""
-        state.write(_GAVE_AWAY + self._group, {"at": now})
+        state.write(_FAILED_OVER + self._group, {"at": now})
         return failed
 
     def _services(self) -> List[Service]:
@@ -90,8 +90,8 @@ class Follower:
         Returns whether it is done, as far as it can be.
         """
         with self._changed:
-            self._started.pop(self._forgiven, None)
-            self._forgiven = ""
+            self._started.pop(self._to_restart, None)
+            self._to_restart = ""
         services = self._services()
         names = [service.unit for service in services]
         gone = [name for name in self._started if name not in names]
@@ -104,7 +104,7 @@ class Follower:
             known = service.unit in self._started
             reached = self._reach(service.unit, True)
             if reached:
-                # An essential service first has to be reported as failed, so that another node gets its turn.
+                # An essential service first has to be reported as failed, so that the group fails over.
                 reached = self._check(service, restart=not (known and service.essential))
             if reached is None or (not reached and self._wanted is False):
                 return False
@@ -117,19 +117,19 @@ class Follower:
         return True
 
     def _check(self, service: Service, restart: bool) -> Optional[bool]:
-        """Whether a running service is well by its own check; None if that is not known.
+        """Whether a running service passes its health check; None if that is not known.
 
-        Waits for an essential one that is starting, because those after it may need it. restart: if it is not well.
+        Waits for an essential one that is starting, because those after it may need it. restart: if it fails.
         """
         name = service.unit
         watch = self._watch(name)
         try:
-            health = watch.look()
+            health = watch.check()
             while health is Health.STARTING and service.essential:
-                if self._wanted is False or Unit(name, _ANSWER, self._run).look() not in RUNNING:
+                if self._wanted is False or Unit(name, _ANSWER, self._run).active_state() not in RUNNING:
                     return None
                 self._mover.clock.sleep(CHECK_PAUSE)
-                health, restart = watch.look(), False
+                health, restart = watch.check(), False
         except ProcessError as error:
             self._mover.log.warning(f"service {name}: {error}")
             return None
@@ -144,11 +144,11 @@ class Follower:
         self._started.pop(name, None)
         return self._reach(name, True) and self._check(service, restart=False)
 
-    def _watch(self, name: str) -> Watch:
+    def _watch(self, name: str) -> ServiceHealth:
         def started() -> float:
             return Unit(name, _ANSWER, self._run).started()
 
-        return Watch(name + ".service", started, self._mover.state, self._mover.clock)
+        return ServiceHealth(name + ".service", started, self._mover.state, self._mover.clock)
 
     def _reach(self, name: str, running: bool) -> Optional[bool]:
         """Start or stop a unit, and return whether it is so; None if systemd does not tell, which is no failure.
@@ -158,7 +158,7 @@ class Follower:
         opposite = not running
         try:
             unit = Unit(name, _ANSWER, self._run)
-            state = unit.look()
+            state = unit.active_state()
             if state == "failed" and running and name in self._started:
                 # systemd has tried as often as the unit wants it to.
                 return False
@@ -173,7 +173,7 @@ class Follower:
                 unit.do("start" if running else "stop")
             while self._wanted is not opposite:
                 # systemctl may have given up on a slow service, not systemd.
-                state = Unit(name, _ANSWER, self._run).look()
+                state = Unit(name, _ANSWER, self._run).active_state()
                 if state in RUNNING or state in ("inactive", "failed"):
                     return (state in RUNNING) is running
                 self._mover.clock.sleep(_PAUSE)

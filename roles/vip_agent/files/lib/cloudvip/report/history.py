@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The events of this node: taken from where the mover leaves them, explained, kept, and handed to whoever is told."""
+"""The history of this node: collect new events, add their reasons, store them, and queue notifications."""
 
 import contextlib
 import os
@@ -19,7 +19,7 @@ from cloudvip.engines.pacemaker.members import Members
 
 DIRECTORY = "/var/lib/cloudvip"
 NOTIFY_FILE = "/etc/cloudvip/notify.json"
-# What is to be told waits here for a service without privileges, which owns the directory.
+# Notifications wait here for a service without privileges, which owns the directory.
 SPOOL = "/var/lib/cloudvip-notify"
 USER = "cloudvip-notify"
 _FILE = "history"
@@ -33,7 +33,7 @@ def _ask(argv: Sequence[str]) -> bytes:
 
 
 class HistoryWriter:
-    """Moves what has been noted into the history, and a copy of what somebody is to be told into the spool."""
+    """Moves new events into the history, and copies those that a hook wants into the notifier's spool."""
 
     def __init__(
         self,
@@ -54,7 +54,7 @@ class HistoryWriter:
         self._ask = ask
 
     def keep(self) -> int:
-        """Take what there is, and return how many events that were. Raises OSError."""
+        """Store the new events, and return their number. Raises OSError."""
         while True:
             # A person may ask while the service is at work.
             with contextlib.suppress(BusyError), self._history.lock(_FILE):
@@ -75,7 +75,7 @@ class HistoryWriter:
         node = (config and config.node) or os.uname().nodename
         known_events = [event for event in noted.values() if event and event.get("event") in _WORDS]
         events = [self._explained(event, members, config) for event in known_events]
-        before = kept(self._history)
+        before = stored(self._history)
         events += alerts.events(alerted, before, self._ask)
         for event in events:
             about = event.get("group") or alerts.about(event)
@@ -84,8 +84,8 @@ class HistoryWriter:
         known = {event.get("id") for event in before}
         # An earlier run may have ended before it could clear up.
         new = [event for event in events if event["id"] not in known]
-        # Handed on first: a double is named by its id, and a loss would be silent.
-        self._hand_on([event for event in new if _is_ours_to_tell(event, node, members)], config)
+        # Queue first: a hook can recognise a duplicate by its id, but not a loss.
+        self._enqueue([event for event in new if _should_notify(event, node, members)], config)
         self._history.write(_FILE, {"events": sorted(before + new, key=_time)[-_KEPT:]})
         for name in noted:
             box.remove(name)
@@ -93,7 +93,7 @@ class HistoryWriter:
         return len(new)
 
     def _explained(self, event: Dict[str, Any], members: Members, config: Optional[Config]) -> Dict[str, Any]:
-        """The event with a reason, if the mover knew none: it is told what to do, and not why."""
+        """The event with a reason. The mover often has none, because the engine does not give one."""
         if event.get("reason"):
             return event
         vrrp = last_state(self._mover.state, str(event.get("group")))
@@ -111,7 +111,7 @@ class HistoryWriter:
             reason += "".join(f"; {unit} has failed" for unit, state in services.items() if state == "failed")
         return dict(event, reason=reason)
 
-    def _hand_on(self, events: Sequence[Dict[str, Any]], config: Optional[Config]) -> None:
+    def _enqueue(self, events: Sequence[Dict[str, Any]], config: Optional[Config]) -> None:
         if not os.path.exists(self._notify_file):
             return
         try:
@@ -121,7 +121,7 @@ class HistoryWriter:
                 return
             owner = pwd.getpwnam(self._user)
         except (ConfigError, KeyError, TypeError) as error:
-            self._mover.log.warning(f"nobody can be told what has moved: {error}")
+            self._mover.log.warning(f"notifications cannot be queued: {error}")
             return
         for event in events:
             enqueue(dict(event, cluster=config.cluster if config else ""), self._history, self._spool, owner)
@@ -138,8 +138,8 @@ def enqueue(event: Dict[str, Any], beside: State, spool: str, owner: pwd.struct_
     os.replace(beside.path(name), os.path.join(spool, event["id"] + ".json"))
 
 
-def _is_ours_to_tell(event: Dict[str, Any], node: str, members: Members) -> bool:
-    """Whether this node tells the hooks. All other nodes notice what happens to one, and the first of them says so."""
+def _should_notify(event: Dict[str, Any], node: str, members: Members) -> bool:
+    """Whether this node notifies. All others notice what happens to a node, and only the first of them notifies."""
     witnesses = [name for name in members.present if name != alerts.about(event)]
     return event["event"] not in _OF_PEER or node not in witnesses or node == witnesses[0]
 
@@ -148,7 +148,7 @@ def _time(event: Dict[str, Any]) -> float:
     return float(event.get("at", 0.0))
 
 
-def kept(state: State) -> List[Dict[str, Any]]:
+def stored(state: State) -> List[Dict[str, Any]]:
     """The events that a node has kept, the oldest first."""
     events = (state.read(_FILE) or {}).get("events")
     return [event for event in events if isinstance(event, dict)] if isinstance(events, list) else []
@@ -177,4 +177,4 @@ def table(events: Sequence[Dict[str, Any]]) -> str:
 
 def history(directory: str = DIRECTORY) -> List[Dict[str, Any]]:
     """What this node has kept."""
-    return kept(State(directory))
+    return stored(State(directory))

@@ -10,12 +10,12 @@ from typing import Any, Dict, Iterator, List, Mapping, NamedTuple, Optional
 
 from cloudvip import VERSION
 from cloudvip.base.config import Config
-from cloudvip.base.model import Claim, Truth
+from cloudvip.base.model import Claim, Presence
 from cloudvip.core import checks
-from cloudvip.core.mover import AUDITED, CLAIMS, Mover, sightings
-from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, Standing
+from cloudvip.core.mover import AUDITED, CLAIMS, Mover, observations
+from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, EngineStatus
 from cloudvip.engines.registry import ENGINES, quorum
-from cloudvip.report.doctor import examine, sparing
+from cloudvip.report.doctor import cached_node, examine
 
 FILE = "cloudvip.prom"
 
@@ -76,9 +76,9 @@ def write(directory: str, text: str) -> None:
 def collect(mover: Mover, config: Config) -> Iterator[Family]:
     """The metrics of a node."""
     known = checks.load(mover.checks_file)
-    node = sparing(mover, config)
+    node = cached_node(mover, config)
     ready = bool(examine(node).would_take_over)
-    engine, failing = node.standing, node.failing
+    engine, failing = node.engine_status, node.failing
     labels = {"version": VERSION, "cloud": config.cloud, "engine": engine.name}
     yield Family("cloudvip_build_info", "gauge", "The version, the cloud and the engine.", [Sample(1, labels)])
     text = "Whether this node is known to be able to take VIPs over."
@@ -90,7 +90,7 @@ def collect(mover: Mover, config: Config) -> Iterator[Family]:
     yield from _token(mover, config)
 
 
-def _membership(engine: Standing, config: Config) -> Iterator[Family]:
+def _membership(engine: EngineStatus, config: Config) -> Iterator[Family]:
     kinds = {obstacle.kind for obstacle in engine.obstacles}
     # Only a member of the cluster can tell.
     if not engine.name or not ENGINES[engine.name].has_membership or engine.unknown or NO_MEMBER in kinds:
@@ -119,13 +119,13 @@ def _groups(mover: Mover, config: Config) -> Iterator[Family]:
         "Whether this node has claimed the VIP and has it on its interface.",
         [
             Sample(
-                int(seen.claimed and seen.local is Truth.HERE),
+                int(seen.claimed and seen.local is Presence.HERE),
                 {"group": name, "vip": seen.vip.name, "address": seen.vip.address},
             )
             for name in names
-            for seen in sightings(config.groups.get(name), claims[name], interfaces)
+            for seen in observations(config.groups.get(name), claims[name], interfaces)
             # Interfaces that cannot be read say nothing.
-            if seen.local is not Truth.UNKNOWN
+            if seen.local is not Presence.UNKNOWN
         ],
     )
     yield from _audits(mover, held)
@@ -160,7 +160,7 @@ def _token(mover: Mover, config: Config) -> Iterator[Family]:
     if "token_seconds_left" not in facts:
         return
     now = mover.clock.now()
-    # Without a token: the beginning of time, which every alert takes for too old.
+    # Without a token it is 0, which every alert takes for too old.
     for name, text, distance in (
         ("issued", "When this node got the token with which it moves VIPs; 0 without one.", "token_age_seconds"),
         ("expiry", "When that token expires; 0 without one.", "token_seconds_left"),

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tell others what has moved: one after the other, again if they do not answer, and each event once.
+"""Send notifications to the hooks: in order, with retries, and each event once.
 
-Runs as a user without privileges, long after the takeover, and ends when nobody is left to be told.
+Runs as a user without privileges, long after the takeover, and ends when the spool is empty.
 """
 
 import contextlib
@@ -39,7 +39,7 @@ _PAUSE = 1.0
 
 
 class Hook(NamedTuple):
-    """Whom to tell. kind: `command`, `url` or `topic`. on: the events that it is told."""
+    """A receiver of notifications. kind: `command`, `url` or `topic`. on: the events that it gets."""
 
     kind: str
     target: str
@@ -93,7 +93,7 @@ class Sender:
         self._publisher: Optional[Publish] = None
 
     def send(self, hook: Hook, event: Mapping[str, Any]) -> None:
-        """Tell one hook of one event. Raises CloudError or ProcessError."""
+        """Send one event to one hook. Raises CloudError or ProcessError."""
         {"command": self._run, "url": self._post, "topic": self._publish}[hook.kind](hook.target, event)
 
     def _run(self, command: str, event: Mapping[str, Any]) -> None:
@@ -126,7 +126,7 @@ class Sender:
 
 
 class _Queue:
-    """What one hook has still to be told, and since when it has not answered."""
+    """The retries of one hook: how often it has failed in a row, and when it is due again."""
 
     def __init__(self, hook: Hook) -> None:
         self.hook = hook
@@ -159,12 +159,12 @@ class Notifier:
         self._since: Dict[str, float] = {}
 
     def run(self) -> None:
-        """Go on until every event has been told to everybody, or given up. Raises OSError."""
+        """Go on until every event has been sent to every hook, or given up. Raises OSError."""
         while self._round():
             self._clock.sleep(_PAUSE)
 
     def _round(self) -> bool:
-        """Tell what can be told now. Returns whether something is left."""
+        """Send what is due. Returns whether something is left."""
         events = {name: self._spool.read(name) for name in self._spool.names()}
         for name, event in events.items():
             if event and event.get("event") == TEST:
@@ -172,7 +172,7 @@ class Notifier:
                 self._spool.remove(name)
         for queue in self._queues:
             for name, event in events.items():
-                if event and not self._told(queue, name, event):
+                if event and not self._deliver(queue, name, event):
                     # The next one waits too, so that a hook hears of them in order.
                     break
         left = False
@@ -211,8 +211,8 @@ class Notifier:
     def _waits(hook: Hook, event: Mapping[str, Any]) -> bool:
         return event.get("event") in hook.on and hook.key not in event.get("told", [])
 
-    def _told(self, queue: _Queue, name: str, event: Dict[str, Any]) -> bool:
-        """Tell a hook of an event, if it has to be told. Returns whether it has been, or never will be."""
+    def _deliver(self, queue: _Queue, name: str, event: Dict[str, Any]) -> bool:
+        """Send an event to a hook that still lacks it. Returns whether it has arrived or was given up."""
         if not self._waits(queue.hook, event):
             return True
         now = self._clock.monotonic()
@@ -238,7 +238,7 @@ class Notifier:
 
 
 def notify(source: TextIO, spool: str = SPOOL, log: Optional[Log] = None) -> int:
-    """Tell what is in the spool, and return the exit status.
+    """Send what is in the spool, and return the exit status.
 
     source: /etc/cloudvip/notify.json, which only root can open.
     """

@@ -5,13 +5,13 @@ from typing import Any, Dict, Optional, Tuple
 
 from cloudvip.base.config import Config
 from cloudvip.base.findings import Level
-from cloudvip.base.model import Claim, Group, Sighting
+from cloudvip.base.model import Claim, Group, Observation
 from cloudvip.base.netdev import NetdevError
 from cloudvip.clouds.driver import Location
-from cloudvip.core.mover import Mover, sightings
+from cloudvip.core.mover import Mover, observations
 from cloudvip.core.services import states
 from cloudvip.engines.registry import quorum
-from cloudvip.report.doctor import examine, sparing
+from cloudvip.report.doctor import cached_node, examine
 from cloudvip.report.verdict import CHECK, ENGINE, UNKNOWN, Verdict
 
 # How long the cloud may take to answer before its part of the picture is "unknown".
@@ -22,16 +22,16 @@ _SAID = (ENGINE, "quorum", "holder of ", "service ")
 
 def status(mover: Mover) -> Dict[str, Any]:
     """Everything that is known about this node, as JSON-ready data. Raises ConfigError."""
-    return judged(mover)[0]
+    return status_and_verdict(mover)[0]
 
 
-def judged(mover: Mover) -> Tuple[Dict[str, Any], Verdict]:
+def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], Verdict]:
     """status(), and the verdict in it. Raises ConfigError."""
     config = mover.config()
     where, held = places(mover, config)
-    node = sparing(mover, config, held)
+    node = cached_node(mover, config, held)
     verdict = examine(node)
-    engine, votes = node.standing, quorum(config)
+    engine, votes = node.engine_status, quorum(config)
     warnings = [f for f in verdict.findings if f.level is Level.WARNING and not f.subject.startswith(_SAID)]
     data = {
         **mover.cloud(config).facts(),
@@ -64,7 +64,7 @@ def places(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[str, Loca
         interfaces, problem = None, str(error)
     names = sorted({*config.groups, *mover.state.claimed_groups()})
     claims = {name: mover.state.claim(name) for name in names}
-    seen = {name: sightings(config.groups.get(name), claims[name], interfaces) for name in names}
+    seen = {name: observations(config.groups.get(name), claims[name], interfaces) for name in names}
     held = mover.cloud(config).holders([s.vip for group in seen.values() for s in group], _SECONDS)
     now = mover.clock.now()
     groups = {
@@ -96,7 +96,7 @@ def _audit(mover: Mover, name: str, now: float) -> Optional[Dict[str, Any]]:
     return {"age_seconds": round(now - found["at"]), "problem": str(found.get("problem", ""))}
 
 
-def _vip(seen: Sighting, claim: Optional[Claim], holder: Location, now: float, config: Config) -> Dict[str, Any]:
+def _vip(seen: Observation, claim: Optional[Claim], holder: Location, now: float, config: Config) -> Dict[str, Any]:
     vip = seen.vip
     since = claim.since.get(vip.address) if claim else None
     return {
@@ -110,7 +110,7 @@ def _vip(seen: Sighting, claim: Optional[Claim], holder: Location, now: float, c
         "pending": claim.pending.get(vip.address) if claim else None,
         "local": seen.local.value,
         "link": seen.link.value,
-        "cloud": holder.truth.value,
+        "cloud": holder.presence.value,
         "cloud_vnic_id": holder.owner,
         "cloud_node": config.holder(holder.owner) if holder.owner else None,
         "detail": holder.detail,

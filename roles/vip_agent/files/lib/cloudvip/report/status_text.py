@@ -4,7 +4,7 @@
 from typing import Any, Dict, List, Tuple
 
 from cloudvip.base.clock import duration
-from cloudvip.base.model import Link, Truth
+from cloudvip.base.model import Link, Presence
 from cloudvip.report.verdict import Verdict
 
 
@@ -13,21 +13,21 @@ def disagreements(group: Dict[str, Any]) -> Tuple[List[str], List[str]]:
     wrong, unknown = [], []
     for vip in group["vips"]:
         address, interface = vip["address"], vip["interface"]
-        if vip["local"] == Truth.UNKNOWN.value:
+        if vip["local"] == Presence.UNKNOWN.value:
             unknown.append(f"{address}: the interfaces cannot be read")
-        elif vip["claimed"] and vip["local"] == Truth.ELSEWHERE.value:
+        elif vip["claimed"] and vip["local"] == Presence.ELSEWHERE.value:
             wrong.append(f"{address} is claimed, but not on {interface}")
-        elif not vip["claimed"] and vip["local"] == Truth.HERE.value:
+        elif not vip["claimed"] and vip["local"] == Presence.HERE.value:
             wrong.append(f"{address} is on {interface}, but not claimed")
         if vip["claimed"] and vip["link"] == Link.NO_CARRIER.value:
             wrong.append(f"{address} is claimed, but {interface} has no carrier")
-        if vip["cloud"] == Truth.UNKNOWN.value:
+        if vip["cloud"] == Presence.UNKNOWN.value:
             unknown.append(f"{address}: {vip['detail']}")
-        elif vip["claimed"] and vip["cloud"] == Truth.ELSEWHERE.value:
+        elif vip["claimed"] and vip["cloud"] == Presence.ELSEWHERE.value:
             wrong.append(f"{address} is claimed, but {_note(vip)}")
         elif vip["claimed"] and vip["rival"]:
             wrong.append(f"{address}: {vip['rival']}")
-        elif vip["cloud"] == Truth.HERE.value and not vip["claimed"] and vip["local"] != Truth.HERE.value:
+        elif vip["cloud"] == Presence.HERE.value and not vip["claimed"] and vip["local"] != Presence.HERE.value:
             wrong.append(f"{address} is delivered here by the cloud, but not claimed")
         if vip["pending"]:
             wrong.append(f"{address} is pending: {vip['pending']}")
@@ -37,9 +37,9 @@ def disagreements(group: Dict[str, Any]) -> Tuple[List[str], List[str]]:
 def _note(vip: Dict[str, Any]) -> str:
     if vip["pending"]:
         return str(vip["pending"])
-    if vip["detail"] and vip["cloud"] != Truth.UNKNOWN.value:
+    if vip["detail"] and vip["cloud"] != Presence.UNKNOWN.value:
         return str(vip["detail"])
-    if vip["cloud"] == Truth.ELSEWHERE.value:
+    if vip["cloud"] == Presence.ELSEWHERE.value:
         return f"held by {vip['cloud_node'] or 'nobody'}"
     if vip["rival"]:
         return str(vip["rival"])
@@ -58,7 +58,7 @@ def table(data: Dict[str, Any], verdict: Verdict) -> str:
             known = (vip["name"], vip["address"], vip["interface"], wanted, claimed)
             rows.append((name, *known, vip["cloud"], vip["local"], vip["link"], _note(vip)))
             unknown = f"cloud: unknown: {vip['detail']}"
-            if vip["cloud"] == Truth.UNKNOWN.value and unknown not in lines:
+            if vip["cloud"] == Presence.UNKNOWN.value and unknown not in lines:
                 lines.append(unknown)
     if data["interfaces_problem"]:
         lines.append(f"interfaces: unknown: {data['interfaces_problem']}")

@@ -17,7 +17,7 @@ from cloudvip.base import process
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import ConfigError, read
 from cloudvip.base.findings import Finding, Level, failure
-from cloudvip.base.model import Truth
+from cloudvip.base.model import Presence
 from cloudvip.base.netdev import NetdevError, find
 from cloudvip.base.state import State
 from cloudvip.core import checks
@@ -96,5 +96,5 @@ def _interfaces(node: Node) -> Iterator[Finding]:
 def _objects(node: Node) -> Iterator[Finding]:
     """The VIPs that the cloud does not have as the configuration names them."""
     for address, holder in node.held.items():
-        if holder.detail and holder.truth is not Truth.UNKNOWN:
+        if holder.detail and holder.presence is not Presence.UNKNOWN:
             yield failure(address, holder.detail, "correct or remove vip_agent_private_ips")

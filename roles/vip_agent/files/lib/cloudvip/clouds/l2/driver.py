@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A plain network, where nobody has to agree: the node that has an address tells its neighbours.
+"""The driver of a plain network: the node that has an address announces it to its neighbours.
 
 Two nodes can both answer for an address there. Each sees that the other does, and both know which one has to let go:
 the one whose name comes later. It does when it hears the other one announce the address, which a node whose cluster has
@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Callable, Collection, Dict, Iterator, Lis
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.model import Truth, Vip
+from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import Interface, Netdev, NetdevError, find
 from cloudvip.base.state import State
 from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView
@@ -57,7 +57,7 @@ class L2(Driver):
     def assign(
         self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[Assigned], None], may_send: Callable[[], str]
     ) -> None:
-        """Nobody has to be asked."""
+        """A plain network has no API to call."""
         del deadline, may_send
         for vip in vips:
             done(Assigned(vip, 0.0, 1, "", None))
@@ -74,7 +74,7 @@ class L2(Driver):
         """The VIPs for which another node answers, whether this one has them too or not."""
         del deadline
         try:
-            seen = self._look(vips, _ANSWER)
+            seen = self._probe(vips, _ANSWER)
         except (NetdevError, PermissionError):
             return {}
         return {address: found.nodes[min(found.nodes)] for address, found in seen.items() if found.nodes}
@@ -86,14 +86,14 @@ class L2(Driver):
 
     def _located(self, vips: Sequence[Vip], judge: Callable[[Vip, _Seen], Location]) -> Dict[str, Location]:
         try:
-            seen = self._look(vips, _ANSWER)
+            seen = self._probe(vips, _ANSWER)
             if any(seen[vip.address].here and self._outranked(vip, seen[vip.address]) for vip in vips):
-                seen = self._look(vips, _ANNOUNCEMENT)
+                seen = self._probe(vips, _ANNOUNCEMENT)
         except (NetdevError, PermissionError) as error:
-            return {vip.address: Location(Truth.UNKNOWN, f"the neighbours cannot be asked: {error}") for vip in vips}
+            return {vip.address: Location(Presence.UNKNOWN, f"the neighbours cannot be asked: {error}") for vip in vips}
         return {vip.address: judge(vip, seen[vip.address]) for vip in vips}
 
-    def _look(self, vips: Sequence[Vip], seconds: float) -> Dict[str, _Seen]:
+    def _probe(self, vips: Sequence[Vip], seconds: float) -> Dict[str, _Seen]:
         interfaces = self._netdev.read()
         links = {vip.address: find(interfaces, vip) for vip in vips}
         questions = [Question(link.name, link.mac, address, self.own(link)) for address, link in links.items() if link]
@@ -124,20 +124,20 @@ class L2(Driver):
     def _judge(self, vip: Vip, seen: _Seen) -> Location:
         if not seen.nodes:
             rival = f"{', '.join(seen.devices)} answers for it, and is no node of this cluster" if seen.devices else ""
-            return Location(Truth.HERE, owner=vip.mac, rival=rival)
+            return Location(Presence.HERE, owner=vip.mac, rival=rival)
         first, others = min(seen.nodes), ", ".join(sorted(seen.nodes))
         if not seen.here or (self._outranked(vip, seen) and first in seen.announcing):
-            return Location(Truth.ELSEWHERE, owner=seen.nodes[first])
+            return Location(Presence.ELSEWHERE, owner=seen.nodes[first])
         rival = f"{others} has it too, and has to let go"
         if self._outranked(vip, seen):
             rival = f"{others} answers for it too, and does not announce it: does its cluster run?"
-        return Location(Truth.HERE, owner=vip.mac, rival=rival, contested=True)
+        return Location(Presence.HERE, owner=vip.mac, rival=rival, contested=True)
 
     def _holder(self, vip: Vip, seen: _Seen) -> Location:
         judged = self._judge(vip, seen)
         if seen.here or seen.nodes:
             return judged
-        return judged._replace(truth=Truth.ELSEWHERE, owner=min(seen.devices, default=None))
+        return judged._replace(presence=Presence.ELSEWHERE, owner=min(seen.devices, default=None))
 
     def examine(self, node: NodeView) -> "Iterator[Finding]":
         """Whether the network lets this node send from the VIPs that it has."""
@@ -149,9 +149,9 @@ class L2(Driver):
     def announce(self, vips: Sequence[Vip], held: Callable[[], Collection[str]], seconds: float) -> None:
         """Tell the neighbours that this node has the VIPs, at once and again for so many seconds."""
         vips = self._where_they_are(vips)
-        self._tell(vips)
+        self._announce_once(vips)
         if seconds:
-            # What cannot be repeated has been said once.
+            # If the process cannot be started, the first announcement has to do.
             with contextlib.suppress(OSError):
                 _detach(lambda: self._repeat(vips, held, seconds))
 
@@ -164,14 +164,14 @@ class L2(Driver):
         links = ((vip, find(interfaces, vip)) for vip in vips)
         return [vip._replace(interface=link.name) for vip, link in links if link]
 
-    def _tell(self, vips: Sequence[Vip]) -> None:
+    def _announce_once(self, vips: Sequence[Vip]) -> None:
         for vip in vips:
             try:
                 announce(vip.interface, vip.mac, vip.address, self._router)
             except PermissionError:
                 raise
             except OSError:
-                # An interface that is gone or down is the next monitor's business.
+                # The next monitor reports an interface that is gone or down.
                 continue
 
     def _repeat(self, vips: Sequence[Vip], held: Callable[[], Collection[str]], seconds: float) -> None:
@@ -179,9 +179,9 @@ class L2(Driver):
         began = last = self._clock.uptime()
         for offset in _AGAIN:
             if offset > seconds:
-                if not any(seen.nodes for seen in self._look(vips, _ANSWER).values()):
+                if not any(seen.nodes for seen in self._probe(vips, _ANSWER).values()):
                     return
-                # One that stands still, or whose cluster has died, would answer whoever asks next.
+                # A node that is frozen, or whose cluster has died, still answers ARP.
                 seconds, last = _AGAIN[-1], last + _ANSWER
             while last < began + offset:
                 self._clock.sleep(min(_TICK, began + offset - last))
@@ -191,7 +191,7 @@ class L2(Driver):
                 if not vips or now - last > _STALL:
                     return
                 last = now
-            self._tell(vips)
+            self._announce_once(vips)
 
 
 def _detach(work: Callable[[], Any]) -> None:
@@ -202,7 +202,7 @@ def _detach(work: Callable[[], Any]) -> None:
         return
     try:
         os.setsid()
-        # Whatever this process does on a signal is not the other one's business.
+        # The child must not inherit the consumer's reload on SIGHUP.
         signal.signal(signal.SIGHUP, signal.SIG_DFL)
         null = os.open("/dev/null", os.O_RDWR)
         for stream in range(3):

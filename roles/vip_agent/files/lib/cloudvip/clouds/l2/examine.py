@@ -6,7 +6,7 @@ import json
 from typing import Callable, Dict, Iterator, List
 
 from cloudvip.base.findings import Finding, failure
-from cloudvip.base.model import Truth
+from cloudvip.base.model import Presence
 from cloudvip.base.netdev import Interface, Ip, NetdevError, find
 from cloudvip.clouds.driver import NodeView
 from cloudvip.clouds.l2.neighbours import answered
@@ -19,7 +19,7 @@ def examine(node: NodeView, own_address: Callable[[Interface], str]) -> Iterator
     held: Dict[str, List[str]] = {}
     for vip in node.vips:
         interface, holder = find(node.interfaces, vip), node.held[vip.address]
-        alone = holder.truth is Truth.HERE and not holder.rival
+        alone = holder.presence is Presence.HERE and not holder.rival
         if alone and not vip.ipv6 and interface and vip.address in interface.addresses:
             held.setdefault(interface.name, []).append(vip.address)
     for interface in node.interfaces:

@@ -128,7 +128,7 @@ def answered(interface: str, mac: str, senders: Collection[str], neighbour: str,
                 _send(link, Question(interface, mac, neighbour, sender))
             while left and select.select([link], (), (), max(0.0, began + until - time.monotonic()))[0]:
                 data = link.recv(2048)
-                if _spoken(data)[0] == neighbour:
+                if parse_arp(data)[0] == neighbour:
                     left.discard(socket.inet_ntoa(data[38:42].ljust(4, b"\0")))
     return set(senders) - left
 
@@ -163,20 +163,20 @@ def _listen(channels: List[socket.socket], end: float, heard: Dict[str, Heard]) 
             except OSError:
                 # The interface has just gone down. It reports this only once.
                 continue
-            address, mac, unasked = (_advertised if channel.family == socket.AF_INET6 else _spoken)(data)
+            address, mac, unasked = (parse_advertisement if channel.family == socket.AF_INET6 else parse_arp)(data)
             if address in heard and len(mac) == len(_NOBODY):
                 heard[address].answering.add(_text(mac))
                 if unasked:
                     heard[address].announcing.add(_text(mac))
 
 
-def _spoken(data: bytes) -> Tuple[str, bytes, bool]:
+def parse_arp(data: bytes) -> Tuple[str, bytes, bool]:
     """Return for which address an ARP packet speaks, the sender's MAC address, and whether it is an announcement."""
     sender, target = data[28:32].ljust(4, b"\0"), data[38:42]
     return socket.inet_ntoa(sender), data[22:28], sender == target
 
 
-def _advertised(data: bytes) -> Tuple[str, bytes, bool]:
+def parse_advertisement(data: bytes) -> Tuple[str, bytes, bool]:
     """Return the same for a neighbour advertisement."""
     data = data.ljust(24, b"\0")
     address = socket.inet_ntop(socket.AF_INET6, data[8:24])

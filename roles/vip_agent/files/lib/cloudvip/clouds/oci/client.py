@@ -110,11 +110,11 @@ class Client:
         return self._signing_clock.skew
 
     def remember_address(self) -> None:
-        """Resolve the endpoint's name for a day without DNS."""
+        """Cache the endpoint's addresses, so that a takeover needs no DNS."""
         self._endpoint.remember()
 
     def accepts(self, credential: Credential, vnic_id: str, deadline: Deadline) -> bool:
-        """Whether the API takes a credential. Only a clear refusal is a no: an API that is down refuses nothing."""
+        """Whether the API takes a credential. Only a 401 means no; an outage does not."""
         request = self._request("GET", f"{_IPV4.path}?vnicId={quote(vnic_id)}&limit=1")
         try:
             self._call("ListPrivateIps", request, credential, deadline)

@@ -21,7 +21,7 @@ from typing import (
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
-from cloudvip.base.model import Truth, Vip
+from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import delay
 from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView
 from cloudvip.clouds.oci.client import Client, Kind, as_private_ip, canonical, explained, ids, kind_of, quote
@@ -102,7 +102,7 @@ class Oci(Client, Driver):
 
         def report(result: Assigned) -> None:
             with lock:
-                # Past the deadline the caller has been told that this VIP failed; the word is not changed.
+                # Past the deadline the caller has been told that this VIP failed; a late result is dropped.
                 if result.vip.address in results:
                     return
                 results[result.vip.address] = result
@@ -138,22 +138,22 @@ class Oci(Client, Driver):
             key = (ids(vip).vnic_id, kind_of(vip))
             if key in present:
                 here = canonical(vip.address) in present[key]
-                located[vip.address] = Location(Truth.HERE if here else Truth.ELSEWHERE)
+                located[vip.address] = Location(Presence.HERE if here else Presence.ELSEWHERE)
             else:
-                located[vip.address] = Location(Truth.UNKNOWN, problems.get(key, _LATE))
-        missing = [vip for vip in vips if located[vip.address].truth is Truth.ELSEWHERE]
-        located.update((vip.address, Location(Truth.UNKNOWN, _LATE)) for vip in missing)
+                located[vip.address] = Location(Presence.UNKNOWN, problems.get(key, _LATE))
+        missing = [vip for vip in vips if located[vip.address].presence is Presence.ELSEWHERE]
+        located.update((vip.address, Location(Presence.UNKNOWN, _LATE)) for vip in missing)
 
         def confirm(vip: Vip) -> None:
             # A list may lag behind the move that has just been made, and a group is let go of for what is said here:
-            # the object itself has the last word. One that is gone is nowhere.
+            # so read the object itself. A deleted one counts as elsewhere.
             try:
                 vnic_id = self.get(kind_of(vip), ids(vip).private_ip_id, deadline).vnic_id
-                truth = Truth.HERE if vnic_id == ids(vip).vnic_id else Truth.ELSEWHERE
-                found = Location(truth, "" if vnic_id else "no VNIC has it", vnic_id)
+                presence = Presence.HERE if vnic_id == ids(vip).vnic_id else Presence.ELSEWHERE
+                found = Location(presence, "" if vnic_id else "no VNIC has it", vnic_id)
             except CloudError as error:
                 gone = error.kind is ErrorKind.PERMISSION
-                found = Location(Truth.ELSEWHERE if gone else Truth.UNKNOWN, str(error))
+                found = Location(Presence.ELSEWHERE if gone else Presence.UNKNOWN, str(error))
             located[vip.address] = found
 
         _at_once(confirm, missing, deadline)
@@ -210,7 +210,7 @@ class Oci(Client, Driver):
                 raise CloudError(ErrorKind.CONFLICT, f"{operation}: the answer names another VNIC")
             return response.headers.get("opc-request-id", "")
         except CloudError as error:
-            # What was in the way may have been this node's own request, of which the answer was lost.
+            # The conflict may be with this node's own request, whose answer was lost.
             if error.kind is ErrorKind.CONFLICT and self.get(kind, object_id, deadline, may_send).vnic_id == vnic_id:
                 return ""
             if error.kind is not ErrorKind.PERMISSION:
@@ -218,7 +218,7 @@ class Oci(Client, Driver):
             raise explained(error, operation) from error
 
     def _find_again(self, vip: Vip, failure: CloudError, deadline: Deadline, may_send: Callable[[], str]) -> str:
-        """The OCID of the object that has the VIP's address now. Raises CloudError: `failure` if that is no news."""
+        """The OCID of the object that has the VIP's address now. Raises CloudError: `failure` if it is the same one."""
         known, kind = ids(vip), kind_of(vip)
         if not known.subnet_id:
             raise failure

@@ -13,7 +13,7 @@ from cloudvip.base import process
 from cloudvip.base.clock import Deadline, duration
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
-from cloudvip.base.model import Truth, Vip
+from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import find, sysctl
 from cloudvip.base.transport import Response
 from cloudvip.clouds.driver import Location, NodeView
@@ -67,7 +67,7 @@ def _failed(
 
 
 def examine(client: Client, node: NodeView) -> Iterator[Finding]:
-    """All findings, in the order in which a person would look."""
+    """All findings, in the order in which a person would troubleshoot."""
     yield from _metadata(client, node)
     yield from ocid(node)
     yield from _token(client, node)
@@ -83,12 +83,12 @@ def examine(client: Client, node: NodeView) -> Iterator[Finding]:
         yield from _allowed(client, vip, node.held[vip.address], deadline)
     if client.instances:
         # Imported here: few clusters have fencing.
-        from cloudvip.clouds.fencing_findings import look
+        from cloudvip.clouds.fencing_findings import examine_fencing
         from cloudvip.clouds.oci import turn
         from cloudvip.clouds.oci.power import OciInstances
 
-        yield from look(OciInstances(client), client.instances, deadline)
-        yield from turn.look(client, node.vips, deadline)
+        yield from examine_fencing(OciInstances(client), client.instances, deadline)
+        yield from turn.examine(client, node.vips, deadline)
     yield _clock(client.skew)
     # A server may forward for its containers, which the cloud does not see.
     if node.config.router and sysctl("ip_forward") == "1":
@@ -174,10 +174,10 @@ def _token(client: Client, node: NodeView) -> Iterator[Finding]:
         f"does {client.settings.federation_endpoint} answer this node at all? Is its clock right, and the metadata "
     )
     remedy += f"service in order?{_proxy()}"
-    state = f"the present one has {duration(left)} left" if left > 0 else "and there is none that lives"
+    state = f"the present one has {duration(left)} left" if left > 0 else "and there is no valid one"
     yield failure("token", f"cannot be renewed, {state}: {problem}", remedy, temporary)
     if left <= 0:
-        unasked = Location(Truth.UNKNOWN, "without a token the cloud cannot be asked")
+        unasked = Location(Presence.UNKNOWN, "without a token the cloud cannot be asked")
         node.held = {vip.address: unasked for vip in node.vips}
 
 
@@ -185,7 +185,7 @@ def _allowed(client: Client, vip: Vip, holder: Location, deadline: Deadline) -> 
     """Try every operation of a takeover on one VIP, the writes in such a way that they change nothing."""
     kind, address = kind_of(vip), vip.address
     listing, reading, writing = f"List{kind.name}s", "Get" + kind.name, "Update" + kind.name
-    if holder.truth is Truth.UNKNOWN and not holder.refused:
+    if holder.presence is Presence.UNKNOWN and not holder.refused:
         yield _unreachable(client, listing, f"subnet of {address}: {holder.detail}", not holder.lasting)
         return
     target = f"{kind.path}/{ids(vip).private_ip_id}"

@@ -14,7 +14,7 @@ from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver
 from cloudvip.clouds.oci.driver import Oci
 from cloudvip.clouds.oci.metadata import Metadata
 from cloudvip.clouds.oci.power import OciInstances, names
-from cloudvip.clouds.oci.turn import OciTurn
+from cloudvip.clouds.oci.turn import OciTieBreaker
 
 METADATA_URL = "http://169.254.169.254/opc/v2"
 # Where an instance without a configuration remembers what the metadata service has said of it.
@@ -38,13 +38,13 @@ class OciFenceDriver(FenceDriver):
         # Without a cluster of ours, a monitor can only ask for this one.
         super().__init__(OciInstances(self._client), own, self._client.instances or {"this instance": own})
 
-    def turn(self) -> Optional[OciTurn]:
+    def tie_breaker(self) -> Optional[OciTieBreaker]:
         """Of more than two nodes, only the majority stops any."""
         groups = self._config.groups.values() if self._config else ()
         vips = [vip for group in groups for vip in group.vips]
         if len(self._client.instances) != 2 or not vips:
             return None
-        return OciTurn(self._client, vips, lambda text: self._log.warning(f"fencing: {text}"))
+        return OciTieBreaker(self._client, vips, lambda text: self._log.warning(f"fencing: {text}"))
 
     def instances(self) -> Dict[str, str]:
         """The OCIDs of the cluster's nodes, or of all instances of the compartment."""

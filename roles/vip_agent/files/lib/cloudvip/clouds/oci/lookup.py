@@ -6,7 +6,7 @@ from typing import Callable, Dict, List, Sequence, Tuple, TypeVar
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
-from cloudvip.base.model import Truth, Vip
+from cloudvip.base.model import Presence, Vip
 from cloudvip.clouds.driver import Location
 from cloudvip.clouds.oci.client import Client, Kind, PrivateIp, ids, kind_of
 
@@ -27,12 +27,12 @@ def holders(client: Client, vips: Sequence[Vip], seconds: float) -> Dict[str, Lo
         kind, subnet_id = place
         try:
             items = client.find(kind, {"subnetId": subnet_id}, deadline)
-            # A list may leave out what no VNIC has: the object itself has the last word.
+            # A list may leave out what no VNIC has: read the object itself.
             items += [item for vip in mine if not _match(vip, items) for item in _object(client, vip, deadline)]
             found.update((vip.address, _holder(vip, items)) for vip in mine)
         except CloudError as error:
             refused, lasting = error.kind is ErrorKind.PERMISSION, error.kind is ErrorKind.FATAL
-            unknown = Location(Truth.UNKNOWN, str(error), refused=refused, lasting=lasting)
+            unknown = Location(Presence.UNKNOWN, str(error), refused=refused, lasting=lasting)
             found.update((vip.address, unknown) for vip in mine)
 
     threads = [threading.Thread(target=look, args=item, daemon=True) for item in places.items()]
@@ -40,7 +40,7 @@ def holders(client: Client, vips: Sequence[Vip], seconds: float) -> Dict[str, Lo
         thread.start()
     for thread in threads:
         thread.join(max(0.0, deadline.remaining()))
-    late = Location(Truth.UNKNOWN, f"no answer within {seconds:.0f} s")
+    late = Location(Presence.UNKNOWN, f"no answer within {seconds:.0f} s")
     return {vip.address: found.get(vip.address, late) for vip in vips}
 
 
@@ -65,10 +65,10 @@ def _holder(vip: Vip, items: Sequence[PrivateIp]) -> Location:
     known = ids(vip)
     found = _match(vip, items)
     if not found:
-        return Location(Truth.ELSEWHERE, f"{known.private_ip_id} does not exist; run the playbook")
+        return Location(Presence.ELSEWHERE, f"{known.private_ip_id} does not exist; run the playbook")
     object_id, _, vnic_id = found[0]
     detail = "" if object_id == known.private_ip_id else f"its object is {object_id} now; run the playbook"
-    return Location(Truth.HERE if vnic_id == known.vnic_id else Truth.ELSEWHERE, detail, vnic_id)
+    return Location(Presence.HERE if vnic_id == known.vnic_id else Presence.ELSEWHERE, detail, vnic_id)
 
 
 def refresh_token(client: Client, vips: Sequence[Vip], seconds: float) -> None:

@@ -53,7 +53,7 @@ class SigningClock:
         return self._clock.now() + self.skew
 
     def learn(self, date: str) -> None:
-        """Take up what a server's `Date` header says."""
+        """Correct the skew by a server's `Date` header."""
         # The same minute, as nearly always: nothing to learn, and no parser to load.
         if date[:22] == http_date(self.now())[:22]:
             return
@@ -67,7 +67,7 @@ class SigningClock:
         if abs(skew - self.skew) <= _TOLERANCE:
             return
         self.skew = skew
-        # What cannot be remembered can still be used.
+        # A failed write only costs the cache.
         with contextlib.suppress(OSError):
             if skew:
                 self._state.write(_STATE_FILE, {"skew": skew})

@@ -100,7 +100,7 @@ class Federation:
         token = answer.get("token") if isinstance(answer, dict) else None
         if not isinstance(token, str):
             raise CloudError(ErrorKind.RETRYABLE, "federation: the answer holds no token")
-        # Reckoned from this node's clock, which may be off by minutes, so that the cache is right by the same clock.
+        # Counted by this node's clock, which may be off by minutes, so that the cache is right by the same clock.
         return Credential(token, key, now, now + lifetime(token))
 
     def _ask(self, identity: "Identity", body: Dict[str, Any], scheme: str, algorithm: str) -> Response:
@@ -113,7 +113,7 @@ class Federation:
             raise CloudError(error.kind, f"federation: {error}") from error
 
     def remember_address(self) -> None:
-        """Resolve the endpoint's name for a day without DNS."""
+        """Cache the endpoint's addresses, so that a takeover needs no DNS."""
         self._endpoint.remember()
 
 
@@ -199,7 +199,7 @@ class Session:
     def _fetch(self, failures: int) -> Credential:
         """A new credential. `failures`: how many there had been when the caller began to wait for its turn."""
         if len(self._failures) > failures:
-            # Another thread has just been told no; asking for each address would only add to the service's load.
+            # Another thread has just failed; asking for each address would only add to the service's load.
             raise self._failures[-1]
         try:
             credential = self._federation.fetch()

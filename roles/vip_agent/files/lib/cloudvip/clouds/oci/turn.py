@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which node of a pair may switch off the other one.
 
-Two nodes that have lost sight of each other may ask the cloud at the same moment, and it would switch off both. So a
+In a split brain, both nodes may ask the cloud at the same moment, and it would switch off both. So a
 node first writes its name into a tag of a VIP. The API takes that from only one of them, because each names the version
 of the object that it has seen.
 """
@@ -15,7 +15,7 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.findings import Finding, warning
 from cloudvip.base.model import Vip
-from cloudvip.clouds.fencing import Turn
+from cloudvip.clouds.fencing import TieBreaker
 from cloudvip.clouds.oci.client import Client, ids, kind_of, quote
 
 TAG = "cloudvip-fencing"
@@ -35,7 +35,7 @@ class _Tagged(NamedTuple):
     etag: str
 
 
-class OciTurn(Turn):
+class OciTieBreaker(TieBreaker):
     """Both nodes use the same VIP: the first by its OCID that exists and has room for the tag.
 
     warn: gets the reason if there is no such VIP.
@@ -122,12 +122,12 @@ def _path(vip: Vip) -> str:
     return f"{kind_of(vip).path}/{quote(ids(vip).private_ip_id)}"
 
 
-def look(client: Client, vips: Sequence[Vip], deadline: Deadline) -> Iterator[Finding]:
+def examine(client: Client, vips: Sequence[Vip], deadline: Deadline) -> Iterator[Finding]:
     """What `cloudvip doctor` says of the turn."""
     if len(client.instances) != 2 or not vips:
         return
     # Other findings say why the API does not answer.
     with contextlib.suppress(CloudError):
-        obstacle = OciTurn(client, vips, lambda _: None).obstacle(deadline)
+        obstacle = OciTieBreaker(client, vips, lambda _: None).obstacle(deadline)
         if obstacle:
             yield warning("fencing", obstacle, "the nodes need one VIP that they may update, with at most 9 other tags")

@@ -38,7 +38,7 @@ class OpenStack(L2):
 
     def _examine_fencing(self, node: NodeView) -> "Iterator[Finding]":
         from cloudvip.base.findings import PLAYBOOK, failure
-        from cloudvip.clouds.fencing_findings import look
+        from cloudvip.clouds.fencing_findings import examine_fencing
         from cloudvip.clouds.openstack.nova import FILE, Nova
 
         # Beside the configuration, which is not the one in force during a trial.
@@ -48,4 +48,4 @@ class OpenStack(L2):
         except ConfigError as error:
             yield failure("fencing", str(error), PLAYBOOK)
             return
-        yield from look(nova, self._instances, Deadline(self._clock, node.at_most(_EXAMINE_SECONDS)))
+        yield from examine_fencing(nova, self._instances, Deadline(self._clock, node.at_most(_EXAMINE_SECONDS)))

@@ -8,7 +8,7 @@ from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.state import State
-from cloudvip.clouds.fencing import FenceDriver, Turn
+from cloudvip.clouds.fencing import FenceDriver, TieBreaker
 from cloudvip.clouds.openstack.nova import FILE, Nova
 
 # That a node has tried to switch off the other one, and not heard that it is off.
@@ -22,8 +22,8 @@ _AT_ONCE, _BOTH = 4.0, 25.0
 _HALF, _OWN, _USE = 20.0, 8.0, 4.0
 
 
-class TimedTurn(Turn):
-    """A turn that needs no word with the cloud, which has nothing that only one of two could take.
+class TimedTieBreaker(TieBreaker):
+    """Gives each node time slots of its own, because OpenStack has no lock that only one of them could take.
 
     number: 0 for one of the nodes, 1 for the other.
     """
@@ -69,8 +69,8 @@ class OpenStackFenceDriver(FenceDriver):
         nodes = config.settings.object("instances")
         super().__init__(self._nova, nodes.text(self._node, bool, "the ID of this server"), nodes.values())
 
-    def turn(self) -> Optional[TimedTurn]:
+    def tie_breaker(self) -> Optional[TimedTieBreaker]:
         """Of more than two nodes, only the majority stops any."""
         if len(self.nodes) != 2:
             return None
-        return TimedTurn(self._nova, self._state, sorted(self.nodes).index(self._node))
+        return TimedTieBreaker(self._nova, self._state, sorted(self.nodes).index(self._node))

@@ -54,7 +54,7 @@ class Nova(Instances):
         answer: Any = self._send("GET", server_id, "", b"", deadline).json()
         try:
             server = answer["server"]
-            # Without a word about tasks, nothing is known.
+            # An answer without the task state proves nothing.
             state = server["OS-EXT-STS:task_state"] or server["status"]
             if server["id"] == server_id:
                 return str(state)
@@ -68,7 +68,7 @@ class Nova(Instances):
         return "accepted"
 
     def ask_to_stop(self, server_id: str, deadline: Deadline) -> None:
-        """Who may stop a server may start it. That is refused because it runs, and else would change nothing."""
+        """Try a start, which needs the same permission. Nova refuses it for a running server, or changes nothing."""
         try:
             self.act(server_id, "os-start", deadline)
         except CloudError as error:
@@ -164,7 +164,7 @@ def _seconds(response: Response) -> float:
 
 
 def _checked(response: Response, what: str) -> Response:
-    """The answer, if it says yes. OpenStack packs its reasons into an object with one key. Raises CloudError."""
+    """The answer, if it is a success. OpenStack packs its reasons into an object with one key. Raises CloudError."""
     try:
         (reason,) = response.json().values()
         text = json.dumps({"message": reason["message"]})

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""With `cloudvip_engine: external`: keep the VIP groups where somebody else's election says, such as Patroni's.
+"""With `cloudvip_engine: external`: keep the VIP groups where an external election says, such as Patroni's.
 
 The elector is asked whether it has chosen this node, and waits for nothing that is done here. While it is silent, it
 may have chosen another node. So this one lets go as soon as another one has the VIPs, and after a while in any case,
@@ -24,8 +24,8 @@ from cloudvip.engines.worker import GroupWorker
 _EVERY = _WAIT = 0.5
 # Seconds until a question counts as unanswered. Patroni first asks PostgreSQL, and gives an overloaded one 5 s.
 _ANSWER = 8.0
-# Seconds until a silent elector has lost its say. Patroni's leader loses its lock after 30 s by default.
-_PATIENCE = 30.0
+# Seconds until this node releases while the elector is silent. Patroni's leader loses its lock after 30 s by default.
+_SILENCE_LIMIT = 30.0
 # A Patroni that starts says no until it has the lock again. That takes one cycle, of 10 s by default.
 _STARTING = 15.0
 # Seconds between two questions to a cloud whether another node has the VIPs, and for its answer. It limits the rate of
@@ -34,9 +34,9 @@ _CLOUD_EVERY, _CLOUD_ANSWER = 10.0, 3.0
 
 
 class Answer(NamedTuple):
-    """word: CHOSEN, NOT_CHOSEN or SILENT. paused: this node is chosen, and no other one will be without a person."""
+    """result: CHOSEN, NOT_CHOSEN or SILENT. paused: this node is chosen, and no other one will be without a person."""
 
-    word: str
+    result: str
     paused: bool = False
 
 
@@ -58,7 +58,7 @@ def ask(url: str) -> Answer:
 
 
 class _Asker:
-    """Asks one question at a time in a thread, so that a slow elector does not hold up the guard."""
+    """Asks one question at a time in a thread, so that a slow elector does not hold up the service."""
 
     def __init__(self) -> None:
         self._thread: Optional[threading.Thread] = None
@@ -80,22 +80,22 @@ class _Asker:
         self._answer = ask(url)
 
 
-class Guard:
-    """Asks the elector, and tells the groups' keepers."""
+class ElectorService:
+    """Asks the elector, and promotes or demotes the worker of each group."""
 
-    def __init__(self, mover: Mover, make_keeper: Callable[[Mover, str], GroupWorker] = GroupWorker) -> None:
+    def __init__(self, mover: Mover, make_worker: Callable[[Mover, str], GroupWorker] = GroupWorker) -> None:
         self._mover = mover
         self._asker = _Asker()
-        self._make_keeper = make_keeper
-        self._keepers: Dict[str, GroupWorker] = {}
-        self._word = ""
+        self._make_worker = make_worker
+        self._workers: Dict[str, GroupWorker] = {}
+        self._result = ""
         before = mover.state.read(ELECTOR) or {}
         # Until the elector has said anything since the boot, it cannot have chosen another node.
         self._heard = bool(before.get("heard"))
         self._paused = bool(before.get("paused"))
         # Since when an elector that was paused and silent has said no.
         self._started: Optional[float] = None
-        self._next_look = -math.inf
+        self._next_probe = -math.inf
 
     def run(self) -> None:
         """Go on until the configuration names no elector. Raises ConfigError and OSError."""
@@ -109,21 +109,21 @@ class Guard:
         config = mover.config()
         if not config.elector:
             return False
-        before = self._word
+        before = self._result
         answer = self._asker.poll(config.elector)
         if answer:
-            self._hear(config.elector, Answer(SILENT) if self._is_starting(answer) else answer)
-        if self._word:
-            mover.reason = f"the elector says: {self._word}"
+            self._record(config.elector, Answer(SILENT) if self._is_starting(answer) else answer)
+        if self._result:
+            mover.reason = f"the elector says: {self._result}"
             for name in {*config.groups, *mover.state.claimed_groups()}:
-                self._follow(name, name in config.groups, self._word != before)
-        if self._word == SILENT:
-            self._give_way(config)
+                self._follow(name, name in config.groups, self._result != before)
+        if self._result == SILENT:
+            self._release_taken_groups(config)
         return True
 
     def _is_starting(self, answer: Answer) -> bool:
         """Whether a no may only mean that the elector, stopped during a pause, has only just started again."""
-        if not (answer.word == NOT_CHOSEN and self._paused and self._word != CHOSEN):
+        if not (answer.result == NOT_CHOSEN and self._paused and self._result != CHOSEN):
             self._started = None
             return False
         now = self._mover.clock.monotonic()
@@ -131,53 +131,53 @@ class Guard:
             self._started = now
         return now < self._started + _STARTING
 
-    def _hear(self, url: str, answer: Answer) -> None:
-        paused = self._paused if answer.word == SILENT else answer.paused
-        if (answer.word, paused) == (self._word, self._paused):
+    def _record(self, url: str, answer: Answer) -> None:
+        paused = self._paused if answer.result == SILENT else answer.paused
+        if (answer.result, paused) == (self._result, self._paused):
             return
-        self._word, self._paused = answer.word, paused
-        self._heard = self._heard or answer.word != SILENT
+        self._result, self._paused = answer.result, paused
+        self._heard = self._heard or answer.result != SILENT
         # The query may have a secret.
-        self._mover.log.decision("elector", url.partition("?")[0], self._word, note="paused" if paused else "")
-        self._mover.state.write(ELECTOR, {"word": self._word, "heard": self._heard, "paused": paused})
+        self._mover.log.decision("elector", url.partition("?")[0], self._result, note="paused" if paused else "")
+        self._mover.state.write(ELECTOR, {"word": self._result, "heard": self._heard, "paused": paused})
 
     def _follow(self, name: str, configured: bool, changed: bool) -> None:
-        keeper = self._keeper(name)
-        if self._word == SILENT:
+        worker = self._worker(name)
+        if self._result == SILENT:
             if changed:
                 # The node keeps what it has, but takes nothing back: another one may lead.
-                keeper.demote(_PATIENCE if self._heard and not self._paused else math.inf)
-        elif self._word == CHOSEN and configured:
-            if not keeper.keeping.master:
-                keeper.promote(resumed=True)
+                worker.demote(_SILENCE_LIMIT if self._heard and not self._paused else math.inf)
+        elif self._result == CHOSEN and configured:
+            if not worker.schedule.master:
+                worker.promote(resumed=True)
         elif changed or self._mover.state.has_claim(name):
-            keeper.demote()
+            worker.demote()
 
-    def _give_way(self, config: Config) -> None:
+    def _release_taken_groups(self, config: Config) -> None:
         """Release the groups that another node has by now."""
         mover = self._mover
         claims = [claim for claim in map(mover.state.claim, mover.state.claimed_groups()) if claim and claim.vips]
-        if not claims or mover.clock.monotonic() < self._next_look:
+        if not claims or mover.clock.monotonic() < self._next_probe:
             return
         if config.exclusive:
-            self._next_look = mover.clock.monotonic() + _CLOUD_EVERY
+            self._next_probe = mover.clock.monotonic() + _CLOUD_EVERY
         vips = [vip for claim in claims for vip in claim.vips]
         try:
             owners = mover.cloud(config).others(vips, Deadline(mover.clock, _CLOUD_ANSWER))
         except (ConfigError, OSError):
-            # Not knowing is no reason to let go.
+            # Unknown never causes a failover.
             return
-        # In a cloud, a part that is elsewhere is a slip of a person, and this node still serves the rest.
+        # In a cloud, a part that is elsewhere was moved by mistake, and this node still serves the rest.
         enough = all if config.exclusive else any
         for claim in claims:
             if enough(vip.address in owners for vip in claim.vips):
                 names = {config.holder(owners[vip.address]) for vip in claim.vips if vip.address in owners}
                 mover.reason = f"the elector is silent, and {', '.join(sorted(names))} has the VIPs"
                 mover.log.warning(f"elector {claim.group}: {mover.reason}")
-                self._keeper(claim.group).demote()
+                self._worker(claim.group).demote()
 
-    def _keeper(self, name: str) -> GroupWorker:
-        if name not in self._keepers:
-            self._keepers[name] = self._make_keeper(self._mover, name)
-            self._keepers[name].start()
-        return self._keepers[name]
+    def _worker(self, name: str) -> GroupWorker:
+        if name not in self._workers:
+            self._workers[name] = self._make_worker(self._mover, name)
+            self._workers[name].start()
+        return self._workers[name]

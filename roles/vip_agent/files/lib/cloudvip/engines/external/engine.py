@@ -5,17 +5,17 @@ from typing import Iterator
 
 from cloudvip.base.config import Config
 from cloudvip.base.findings import Finding, warning
-from cloudvip.base.model import Truth
+from cloudvip.base.model import Presence
 from cloudvip.base.state import State
 from cloudvip.clouds.driver import Location, NodeView
 from cloudvip.core.mover import Mover
-from cloudvip.engines.engine import SILENT, Engine, Obstacle, Standing, is_active, stopped_units
+from cloudvip.engines.engine import SILENT, Engine, EngineStatus, Obstacle, is_active, stopped_units
 
 _UNIT = "cloudvip-elector.service"
 # The state file with the elector's last answer, which is one of these two or SILENT.
 ELECTOR = "elector"
 CHOSEN, NOT_CHOSEN = "this node", "not this node"
-_MANAGED = "cloudvip: somebody else's election decides where group {0} is, and has its way within seconds.\n"
+_MANAGED = "cloudvip: an external election decides where group {0} is, and undoes this within seconds.\n"
 
 
 class External(Engine):
@@ -27,19 +27,19 @@ class External(Engine):
         """By the configuration."""
         return config.elector is not None
 
-    def standing(self, mover: Mover, config: Config) -> Standing:
+    def engine_status(self, mover: Mover, config: Config) -> EngineStatus:
         """By the service and the elector's last answer. Nothing is known of an elector that calls the program."""
         if not config.elector:
-            return Standing(self.name)
+            return EngineStatus(self.name)
         stopped = stopped_units(_UNIT)
         if stopped:
-            return Standing(self.name, tuple(stopped.values()))
+            return EngineStatus(self.name, tuple(stopped.values()))
         answer = _last_answer(mover.state)
         if answer == SILENT:
             # The query may have a secret.
             text = f"the elector does not answer at {config.elector.partition('?')[0]}"
-            return Standing(self.name, (Obstacle(text, "does it run, and is that its address?", SILENT),))
-        return Standing(self.name, master_of=tuple(config.groups) if answer == CHOSEN else ())
+            return EngineStatus(self.name, (Obstacle(text, "does it run, and is that its address?", SILENT),))
+        return EngineStatus(self.name, master_of=tuple(config.groups) if answer == CHOSEN else ())
 
     def manual_move_warning(self, group: str, consequence: str) -> str:
         """If the service runs."""
@@ -66,4 +66,4 @@ def _last_answer(state: State) -> str:
 
 def _no_other_node_has(place: Location) -> bool:
     # A cloud goes on delivering a released VIP to its last holder, so there only that node can tell.
-    return place.truth is Truth.HERE or (place.truth is Truth.ELSEWHERE and not place.owner)
+    return place.presence is Presence.HERE or (place.presence is Presence.ELSEWHERE and not place.owner)

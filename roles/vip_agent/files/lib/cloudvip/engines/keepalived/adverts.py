@@ -36,7 +36,7 @@ def listen(routers: Collection[int], seconds: float) -> Adverts:
                 for channel in select.select(channels, (), (), max(0.0, end - time.monotonic()))[0]:
                     packet, origin = channel.recvfrom(128)
                     if channel is inner or origin[2] == socket.PACKET_HOST:
-                        _note(packet, found.heard if channel is inner else found.arrived)
+                        note_advert(packet, found.heard if channel is inner else found.arrived)
     return found
 
 
@@ -49,7 +49,8 @@ def _wire() -> socket.socket:
     return channel
 
 
-def _note(packet: bytes, senders: Dict[int, str]) -> None:
+def note_advert(packet: bytes, senders: Dict[int, str]) -> None:
+    """Add the sender of a unicast advert under its virtual router id. Other packets are ignored."""
     header = (packet[0] & 0x0F) * 4
     # Ours are unicast. A multicast one is of somebody else's cluster.
     if len(packet) > max(20, header + 1) and packet[9] == _VRRP and packet[16] < 224:

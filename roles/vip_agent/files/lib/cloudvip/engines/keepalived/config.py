@@ -8,10 +8,10 @@ from cloudvip.core.mover import Mover
 
 KEEPALIVED = "/etc/keepalived/keepalived.conf"
 INTERFACES = "/run/cloudvip/interfaces.conf"
-# What keepalived listens for, before it becomes master for want of a word: its settings in its configuration.
+# The settings that say how long keepalived waits for adverts before it becomes master.
 _DELAY = re.compile(r"vrrp_startup_delay ([\d.]+)")
 _INTERVAL = re.compile(r"advert_int ([\d.]+)(?:\s+down_timer_adverts (\d+))?")
-# And a bit more, as it may be late.
+# Seconds that it may be late.
 _LATE = 1.0
 # How keepalived's configuration names an interface: by its address or MAC address, for what it was called.
 _DEFINITION = re.compile(r"^\$(address|mac)_(\w+)=(.+)$", re.MULTILINE)
@@ -41,7 +41,7 @@ def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = IN
         stream.write("".join(lines) or "# All are called as the configuration says.\n")
 
 
-def patience(path: str = KEEPALIVED) -> float:
+def election_seconds(path: str = KEEPALIVED) -> float:
     """Within how many seconds after its start keepalived is master if it hears nobody. Raises OSError."""
     with open(path, encoding="utf-8") as stream:
         text = stream.read()

@@ -2,7 +2,7 @@
 """The notify consumer: keeps each VIP group where keepalived says its VRRP instance is master.
 
 keepalived writes a line into a FIFO whenever an instance changes its state. It does not start a reader again that has
-died, and ends its own before it says that it stops; so this is a service of its own, and starts knowing nothing. What
+died, and ends its own before it says that it stops; so this is a service of its own, and starts without any state. What
 it then goes by is a marker, the one address that keepalived itself has for an instance: it is on the loopback interface
 exactly while the instance is master.
 """
@@ -16,11 +16,11 @@ import socket
 import stat
 from typing import Callable, Dict, List, NamedTuple, NoReturn, Optional, Tuple
 
-from cloudvip.base.model import TRUCE
+from cloudvip.base.model import HOLD_DOWN
 from cloudvip.core.mover import Mover
-from cloudvip.engines.keepalived.config import KEEPALIVED, patience
+from cloudvip.engines.keepalived.config import KEEPALIVED, election_seconds
 from cloudvip.engines.keepalived.handover import held_until
-from cloudvip.engines.keepalived.worker import SOUND, WEIGHT, VrrpWorker
+from cloudvip.engines.keepalived.worker import NEUTRAL, WEIGHT, VrrpWorker
 
 FIFO = "/run/cloudvip/vrrp.fifo"
 PROGRAM = "/usr/sbin/cloudvip"
@@ -33,8 +33,8 @@ _NOT_MASTER = ("BACKUP", "FAULT", "STOP", "DELETED")
 _GRACE = 0.3
 # A keepalived that was killed leaves its markers behind; a new one has removed them when it has been there so long.
 _FRESH = 3.0
-_BEAT = 1.0
-_PATIENCE = 0.45
+_WATCHDOG_EVERY = 1.0
+_STALL_LIMIT = 0.45
 _ABSENT_PAUSE = 0.1
 
 
@@ -42,42 +42,42 @@ class Event(NamedTuple):
     """What has become of an instance: the last state of those that came together, and whether it was contested."""
 
     instance: str
-    word: str
+    vrrp_state: str
     contested: bool
 
 
-def fold(lines: List[bytes]) -> List[Event]:
+def latest_events(lines: List[bytes]) -> List[Event]:
     """The events in some lines of the FIFO. Of those of one instance only the last one counts."""
     events: Dict[str, Event] = {}
     for line in lines:
         found = _LINE.match(line)
         if not found:
             continue
-        instance, word = found.group(1).decode("utf-8", "replace"), found.group(2).decode("ascii")
-        if word == _CONTESTED:
+        instance, vrrp_state = found.group(1).decode("utf-8", "replace"), found.group(2).decode("ascii")
+        if vrrp_state == _CONTESTED:
             before = events.get(instance, Event(instance, "", False))
             events[instance] = before._replace(contested=True)
-        elif word == _MASTER or word in _NOT_MASTER:
-            events[instance] = Event(instance, word, False)
+        elif vrrp_state == _MASTER or vrrp_state in _NOT_MASTER:
+            events[instance] = Event(instance, vrrp_state, False)
     return list(events.values())
 
 
 class Consumer:
-    """Reads the FIFO and tells the groups' keepers."""
+    """Reads the FIFO, and promotes or demotes the worker of each group."""
 
     def __init__(
         self,
         mover: Mover,
         fifo: str = FIFO,
-        make_keeper: Callable[[Mover, str], VrrpWorker] = VrrpWorker,
+        make_worker: Callable[[Mover, str], VrrpWorker] = VrrpWorker,
         keepalived: str = KEEPALIVED,
     ) -> None:
         self._mover = mover
         self._keepalived = keepalived
-        mover.patience = _PATIENCE
+        mover.stall_limit = _STALL_LIMIT
         self._fifo = fifo
-        self._make_keeper = make_keeper
-        self._keepers: Dict[str, VrrpWorker] = {}
+        self._make_worker = make_worker
+        self._workers: Dict[str, VrrpWorker] = {}
         self._descriptor = -1
         self._rest = b""
         self._present = False
@@ -85,7 +85,7 @@ class Consumer:
         self._vanished: Optional[float] = None
         self._fresh: Optional[float] = None
         # When keepalived has started; unknown if it was there first.
-        self._began = -TRUCE
+        self._began = -HOLD_DOWN
 
     def run(self) -> NoReturn:
         """Go on until the process ends. Raises OSError, NetdevError and ConfigError."""
@@ -98,7 +98,7 @@ class Consumer:
         while True:
             # Without a writer it would return at once, for ever.
             if self._present:
-                poll.poll(_BEAT * 1000)
+                poll.poll(_WATCHDOG_EVERY * 1000)
             else:
                 self._mover.clock.sleep(_ABSENT_PAUSE)
             self.step()
@@ -116,14 +116,14 @@ class Consumer:
         # One that ended in the midst of a step down has left the fault behind.
         for name in self._mover.config().vrrp:
             with contextlib.suppress(OSError):
-                self._mover.state.write(WEIGHT + name, SOUND)
+                self._mover.state.write(WEIGHT + name, NEUTRAL)
         self._resume()
 
     def step(self) -> None:
-        """Take in what has been written, and whether there is still somebody to write."""
+        """Handle the new lines of the FIFO, and notice when keepalived starts or stops."""
         lines, present = self._read()
-        for event in fold(lines):
-            self._tell(event)
+        for event in latest_events(lines):
+            self._handle(event)
         now = self._mover.clock.monotonic()
         if present:
             # A reload too: an instance that has got another name under the same id is not announced.
@@ -137,7 +137,7 @@ class Consumer:
             if now - self._vanished >= _GRACE:
                 self._present = False
                 self._mover.log.warning("vrrp: keepalived does not run")
-                for name in {*self._keepers, *self._mover.state.claimed_groups()}:
+                for name in {*self._workers, *self._mover.state.claimed_groups()}:
                     self._demote(name)
             else:
                 self._mover.clock.sleep(_ABSENT_PAUSE)
@@ -161,28 +161,30 @@ class Consumer:
         *lines, self._rest = (self._rest + data).split(b"\n")
         return lines, present
 
-    def _tell(self, event: Event) -> None:
-        if event.word:
-            self._mover.log.decision("vrrp", event.instance, event.word.lower())
-        if event.word == _MASTER:
-            self.keeper(event.instance).promote(alone=self._mover.clock.monotonic() < self._began + self._patience())
-        elif event.word:
+    def _handle(self, event: Event) -> None:
+        if event.vrrp_state:
+            self._mover.log.decision("vrrp", event.instance, event.vrrp_state.lower())
+        if event.vrrp_state == _MASTER:
+            self.worker(event.instance).promote(
+                alone=self._mover.clock.monotonic() < self._began + self._election_seconds()
+            )
+        elif event.vrrp_state:
             self._demote(event.instance)
-        if event.word:
+        if event.vrrp_state:
             # For `cloudvip status`: whether keepalived would have this node take over.
             with contextlib.suppress(OSError):
-                self._mover.state.write("vrrp-" + event.instance, {"word": event.word})
+                self._mover.state.write("vrrp-" + event.instance, {"word": event.vrrp_state})
         if event.contested:
-            self.keeper(event.instance).contest()
+            self.worker(event.instance).contest()
 
-    def _patience(self) -> float:
+    def _election_seconds(self) -> float:
         try:
-            return patience(self._keepalived)
+            return election_seconds(self._keepalived)
         except OSError:
             return 0.0
 
     def _resume(self) -> None:
-        """Go by the markers: at the start, and when keepalived is back without having said anything."""
+        """Follow the markers: at the start, and when keepalived is back without having reported a state."""
         interfaces = self._mover.netdev.read()
         own = {address for i in interfaces if i.name == _LOOPBACK for address in i.addresses}
         routers = self._mover.config().vrrp
@@ -191,24 +193,24 @@ class Consumer:
         # calls the groups is not known until then, and nothing is let go.
         ahead = self._present and any(a.startswith(_MARKER.format("")) and a not in known for a in own)
         for name in {*routers, *self._mover.state.claimed_groups()}:
-            master = name in self._keepers and self._keepers[name].keeping.master
+            master = name in self._workers and self._workers[name].schedule.master
             if self._present and name in routers and _MARKER.format(routers[name]) in own:
                 if not master:
                     self._mover.log.decision("vrrp", name, "master", note="found")
-                    self.keeper(name).promote(resumed=True)
+                    self.worker(name).promote(resumed=True)
             # A master whose marker somebody has taken away stays master; keepalived says when it is not any more.
             elif self._mover.state.has_claim(name) and not ahead and not (master and name in routers):
                 self._demote(name)
 
     def _demote(self, name: str) -> None:
-        self.keeper(name).demote(held_until(self._mover) - self._mover.clock.uptime())
+        self.worker(name).demote(held_until(self._mover) - self._mover.clock.uptime())
 
-    def keeper(self, name: str) -> VrrpWorker:
-        """The keeper of a group."""
-        if name not in self._keepers:
-            self._keepers[name] = self._make_keeper(self._mover, name)
-            self._keepers[name].start()
-        return self._keepers[name]
+    def worker(self, name: str) -> VrrpWorker:
+        """The worker of a group."""
+        if name not in self._workers:
+            self._workers[name] = self._make_worker(self._mover, name)
+            self._workers[name].start()
+        return self._workers[name]
 
 
 def _notify(state: str) -> None:

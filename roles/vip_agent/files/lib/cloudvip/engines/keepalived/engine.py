@@ -9,7 +9,16 @@ from cloudvip.base.config import Config
 from cloudvip.base.findings import PLAYBOOK
 from cloudvip.base.state import State
 from cloudvip.core.mover import Mover
-from cloudvip.engines.engine import SETUP, STANDBY, Engine, Obstacle, Standing, is_active, stopped_units, unit_property
+from cloudvip.engines.engine import (
+    SETUP,
+    STANDBY,
+    Engine,
+    EngineStatus,
+    Obstacle,
+    is_active,
+    stopped_units,
+    unit_property,
+)
 from cloudvip.engines.keepalived.adverts import Adverts, listen
 from cloudvip.engines.keepalived.config import KEEPALIVED
 from cloudvip.engines.keepalived.worker import WEIGHT
@@ -33,7 +42,7 @@ class Keepalived(Engine):
         del config
         return os.path.exists(_MARK)
 
-    def standing(self, mover: Mover, config: Config) -> Standing:
+    def engine_status(self, mover: Mover, config: Config) -> EngineStatus:
         """By the units, the state of each instance, and the adverts that arrive."""
         stopped, unit = stopped_units(*UNITS), _KEEPALIVED_UNIT
         if not stopped:
@@ -42,7 +51,7 @@ class Keepalived(Engine):
         if unit_property("ActiveState", unit) == ["inactive"] and unit_property("UnitFileState", unit) == ["disabled"]:
             text = f"this node is in standby: {unit} is disabled"
             stopped[unit] = Obstacle(text, f"systemctl enable --now {unit}", STANDBY)
-        return Standing(self.name, tuple(stopped.values()))
+        return EngineStatus(self.name, tuple(stopped.values()))
 
     def manual_move_warning(self, group: str, consequence: str) -> str:
         """If the consumer runs."""
@@ -55,7 +64,7 @@ def last_state(state: State, group: str) -> str:
     return str((state.read("vrrp-" + group) or {}).get("word", ""))
 
 
-def _instances(mover: Mover, config: Config) -> Standing:
+def _instances(mover: Mover, config: Config) -> EngineStatus:
     """What the VRRP instances say while keepalived runs. Raises OSError."""
     with open(KEEPALIVED, encoding="utf-8", errors="replace") as stream:
         text = stream.read()
@@ -73,10 +82,10 @@ def _instances(mover: Mover, config: Config) -> Standing:
         else:
             found.append(Obstacle(f"keepalived has no instance for group {group}", PLAYBOOK, SETUP))
     master_of = tuple(group for group in config.vrrp if last_state(mover.state, group) == "MASTER")
-    return Standing(Keepalived.name, tuple(dict.fromkeys(found)), master_of=master_of, hearing_remedy=remedy)
+    return EngineStatus(Keepalived.name, tuple(dict.fromkeys(found)), master_of=master_of, hearing_remedy=remedy)
 
 
-def _instance(mover: Mover, config: Config, group: str, word: str, adverts: Adverts) -> List[Obstacle]:
+def _instance(mover: Mover, config: Config, group: str, vrrp_state: str, adverts: Adverts) -> List[Obstacle]:
     """The one cause, if any, for which keepalived would not have this node take a group over."""
     router, others, remedy = config.vrrp[group], peers(config), firewall_remedy(config, _VRRP_TRAFFIC)
     heard, sender = router in adverts.heard, adverts.arrived.get(router)
@@ -84,17 +93,17 @@ def _instance(mover: Mover, config: Config, group: str, word: str, adverts: Adve
         text = f"it does not hear {others.get(sender, sender)}: the firewall of this node drops the VRRP adverts"
         return [Obstacle(text, remedy, SETUP)]
     fault, journal = f"keepalived is in FAULT for group {group}: ", "journalctl -u keepalived -u cloudvip-vrrp"
-    if word == "FAULT" and not _has_stepped_back(mover, group):
+    if vrrp_state == "FAULT" and not _has_stepped_down(mover, group):
         return [Obstacle(fault + "a health check fails, or an interface is down", journal)]
-    if word != "MASTER" and others and not heard:
+    if vrrp_state != "MASTER" and others and not heard:
         text = f"it does not hear {' or '.join(others.values())}: no VRRP advert of group {group} arrives at this node"
         return [Obstacle(text, f"if another node is master, {remedy}")]
-    if word == "FAULT":
+    if vrrp_state == "FAULT":
         return [Obstacle(fault + "this node has stepped back, because its claim or a service has failed", journal)]
     return []
 
 
-def _has_stepped_back(mover: Mover, group: str) -> bool:
+def _has_stepped_down(mover: Mover, group: str) -> bool:
     """Whether the consumer has put keepalived into FAULT, which it does with a weight below 0."""
     try:
         with open(mover.state.path(WEIGHT + group), encoding="ascii") as stream:

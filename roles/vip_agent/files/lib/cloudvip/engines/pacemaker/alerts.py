@@ -15,7 +15,7 @@ from cloudvip.core.events import FENCED, LEFT, LOST, RETURNED
 
 DIRECTORY = "/run/crm/cloudvip"
 # The names for which cloudvip-history.path starts its service, again and again until they are gone.
-_WAKING = re.compile(r"[0-9].*-", re.DOTALL)
+_TRIGGERING = re.compile(r"[0-9].*-", re.DOTALL)
 _ALERT = re.compile(r"([0-9]{1,12}(?:\.[0-9]{1,9})?)-([A-Za-z0-9][A-Za-z0-9_.-]*)(?:\+(fenced|member))?\Z")
 _KINDS = {None: LOST, "fenced": FENCED, "member": RETURNED}
 _REASONS = {
@@ -48,7 +48,7 @@ def _opened(directory: str) -> Iterator[Optional[int]]:
 def waiting(directory: str) -> List[str]:
     """The names of the alerts that the history does not have yet."""
     with _opened(directory) as descriptor:
-        return [] if descriptor is None else sorted(filter(_WAKING.match, os.listdir(descriptor)))
+        return [] if descriptor is None else sorted(filter(_TRIGGERING.match, os.listdir(descriptor)))
 
 
 def remove(directory: str, names: Sequence[str]) -> None:
@@ -70,7 +70,7 @@ def events(names: Sequence[str], before: Sequence[Dict[str, Any]], ask: Ask) -> 
         if (alert == RETURNED and node not in last) or (alert != LOST and last.get(node) == alert):
             continue
         # The cluster no longer expects a fenced node either.
-        planned = alert == LOST and node not in fenced and last.get(node) != FENCED and _has_signed_off(node, ask)
+        planned = alert == LOST and node not in fenced and last.get(node) != FENCED and _has_left_cleanly(node, ask)
         kind = last[node] = LEFT if planned else alert
         event = {"event": kind, "at": at, "peer": node, "reason": _REASONS[kind]}
         new.append(dict(event, lost=node) if kind == LOST else event)
@@ -82,7 +82,7 @@ def about(event: Dict[str, Any]) -> str:
     return str(event.get("peer") or event.get("lost") or "")
 
 
-def _has_signed_off(node: str, ask: Ask) -> bool:
+def _has_left_cleanly(node: str, ask: Ask) -> bool:
     """Whether a node has told the cluster that it leaves. The alert is the same as for one that has died."""
     try:
         ask(["cibadmin", "--query", "--no-children", "--xpath", f"//node_state[@uname='{node}' and @expected='down']"])

@@ -32,7 +32,9 @@ def read(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
         remedy = "crm_attribute --name maintenance-mode --delete"
         yield Obstacle("the cluster is in maintenance mode, so nobody takes over", remedy, MAINTENANCE)
     if options.get("stop-all-resources") == "true":
-        yield Obstacle("the cluster is to stop everything", "crm_attribute --name stop-all-resources --delete", SETUP)
+        yield Obstacle(
+            "the cluster has stop-all-resources set", "crm_attribute --name stop-all-resources --delete", SETUP
+        )
     node = _named(seen.findall("nodes/node"), me)
     if node is None or node.get("online") != "true":
         remedy = "corosync-cfgtool -s; journalctl -u corosync -u pacemaker"

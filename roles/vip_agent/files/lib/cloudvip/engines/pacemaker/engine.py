@@ -11,7 +11,7 @@ from cloudvip.base.config import Config
 from cloudvip.base.findings import PLAYBOOK, Finding
 from cloudvip.base.process import ProcessError
 from cloudvip.core.mover import Mover
-from cloudvip.engines.engine import Engine, Obstacle, Standing, Votes, stopped_units
+from cloudvip.engines.engine import Engine, EngineStatus, Obstacle, Votes, stopped_units
 from cloudvip.engines.pacemaker.quorum import quorum
 from cloudvip.engines.peers import firewall_remedy
 
@@ -36,14 +36,14 @@ class Pacemaker(Engine):
         del config
         return os.path.exists(_MARK)
 
-    def standing(self, mover: Mover, config: Config) -> Standing:
+    def engine_status(self, mover: Mover, config: Config) -> EngineStatus:
         """By crm_mon, and by starting the resource agent."""
         from cloudvip.engines.pacemaker import crm_mon
 
         del mover
         stopped = stopped_units(*UNITS)
         if stopped:
-            return Standing(self.name, tuple(stopped.values()))
+            return EngineStatus(self.name, tuple(stopped.values()))
         me = process.run(["crm_node", "--name"], timeout=_SECONDS).decode("utf-8", "replace").strip()
         seen = crm_mon.ask()
         found = list(crm_mon.read(seen, me))
@@ -53,7 +53,7 @@ class Pacemaker(Engine):
             process.run([_AGENT_FILE, "meta-data"], timeout=_SECONDS)
         except ProcessError as error:
             found.append(Obstacle(f"Pacemaker could not run the resource agent: {error}", PLAYBOOK))
-        return Standing(
+        return EngineStatus(
             self.name,
             tuple(found),
             unheard=tuple(node.get("name", "") for node in seen.findall("nodes/node[@online='false']")),
@@ -76,7 +76,7 @@ class Pacemaker(Engine):
         return quorum(config)
 
     def examine_fencing(self) -> Iterator[Finding]:
-        """By crm_mon. If that does not answer, standing() says so."""
+        """By crm_mon. If that does not answer, engine_status() says so."""
         from cloudvip.engines.pacemaker import crm_mon
 
         with contextlib.suppress(ProcessError):

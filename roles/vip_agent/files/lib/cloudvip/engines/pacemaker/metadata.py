@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the agents tell the cluster about themselves. It asks seldom, so no takeover loads this."""
+"""The metadata of the agents. Pacemaker seldom asks for it, so no takeover loads this."""
 
 # The DTD that ocf-tester holds against it is older than OCF 1.1, which the internal subset makes up for.
 VIPS = """<?xml version="1.0"?>

@@ -7,11 +7,11 @@ from typing import Callable, Dict, Iterable, Mapping, Sequence, TextIO
 
 from cloudvip import VERSION
 from cloudvip.base import process
-from cloudvip.base.clock import Pulse
+from cloudvip.base.clock import StallGuard
 from cloudvip.base.config import ConfigError, is_group_name
 from cloudvip.base.model import Operation, Outcome
 from cloudvip.base.state import FAILURES, State
-from cloudvip.core.events import remember_trouble
+from cloudvip.core.events import record_failure
 from cloudvip.core.mover import Mover, Result
 
 OCF_SUCCESS = 0
@@ -82,8 +82,8 @@ def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
 
         began = mover.clock.monotonic()
         try:
-            with Pulse(mover.clock, mover.patience) as pulse:
-                problem = _words(failing(load(mover.checks_file), seconds / 2)) or pulse.stalled()
+            with StallGuard(mover.clock, mover.stall_limit) as guard:
+                problem = _words(failing(load(mover.checks_file), seconds / 2)) or guard.stalled()
         except ConfigError as error:
             problem = str(error)
         if problem:
@@ -116,7 +116,7 @@ def _watch(mover: Mover, group: str, seconds: float) -> Result:
         reasons = failing(checks, seconds)
         counts = _count(mover.state, group, reasons)
     except (ConfigError, OSError) as error:
-        # What is not known to be wrong moves nothing.
+        # Unknown never causes a failover.
         mover.log.warning(f"monitor {group}: the checks are not known to pass: {error}")
         return Result(Outcome.SUCCESS)
     fallen = any(counts.get(check.name, 0) >= check.fall for check in checks)
@@ -125,7 +125,7 @@ def _watch(mover: Mover, group: str, seconds: float) -> Result:
     if problem:
         mover.log.decision(Operation.MONITOR.value, group, outcome.name.lower(), problem=problem)
     if fallen:
-        remember_trouble(mover.state, group, problem)
+        record_failure(mover.state, group, problem)
     return Result(outcome, problem)
 
 
@@ -145,7 +145,7 @@ def _words(reasons: Mapping[str, str]) -> str:
 
 
 def _split() -> Dict[str, int]:
-    """The nodes that are out of sight, if this one sees no other: only the halves of a pair both have quorum.
+    """The unreachable nodes, if this one sees no other: only in a pair do both sides of a split have quorum.
 
     With each, how often this node has seen it join, so that one that was back meanwhile is told from one that was not.
     Empty as well if the cluster's manager does not answer.

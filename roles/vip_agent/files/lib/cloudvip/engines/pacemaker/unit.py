@@ -12,7 +12,7 @@ from typing import Mapping, Sequence, TextIO, Tuple
 from cloudvip import VERSION
 from cloudvip.base import process
 from cloudvip.base.systemd import RUNNING, Systemctl, Unit, known_as, systemctl
-from cloudvip.core.service_check import CHECK_PAUSE, Health, Watch
+from cloudvip.core.service_check import CHECK_PAUSE, Health, ServiceHealth
 
 OCF_SUCCESS = 0
 OCF_ERR_GENERIC = 1
@@ -72,8 +72,8 @@ def main(
 
 
 def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:
-    """Do it, and return the OCF code and the reason. once: a look that the cluster does not repeat."""
-    watch = Watch(unit.name, unit.started)
+    """Do it, and return the OCF code and the reason. once: a probe, which the cluster does not repeat."""
+    watch = ServiceHealth(unit.name, unit.started)
     if action == "start":
         unit.permit(resource)
         watch.forget()
@@ -95,7 +95,7 @@ def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:
         if not once:
             # The cluster has taken over a service that ran already.
             unit.permit(resource)
-            if watch.look(max(_PAUSE, unit.left() - _MARGIN)) is Health.FAILED:
+            if watch.check(max(_PAUSE, unit.left() - _MARGIN)) is Health.FAILED:
                 return OCF_ERR_GENERIC, watch.reason
         return OCF_SUCCESS, ""
     if state == "inactive" or (state == "failed" and once):
@@ -103,11 +103,11 @@ def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:
     return OCF_ERR_GENERIC, trouble
 
 
-def _wait_for_check(unit: Unit, watch: Watch) -> str:
+def _wait_for_check(unit: Unit, watch: ServiceHealth) -> str:
     """Wait until the check of a service that has just started passes: the next one may need it. Return why not."""
     while True:
-        health = watch.look(max(_PAUSE, unit.left() - _MARGIN))
-        if health is Health.WELL:
+        health = watch.check(max(_PAUSE, unit.left() - _MARGIN))
+        if health is Health.HEALTHY:
             return ""
         if health is Health.FAILED or unit.left() < 2 * _MARGIN or unit.state() not in RUNNING:
             return watch.reason

@@ -7,7 +7,7 @@ from typing import Callable, Dict, Iterator, List, Optional, Tuple
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.findings import PLAYBOOK, Finding, Level, failure, ok, warning
-from cloudvip.base.model import Truth, Vip
+from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import NetdevError, find, sysctl
 from cloudvip.base.systemd import RUNNING
 from cloudvip.clouds.driver import Location
@@ -15,7 +15,7 @@ from cloudvip.core import checks
 from cloudvip.core.mover import Mover
 from cloudvip.core.services import states
 from cloudvip.engines.engine import LASTING
-from cloudvip.engines.registry import ENGINES, quorum, standing
+from cloudvip.engines.registry import ENGINES, engine_status, quorum
 from cloudvip.report.doctor import cloud_cache, forwarding, hooks, prerequisites, routing
 from cloudvip.report.doctor.node import Node
 from cloudvip.report.verdict import CHECK, ENGINE, NO_ENGINE, UNKNOWN, WOULD_NOT, Verdict
@@ -23,14 +23,14 @@ from cloudvip.report.verdict import CHECK, ENGINE, NO_ENGINE, UNKNOWN, WOULD_NOT
 # How long the health checks may take, and the cloud to say who has the VIPs, in seconds.
 _SECONDS = 20.0
 # For all that status and the metrics look at. The unit of the metrics is ended after 50 s.
-_SPARING_SECONDS = 40.0
+_CACHED_SECONDS = 40.0
 # Between two rounds.
 _PAUSE = 3.0
 _HOLDER = "holder of "
 
 
 def doctor(mover: Mover, wait: float = 0.0) -> List[Finding]:
-    """All findings, in the order in which a person would look.
+    """All findings, in the order in which a person would troubleshoot.
 
     wait: for how many seconds to look again while there are failures that may go away by themselves, and no other ones.
     The first round takes the time that it needs. What is returned is the last one that was not cut short.
@@ -38,7 +38,7 @@ def doctor(mover: Mover, wait: float = 0.0) -> List[Finding]:
     deadline = Deadline(mover.clock, wait)
     began = mover.clock.monotonic()
     findings = _examine(mover, Deadline(mover.clock, math.inf))
-    while _may_become_well(findings):
+    while _may_recover(findings):
         took = mover.clock.monotonic() - began
         if deadline.remaining() < _PAUSE + max(_PAUSE, took):
             break
@@ -51,7 +51,7 @@ def doctor(mover: Mover, wait: float = 0.0) -> List[Finding]:
     return findings
 
 
-def _may_become_well(findings: List[Finding]) -> bool:
+def _may_recover(findings: List[Finding]) -> bool:
     # The run that waits for permissions starts the engine after that.
     failures = [f for f in findings if f.level is Level.FAILURE and f.subject != ENGINE]
     return bool(failures) and all(finding.temporary for finding in failures)
@@ -68,18 +68,21 @@ def _examine(mover: Mover, deadline: Deadline) -> List[Finding]:
 def examine(node: Node) -> Verdict:
     """Go through every step that a takeover needs on this node."""
     findings: List[Finding] = []
-    for look in _LOOKS:
+    for step in _STEPS:
         try:
-            findings += look(node)
+            findings += step(node)
         except ConfigError as error:
             findings.append(failure("configuration", str(error), PLAYBOOK))
     return Verdict(findings)
 
 
-def sparing(mover: Mover, config: Config, held: Optional[Dict[str, Location]] = None) -> Node:
-    """The node for examine() by whoever may be run often. held: who has each VIP, if that has just been asked."""
-    node = Node(mover, config, Deadline(mover.clock, _SPARING_SECONDS))
-    node.spares_cloud, node.held = True, held or {}
+def cached_node(mover: Mover, config: Config, held: Optional[Dict[str, Location]] = None) -> Node:
+    """The node for examine() with cached answers of the cloud, for status and metrics.
+
+    held: who has each VIP, if that has just been asked.
+    """
+    node = Node(mover, config, Deadline(mover.clock, _CACHED_SECONDS))
+    node.uses_cache, node.held = True, held or {}
     return node
 
 
@@ -124,7 +127,7 @@ def _interface(node: Node, vip: Vip) -> Iterator[Finding]:
 
 def _engine(node: Node) -> Iterator[Finding]:
     """Whether the cluster would have this node take over."""
-    found = node.standing = standing(node.mover, node.config)
+    found = node.engine_status = engine_status(node.mover, node.config)
     if not found.name:
         text = "there is none yet that would have this node take over"
         yield Finding(Level.WARNING, ENGINE, text, PLAYBOOK, kind=NO_ENGINE)
@@ -150,8 +153,8 @@ def _election(node: Node) -> Iterator[Finding]:
 
 
 def _fencing(node: Node) -> Iterator[Finding]:
-    if node.standing.name and "fencing" in node.driver.facts():
-        yield from ENGINES[node.standing.name].examine_fencing()
+    if node.engine_status.name and "fencing" in node.driver.facts():
+        yield from ENGINES[node.engine_status.name].examine_fencing()
 
 
 def _checks(node: Node) -> Iterator[Finding]:
@@ -188,7 +191,7 @@ def _services(node: Node) -> Iterator[Finding]:
 
 def _cloud(node: Node) -> Iterator[Finding]:
     """Whether the cloud or the network would let this node have the VIPs, and who has them."""
-    if not node.spares_cloud:
+    if not node.uses_cache:
         yield from _ask_cloud(node)
         return
     now = _with_unknown_holders(node, list(_holders(node))) if node.held else []
@@ -196,13 +199,13 @@ def _cloud(node: Node) -> Iterator[Finding]:
     if Verdict(now).failures:
         cloud_cache.forget(node)
     else:
-        yield from _remembered(node)
+        yield from _cached(node)
     yield from now
 
 
-def _remembered(node: Node) -> List[Finding]:
+def _cached(node: Node) -> List[Finding]:
     # Who has a VIP changes, so the warnings about that are not kept.
-    return cloud_cache.remembered(
+    return cloud_cache.cached(
         node, lambda _: [f for f in _ask_cloud(node) if f.level is Level.FAILURE or not f.subject.startswith(_HOLDER)]
     )
 
@@ -214,7 +217,7 @@ def _ask_cloud(node: Node) -> List[Finding]:
 
 def _with_unknown_holders(node: Node, findings: List[Finding]) -> List[Finding]:
     """The findings, and a failure if they have none although the cloud or the neighbours cannot be asked."""
-    unknown = [place.detail for place in node.held.values() if place.truth is Truth.UNKNOWN]
+    unknown = [place.detail for place in node.held.values() if place.presence is Presence.UNKNOWN]
     if not unknown or Verdict(findings).failures:
         return findings
     subject = "cloud" if node.config.exclusive else "network"
@@ -229,7 +232,7 @@ def _holders(node: Node) -> Iterator[Finding]:
         for vip in group.vips:
             holder, subject = held[vip.address], _HOLDER + vip.address
             mine = vip.address in claimed
-            if holder.truth is Truth.UNKNOWN:
+            if holder.presence is Presence.UNKNOWN:
                 text = f"cannot be read, so any other node or instance may have it: {holder.detail}"
                 yield warning(subject, text, "see the findings above")
             elif holder.detail:
@@ -239,7 +242,7 @@ def _holders(node: Node) -> Iterator[Finding]:
                 finding = warning if mine or holder.owner in node.config.nodes else failure
                 text = f"give that device another address; on a node: cloudvip release {name}"
                 yield finding(subject, holder.rival, text)
-            elif mine is (holder.truth is Truth.HERE):
+            elif mine is (holder.presence is Presence.HERE):
                 here = "this node" if mine else node.config.holder(holder.owner)
                 yield ok(subject, here)
             elif mine:
@@ -277,13 +280,13 @@ def _stale(node: Node) -> Iterator[Finding]:
         yield ok("addresses", "none on the interfaces that is not claimed")
 
 
-# In the order in which a person would look. A look may use what an earlier one has written down in the node.
-_LOOKS: Tuple[Callable[[Node], Iterator[Finding]], ...] = (
+# A step may use what an earlier one has stored in the node.
+_STEPS: Tuple[Callable[[Node], Iterator[Finding]], ...] = (
     _configuration,
     _interfaces,
-    prerequisites.look,
-    routing.look,
-    forwarding.look,
+    prerequisites.examine,
+    routing.examine,
+    forwarding.examine,
     _engine,
     _quorum,
     _checks,
@@ -291,5 +294,5 @@ _LOOKS: Tuple[Callable[[Node], Iterator[Finding]], ...] = (
     _cloud,
     _election,
     _stale,
-    hooks.look,
+    hooks.examine,
 )

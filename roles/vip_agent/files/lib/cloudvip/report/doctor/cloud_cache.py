@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Remember what the cloud has answered to the calls of a takeover, so that status and metrics need not repeat them.
+"""Cache what the cloud has answered to the calls of a takeover, so that status and metrics need not repeat them.
 
 A cloud limits the calls of a whole account, and monitoring asks every node each minute. `cloudvip doctor` always asks
 the cloud, and neither reads nor writes this.
@@ -19,7 +19,7 @@ _FILE = "proof"
 _PASSED, _FAILED = 600.0, 20.0
 
 
-def remembered(node: Node, ask: Callable[[Node], Iterable[Finding]]) -> List[Finding]:
+def cached(node: Node, ask: Callable[[Node], Iterable[Finding]]) -> List[Finding]:
     """What `ask` has found wrong lately with the same program, configuration and token. Else it is asked now."""
     state, clock = node.mover.state, node.mover.clock
     known = state.read(_FILE) or {}
@@ -41,7 +41,7 @@ def remembered(node: Node, ask: Callable[[Node], Iterable[Finding]]) -> List[Fin
 
 
 def forget(node: Node) -> None:
-    """Have the next one ask the cloud again."""
+    """Empty the cache."""
     with contextlib.suppress(OSError):
         node.mover.state.remove(_FILE)
 

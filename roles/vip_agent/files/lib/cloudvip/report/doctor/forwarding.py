@@ -16,8 +16,8 @@ _DOCKER = "DOCKER-USER"
 _KEEP = "# and for the next boot, where these rules come from"
 
 
-def look(node: Node) -> Iterator[Finding]:
-    """What doctor says of it."""
+def examine(node: Node) -> Iterator[Finding]:
+    """Whether a router forwards, and which rules drop its traffic."""
     if not is_router():
         return
     subject = "forwarding"

@@ -64,7 +64,7 @@ def _advice(hook: Hook, config: Config) -> str:
     return advice and "; " + advice
 
 
-def look(node: Node) -> Iterator[Finding]:
+def examine(node: Node) -> Iterator[Finding]:
     """Whether each hook's program exists, its last message has arrived, and no event is late."""
     try:
         hooks = _hooks()

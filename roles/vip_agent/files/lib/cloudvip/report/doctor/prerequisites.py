@@ -15,7 +15,7 @@ _IPV6 = "/proc/sys/net/ipv6/conf/{}/disable_ipv6"
 _LOCK_SECONDS = 2.0
 
 
-def look(node: Node) -> Iterator[Finding]:
+def examine(node: Node) -> Iterator[Finding]:
     """What would make a claim fail before it asks the cloud. Leaves nothing behind."""
     yield from _directory(node)
     for group in node.config.groups:

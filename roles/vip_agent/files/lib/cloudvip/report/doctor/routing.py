@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What doctor looks at of the interfaces: their addresses and rules, and by which one the VIPs answer."""
+"""Examine the interfaces' addresses and routing rules, and by which interface the VIPs answer."""
 
 import json
 from typing import Iterator
@@ -9,11 +9,11 @@ from cloudvip.base.interfaces import PRIORITY, Interfaces, differences, vip_inte
 from cloudvip.base.netdev import Ip, NetdevError, find
 from cloudvip.report.doctor.node import Node
 
-# For examples in documentation, so in nobody's subnet: the way there is that to the clients outside.
+# Addresses for documentation are in no local subnet, so they are routed like outside clients.
 _OUTSIDE = {False: "198.51.100.1", True: "2001:db8:ffff:ffff::1"}
 
 
-def look(node: Node) -> Iterator[Finding]:
+def examine(node: Node) -> Iterator[Finding]:
     """Whether the interfaces have what this node gives them, and whether that is enough."""
     desired = vip_interfaces(node.config.file)
     configured = [interface for interface in desired if interface.mtu or interface.vips]
@@ -28,7 +28,7 @@ def look(node: Node) -> Iterator[Finding]:
         yield failure(subject, text, "cloudvip interfaces apply", temporary=True)
     if wrong:
         return
-    astray = list(_astray(node))
+    astray = list(_misrouted(node))
     yield from astray
     if configured and not astray:
         tables = ", ".join(str(interface.table) for interface in configured)
@@ -38,14 +38,14 @@ def look(node: Node) -> Iterator[Finding]:
         yield ok(subject, f"{have} ({tables})")
 
 
-def _astray(node: Node) -> Iterator[Finding]:
+def _misrouted(node: Node) -> Iterator[Finding]:
     """The VIPs on this node whose answers to other networks leave by an interface that does not have them.
 
-    The kernel knows no way from an address that is not here, so nothing is said of VIPs that are elsewhere.
+    The kernel has no route from an address that is not here, so nothing is said of VIPs that are elsewhere.
     """
     ways = {address for interface in vip_interfaces(node.config.file) for address in interface.vips}
     for vip in [] if node.config.router else node.vips:
-        # Only a cloud is known to drop them. Elsewhere it is a fault if the playbook has made a way of their own.
+        # Only a cloud is known to drop them. Elsewhere it is a fault if the playbook has given them a routing table.
         if not node.config.exclusive and vip.address not in ways:
             continue
         interface = find(node.interfaces, vip)
@@ -55,9 +55,9 @@ def _astray(node: Node) -> Iterator[Finding]:
             (way,) = json.loads(Ip().ask("-json", "route", "get", _OUTSIDE[vip.ipv6], "from", vip.address))
             device = str(way["dev"])
         except (NetdevError, ValueError, KeyError, TypeError):
-            # There is no way at all: the node speaks to the networks that it was told of, and to no others.
+            # The node has no default route.
             continue
         if device != interface.name:
-            text = f"leave by {device} and not by {interface.name}, so the network may drop what is for others"
+            text = f"leave by {device} and not by {interface.name}, so the network may drop replies to other subnets"
             remedy = f"{PLAYBOOK}; if that does not help, `ip rule` shows what comes before {PRIORITY}"
             yield failure(f"answers of {vip.address}", text, remedy)
