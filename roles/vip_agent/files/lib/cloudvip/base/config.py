@@ -131,5 +131,5 @@ def read(path: str) -> Any:
             return json.load(stream)
     except OSError as error:
         raise ConfigError(f"{path}: {error.strerror}; the playbook writes it") from error
-    except ValueError as error:
+    except (ValueError, RecursionError) as error:
         raise ConfigError(f"{path}: not JSON: {error}") from error

@@ -282,7 +282,7 @@ def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rul
                 if _is_ours(rule) or (rule["priority"] == _INSIDE and rule.get("suppress_ifgroup") == _GROUP)
             ),
         )
-    except (ValueError, KeyError, TypeError, AttributeError) as error:
+    except (ValueError, KeyError, TypeError, AttributeError, OverflowError) as error:
         raise NetdevError(f"the output of ip is not understood: {error!r}") from error
 
 

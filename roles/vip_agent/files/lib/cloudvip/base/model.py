@@ -65,9 +65,14 @@ class Vip(NamedTuple):
 
     @classmethod
     def read(cls, data: Mapping[str, Any]) -> "Vip":
-        """A VIP as files have it: all that is not the model's stands beside it, and is the cloud's. Raises KeyError."""
+        """A VIP as files have it: all that is not the model's stands beside it, and is the cloud's.
+
+        Raises KeyError and TypeError.
+        """
         cloud = {key: value for key, value in data.items() if key not in cls._fields}
         known = data["name"], data["address"], data["prefix"], data["interface"], data["mac"]
+        if tuple(map(type, known)) != (str, str, int, str, str):
+            raise TypeError(known)
         # Without `by_mac`, as in all claims of earlier versions, a VIP that a cloud has an object for is in a cloud.
         return cls(*known, MappingProxyType(cloud), bool(data.get("by_mac", cloud)))
 

@@ -41,7 +41,7 @@ def parse(text: str) -> List[Interface]:
             for link in json.loads(text)
             if link
         ]
-    except (ValueError, KeyError, TypeError, AttributeError) as error:
+    except (ValueError, KeyError, TypeError, AttributeError, OverflowError) as error:
         raise NetdevError(f"the output of ip is not understood: {error}") from error
 
 
@@ -76,11 +76,15 @@ def _is_in_subnet(interface: Interface, vip: Vip) -> bool:
     # Imported here: most monitors do without it, and they run every few seconds.
     import ipaddress
 
-    subnet = ipaddress.ip_network((vip.address, vip.prefix), strict=False)
-    return any(
-        vip.prefix in prefixes and address != vip.address and ipaddress.ip_address(address) in subnet
-        for address, prefixes in interface.addresses.items()
-    )
+    try:
+        subnet = ipaddress.ip_network((vip.address, vip.prefix), strict=False)
+        return any(
+            vip.prefix in prefixes and address != vip.address and ipaddress.ip_address(address) in subnet
+            for address, prefixes in interface.addresses.items()
+        )
+    except ValueError:
+        # A damaged claim must not keep a release from working.
+        return False
 
 
 def observe(interfaces: Optional[Sequence[Interface]], vip: Vip) -> Tuple[Presence, Link]:

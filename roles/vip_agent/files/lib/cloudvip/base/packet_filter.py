@@ -68,12 +68,15 @@ def lost(interfaces: Sequence[str]) -> Dict[Packet, Filter]:
 
     What may pass in one direction only, somebody has wanted so.
     """
-    rules = _Rules()
     found = {}
-    for one, other in combinations(interfaces, 2):
-        there, back = (rules.dropping(packet) for packet in (Packet(one, other), Packet(other, one)))
-        if there and back:
-            found[Packet(one, other)] = there
+    try:
+        rules = _Rules()
+        for one, other in combinations(interfaces, 2):
+            there, back = (rules.dropping(packet) for packet in (Packet(one, other), Packet(other, one)))
+            if there and back:
+                found[Packet(one, other)] = there
+    except (ValueError, LookupError, TypeError, AttributeError, RecursionError) as error:
+        raise process.ProcessError(f"a rule is not understood: {error!r}") from error
     return found
 
 

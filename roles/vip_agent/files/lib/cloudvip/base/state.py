@@ -54,7 +54,7 @@ class State:
         try:
             with open(self.path(name), encoding="ascii") as stream:
                 data = json.load(stream)
-        except (OSError, ValueError):
+        except (OSError, ValueError, RecursionError):
             return None
         return data if isinstance(data, dict) else None
 
@@ -158,7 +158,7 @@ class State:
                 {str(address): str(reason) for address, reason in data["pending"].items()},
                 {str(address): float(at) for address, at in data["since"].items()},
             )
-        except (KeyError, TypeError, ValueError, AttributeError):
+        except (KeyError, TypeError, ValueError, AttributeError, OverflowError):
             return None
 
     def write_claim(self, claim: Claim) -> None:

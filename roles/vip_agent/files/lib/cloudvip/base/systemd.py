@@ -79,7 +79,10 @@ class Unit:
     def started(self) -> float:
         """When it last became active, in seconds of the monotonic clock. Raises ProcessError."""
         shown = self._run(["show", "--property=ActiveEnterTimestampMonotonic", "--value", self.name], self.left())
-        return int(shown.strip() or 0) / 1e6
+        text = shown.strip() or b"0"
+        if not text.isdigit():
+            raise process.ProcessError(f"systemctl does not say when {self.name} has started")
+        return int(text) / 1e6
 
     def state(self) -> str:
         """What systemd calls its state, as soon as that lasts. Raises ProcessError."""

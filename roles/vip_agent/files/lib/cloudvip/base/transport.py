@@ -38,8 +38,15 @@ class Response(NamedTuple):
         """The body as JSON. Raises CloudError."""
         try:
             return json.loads(self.body.decode("utf-8"))
-        except ValueError as error:
+        except (ValueError, RecursionError) as error:
             raise CloudError(ErrorKind.RETRYABLE, "the answer is not JSON") from error
+
+
+def _length(text: str, base: int) -> int:
+    length = int(text, base)
+    if length < 0:
+        raise ValueError("the answer has a negative length")
+    return length
 
 
 def _chunks(data: bytes) -> Optional[bytes]:
@@ -49,7 +56,7 @@ def _chunks(data: bytes) -> Optional[bytes]:
         size, found, data = data.partition(b"\r\n")
         if not found:
             return None
-        length = int(size.split(b";")[0], 16)
+        length = _length(size.split(b";")[0].decode("latin-1"), 16)
         if length == 0:
             return body
         if len(data) < length + 2:
@@ -63,15 +70,16 @@ def parse(data: bytes, ended: bool) -> Optional[Response]:
 
     ended: whether the server has closed the connection. Raises ValueError for what is no answer.
     """
-    head, found, rest = data.partition(b"\r\n\r\n")
-    if not found:
-        return None
-    first, *lines = head.decode("latin-1").split("\r\n")
-    if not first.startswith("HTTP/1."):
-        raise ValueError("the answer is not HTTP")
-    status = int(first.split(" ")[1])
-    if 100 <= status < 200:
-        return parse(rest, ended)
+    status, rest = 100, data
+    # Interim answers may come before the real one.
+    while 100 <= status < 200:
+        head, found, rest = rest.partition(b"\r\n\r\n")
+        if not found:
+            return None
+        first, *lines = head.decode("latin-1").split("\r\n")
+        if not first.startswith("HTTP/1.") or " " not in first:
+            raise ValueError("the answer is not HTTP")
+        status = int(first.split(" ")[1])
     headers = {name.strip().lower(): value.strip() for name, _, value in (line.partition(":") for line in lines)}
     body: Optional[bytes] = rest if ended else None
     if headers.get("transfer-encoding", "").lower() == "chunked":
@@ -79,7 +87,7 @@ def parse(data: bytes, ended: bool) -> Optional[Response]:
     elif status in (204, 304):
         body = b""
     elif "content-length" in headers:
-        length = int(headers["content-length"])
+        length = _length(headers["content-length"], 10)
         body = rest[:length] if len(rest) >= length else None
     return None if body is None else Response(status, headers, body)
 
@@ -135,7 +143,7 @@ class Endpoint:
                 connection.settimeout(_left(end))
                 connection.sendall(request)
                 return _receive(connection, end)
-        except (OSError, ValueError, IndexError) as error:
+        except (OSError, ValueError) as error:
             raise CloudError(ErrorKind.RETRYABLE, f"{self.netloc}: {str(error) or type(error).__name__}") from error
 
     def remember(self) -> None:
@@ -273,8 +281,8 @@ def check(response: Response, what: str) -> Response:
     if 200 <= response.status < 300:
         return response
     try:
-        answer = json.loads(response.body.decode("utf-8"))
-    except ValueError:
+        answer = response.json()
+    except CloudError:
         answer = None
     code, message = (
         (str(answer.get("code", "")), str(answer.get("message", ""))) if isinstance(answer, dict) else ("", "")

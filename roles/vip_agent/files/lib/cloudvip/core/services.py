@@ -42,7 +42,7 @@ def states(file: Reader, group: str, run: Systemctl = systemctl) -> Dict[str, st
         except ProcessError as error:
             found[service.unit] = f"unknown: {error}"
             continue
-        properties = dict(line.split("=", 1) for line in shown.decode("utf-8").splitlines() if "=" in line)
+        properties = dict(line.split("=", 1) for line in shown.decode("utf-8", "replace").splitlines() if "=" in line)
         loaded = properties.get("LoadState", "")
         found[service.unit] = properties.get("ActiveState", "") if loaded == "loaded" else loaded
         failure = last_failure(State(), service.unit) if found[service.unit] in RUNNING else ""

@@ -51,7 +51,7 @@ def _wire() -> socket.socket:
 
 def note_advert(packet: bytes, senders: Dict[int, str]) -> None:
     """Add the sender of a unicast advert under its virtual router id. Other packets are ignored."""
-    header = (packet[0] & 0x0F) * 4
+    header = (packet[0] & 0x0F) * 4 if packet else 0
     # Ours are unicast. A multicast one is of somebody else's cluster.
     if len(packet) > max(20, header + 1) and packet[9] == _VRRP and packet[16] < 224:
         senders[packet[header + 1]] = socket.inet_ntoa(packet[12:16])

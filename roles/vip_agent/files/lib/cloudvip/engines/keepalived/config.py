@@ -9,8 +9,8 @@ from cloudvip.core.mover import Mover
 KEEPALIVED = "/etc/keepalived/keepalived.conf"
 INTERFACES = "/run/cloudvip/interfaces.conf"
 # The settings that say how long keepalived waits for adverts before it becomes master.
-_DELAY = re.compile(r"vrrp_startup_delay ([\d.]+)")
-_INTERVAL = re.compile(r"advert_int ([\d.]+)(?:\s+down_timer_adverts (\d+))?")
+_DELAY = re.compile(r"vrrp_startup_delay (\d*\.?\d+)")
+_INTERVAL = re.compile(r"advert_int (\d*\.?\d+)(?:\s+down_timer_adverts (\d+))?")
 # Seconds that it may be late.
 _LATE = 1.0
 # How keepalived's configuration names an interface: by its address or MAC address, for what it was called.
@@ -22,7 +22,7 @@ def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = IN
 
     Raises OSError, NetdevError and ConfigError.
     """
-    with open(keepalived, encoding="utf-8") as stream:
+    with open(keepalived, encoding="utf-8", errors="replace") as stream:
         definitions = _DEFINITION.findall(stream.read())
     interfaces = mover.netdev.read()
     vips = [vip for group in mover.config().groups.values() for vip in group.vips]
@@ -43,7 +43,7 @@ def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = IN
 
 def election_seconds(path: str = KEEPALIVED) -> float:
     """Within how many seconds after its start keepalived is master if it hears nobody. Raises OSError."""
-    with open(path, encoding="utf-8") as stream:
+    with open(path, encoding="utf-8", errors="replace") as stream:
         text = stream.read()
     # Without a number of adverts, it is three.
     silence = max((float(each) * int(count or 3) for each, count in _INTERVAL.findall(text)), default=0.0)

@@ -69,7 +69,7 @@ def _instances(mover: Mover, config: Config) -> EngineStatus:
     with open(KEEPALIVED, encoding="utf-8", errors="replace") as stream:
         text = stream.read()
     instances = re.findall(r"^vrrp_instance (\S+)", text, re.MULTILINE)
-    interval = max(map(float, re.findall(r"^\s*advert_int ([\d.]+)", text, re.MULTILINE)), default=1.0)
+    interval = max(map(float, re.findall(r"^\s*advert_int (\d*\.?\d+)", text, re.MULTILINE)), default=1.0)
 
     # A master hears nobody if all is well, so it only listens for the one advert of a second master.
     backups = [config.vrrp[group] for group in config.vrrp if last_state(mover.state, group) != "MASTER"]

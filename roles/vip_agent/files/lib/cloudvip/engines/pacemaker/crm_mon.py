@@ -96,8 +96,8 @@ def _has_failed(entry: ElementTree.Element) -> bool:
     """Whether a resource has failed so often that the cluster does not start it on the node."""
     # As Pacemaker writes an endless number.
     failures, limit = (
-        1_000_000 if text == "INFINITY" else int(text)
-        for text in (entry.get("fail-count", "0"), entry.get("migration-threshold", "0"))
+        1_000_000 if text == "INFINITY" else int(text) if text.isdecimal() else 0
+        for text in (entry.get(key, "0").lstrip("+") for key in ("fail-count", "migration-threshold"))
     )
     return 0 < limit <= failures
 

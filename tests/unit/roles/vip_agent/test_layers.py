@@ -1,0 +1,142 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The program's packages are layers, and only the folder of a cloud or an engine knows its name."""
+
+from __future__ import annotations
+
+import ast
+import graphlib
+import json
+import shutil
+
+import pytest
+from cloudvip.clouds import CLOUDS
+from cloudvip.engines.registry import ENGINES
+
+from tests.unit.roles.vip_agent.alone import PACKAGE, run_alone
+
+LAYERS = ("base", "clouds", "core", "engines", "report", "cli")
+TREES = {
+    ".".join(file.relative_to(PACKAGE.parent).with_suffix("").parts).removesuffix(".__init__"): ast.parse(
+        file.read_text()
+    )
+    for file in PACKAGE.rglob("*.py")
+}
+
+
+def imported(tree):
+    """The program's modules that a tree imports, wherever the statement stands."""
+    found = set()
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Import):
+            found |= {alias.name for alias in node.names}
+        elif isinstance(node, ast.ImportFrom):
+            assert node.level == 0, "the program has no relative imports"
+            found |= {name if (name := f"{node.module}.{alias.name}") in TREES else node.module for alias in node.names}
+        elif isinstance(node, ast.Constant) and node.value in TREES:
+            # As in a call of importlib.
+            found.add(node.value)
+    return found & set(TREES) - {"cloudvip"}
+
+
+IMPORTS = {name: imported(tree) for name, tree in TREES.items()}
+EDGES = sorted((name, other) for name, others in IMPORTS.items() for other in others)
+
+
+def is_in(module, package):
+    return f"{module}.".startswith(f"cloudvip.{package}.")
+
+
+def folders(layer):
+    return [f"{layer}.{file.parent.name}" for file in (PACKAGE / layer).glob("*/__init__.py")]
+
+
+def test_a_package_imports_only_those_below_it():
+    def height(module):
+        return LAYERS.index(module.split(".")[1]) if "." in module else -1
+
+    assert {name.split(".")[1] for name in TREES if "." in name} == set(LAYERS)
+    assert [(name, other) for name, other in EDGES if height(other) > height(name)] == []
+
+
+def test_no_import_leads_in_a_circle():
+    graphlib.TopologicalSorter(IMPORTS).prepare()
+
+
+def test_only_the_registration_imports_a_cloud():
+    # A cloud may build on the driver of a plain network.
+    outside = [
+        (name, other)
+        for folder in folders("clouds")
+        for name, other in EDGES
+        if is_in(other, folder) and not is_in(name, folder) and name != "cloudvip.clouds"
+        if not (folder == "clouds.l2" and any(is_in(name, cloud) for cloud in folders("clouds")))
+    ]
+
+    assert outside == []
+
+
+def test_only_the_registration_the_commands_and_the_history_import_an_engine():
+    # The commands start the engines' services. The history reads Pacemaker's alerts, and why an engine moved a group.
+    outside = {
+        name for folder in folders("engines") for name, other in EDGES if is_in(other, folder) > is_in(name, folder)
+    }
+
+    assert outside == {"cloudvip.engines.registry", "cloudvip.cli.handlers", "cloudvip.report.history"}
+
+
+def names_in(tree, names):
+    """The lines where one of the names is a whole text. Only that can be compared with a name, or listed as one."""
+    return [node.lineno for node in ast.walk(tree) if isinstance(node, ast.Constant) and node.value in names]
+
+
+@pytest.mark.parametrize("cloud", CLOUDS)
+def test_only_the_registration_has_the_name_of_a_cloud(cloud):
+    folder = CLOUDS[cloud].driver.__module__.removeprefix("cloudvip.")
+    # Within a cloud, "none" is an ordinary word.
+    own = folders("clouds") if cloud == "none" else [folder]
+    others = {name: tree for name, tree in TREES.items() if not any(is_in(name, place) for place in own)}
+
+    assert {name for name, tree in others.items() if names_in(tree, {cloud})} == {"cloudvip.clouds"}
+
+
+@pytest.mark.parametrize("engine", ENGINES)
+def test_only_its_package_has_the_name_of_an_engine(engine):
+    found = {name: names_in(tree, {engine}) for name, tree in TREES.items() if not is_in(name, f"engines.{engine}")}
+
+    assert {name: lines for name, lines in found.items() if lines} == {}
+
+
+TOY = '''"""A cloud that behaves like a plain network."""
+
+from cloudvip.clouds.driver import Cloud
+
+
+def _driver(config, state, clock):
+    from cloudvip.clouds.l2.driver import L2
+
+    return L2(config, state, clock)
+
+
+CLOUD = Cloud(_driver)
+'''
+
+CLAIM = """
+sys.path.insert(0, sys.argv[1])
+from cloudvip.base.state import State
+from cloudvip.core.mover import Mover
+mover = Mover(sys.argv[1] + "/config.json", State(sys.argv[1] + "/run"))
+print(mover.claim("main", 5).outcome.value, mover.exclusive(), mover.release("main").outcome.value)
+"""
+
+
+def test_a_new_cloud_is_one_folder_and_one_registration(tmp_path):
+    clouds = shutil.copytree(PACKAGE, tmp_path / "cloudvip") / "clouds"
+    (clouds / "toy").mkdir()
+    (clouds / "toy/__init__.py").write_text(TOY)
+    table = clouds / "__init__.py"
+    registered = 'from cloudvip.clouds import toy\nCLOUDS = {\n    "toy": toy.CLOUD,'
+    table.write_text(table.read_text().replace("CLOUDS = {", registered))
+    config = {"version": 1, "cloud": "toy", "groups": {"main": {"revision": "r1", "vips": []}}}
+    (tmp_path / "config.json").write_text(json.dumps(config))
+
+    assert run_alone(CLAIM, str(tmp_path)) == "success False success\n"
