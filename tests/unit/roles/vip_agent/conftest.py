@@ -22,16 +22,8 @@ from cloudvip.engines.engine import EngineStatus
 from lab.cloud.testing import Running, running
 from lab.topology import Topology
 from tests.unit.roles.vip_agent.emulated import Node, allow, reserve
-from tests.unit.roles.vip_agent.fakes import (
-    OTHER_VNIC,
-    POD1,
-    TRANSIT,
-    FakeClock,
-    FakeCloud,
-    FakeDriver,
-    FakeIp,
-    FakeLog,
-)
+from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, FakeClock, FakeDriver, FakeIp, FakeLog
+from tests.unit.roles.vip_agent.tapped import TappedCloud
 
 
 @pytest.fixture(autouse=True)
@@ -43,7 +35,7 @@ def engine(monkeypatch: pytest.MonkeyPatch) -> None:
 class Bench:
     """A node: its mover and what surrounds it."""
 
-    def __init__(self, directory: Path, cloud: FakeCloud) -> None:
+    def __init__(self, directory: Path, cloud: TappedCloud) -> None:
         self.cloud = cloud
         self.clock = cloud.clock = FakeClock()
         self.log = FakeLog()
@@ -66,7 +58,7 @@ class Bench:
     def lose(self, *vips: dict[str, Any]) -> None:
         """Have somebody else take VIPs."""
         for lost in vips:
-            self.cloud.private_ips[lost["private_ip_id"]]["vnicId"] = OTHER_VNIC
+            self.cloud.move(lost, OTHER_VNIC)
 
     def audits(self, count: int) -> list[Outcome]:
         """What the audits say that the cluster asks for, one a minute."""
@@ -107,14 +99,17 @@ def keys_of_tokens(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
-def cloud(tmp_path: Path) -> Iterator[FakeCloud]:
-    fake = FakeCloud(tmp_path)
-    yield fake
-    fake.close()
+def cloud(served: Running, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[TappedCloud]:
+    tapped = TappedCloud(served, tmp_path)
+    monkeypatch.setattr(served.authenticator, "clock", tapped.now)
+    monkeypatch.setattr("cloudvip.base.transport.Endpoint.call", lambda *arguments: tapped.send(*arguments))
+    yield tapped
+    # Without it, the threads that the test leaves behind cannot reach the cloud of the next one.
+    tapped.ca_file.unlink()
 
 
 @pytest.fixture
-def bench(tmp_path: Path, cloud: FakeCloud) -> Bench:
+def bench(tmp_path: Path, cloud: TappedCloud) -> Bench:
     return Bench(tmp_path, cloud)
 
 

@@ -14,7 +14,8 @@ from cloudvip.core.adopt import adopt
 from cloudvip.core.mover import Mover
 
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, VNICS, FakeDriver, Fault, vip
+from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, VNICS, FakeDriver, vip
+from tests.unit.roles.vip_agent.tapped import Fault
 
 POD1_ID = POD1["private_ip_id"]
 ADDED = vip("pod9", "10.0.0.9", "ens5")
@@ -24,7 +25,7 @@ def served_without_a_claim(bench: Bench) -> None:
     """As a cluster before this one left it: with a prefix that the mover would not have chosen."""
     for address in (TRANSIT, POD1):
         bench.ip.addresses[address["interface"]][address["address"]] = 28
-        bench.cloud.private_ips[address["private_ip_id"]]["vnicId"] = VNICS[address["interface"]]
+        bench.cloud.move(address, VNICS[address["interface"]])
 
 
 def test_adopting_takes_what_is_served_here_for_claimed_and_changes_nothing(bench: Bench) -> None:

@@ -18,12 +18,11 @@ def test_apply_claims_what_is_added_and_leaves_the_rest_alone(bench: Bench) -> N
     bench.mover.claim("main", 50)
     bench.cloud.calls.clear()
     bench.ip.batches.clear()
-    entry = {"id": ADDED["private_ip_id"], "ipAddress": ADDED["address"], "vnicId": None}
-    bench.cloud.private_ips[ADDED["private_ip_id"]] = entry
+    bench.cloud.create(ADDED)
     bench.configure(TRANSIT, POD1, ADDED)
 
     assert bench.mover.apply("main", 50).outcome is Outcome.SUCCESS
-    assert entry["vnicId"] == VNICS["ens5"]
+    assert bench.cloud.vnic_of(ADDED) == VNICS["ens5"]
     assert [c.path for c in bench.cloud.calls] == [f"/20160918/privateIps/{ADDED['private_ip_id']}"]
     assert bench.ip.batches == [["address replace 10.0.0.9/32 dev ens5 noprefixroute"]]
     claim = bench.state.claim("main")
@@ -98,11 +97,7 @@ def test_apply_on_a_node_that_holds_nothing_is_not_running(bench: Bench) -> None
 def test_a_changed_object_is_claimed_anew_and_a_changed_name_is_not(bench: Bench) -> None:
     bench.mover.claim("main", 50)
     bench.cloud.calls.clear()
-    bench.cloud.private_ips["ocid1.privateip.oc99.lab.new"] = {
-        "id": "ocid1.privateip.oc99.lab.new",
-        "ipAddress": POD1["address"],
-        "vnicId": None,
-    }
+    bench.cloud.create({**POD1, "private_ip_id": "ocid1.privateip.oc99.lab.new"})
     bench.configure({**TRANSIT, "name": "renamed"}, {**POD1, "private_ip_id": "ocid1.privateip.oc99.lab.new"})
 
     assert bench.mover.apply("main", 20).outcome is Outcome.SUCCESS

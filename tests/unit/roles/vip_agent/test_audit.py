@@ -8,7 +8,8 @@ from cloudvip.base.model import Outcome
 from cloudvip.core.audit import audit
 
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, VNICS, Fault, vip
+from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, VNICS, vip
+from tests.unit.roles.vip_agent.tapped import Fault
 
 POD1_ID = POD1["private_ip_id"]
 ADDED = vip("pod9", "10.0.0.9", "ens5")
@@ -23,12 +24,10 @@ def test_audit_agrees_with_the_cloud_by_one_call_per_vnic(bench: Bench) -> None:
     assert sorted(asked) == [("GET", VNICS["ens3"]), ("GET", VNICS["ens5"])]
 
 
-def test_audit_reads_every_page(bench: Bench) -> None:
-    for number in range(3):
-        entry = {"id": f"ocid1.privateip.oc99.lab.x{number}", "ipAddress": "10.0.0.8", "vnicId": VNICS["ens5"]}
-        bench.cloud.private_ips = {entry["id"]: entry, **bench.cloud.private_ips}
+def test_audit_reads_every_page(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
+    # The VNIC's own address is on the first page.
     bench.mover.claim("main", 50)
-    bench.cloud.page_size = 1
+    monkeypatch.setattr("cloudvip.clouds.oci.client._PAGE_SIZE", "1")
 
     assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
     assert bench.state.read("audit-main") == {
@@ -69,7 +68,7 @@ def test_an_outage_whose_errors_change_is_one_line_and_its_end_another(bench: Be
 def test_audit_with_the_cloud_metadata_and_token_gone_is_no_failure(bench: Bench) -> None:
     bench.mover.claim("main", 50)
     bench.state.remove("token")
-    bench.cloud.close()
+    bench.cloud.down = True
 
     assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
 
@@ -81,11 +80,11 @@ def test_audit_takes_back_a_part_of_the_group_that_is_elsewhere(bench: Bench) ->
     bench.lose(POD1)
 
     assert bench.audits(1) == [Outcome.SUCCESS]
-    assert bench.cloud.private_ips[POD1_ID]["vnicId"] == VNICS["ens5"]
+    assert bench.cloud.vnic_of(POD1) == VNICS["ens5"]
     assert [c.path for c in bench.cloud.calls if c.method == "PUT"] == [f"/20160918/privateIps/{POD1_ID}"]
     assert len(bench.log.lines) == 1
     assert "the cloud delivers elsewhere: 10.0.0.4 on ens5" in bench.log.lines[0]
-    assert "requests=REQ" in bench.log.lines[0]
+    assert f"requests={bench.cloud.of('PUT', '')[0].request.headers['opc-request-id']}/" in bench.log.lines[0]
     state = bench.state.read("audit-main")
     assert state is not None
     assert state["cloud"] == {TRANSIT["address"]: "here", POD1["address"]: "here"}
@@ -98,7 +97,7 @@ def test_taking_back_cannot_become_a_fight(bench: Bench) -> None:
     for _ in range(120):
         bench.lose(POD1)
         assert bench.audits(1) == [Outcome.SUCCESS]
-        if bench.cloud.private_ips[POD1_ID]["vnicId"] != OTHER_VNIC:
+        if bench.cloud.vnic_of(POD1) != OTHER_VNIC:
             taken_back.append(round((bench.clock.now() - began) / 60))
 
     assert taken_back == [1, 11, 21]
@@ -115,7 +114,7 @@ def test_a_claim_or_an_apply_allows_taking_back_again(bench: Bench, reset: str) 
 
     bench.audits(1)
 
-    assert bench.cloud.private_ips[POD1_ID]["vnicId"] == VNICS["ens5"]
+    assert bench.cloud.vnic_of(POD1) == VNICS["ens5"]
 
 
 def test_retrying_a_pending_address_does_not_allow_taking_back_again(bench: Bench) -> None:
@@ -128,7 +127,7 @@ def test_retrying_a_pending_address_does_not_allow_taking_back_again(bench: Benc
 
     bench.audits(1)
 
-    assert bench.cloud.private_ips[POD1_ID]["vnicId"] == OTHER_VNIC
+    assert bench.cloud.vnic_of(POD1) == OTHER_VNIC
 
 
 def test_audit_that_cannot_take_back_counts_it_and_fails_nothing(bench: Bench) -> None:
@@ -211,8 +210,8 @@ def test_what_was_let_go_is_claimed_at_once_when_the_cluster_is_another(
 
 def test_what_is_with_nobody_is_no_matter_of_a_split(bench: Bench) -> None:
     bench.mover.claim("main", 50)
-    for private_ip in bench.cloud.private_ips.values():
-        private_ip["vnicId"] = None
+    for address in (TRANSIT, POD1):
+        bench.cloud.move(address, None)
     assert audit(bench.mover, "main", 25, True, lambda: {"vr2": 1}).outcome is Outcome.NOT_RUNNING
 
     assert bench.mover.claim("main", 50, lambda: {"vr2": 1}).outcome is Outcome.SUCCESS
@@ -285,12 +284,8 @@ def test_recurring_audits_wait_a_moment_and_answer_from_a_fresh_one(bench: Bench
 
 def test_steady_state_asks_no_more_than_six_times_a_minute(bench: Bench) -> None:
     third = vip("third", "10.0.0.40", "ens5")
-    bench.configure(TRANSIT, POD1, {**third, "vnic_id": "ocid1.vnic.oc99.lab.a6"})
-    bench.cloud.private_ips[third["private_ip_id"]] = {
-        "id": third["private_ip_id"],
-        "ipAddress": third["address"],
-        "vnicId": None,
-    }
+    bench.configure(TRANSIT, POD1, {**third, "vnic_id": OTHER_VNIC})
+    bench.cloud.create(third)
     bench.mover.claim("main", 50)
     bench.cloud.calls.clear()
     end = bench.clock.now() + 600
@@ -317,8 +312,7 @@ def test_audit_claims_a_pending_address_when_it_can(bench: Bench) -> None:
     bench.mover.claim("main", 50)
     bench.configure(TRANSIT, POD1, ADDED)
     bench.mover.apply("main", 20)
-    entry = {"id": ADDED["private_ip_id"], "ipAddress": ADDED["address"], "vnicId": None}
-    bench.cloud.private_ips[ADDED["private_ip_id"]] = entry
+    bench.cloud.create(ADDED)
 
     assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
     assert bench.has(ADDED["address"])
@@ -346,19 +340,18 @@ def test_audit_leaves_a_vip_to_its_new_group_which_has_claimed_it_already(bench:
     bench.lose(POD1)
 
     assert bench.audits(1) == [Outcome.SUCCESS]
-    assert bench.cloud.private_ips[POD1_ID]["vnicId"] == OTHER_VNIC
+    assert bench.cloud.vnic_of(POD1) == OTHER_VNIC
 
 
 def test_audit_claims_nothing_for_a_group_that_another_node_has_taken_over(bench: Bench) -> None:
     bench.mover.claim("main", 50)
     bench.configure(TRANSIT, POD1, ADDED)
     bench.mover.apply("main", 20)
-    entry = {"id": ADDED["private_ip_id"], "ipAddress": ADDED["address"], "vnicId": OTHER_VNIC}
-    bench.cloud.private_ips[ADDED["private_ip_id"]] = entry
+    bench.cloud.create(ADDED, OTHER_VNIC)
     bench.lose(TRANSIT, POD1)
 
     assert bench.audits(1) == [Outcome.NOT_RUNNING]
-    assert {private_ip["vnicId"] for private_ip in bench.cloud.private_ips.values()} == {OTHER_VNIC}
+    assert {bench.cloud.vnic_of(address) for address in (TRANSIT, POD1, ADDED)} == {OTHER_VNIC}
 
 
 def test_where_two_nodes_can_answer_what_was_let_go_is_claimed_as_soon_as_nobody_else_does(bench: Bench) -> None:

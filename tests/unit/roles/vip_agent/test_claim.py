@@ -14,7 +14,8 @@ from cloudvip.base.model import Outcome
 from cloudvip.core.mover import Mover
 
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, POD1_V6, TRANSIT, VNICS, FakeDriver, Fault, vip
+from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, POD1_V6, TRANSIT, VNICS, FakeDriver, vip
+from tests.unit.roles.vip_agent.tapped import Fault
 
 POD1_ID = POD1["private_ip_id"]
 ADDED = vip("pod9", "10.0.0.9", "ens5")
@@ -31,7 +32,7 @@ def test_claim_moves_every_address_with_one_call_each_and_puts_them_on_the_inter
     result = bench.mover.claim("main", 50)
 
     assert result.outcome is Outcome.SUCCESS
-    assert [p["vnicId"] for p in bench.cloud.private_ips.values()] == [VNICS["ens3"], VNICS["ens5"]]
+    assert [bench.cloud.vnic_of(address) for address in (TRANSIT, POD1)] == [VNICS["ens3"], VNICS["ens5"]]
     assert bench.ip.addresses["ens3"][TRANSIT["address"]] == 32
     assert bench.ip.addresses["ens5"][POD1["address"]] == 32
     api_calls = [c for c in bench.cloud.calls if c.path != "/v1/x509"]
@@ -58,7 +59,7 @@ def test_claim_tells_its_story_in_two_lines(bench: Bench) -> None:
     assert bench.log.lines[0] == "info: operation=claim group=main outcome=started"
     assert re.fullmatch(
         r"info: operation=claim group=main outcome=success vips=2 total_ms=\d+ interfaces_ms=\d+ cloud_ms=\d+ "
-        r"retries=2 requests=REQ,REQ",
+        r"retries=2 requests=[0-9A-F/]+,[0-9A-F/]+",
         bench.log.lines[1],
     )
     assert len(bench.log.lines) == 2
@@ -126,7 +127,7 @@ def test_claim_tries_not_found_a_few_times_and_then_names_the_policy(bench: Benc
 
 def test_claim_authenticates_anew_once_after_a_401(bench: Bench) -> None:
     bench.mover.claim("main", 50)
-    bench.cloud.tokens.clear()
+    bench.cloud.faults.append(Fault("PUT", "", 401, {"code": "NotAuthenticated", "message": "x"}, count=2))
     bench.cloud.calls.clear()
 
     assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
@@ -171,7 +172,7 @@ def test_claim_refuses_when_an_interface_is_missing(bench: Bench) -> None:
 
 def test_failed_claim_leaves_a_group_alone_that_was_held_before(bench: Bench) -> None:
     bench.mover.claim("main", 50)
-    bench.cloud.close()
+    bench.cloud.down = True
 
     assert bench.mover.claim("main", 5).outcome is Outcome.FAILED
     assert bench.mover.monitor("main", False).outcome is Outcome.SUCCESS

@@ -17,7 +17,8 @@ from cloudvip.cli import main
 
 from tests.unit.roles.vip_agent.checking import exists, script, write
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TOKEN_LIFETIME, TRANSIT, VNICS, Fault, vip
+from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TOKEN_LIFETIME, TRANSIT, VNICS, vip
+from tests.unit.roles.vip_agent.tapped import Fault
 
 ROOT = Path(__file__).parents[4]
 
@@ -43,7 +44,7 @@ def test_audit_of_a_holder_and_of_a_standby(bench: Bench) -> None:
 
 def test_audit_names_what_disagrees_with_the_claim_and_repairs_nothing(bench: Bench) -> None:
     bench.mover.claim("main", 50)
-    bench.cloud.private_ips[POD1["private_ip_id"]]["vnicId"] = OTHER_VNIC
+    bench.cloud.move(POD1, OTHER_VNIC)
     del bench.ip.addresses["ens3"][TRANSIT["address"]]
     bench.ip.no_carrier.add("ens5")
 
@@ -55,7 +56,7 @@ def test_audit_names_what_disagrees_with_the_claim_and_repairs_nothing(bench: Be
         "main: 10.0.0.4 is claimed, but ens5 has no carrier",
         f"main: 10.0.0.4 is claimed, but held by {OTHER_VNIC}",
     ]
-    assert bench.cloud.private_ips[POD1["private_ip_id"]]["vnicId"] == OTHER_VNIC
+    assert bench.cloud.vnic_of(POD1) == OTHER_VNIC
     assert not bench.has(TRANSIT["address"])
 
 
@@ -63,7 +64,7 @@ def test_adopt_says_what_it_has_adopted(bench: Bench) -> None:
     assert run(bench, "adopt") == (0, "", "")
     for address in (TRANSIT, POD1):
         bench.ip.addresses[address["interface"]][address["address"]] = 28
-        bench.cloud.private_ips[address["private_ip_id"]]["vnicId"] = VNICS[address["interface"]]
+        bench.cloud.move(address, VNICS[address["interface"]])
 
     assert run(bench, "adopt") == (0, "main: adopted\n", "")
     assert run(bench, "audit")[1] == "main: as it should be, held by this node\n"
@@ -71,12 +72,7 @@ def test_adopt_says_what_it_has_adopted(bench: Bench) -> None:
 
 def test_apply_takes_up_what_has_changed_on_the_holder_and_does_nothing_elsewhere(bench: Bench) -> None:
     added = vip("pod9", "10.0.0.9", "ens5")
-    bench.cloud.private_ips[added["private_ip_id"]] = {
-        "id": added["private_ip_id"],
-        "ipAddress": added["address"],
-        "subnetId": added["subnet_id"],
-        "vnicId": OTHER_VNIC,
-    }
+    bench.cloud.create(added, OTHER_VNIC)
     assert run(bench, "apply") == (0, "", "")
     bench.mover.claim("main", 50)
     assert run(bench, "apply") == (0, "", "")
@@ -105,7 +101,7 @@ def test_handover_tells_the_consumer_until_when(bench: Bench) -> None:
 
 
 def test_audit_names_what_is_here_without_a_claim(bench: Bench) -> None:
-    bench.cloud.private_ips[POD1["private_ip_id"]]["vnicId"] = VNICS["ens5"]
+    bench.cloud.move(POD1, VNICS["ens5"])
     bench.ip.addresses["ens3"][TRANSIT["address"]] = 32
 
     code, output, _ = run(bench, "audit")
@@ -118,7 +114,7 @@ def test_audit_names_what_is_here_without_a_claim(bench: Bench) -> None:
 
 
 def test_audit_names_an_address_without_a_claim_once(bench: Bench) -> None:
-    bench.cloud.private_ips[TRANSIT["private_ip_id"]]["vnicId"] = VNICS["ens3"]
+    bench.cloud.move(TRANSIT, VNICS["ens3"])
     bench.ip.addresses["ens3"][TRANSIT["address"]] = 32
 
     _, output, _ = run(bench, "audit")

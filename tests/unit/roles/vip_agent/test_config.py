@@ -14,14 +14,14 @@ from cloudvip.base.interfaces import VipInterface, vip_interfaces
 from cloudvip.base.model import Vip
 from cloudvip.core.config_file import load, parse
 
-from tests.unit.roles.vip_agent.fakes import INSTANCE, POD1, POD1_V6, TENANCY
+from tests.unit.roles.vip_agent.fakes import POD1, POD1_V6
 
 GOOD: dict[str, Any] = {
     "version": 1,
     "cloud": "oci",
     "oci": {
-        "tenancy_id": TENANCY,
-        "instance_id": INSTANCE,
+        "tenancy_id": "ocid1.tenancy.oc99..t",
+        "instance_id": "ocid1.instance.oc99.lab.vr1",
         "endpoint": "https://iaas.lab-emu-1.ocilab.internal",
         "federation_endpoint": "https://auth.lab-emu-1.ocilab.internal/v1/x509",
         "ca_bundle": None,

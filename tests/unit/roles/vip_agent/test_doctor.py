@@ -276,7 +276,7 @@ def test_no_token_at_all(node: Node) -> None:
     findings = trouble(node)
 
     assert [f.subject for f in findings] == ["token", f"holder of {TRANSIT['address']}", f"holder of {POD1_ADDRESS}"]
-    assert "none that lives" in findings[0].text
+    assert "no valid one" in findings[0].text
     assert all("any other node or instance may have it" in f.text for f in findings[1:])
 
 

@@ -18,8 +18,9 @@ from cloudvip.engines.worker import GroupWorker
 from cloudvip.report.doctor import doctor
 
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, FakeClock, Fault
+from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, FakeClock
 from tests.unit.roles.vip_agent.network import network
+from tests.unit.roles.vip_agent.tapped import Fault
 from tests.unit.roles.vip_agent.test_l2 import RUNNING, until
 
 PAUSED = b'{"role": "primary", "pause": true}'
@@ -146,7 +147,7 @@ def test_while_the_elector_is_silent_nothing_is_taken_back_from_another_node(sce
     scene.bench.clock.sleep(20)
     scene.hear(None)
 
-    assert scene.bench.cloud.private_ips[POD1["private_ip_id"]]["vnicId"] == OTHER_VNIC
+    assert scene.bench.cloud.vnic_of(POD1) == OTHER_VNIC
 
 
 def test_what_a_person_claims_elsewhere_is_let_go(scene: Scene) -> None:

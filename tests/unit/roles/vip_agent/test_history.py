@@ -16,7 +16,7 @@ from cloudvip.base.model import Outcome
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import State
 from cloudvip.engines.pacemaker.ocf import main
-from cloudvip.report.history import HistoryWriter, kept, sentence, table
+from cloudvip.report.history import HistoryWriter, sentence, stored, table
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
@@ -52,7 +52,7 @@ class Kept:
 
     def events(self) -> list[dict[str, Any]]:
         self.worker.keep()
-        return kept(self.state)
+        return stored(self.state)
 
     def alert(self, kind: str, description: str, node: str = "vr3", rc: str = "0") -> None:
         """Run the alert as Pacemaker does."""

@@ -135,7 +135,7 @@ def test_a_probe_of_a_node_that_knows_nothing_is_not_running() -> None:
 
 
 @pytest.mark.parametrize(
-    ("sighting", "reason"),
+    ("observation", "reason"),
     [
         (seen(B, local=ELSEWHERE), "address missing: 10.0.0.36 on ens6"),
         (seen(B, link=Link.NO_CARRIER), "10.0.0.36: interface ens6 has no carrier; is it up?"),
@@ -274,7 +274,7 @@ def test_release_takes_everything_off_and_never_asks_the_cloud(
 
 
 @pytest.mark.parametrize(
-    ("sighting", "expected"),
+    ("observation", "expected"),
     [
         pytest.param(seen(B), Decision(Outcome.SUCCESS), id="kept"),
         pytest.param(seen(B, local=ELSEWHERE), Decision(Outcome.SUCCESS), id="kept, monitor will say"),

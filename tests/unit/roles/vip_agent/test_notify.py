@@ -18,7 +18,8 @@ from cloudvip.base.process import ProcessError
 from cloudvip.base.state import State
 from cloudvip.report.notify import Hook, Notifier, Sender, notify
 
-from tests.unit.roles.vip_agent.fakes import FakeClock, FakeCloud, FakeLog
+from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog
+from tests.unit.roles.vip_agent.tapped import TappedCloud
 
 URL = Hook("url", "https://hooks.example/secret", ("moved", "lost"))
 COMMAND = Hook("command", "/usr/local/bin/after-move", ("moved",))
@@ -159,7 +160,7 @@ def test_a_web_hook_gets_a_text_and_the_event(server: tuple[str, list[tuple[str,
     assert got[1] == ("/a/b/?c=d", {**event(1), "text": "main moved to vr1: vr2 is lost"})
 
 
-def test_a_topic_gets_a_signed_message(cloud: FakeCloud, tmp_path: Path) -> None:
+def test_a_topic_gets_a_signed_message(cloud: TappedCloud, tmp_path: Path) -> None:
     settings = {"oci": {**cloud.settings(), "notification_endpoint": cloud.url}}
     sender = Sender(settings, State(str(tmp_path / "run")), cloud.clock)
 
@@ -168,7 +169,7 @@ def test_a_topic_gets_a_signed_message(cloud: FakeCloud, tmp_path: Path) -> None
         sender.send(Hook("topic", "ocid1.onstopic.oc1..x", ()), event(1))
     (call,) = cloud.of("POST", "/20181201/topics/ocid1.onstopic.oc1..x/messages")
 
-    assert call.signed
+    assert cloud.lab.authenticator.authenticate(call.request).name == "vr1"
     assert call.body["title"] == "main moved to vr1"
     assert "vr2 is lost" in call.body["body"]
 

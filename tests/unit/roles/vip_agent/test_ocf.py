@@ -18,7 +18,7 @@ from cloudvip.engines.pacemaker.ocf import main
 
 from tests.unit.roles.vip_agent.checking import exists, script, write
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import FakeClock, vip
+from tests.unit.roles.vip_agent.fakes import POD1, FakeClock, vip
 
 GOLDEN = Path(__file__).with_name("metadata.xml")
 ENVIRONMENT = {"OCF_RESKEY_group": "main", "OCF_RESKEY_CRM_meta_timeout": "60000"}
@@ -223,8 +223,8 @@ def test_a_life_of_the_resource(bench: Bench) -> None:
 def test_one_address_is_never_taken_for_another_that_contains_it(bench: Bench, first: str, second: str) -> None:
     claimed, other = vip("claimed", first, "ens5"), vip("other", second, "ens5")
     bench.configure(claimed)
-    entry = {"id": claimed["private_ip_id"], "ipAddress": first, "vnicId": None}
-    bench.cloud.private_ips = {claimed["private_ip_id"]: entry}
+    bench.cloud.delete(POD1)
+    bench.cloud.create(claimed)
     bench.ip.addresses["ens5"][other["address"]] = 32
 
     assert run("monitor", bench.mover)[0] == 7

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The client of OCI's private-IP API against a cloud on loopback."""
+"""The client of OCI's private-IP API against the lab's cloud."""
 
 from __future__ import annotations
 
@@ -21,17 +21,8 @@ from cloudvip.clouds.driver import Assigned, Location
 from cloudvip.clouds.oci.driver import Oci
 from cloudvip.core.config_file import parse
 
-from tests.unit.roles.vip_agent.fakes import (
-    OTHER_VNIC,
-    POD1,
-    POD1_V6,
-    TOKEN_LIFETIME,
-    TRANSIT,
-    VNICS,
-    FakeClock,
-    FakeCloud,
-    Fault,
-)
+from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, POD1_V6, TOKEN_LIFETIME, TRANSIT, VNICS, FakeClock, vip
+from tests.unit.roles.vip_agent.tapped import Fault, TappedCloud
 
 VIP, VIP6 = Vip.read(POD1), Vip.read(POD1_V6)
 VIP_ID, VIP6_ID, SUBNET_ID, VNIC_ID = (
@@ -42,6 +33,7 @@ VIP_ID, VIP6_ID, SUBNET_ID, VNIC_ID = (
 )
 OBJECTS = "/20160918/privateIps"
 NEW_ID = "ocid1.privateip.oc99.lab.made-anew"
+ANEW = {**POD1, "private_ip_id": NEW_ID}
 NOT_FOUND = {"code": "NotAuthorizedOrNotFound", "message": "no such thing"}
 CONFLICT = {"code": "Conflict", "message": "busy"}
 
@@ -70,20 +62,20 @@ class Client(Oci):
 
 
 @pytest.fixture
-def clock(cloud: FakeCloud) -> FakeClock:
+def clock(cloud: TappedCloud) -> FakeClock:
     clock = cloud.clock = FakeClock()
     return clock
 
 
 @pytest.fixture
-def client(cloud: FakeCloud, clock: FakeClock, tmp_path: Path) -> Client:
+def client(cloud: TappedCloud, clock: FakeClock, tmp_path: Path) -> Client:
     return Client(cloud.settings(), tmp_path, clock)
 
 
-def replace_object(cloud: FakeCloud) -> None:
+def replace_object(cloud: TappedCloud) -> None:
     """The VIP's object was deleted and made anew: its address has another OCID."""
-    old = cloud.private_ips.pop(VIP_ID)
-    cloud.private_ips[NEW_ID] = {**old, "id": NEW_ID}
+    cloud.delete(POD1)
+    cloud.create(ANEW, OTHER_VNIC)
 
 
 @pytest.mark.parametrize(
@@ -96,7 +88,7 @@ def replace_object(cloud: FakeCloud) -> None:
     ],
 )
 def test_a_configuration_that_lacks_something_of_oci_is_refused(
-    cloud: FakeCloud, clock: FakeClock, tmp_path: Path, place: str, key: str, value: object, message: str
+    cloud: TappedCloud, clock: FakeClock, tmp_path: Path, place: str, key: str, value: object, message: str
 ) -> None:
     data = {"oci": cloud.settings(), "vip": dict(POD1)}
     data[place][key] = value
@@ -107,18 +99,18 @@ def test_a_configuration_that_lacks_something_of_oci_is_refused(
         Oci(config, State(str(tmp_path)), clock)
 
 
-def test_an_ipv6_address_is_moved_as_an_ipv6_object(client: Client, cloud: FakeCloud) -> None:
+def test_an_ipv6_address_is_moved_as_an_ipv6_object(client: Client, cloud: TappedCloud) -> None:
     results = client.claim(VIP, VIP6)
 
     assert [r.error for r in results] == [None, None]
-    assert cloud.ipv6s[VIP6_ID]["vnicId"] == VNICS["ens5"]
+    assert cloud.vnic_of(POD1_V6) == VNICS["ens5"]
     assert {c.path for c in cloud.of("PUT", "")} == {
         f"{OBJECTS}/{VIP_ID}",
         f"/20160918/ipv6/{VIP6_ID}",
     }
 
 
-def test_a_missing_ipv6_permission_is_named(client: Client, cloud: FakeCloud) -> None:
+def test_a_missing_ipv6_permission_is_named(client: Client, cloud: TappedCloud) -> None:
     cloud.faults += [Fault("PUT", "/ipv6/", 404, NOT_FOUND, count=9), Fault("GET", "/ipv6", 404, NOT_FOUND, count=9)]
 
     (result,) = client.claim(VIP6)
@@ -137,7 +129,7 @@ def test_a_missing_ipv6_permission_is_named(client: Client, cloud: FakeCloud) ->
     ],
 )
 def test_only_the_lists_that_are_needed_are_asked_for(
-    client: Client, cloud: FakeCloud, vips: tuple[Vip, ...], lists: set[str]
+    client: Client, cloud: TappedCloud, vips: tuple[Vip, ...], lists: set[str]
 ) -> None:
     client.claim(*vips)
     cloud.calls.clear()
@@ -147,16 +139,16 @@ def test_only_the_lists_that_are_needed_are_asked_for(
     assert len(cloud.calls) == len(lists)
 
 
-def test_an_address_is_not_taken_for_another_that_begins_like_it(client: Client, cloud: FakeCloud) -> None:
+def test_an_address_is_not_taken_for_another_that_begins_like_it(client: Client, cloud: TappedCloud) -> None:
     for address in ("10.0.0.40", "10.0.0.14", "110.0.0.4"):
-        cloud.private_ips[address] = {"id": address, "ipAddress": address, "vnicId": VNIC_ID}
+        cloud.create(vip(address, address, "ens5"), VNIC_ID)
 
     assert client.places(VIP)[VIP.address].presence is Presence.ELSEWHERE
 
 
-def test_an_address_whose_object_is_another_one_now_is_still_here(client: Client, cloud: FakeCloud) -> None:
+def test_an_address_whose_object_is_another_one_now_is_still_here(client: Client, cloud: TappedCloud) -> None:
     replace_object(cloud)
-    cloud.private_ips[NEW_ID]["vnicId"] = VNIC_ID
+    cloud.move(ANEW, VNIC_ID)
 
     assert client.places(VIP)[VIP.address].presence is Presence.HERE
 
@@ -177,7 +169,7 @@ def test_the_vnics_are_asked_at_the_same_time(client: Client, monkeypatch: pytes
     assert {place.presence for place in located.values()} == {Presence.ELSEWHERE}
 
 
-def test_one_vnic_that_cannot_be_asked_leaves_the_others_known(client: Client, cloud: FakeCloud) -> None:
+def test_one_vnic_that_cannot_be_asked_leaves_the_others_known(client: Client, cloud: TappedCloud) -> None:
     client.claim(VIP, VIP6)
     cloud.faults.append(Fault("GET", "/ipv6", 503, count=9))
 
@@ -189,7 +181,7 @@ def test_one_vnic_that_cannot_be_asked_leaves_the_others_known(client: Client, c
 
 
 @pytest.fixture
-def deaf(client: Client, cloud: FakeCloud, tmp_path: Path) -> Iterator[Client]:
+def deaf(client: Client, cloud: TappedCloud, tmp_path: Path) -> Iterator[Client]:
     """A client with real time, a good token and an API that accepts connections and never says anything."""
     client.session.credential()
     with socket.create_server(("127.0.0.1", 0)) as listener:
@@ -197,7 +189,7 @@ def deaf(client: Client, cloud: FakeCloud, tmp_path: Path) -> Iterator[Client]:
         yield Client(settings, tmp_path, Clock())
 
 
-def test_a_list_that_lags_behind_a_move_is_not_believed(client: Client, cloud: FakeCloud) -> None:
+def test_a_list_that_lags_behind_a_move_is_not_believed(client: Client, cloud: TappedCloud) -> None:
     client.claim(VIP, VIP6)
     cloud.faults.append(Fault("GET", OBJECTS, 200, []))
 
@@ -208,11 +200,11 @@ def test_a_list_that_lags_behind_a_move_is_not_believed(client: Client, cloud: F
 
 
 @pytest.mark.parametrize(
-    ("status", "truth"),
+    ("status", "presence"),
     [(200, Presence.ELSEWHERE), (404, Presence.ELSEWHERE), (500, Presence.UNKNOWN), (429, Presence.UNKNOWN)],
 )
 def test_what_a_list_misses_is_elsewhere_only_by_the_object_s_own_word(
-    client: Client, cloud: FakeCloud, status: int, presence: Presence
+    client: Client, cloud: TappedCloud, status: int, presence: Presence
 ) -> None:
     if status != 200:
         cloud.faults.append(Fault("GET", f"{OBJECTS}/", status, NOT_FOUND))
@@ -239,7 +231,7 @@ def test_a_claim_ends_at_its_deadline_whatever_the_api_does(deaf: Client) -> Non
     assert [r.error.kind for r in results if r.error] == [ErrorKind.RETRYABLE] * 2
 
 
-def test_a_claim_ends_at_its_deadline_when_the_metadata_service_hangs(cloud: FakeCloud, tmp_path: Path) -> None:
+def test_a_claim_ends_at_its_deadline_when_the_metadata_service_hangs(cloud: TappedCloud, tmp_path: Path) -> None:
     began = time.monotonic()
     with socket.create_server(("127.0.0.1", 0)) as listener:
         settings = {**cloud.settings(), "metadata_url": f"http://127.0.0.1:{listener.getsockname()[1]}/opc/v2"}
@@ -250,7 +242,7 @@ def test_a_claim_ends_at_its_deadline_when_the_metadata_service_hangs(cloud: Fak
     assert cloud.calls == []
 
 
-def test_nothing_is_sent_any_more_when_the_node_stood_still(client: Client, cloud: FakeCloud) -> None:
+def test_nothing_is_sent_any_more_when_the_node_stood_still(client: Client, cloud: TappedCloud) -> None:
     client.refusals = ["this node stood still for 31 s"]
 
     (result,) = client.claim(VIP)
@@ -263,7 +255,7 @@ def test_nothing_is_sent_any_more_when_the_node_stood_still(client: Client, clou
 
 
 def test_a_node_that_stood_still_between_two_attempts_does_not_make_the_second(
-    client: Client, cloud: FakeCloud
+    client: Client, cloud: TappedCloud
 ) -> None:
     cloud.faults.append(Fault("PUT", "", 503))
     client.refusals = ["", "this node stood still for 31 s"]
@@ -276,8 +268,8 @@ def test_a_node_that_stood_still_between_two_attempts_does_not_make_the_second(
 
 
 @pytest.mark.parametrize("status", [409, 412])
-def test_a_conflict_with_oneself_is_no_failure(client: Client, cloud: FakeCloud, status: int) -> None:
-    cloud.private_ips[VIP_ID]["vnicId"] = VNIC_ID
+def test_a_conflict_with_oneself_is_no_failure(client: Client, cloud: TappedCloud, status: int) -> None:
+    cloud.move(POD1, VNIC_ID)
     cloud.faults.append(Fault("PUT", "", status, CONFLICT))
 
     (result,) = client.claim(VIP)
@@ -287,17 +279,17 @@ def test_a_conflict_with_oneself_is_no_failure(client: Client, cloud: FakeCloud,
 
 
 @pytest.mark.parametrize("status", [409, 412])
-def test_a_conflict_with_another_is_read_again_and_repeated(client: Client, cloud: FakeCloud, status: int) -> None:
+def test_a_conflict_with_another_is_read_again_and_repeated(client: Client, cloud: TappedCloud, status: int) -> None:
     cloud.faults.append(Fault("PUT", "", status, CONFLICT))
 
     (result,) = client.claim(VIP)
 
     assert result.error is None
     assert [c.method for c in cloud.calls if c.path.startswith(OBJECTS)] == ["PUT", "GET", "PUT"]
-    assert cloud.private_ips[VIP_ID]["vnicId"] == VNIC_ID
+    assert cloud.vnic_of(POD1) == VNIC_ID
 
 
-def test_a_conflict_that_cannot_be_read_is_repeated_too(client: Client, cloud: FakeCloud) -> None:
+def test_a_conflict_that_cannot_be_read_is_repeated_too(client: Client, cloud: TappedCloud) -> None:
     cloud.faults += [Fault("PUT", "", 409, CONFLICT), Fault("GET", OBJECTS, 500)]
 
     (result,) = client.claim(VIP)
@@ -306,7 +298,7 @@ def test_a_conflict_that_cannot_be_read_is_repeated_too(client: Client, cloud: F
     assert [c.method for c in cloud.calls if c.path.startswith(OBJECTS)] == ["PUT", "GET", "PUT"]
 
 
-def test_a_storm_of_one_kind_uses_up_no_attempts_of_another(client: Client, cloud: FakeCloud) -> None:
+def test_a_storm_of_one_kind_uses_up_no_attempts_of_another(client: Client, cloud: TappedCloud) -> None:
     cloud.faults += [Fault("PUT", "", 429, count=6), Fault("PUT", "", 409, CONFLICT), Fault("PUT", "", 404, NOT_FOUND)]
 
     (result,) = client.claim(VIP)
@@ -317,7 +309,7 @@ def test_a_storm_of_one_kind_uses_up_no_attempts_of_another(client: Client, clou
     assert [c.path for c in cloud.of("GET", OBJECTS)] == [f"{OBJECTS}/{VIP_ID}"]
 
 
-def test_an_object_that_was_made_anew_is_found_by_its_address_and_moved(client: Client, cloud: FakeCloud) -> None:
+def test_an_object_that_was_made_anew_is_found_by_its_address_and_moved(client: Client, cloud: TappedCloud) -> None:
     replace_object(cloud)
 
     (result,) = client.claim(VIP)
@@ -325,22 +317,22 @@ def test_an_object_that_was_made_anew_is_found_by_its_address_and_moved(client: 
     assert result.error is None
     assert result.vip == VIP
     assert NEW_ID in result.note
-    assert cloud.private_ips[NEW_ID]["vnicId"] == VNIC_ID
+    assert cloud.vnic_of(ANEW) == VNIC_ID
     assert len(cloud.of("GET", OBJECTS)) == 1
 
 
-def test_the_look_up_survives_an_api_that_is_down_for_a_moment(client: Client, cloud: FakeCloud) -> None:
+def test_the_look_up_survives_an_api_that_is_down_for_a_moment(client: Client, cloud: TappedCloud) -> None:
     replace_object(cloud)
     cloud.faults.append(Fault("GET", OBJECTS, 503))
 
     (result,) = client.claim(VIP)
 
     assert result.error is None
-    assert cloud.private_ips[NEW_ID]["vnicId"] == VNIC_ID
+    assert cloud.vnic_of(ANEW) == VNIC_ID
 
 
-def test_an_object_that_does_not_exist_is_never_made(client: Client, cloud: FakeCloud) -> None:
-    del cloud.private_ips[VIP_ID]
+def test_an_object_that_does_not_exist_is_never_made(client: Client, cloud: TappedCloud) -> None:
+    cloud.delete(POD1)
 
     (result,) = client.claim(VIP)
 
@@ -353,10 +345,11 @@ def test_an_object_that_does_not_exist_is_never_made(client: Client, cloud: Fake
 
 @pytest.mark.parametrize("listed", [True, False])
 def test_a_permission_that_is_missing_is_told_from_an_object_that_is(
-    client: Client, cloud: FakeCloud, listed: bool
+    client: Client, cloud: TappedCloud, listed: bool
 ) -> None:
-    cloud.lists_detached = listed
-    cloud.private_ips[VIP_ID]["vnicId"] = None
+    if not listed:
+        cloud.faults.append(Fault("GET", f"{OBJECTS}?", 200, [], count=9))
+    cloud.move(POD1, None)
     cloud.faults.append(Fault("PUT", "", 404, NOT_FOUND, count=9))
 
     (result,) = client.claim(VIP)
@@ -366,7 +359,7 @@ def test_a_permission_that_is_missing_is_told_from_an_object_that_is(
     assert f"the object exists, so it is the permission or this node's VNIC {VNIC_ID}" in str(result.error)
 
 
-def test_without_any_permission_the_policy_for_the_move_is_named(client: Client, cloud: FakeCloud) -> None:
+def test_without_any_permission_the_policy_for_the_move_is_named(client: Client, cloud: TappedCloud) -> None:
     cloud.faults += [Fault("PUT", "", 404, NOT_FOUND, count=9), Fault("GET", OBJECTS, 404, NOT_FOUND, count=9)]
 
     (result,) = client.claim(VIP)
@@ -378,7 +371,7 @@ def test_without_any_permission_the_policy_for_the_move_is_named(client: Client,
     assert len(cloud.of("PUT", "")) == 4
 
 
-def test_a_vip_without_a_known_subnet_is_not_looked_up(client: Client, cloud: FakeCloud) -> None:
+def test_a_vip_without_a_known_subnet_is_not_looked_up(client: Client, cloud: TappedCloud) -> None:
     replace_object(cloud)
 
     (result,) = client.claim(Vip.read({**POD1, "subnet_id": ""}))
@@ -389,7 +382,7 @@ def test_a_vip_without_a_known_subnet_is_not_looked_up(client: Client, cloud: Fa
 
 
 def test_a_node_that_gets_no_token_leaves_the_claim_to_another_one_soon(
-    client: Client, cloud: FakeCloud, clock: FakeClock
+    client: Client, cloud: TappedCloud, clock: FakeClock
 ) -> None:
     cloud.faults.append(Fault("POST", "/v1/x509", 503, count=99))
 
@@ -402,7 +395,7 @@ def test_a_node_that_gets_no_token_leaves_the_claim_to_another_one_soon(
 
 
 def test_a_token_serves_to_its_last_second_when_there_is_no_new_one(
-    client: Client, cloud: FakeCloud, clock: FakeClock
+    client: Client, cloud: TappedCloud, clock: FakeClock
 ) -> None:
     client.session.credential()
     clock.sleep(TOKEN_LIFETIME - 10)
@@ -415,7 +408,7 @@ def test_a_token_serves_to_its_last_second_when_there_is_no_new_one(
     assert "metadata service" in str(result.error)
 
 
-def test_a_failing_metadata_service_is_not_asked_for_each_address(client: Client, cloud: FakeCloud) -> None:
+def test_a_failing_metadata_service_is_not_asked_for_each_address(client: Client, cloud: TappedCloud) -> None:
     cloud.metadata_down = True
     vips = [VIP._replace(address=f"10.0.0.{n}") for n in range(32)]
     first = threading.Barrier(32)
@@ -437,7 +430,7 @@ def test_a_failing_metadata_service_is_not_asked_for_each_address(client: Client
 
 @pytest.mark.parametrize("ahead", [-360.0, 360.0])
 def test_a_clock_that_is_six_minutes_off_is_corrected_without_a_new_token(
-    client: Client, cloud: FakeCloud, ahead: float
+    client: Client, cloud: TappedCloud, ahead: float
 ) -> None:
     client.session.credential()
     cloud.ahead = ahead
@@ -451,7 +444,7 @@ def test_a_clock_that_is_six_minutes_off_is_corrected_without_a_new_token(
 
 @pytest.mark.parametrize("ahead", [-360.0, 360.0])
 def test_a_node_whose_clock_is_six_minutes_off_gets_its_first_token(
-    client: Client, cloud: FakeCloud, clock: FakeClock, ahead: float
+    client: Client, cloud: TappedCloud, clock: FakeClock, ahead: float
 ) -> None:
     cloud.ahead = ahead
 
@@ -465,7 +458,7 @@ def test_a_node_whose_clock_is_six_minutes_off_gets_its_first_token(
     assert len(cloud.of("PUT", "")) == 1
 
 
-def test_a_clock_that_was_put_right_is_believed_again(client: Client, cloud: FakeCloud, tmp_path: Path) -> None:
+def test_a_clock_that_was_put_right_is_believed_again(client: Client, cloud: TappedCloud, tmp_path: Path) -> None:
     cloud.ahead = 360.0
     client.claim(VIP)
     cloud.ahead = 0.0
@@ -476,7 +469,7 @@ def test_a_clock_that_was_put_right_is_believed_again(client: Client, cloud: Fak
     assert len(cloud.of("POST", "/v1/x509")) == 2
 
 
-def test_a_401_with_the_right_time_is_answered_with_a_new_token(client: Client, cloud: FakeCloud) -> None:
+def test_a_401_with_the_right_time_is_answered_with_a_new_token(client: Client, cloud: TappedCloud) -> None:
     cloud.faults.append(Fault("PUT", "", 401, {"code": "NotAuthenticated", "message": "no"}))
 
     assert client.claim(VIP)[0].error is None
@@ -484,7 +477,7 @@ def test_a_401_with_the_right_time_is_answered_with_a_new_token(client: Client, 
     assert len(cloud.of("PUT", "")) == 2
 
 
-def test_a_takeover_needs_no_dns(client: Client, cloud: FakeCloud, tmp_path: Path) -> None:
+def test_a_takeover_needs_no_dns(client: Client, cloud: TappedCloud, tmp_path: Path) -> None:
     settings = {**cloud.settings(), "endpoint": cloud.url.replace("127.0.0.1", "localhost")}
     warm = Client(settings, tmp_path, client.clock)
     warm.session.credential()
@@ -502,19 +495,19 @@ def test_a_takeover_needs_no_dns(client: Client, cloud: FakeCloud, tmp_path: Pat
         (result,) = Client(settings, tmp_path, client.clock).claim(VIP)
 
     assert result.error is None
-    assert cloud.private_ips[VIP_ID]["vnicId"] == VNIC_ID
+    assert cloud.vnic_of(POD1) == VNIC_ID
 
 
-def test_the_claim_of_many_addresses_keeps_them_apart(client: Client, cloud: FakeCloud) -> None:
+def test_the_claim_of_many_addresses_keeps_them_apart(client: Client, cloud: TappedCloud) -> None:
     vips = []
     for number in range(40):
         key, address = f"ocid1.privateip.oc99.lab.{number}", f"10.0.0.{number}"
-        cloud.private_ips[key] = {"id": key, "ipAddress": address, "subnetId": SUBNET_ID, "vnicId": OTHER_VNIC}
-        vips.append(Vip.read({**POD1, "address": address, "private_ip_id": key}))
+        vips.append({**POD1, "address": address, "private_ip_id": key})
+        cloud.create(vips[-1], OTHER_VNIC)
     cloud.faults.append(Fault("PUT", "lab.7", 400, {"code": "InvalidParameter", "message": "no"}))
 
-    results = client.claim(*vips)
+    results = client.claim(*map(Vip.read, vips))
 
     assert {r.vip.address for r in results if r.error} == {"10.0.0.7"}
-    assert [cloud.private_ips[v.cloud["private_ip_id"]]["vnicId"] for v in vips].count(VNIC_ID) == 39
+    assert [cloud.vnic_of(v) for v in vips].count(VNIC_ID) == 39
     assert len(cloud.of("PUT", "")) == 40

@@ -27,7 +27,8 @@ from cryptography.hazmat.primitives.serialization import (
 )
 
 from tests.unit.roles.vip_agent.alone import run_alone
-from tests.unit.roles.vip_agent.fakes import FakeClock, FakeCloud
+from tests.unit.roles.vip_agent.fakes import FakeClock
+from tests.unit.roles.vip_agent.tapped import TappedCloud
 
 PRIVATE = generate_private_key(65537, 2048)
 PUBLIC = PRIVATE.public_key()
@@ -136,7 +137,7 @@ def test_a_key_that_cannot_be_read_is_a_reason_to_try_again(key: str) -> None:
     assert error.value.kind is ErrorKind.RETRYABLE
 
 
-def test_a_key_that_cannot_be_read_does_not_break_the_next_connection(cloud: FakeCloud) -> None:
+def test_a_key_that_cannot_be_read_does_not_break_the_next_connection(cloud: TappedCloud) -> None:
     endpoint = Endpoint(cloud.url, str(cloud.ca_file))
     with pytest.raises(CloudError):
         sign("not a key", b"message")

@@ -12,11 +12,12 @@ from cloudvip.clouds.oci.driver import Oci
 from cloudvip.clouds.oci.token import Federation, Session, lifetime
 from cloudvip.core.config_file import parse
 
-from tests.unit.roles.vip_agent.fakes import TOKEN_LIFETIME, FakeClock, FakeCloud, Fault
+from tests.unit.roles.vip_agent.fakes import TOKEN_LIFETIME, FakeClock
+from tests.unit.roles.vip_agent.tapped import Fault, TappedCloud
 
 
 @pytest.fixture
-def clock(cloud: FakeCloud) -> FakeClock:
+def clock(cloud: TappedCloud) -> FakeClock:
     clock = cloud.clock = FakeClock()
     return clock
 
@@ -27,7 +28,7 @@ def state(tmp_path: Path) -> State:
 
 
 @pytest.fixture
-def federation(cloud: FakeCloud, state: State, clock: FakeClock) -> Federation:
+def federation(cloud: TappedCloud, state: State, clock: FakeClock) -> Federation:
     config = parse({"version": 1, "cloud": "oci", "oci": cloud.settings(), "groups": {}}, "test")
     return Federation(Oci(config, state, clock).settings, state, clock)
 
@@ -38,7 +39,7 @@ def session(federation: Federation, state: State, clock: FakeClock) -> Session:
 
 
 def test_a_token_is_fetched_once_and_shared_by_way_of_the_cache(
-    federation: Federation, cloud: FakeCloud, state: State, clock: FakeClock
+    federation: Federation, cloud: TappedCloud, state: State, clock: FakeClock
 ) -> None:
     first = Session(federation, state, clock).credential()
     second = Session(federation, state, clock).credential()
@@ -49,7 +50,7 @@ def test_a_token_is_fetched_once_and_shared_by_way_of_the_cache(
 
 
 def test_a_token_is_used_until_half_a_minute_before_its_end(
-    session: Session, cloud: FakeCloud, clock: FakeClock
+    session: Session, cloud: TappedCloud, clock: FakeClock
 ) -> None:
     session.credential()
     clock.sleep(TOKEN_LIFETIME - 31)
@@ -85,7 +86,7 @@ def test_the_old_token_stays_if_the_new_one_is_not_accepted(session: Session) ->
     assert session.cached() == old
 
 
-def test_the_old_token_stays_if_there_is_no_new_one(session: Session, cloud: FakeCloud) -> None:
+def test_the_old_token_stays_if_there_is_no_new_one(session: Session, cloud: TappedCloud) -> None:
     old = session.credential()
     cloud.metadata_down = True
 
@@ -96,7 +97,7 @@ def test_the_old_token_stays_if_there_is_no_new_one(session: Session, cloud: Fak
     assert session.cached() == old
 
 
-def test_a_refresh_replaces_token_and_key_together(session: Session, cloud: FakeCloud) -> None:
+def test_a_refresh_replaces_token_and_key_together(session: Session, cloud: TappedCloud) -> None:
     old = session.credential()
 
     fresh = session.refresh(lambda _: True)
@@ -104,10 +105,10 @@ def test_a_refresh_replaces_token_and_key_together(session: Session, cloud: Fake
     assert fresh.token != old.token
     assert fresh.key != old.key
     assert session.cached() == fresh
-    assert set(cloud.tokens) == {old.token, fresh.token}
+    assert len(cloud.of("POST", "/v1/x509")) == 2
 
 
-def test_a_refused_token_is_replaced_once_per_process(session: Session, cloud: FakeCloud) -> None:
+def test_a_refused_token_is_replaced_once_per_process(session: Session, cloud: TappedCloud) -> None:
     first = session.credential()
     session.replace(first)
     session.replace(first)
@@ -144,7 +145,7 @@ def test_a_cache_that_cannot_be_written_does_not_stop_a_claim(session: Session, 
     ],
 )
 def test_what_the_federation_may_answer(
-    session: Session, cloud: FakeCloud, status: int, body: object, kind: ErrorKind
+    session: Session, cloud: TappedCloud, status: int, body: object, kind: ErrorKind
 ) -> None:
     cloud.faults.append(Fault("POST", "/v1/x509", status, body, count=2))
 
@@ -155,9 +156,9 @@ def test_what_the_federation_may_answer(
 
 
 def test_a_federation_that_knows_only_the_old_fingerprint_is_asked_with_that(
-    session: Session, cloud: FakeCloud
+    session: Session, cloud: TappedCloud
 ) -> None:
-    cloud.leaf_key_id = cloud.old_leaf_key_id
+    cloud.faults.append(Fault("POST", "/v1/x509", 401, {"code": "NotAuthenticated", "message": "no"}))
 
     assert session.credential().token
 

@@ -16,7 +16,8 @@ from cloudvip.report.status import places, status
 from tests.unit.roles.vip_agent.checking import exists, script, write
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.emulated import Node, private_ip
-from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, POD1_V6, TRANSIT, Fault
+from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, POD1_V6, TRANSIT
+from tests.unit.roles.vip_agent.tapped import Fault
 
 
 @pytest.fixture(autouse=True)
@@ -74,23 +75,23 @@ def test_a_standby_sees_who_has_what_with_one_call_per_subnet(node: Node, tmp_pa
     assert [node.calls(m, "/20160918/") for m in ("GET", "PUT")] == [2, 0]
 
 
-def test_a_subnet_with_many_addresses(bench: Bench) -> None:
-    bench.cloud.page_size = 1
-    for number in range(3):
-        other = {"ipAddress": f"10.0.0.{20 + number}", "subnetId": POD1["subnet_id"], "vnicId": None}
-        bench.cloud.private_ips[f"other{number}"] = {"id": f"other{number}", **other}
-    bench.cloud.private_ips[POD1["private_ip_id"]] = bench.cloud.private_ips.pop(POD1["private_ip_id"])
+def test_a_subnet_with_many_addresses(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
+    # The nodes' own addresses are on the first pages.
+    monkeypatch.setattr("cloudvip.clouds.oci.client._PAGE_SIZE", "1")
+    subnets = [address.subnet_id for address in bench.cloud.lab.cloud.private_ips.values()]
 
     where, _ = places(bench.mover, bench.mover.config())
 
     assert [v["cloud_vnic_id"] for v in where["groups"]["main"]["vips"]] == [OTHER_VNIC] * 2
-    assert len(bench.cloud.of("GET", "/privateIps")) == 1 + 4
+    assert len(bench.cloud.of("GET", "/privateIps")) == subnets.count(TRANSIT["subnet_id"]) + subnets.count(
+        POD1["subnet_id"]
+    )
 
 
 def test_an_address_that_a_list_leaves_out_is_not_missing(bench: Bench) -> None:
-    bench.cloud.lists_detached = False
-    bench.cloud.private_ips[POD1["private_ip_id"]]["vnicId"] = None
-    del bench.cloud.private_ips[TRANSIT["private_ip_id"]]
+    bench.cloud.faults.append(Fault("GET", "/privateIps?", 200, [], count=9))
+    bench.cloud.move(POD1, None)
+    bench.cloud.delete(TRANSIT)
 
     vips = {v["address"]: (v["cloud"], v["detail"]) for v in status(bench.mover)["groups"]["main"]["vips"]}
 
@@ -110,8 +111,8 @@ def test_a_page_token_of_any_letters(bench: Bench) -> None:
 
 def test_an_ipv6_object_that_was_made_anew_is_found_however_it_is_written(bench: Bench) -> None:
     bench.configure(POD1_V6)
-    old = bench.cloud.ipv6s.pop(POD1_V6["private_ip_id"])
-    bench.cloud.ipv6s["ocid1.ipv6.oc99.lab.new"] = {**old, "id": "ocid1.ipv6.oc99.lab.new"}
+    anew = {"id": "ocid1.ipv6.oc99.lab.new", "ipAddress": "2001:0DB8:0:0:0:0:0:4", "vnicId": OTHER_VNIC}
+    bench.cloud.faults.append(Fault("GET", "/ipv6?", 200, [anew], count=9))
 
     assert [v["detail"] for v in status(bench.mover)["groups"]["main"]["vips"]] == [
         "its object is ocid1.ipv6.oc99.lab.new now; run the playbook"

@@ -17,7 +17,7 @@ from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response, check, parse
 
-from tests.unit.roles.vip_agent.fakes import FakeCloud
+from tests.unit.roles.vip_agent.tapped import TappedCloud
 
 
 def get(endpoint: Endpoint, timeout: float = 5) -> Response:
@@ -28,7 +28,7 @@ def no_dns(*_: object, **__: object) -> None:
     raise socket.gaierror(-3, "Temporary failure in name resolution")
 
 
-def test_a_certificate_of_an_unknown_issuer_is_refused(cloud: FakeCloud) -> None:
+def test_a_certificate_of_an_unknown_issuer_is_refused(cloud: TappedCloud) -> None:
     with pytest.raises(CloudError, match="CERTIFICATE_VERIFY_FAILED"):
         get(Endpoint(cloud.url))
     assert cloud.calls == []
@@ -43,7 +43,7 @@ def test_whoever_has_a_proxy_is_told_that_it_is_not_used(monkeypatch: pytest.Mon
         get(Endpoint(f"https://127.0.0.1:{port}"))
 
 
-def test_a_certificate_of_another_host_is_refused(cloud: FakeCloud, tmp_path: Path) -> None:
+def test_a_certificate_of_another_host_is_refused(cloud: TappedCloud, tmp_path: Path) -> None:
     state = State(str(tmp_path / "run"))
     state.write("endpoint-iaas.example.com", {"addresses": ["127.0.0.1"]})
     port = cloud.url.rsplit(":", 1)[1]
@@ -52,7 +52,7 @@ def test_a_certificate_of_another_host_is_refused(cloud: FakeCloud, tmp_path: Pa
         get(Endpoint(f"https://iaas.example.com:{port}", str(cloud.ca_file), state))
 
 
-def test_a_remembered_address_needs_no_dns(cloud: FakeCloud, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_remembered_address_needs_no_dns(cloud: TappedCloud, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     state = State(str(tmp_path / "run"))
     Endpoint(cloud.url, str(cloud.ca_file), state).remember()
     create = socket.create_connection
@@ -67,7 +67,7 @@ def test_a_remembered_address_needs_no_dns(cloud: FakeCloud, tmp_path: Path, mon
     assert get(Endpoint(cloud.url, str(cloud.ca_file), state)).status == 401
 
 
-def test_a_remembered_address_that_is_dead_is_looked_up_again(cloud: FakeCloud, tmp_path: Path) -> None:
+def test_a_remembered_address_that_is_dead_is_looked_up_again(cloud: TappedCloud, tmp_path: Path) -> None:
     state = State(str(tmp_path / "run"))
     state.write("endpoint-127.0.0.1", {"addresses": ["127.0.0.255", "not an address"]})
 
@@ -75,7 +75,9 @@ def test_a_remembered_address_that_is_dead_is_looked_up_again(cloud: FakeCloud, 
     assert state.read("endpoint-127.0.0.1") == {"addresses": ["127.0.0.1"]}
 
 
-def test_a_remembered_address_where_somebody_else_answers_is_looked_up_again(cloud: FakeCloud, tmp_path: Path) -> None:
+def test_a_remembered_address_where_somebody_else_answers_is_looked_up_again(
+    cloud: TappedCloud, tmp_path: Path
+) -> None:
     state = State(str(tmp_path / "run"))
     state.write("endpoint-127.0.0.1", {"addresses": ["127.0.0.2"]})
     port = int(cloud.url.rsplit(":", 1)[1])
@@ -92,7 +94,7 @@ def test_a_remembered_address_where_somebody_else_answers_is_looked_up_again(clo
 
 
 def test_old_addresses_that_do_not_answer_leave_time_to_look_up_new_ones(
-    cloud: FakeCloud, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    cloud: TappedCloud, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     state = State(str(tmp_path / "run"))
     state.write("endpoint-127.0.0.1", {"addresses": ["192.0.2.1", "192.0.2.2", "192.0.2.3"]})
@@ -305,7 +307,7 @@ def test_a_request_that_may_not_be_sent_any_more_is_not_sent() -> None:
 
 
 def test_whether_a_request_may_be_sent_is_asked_when_the_connection_stands(
-    cloud: FakeCloud, monkeypatch: pytest.MonkeyPatch
+    cloud: TappedCloud, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     order: list[str] = []
     shake = ssl.SSLSocket.do_handshake

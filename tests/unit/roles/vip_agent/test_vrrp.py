@@ -21,7 +21,8 @@ from cloudvip.engines.keepalived.worker import VrrpWorker
 from cloudvip.engines.schedule import Task
 
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, VNICS, Fault, vip
+from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, VNICS, vip
+from tests.unit.roles.vip_agent.tapped import Fault
 
 ROUTER = 77
 MARKER = f"192.0.2.{ROUTER}"
@@ -124,7 +125,7 @@ class Rig:
         return claim is not None and claim.complete and self.bench.has(POD1["address"])
 
     def here(self) -> bool:
-        return bool(self.bench.cloud.private_ips[POD1["private_ip_id"]]["vnicId"] == VNICS["ens5"])
+        return bool(self.bench.cloud.vnic_of(POD1) == VNICS["ens5"])
 
     def settle(self) -> None:
         """Hold the group until nothing but the regular looks is due, and the next of those in some time."""
@@ -140,7 +141,7 @@ class Rig:
 
     def lose(self) -> None:
         for lost in (TRANSIT, POD1):
-            self.bench.cloud.private_ips[lost["private_ip_id"]]["vnicId"] = OTHER_VNIC
+            self.bench.cloud.move(lost, OTHER_VNIC)
 
 
 @pytest.fixture
@@ -215,7 +216,7 @@ def test_a_claim_that_begins_after_its_release_sends_nothing(rig: Rig, monkeypat
     monkeypatch.setattr(rig.bench.mover, "claim", late)
     rig.hear(MASTER)
 
-    until(lambda: any("whoever elects has said otherwise" in line for line in rig.bench.log.lines))
+    until(lambda: any("the election has changed" in line for line in rig.bench.log.lines))
     assert not rig.here()
     until(lambda: not rig.bench.state.has_claim("main"))
 
@@ -357,7 +358,7 @@ def test_a_master_that_has_heard_nobody_keeps_off_while_others_serve(
     assert not bench.has(POD1["address"])
     assert weights[:12] == ["", *["-254"] * 11]
     assert weight.read_text() == "0"
-    assert "n2 has the group and does not tell this node" in bench.log.lines[-1]
+    assert "n2 has the group and sends no adverts to this node" in bench.log.lines[-1]
     work(bench, worker, 5)
     assert bench.has(POD1["address"])
 
