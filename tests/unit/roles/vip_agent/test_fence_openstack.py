@@ -13,7 +13,7 @@ import pytest
 from cloudvip.base.clock import Deadline
 from cloudvip.base.findings import Finding, Level
 from cloudvip.base.state import State
-from cloudvip.clouds.fencing_findings import examine_fencing
+from cloudvip.clouds.fencing import examine_fencing
 from cloudvip.clouds.openstack.fencing import OpenStackFenceDriver
 from cloudvip.clouds.openstack.nova import Nova
 from cloudvip.core.fencing import Fencing

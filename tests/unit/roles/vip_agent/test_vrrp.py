@@ -16,8 +16,7 @@ from cloudvip.core.mover import Result
 from cloudvip.engines.keepalived.adverts import Adverts
 from cloudvip.engines.keepalived.config import name_interfaces
 from cloudvip.engines.keepalived.consumer import Consumer, Event, latest_events
-from cloudvip.engines.keepalived.handover import handover
-from cloudvip.engines.keepalived.worker import VrrpWorker
+from cloudvip.engines.keepalived.worker import VrrpWorker, handover
 from cloudvip.engines.schedule import Task
 
 from tests.unit.roles.vip_agent.conftest import Bench

@@ -263,7 +263,7 @@ def run_vrrp(call: Call) -> int:
 
 def run_handover(call: Call) -> int:
     """`cloudvip handover`."""
-    from cloudvip.engines.keepalived.handover import handover
+    from cloudvip.engines.keepalived.worker import handover
 
     handover(call.mover, call.options.seconds)
     return 0

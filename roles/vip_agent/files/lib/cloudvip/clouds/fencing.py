@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What fencing asks of a cloud."""
+"""What fencing asks of a cloud, and how `cloudvip doctor` tries it."""
 
 import abc
-from typing import Dict, Optional
+from typing import Dict, Iterator, Optional
 
 from cloudvip.base.clock import Deadline
+from cloudvip.base.errors import CloudError
+from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
 from cloudvip.clouds.power import Instances
 
 # Seconds for the cloud to answer a question.
@@ -49,3 +51,25 @@ class FenceDriver(abc.ABC):
     def prepare(self) -> None:
         """Renew ahead of need what a fencing depends on."""
         return
+
+
+def examine_fencing(instances: Instances, nodes: Dict[str, str], deadline: Deadline) -> Iterator[Finding]:
+    """Read the state of each node's instance, and try the permission to stop it. Stops and starts nothing."""
+    for name, instance_id in nodes.items():
+        subject = "fencing of " + name
+        try:
+            state = instances.state(instance_id, deadline)
+            if state in instances.on.done:
+                instances.ask_to_stop(instance_id, deadline)
+        except CloudError as error:
+            text = f"its state is unknown: {error}"
+            wait = failure(subject, text, "the cluster would try again", temporary=True)
+            yield instances.refused(subject, error) or wait
+            continue
+        advice = instances.advice(instance_id, state)
+        if advice:
+            yield warning(subject, f"{instance_id} is {state}, and cannot be fenced while it stays so", advice)
+        elif state in instances.off.done:
+            yield warning(subject, f"{instance_id} is {state}", f"start it, or if it was replaced, {PLAYBOOK}")
+        else:
+            yield ok(subject, f"allowed; {instance_id} is {state}")

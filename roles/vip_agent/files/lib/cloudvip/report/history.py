@@ -15,7 +15,7 @@ from cloudvip.core.mover import Mover
 from cloudvip.core.services import states
 from cloudvip.engines.keepalived.engine import last_state
 from cloudvip.engines.pacemaker import alerts
-from cloudvip.engines.pacemaker.members import Members
+from cloudvip.engines.pacemaker.alerts import Members
 
 DIRECTORY = "/var/lib/cloudvip"
 NOTIFY_FILE = "/etc/cloudvip/notify.json"

@@ -83,7 +83,7 @@ def examine(client: Client, node: NodeView) -> Iterator[Finding]:
         yield from _allowed(client, vip, node.held[vip.address], deadline)
     if client.instances:
         # Imported here: few clusters have fencing.
-        from cloudvip.clouds.fencing_findings import examine_fencing
+        from cloudvip.clouds.fencing import examine_fencing
         from cloudvip.clouds.oci import turn
         from cloudvip.clouds.oci.power import OciInstances
 

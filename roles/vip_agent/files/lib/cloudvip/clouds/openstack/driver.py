@@ -38,7 +38,7 @@ class OpenStack(L2):
 
     def _examine_fencing(self, node: NodeView) -> "Iterator[Finding]":
         from cloudvip.base.findings import PLAYBOOK, failure
-        from cloudvip.clouds.fencing_findings import examine_fencing
+        from cloudvip.clouds.fencing import examine_fencing
         from cloudvip.clouds.openstack.nova import FILE, Nova
 
         # Beside the configuration, which is not the one in force during a trial.

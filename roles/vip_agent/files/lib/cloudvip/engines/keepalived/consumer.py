@@ -19,8 +19,7 @@ from typing import Callable, Dict, List, NamedTuple, NoReturn, Optional, Tuple
 from cloudvip.base.model import HOLD_DOWN
 from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived.config import KEEPALIVED, election_seconds
-from cloudvip.engines.keepalived.handover import held_until
-from cloudvip.engines.keepalived.worker import NEUTRAL, WEIGHT, VrrpWorker
+from cloudvip.engines.keepalived.worker import NEUTRAL, WEIGHT, VrrpWorker, held_until
 
 FIFO = "/run/cloudvip/vrrp.fifo"
 PROGRAM = "/usr/sbin/cloudvip"

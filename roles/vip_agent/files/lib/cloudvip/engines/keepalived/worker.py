@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a master that cannot serve a group has keepalived elect another node."""
+"""How a master that cannot serve a group has keepalived elect another node, and holds the VIPs until then."""
+
+from typing import Dict
 
 from cloudvip.base.config import ConfigError
 from cloudvip.base.model import Presence
+from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived import adverts
-from cloudvip.engines.keepalived.handover import handover
 from cloudvip.engines.peers import peers
 from cloudvip.engines.worker import GroupWorker
 
@@ -21,6 +23,8 @@ _FAULT, NEUTRAL = -254, 0
 _FAULT_SECONDS = 2.0
 # Until this node is master again if it is the only one, with all profiles but the slowest.
 _ALONE_SECONDS = 5.0
+# The state file that says until when a handover lasts.
+_HANDOVER = "handover"
 
 
 class VrrpWorker(GroupWorker):
@@ -77,3 +81,17 @@ class VrrpWorker(GroupWorker):
             # The addresses themselves are well, and stay until another node has them.
             handover(self._mover, _ALONE_SECONDS)
         self._step_down()
+
+
+def handover(mover: Mover, seconds: float) -> None:
+    """Have the consumer hold what it holds for so long at least, although no keepalived says so: another engine takes
+    over, or keepalived itself when it has looked around. Raises OSError.
+    """
+    until = mover.clock.uptime() + seconds
+    mover.state.write(_HANDOVER, {"until": max(until, held_until(mover))})
+
+
+def held_until(mover: Mover) -> float:
+    """The uptime until which the consumer releases nothing."""
+    said: Dict[str, float] = mover.state.read(_HANDOVER) or {}
+    return said.get("until", 0.0)
