@@ -148,7 +148,7 @@ def parse(xml: str) -> ET.Element:
     """
     try:
         root = ET.fromstring(xml)
-    except ET.ParseError as error:
+    except (ET.ParseError, UnicodeError) as error:
         raise CibError(f"the cluster's configuration is not XML: {error}") from error
     if root.tag != "cib" or root.find("configuration") is None:
         raise CibError(f"the cluster's configuration starts with <{root.tag}>: expected <cib> with a <configuration>")
@@ -483,5 +483,5 @@ def _states(root: ET.Element) -> Dict[str, ET.Element]:
 def _parse_status(status: str) -> ET.Element:
     try:
         return ET.fromstring(status)
-    except ET.ParseError as error:
+    except (ET.ParseError, UnicodeError) as error:
         raise CibError(f"the cluster's status is not XML: {error}") from error

@@ -5,7 +5,7 @@
 
 import re
 from typing import Dict, List, Mapping, NamedTuple, Optional, Sequence, Tuple
-from xml.etree.ElementTree import Element, fromstring
+from xml.etree.ElementTree import Element, ParseError, fromstring
 
 # Every firewalld with policies has this one. Like the policies for peers, it applies to packets from anywhere to the
 # node.
@@ -33,8 +33,11 @@ class Zones(NamedTuple):
 
 
 def read(text: str) -> Policy:
-    """Read a policy's file."""
-    policy = fromstring(text)
+    """Read a policy's file. Raises ValueError."""
+    try:
+        policy = fromstring(text)
+    except (ParseError, ValueError) as error:
+        raise ValueError(f"expected a policy of firewalld in XML: {error}") from error
     zones = [zone.get("name") for zone in policy.iterfind("egress-zone")]
     return Policy([" ".join(_words(rule)) for rule in policy.iterfind("rule")], zones == ["HOST"])
 

@@ -6,9 +6,10 @@
 This runs on the nodes: Python 3.6 and the standard library only.
 """
 
+import contextlib
 import ipaddress
 import json
-from typing import Any, Dict, List, Mapping, Optional, Sequence, Tuple
+from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
 
 from ._host import Host, NodeError, Run, run_program
 
@@ -17,6 +18,16 @@ _LONGEST_PREFIX = {"inet": 30, "inet6": 126}
 _OPTIONS = (("inet", "-4"), ("inet6", "-6"))
 
 
+@contextlib.contextmanager
+def _understanding() -> Iterator[None]:
+    """Turn output of an unexpected form into a NodeError."""
+    try:
+        yield
+    except (ValueError, KeyError, TypeError, AttributeError) as error:
+        raise NodeError(f"the output of ip is not understood: {error!r}") from error
+
+
+@_understanding()
 def gather(host: Host, run: Run = run_program) -> Dict[str, Any]:
     """Return the ``cloudvip_vnic`` fact.
 
@@ -63,11 +74,9 @@ def places(addresses: Sequence[str], run: Run = run_program) -> List[Tuple[str, 
 
 
 def _decode(text: str) -> List[Any]:
-    try:
+    with _understanding():
         # iproute2 prints nothing if there is no route, and an empty object for an entry that a filter left out.
         return [entry for entry in json.loads(text or "[]") if entry]
-    except (ValueError, TypeError) as error:
-        raise NodeError(f"the output of ip is not understood: {error!r}") from error
 
 
 def _gateways(routes: Sequence[Mapping[str, Any]]) -> Dict[str, str]:

@@ -58,10 +58,15 @@ class Rule(NamedTuple):
 
 def refuses(rule: Rule, chains: Mapping[str, Sequence[Rule]], some: bool) -> bool:
     """Tell whether a rule refuses all packets that reach it, or with `some` whether it refuses any."""
-    if rule.target == _REFUSE:
-        return some or not rule.conditional
-    within = chains.get(rule.target or "", ())
-    return (some or not rule.conditional) and any(refuses(other, chains, False) for other in within)
+    targets = [rule.target] if some or not rule.conditional else []
+    # A file may have chains that jump to each other.
+    seen: Set[Optional[str]] = set()
+    while targets:
+        target = targets.pop()
+        if target not in seen:
+            seen.add(target)
+            targets += [other.target for other in chains.get(target or "", ()) if not other.conditional]
+    return _REFUSE in seen
 
 
 # systemd

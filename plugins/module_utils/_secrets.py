@@ -39,7 +39,8 @@ def masked(variable: str, value: object) -> object:
     if _SECRET_NAME.search(re.sub(r" \(.*?\)", "", variable)):
         return HIDDEN
     if isinstance(value, Mapping):
-        return {masked_key(key): masked(f"{variable}.{masked_key(key)}", part) for key, part in value.items()}
+        parts = ((masked_key(variable, key), part) for key, part in value.items())
+        return {key: masked(f"{variable}.{key}", part) for key, part in parts}
     if isinstance(value, (list, tuple)):
         # A command that is written as a list has its arguments there.
         hides = _setting(variable) and _key(variable) == "command"
@@ -47,10 +48,15 @@ def masked(variable: str, value: object) -> object:
     return _text(variable, value) if isinstance(value, str) else value
 
 
-def masked_key(key: object) -> str:
-    """Return a key of a mapping for a message. Without a space after its colon, YAML takes a value for a key."""
+def masked_key(variable: str, key: object) -> str:
+    """Return a key of a variable for a message. Without a space after its colon, YAML takes a value for a key."""
     text = str(key)
-    return _url(text, with_path=False) if _URL.search(text) else text
+    if _URL.search(text):
+        return _url(text, with_path=False)
+    # It may be a URL whose scheme is missing or misspelt.
+    if re.search("[/?#@]", text) and _setting(variable):
+        return re.sub(r"(?s)([:/?#@]).+", rf"\1{HIDDEN}", text)
+    return text
 
 
 def may_be_secret(variable: str) -> bool:

@@ -7,6 +7,7 @@ This runs on the nodes: Python 3.6 and the standard library only.
 """
 
 import base64
+import http.client
 import json
 import re
 import time
@@ -75,6 +76,9 @@ class Metadata:
                     break
             except OSError as error:
                 problem = str(getattr(error, "reason", error))
+            # The last two come of an answer that announces an absurd length.
+            except (http.client.HTTPException, ValueError, OverflowError, MemoryError) as error:
+                problem = f"the answer is not understood: {type(error).__name__}: {error}"
             if left:
                 self._sleep(PAUSE)
         raise MetadataError(f"metadata service: GET {url}: {problem}")
@@ -97,7 +101,10 @@ def tenancy_of(certificate: str) -> str:
     :param certificate: PEM
     """
     found = PEM.search(certificate)
-    der = base64.b64decode(found.group(1)) if found else b""
+    try:
+        der = base64.b64decode(found.group(1)) if found else b""
+    except ValueError:
+        der = b""
     start = der.find(TENANT)
     if start < 1:
         raise MetadataError("metadata service: identity/cert.pem names no tenancy")
@@ -162,5 +169,8 @@ def gather(metadata: Metadata, host: Host) -> Dict[str, Any]:
     """Ask the metadata service and return the ``cloudvip_vnic`` fact."""
     instance: Dict[str, Any] = metadata.get_json("instance/")
     vnics: List[Dict[str, Any]] = metadata.get_json("vnics/")
-    tenancy_id = instance.get("tenantId") or tenancy_of(metadata.get("identity/cert.pem"))
-    return facts(instance, vnics, tenancy_id, host)
+    try:
+        tenancy_id = instance.get("tenantId") or tenancy_of(metadata.get("identity/cert.pem"))
+        return facts(instance, vnics, tenancy_id, host)
+    except (ValueError, TypeError, AttributeError) as error:
+        raise MetadataError(f"metadata service: the answer is not understood: {error}") from error

@@ -156,7 +156,10 @@ def main() -> None:
     )
     node = Firewalld(module)
     texts = module.params["policies"]
-    wanted = {name: firewalld.read(text) if text else firewalld.Policy((), True) for name, text in texts.items()}
+    try:
+        wanted = {name: firewalld.read(text) if text else firewalld.Policy((), True) for name, text in texts.items()}
+    except ValueError as error:
+        module.fail_json(msg=f"policies: {error}")
     in_force = node.in_force([*wanted, firewalld.STAND_IN])
     commands, unknown = firewalld.plan(wanted, in_force)
     interfaces = module.params["interfaces"]

@@ -72,7 +72,8 @@ def statements(path: str, seen: Set[str]) -> Iterator[List[str]]:
     if os.path.realpath(path) in seen:
         return
     seen.add(os.path.realpath(path))
-    for line in read(path).splitlines():
+    # A power cut may leave zeros in a file, and no path can have one.
+    for line in read(path).replace("\0", "").splitlines():
         for part in re.split(r"([{}])", re.sub(r'"[^"]*"|[#!].*', "", line)):
             words = part.split()
             if len(words) == 2 and re.fullmatch(r"include[rmwba]?", words[0]):
@@ -101,8 +102,10 @@ def served(conf: str) -> List[str]:
 
 
 def work(shown: str, is_configured: bool) -> str:
-    """Say in which way keepalived is at work, from the output of ``systemctl show``."""
+    """Say in which way keepalived is at work, from the output of ``systemctl show``. Raises ValueError."""
     state = dict(line.split("=", 1) for line in shown.splitlines() if "=" in line)
+    if not state.keys() >= {"ActiveState", "UnitFileState"}:
+        raise ValueError(f"systemctl show: expected ActiveState and UnitFileState of keepalived, not {shown!r}")
     has_process = read(f"/proc/{read(PID_FILE).strip() or 0}/comm").strip() == "keepalived"
     if has_process or state["ActiveState"] in ("active", "activating", "reloading"):
         return "runs"
@@ -120,9 +123,11 @@ def main() -> None:
     shown = module.run_command(argv, check_rc=True, environ_update={"LC_ALL": "C"})[1]
     is_configured = any(statements(module.params["conf"], set()))
     is_lost = not is_configured and os.path.exists(module.params["consumer"])
-    module.exit_json(
-        changed=False, work="" if is_lost else work(shown, is_configured), serves=served(module.params["conf"])
-    )
+    try:
+        at_work = "" if is_lost else work(shown, is_configured)
+    except ValueError as error:
+        module.fail_json(msg=str(error))
+    module.exit_json(changed=False, work=at_work, serves=served(module.params["conf"]))
 
 
 if __name__ == "__main__":

@@ -112,8 +112,10 @@ def without_keys(conf: str) -> str:
 
 
 def states(shown: str) -> Dict[str, Dict[str, Any]]:
-    """Return the output of ``systemctl show`` for SERVICES."""
+    """Return the output of ``systemctl show`` for SERVICES. Raises ValueError."""
     found = [dict(re.findall(r"^(\w+)=(.*)$", block, re.MULTILINE)) for block in shown.strip().split("\n\n")]
+    if len(found) < len(SERVICES) or not all(state.keys() >= {"ActiveState", "UnitFileState"} for state in found):
+        raise ValueError(f"systemctl show: expected ActiveState and UnitFileState of each service, not {shown!r}")
     return {
         name: {
             "state": state["ActiveState"],
@@ -141,7 +143,10 @@ def main() -> None:
     key = read(f"{module.params['corosync']}/authkey")
     cib = read(module.params["cib"]).decode("utf-8", "replace")
     units = [f"{name}.service" for name in SERVICES]
-    services = states(run("systemctl", "show", "--property=ActiveState", "--property=UnitFileState", *units))
+    try:
+        services = states(run("systemctl", "show", "--property=ActiveState", "--property=UnitFileState", *units))
+    except ValueError as error:
+        module.fail_json(msg=str(error))
     # If a running corosync does not answer, nobody knows its quorum, so the module fails.
     runs = services["corosync"]["state"] == "active"
     result: Dict[str, Any] = {

@@ -118,7 +118,7 @@ def read_entries(variable: str, value: object, keys: Iterable[str], expectation:
         return [(variable, value)]
     return [
         (
-            f"{variable}.{masked_key(name)}",
+            f"{variable}.{masked_key(variable, name)}",
             {"name": name, **entry} if isinstance(entry, Mapping) and "name" in keys else entry,
         )
         for name, entry in value.items()
@@ -129,7 +129,7 @@ def check_placeholders(values: object, problems: Problems, path: str = "") -> No
     """Report placeholders of the example inventory at any depth."""
     if isinstance(values, Mapping):
         for key, value in values.items():
-            check_placeholders(value, problems, f"{path}.{masked_key(key)}" if path else str(key))
+            check_placeholders(value, problems, f"{path}.{masked_key(path, key)}" if path else str(key))
     elif isinstance(values, (list, tuple)):
         for index, value in enumerate(values):
             check_placeholders(value, problems, f"{path}[{index}]")
@@ -149,7 +149,7 @@ def check_keys(
         if key not in keys:
             meant.update(_close(key, keys))
             known = suggest(key, keys) or f"; known are {', '.join(keys)}"
-            name = f"{label}.{masked_key(key)}"
+            name = f"{label}.{masked_key(label, key)}"
             harmless = not may_be_secret(label) or (_close(key, keys) and isinstance(entry[key], int))
             value = f" = {shown(masked(name, entry[key]))}" if harmless else ""
             problems.say(f"{name}{value}: there is no such key{known}")
@@ -163,7 +163,7 @@ def given_values(
 ) -> tuple[str, dict[str, Any]]:
     """Check the keys of an entry. Return its label with its name, and the keys that need more checks."""
     if label.endswith("]") and text(entry.get("name")):
-        label = f"{label} ({masked_key(entry['name'])})"
+        label = f"{label} ({masked_key(label, entry['name'])})"
     check_keys(entry, label, keys, required, problems)
     given = {key: value for key, value in entry.items() if key in keys and value is not None}
     for key in list(given):

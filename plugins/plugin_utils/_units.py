@@ -28,7 +28,7 @@ def parse(shown: str) -> Units:
 
 def seconds(span: str) -> int:
     """Return a time span as systemd writes it, ``1min 30s``, in whole seconds."""
-    parts = re.findall(r"([0-9.]+)\s*([a-z]+)", span)
+    parts = re.findall(r"([0-9]{1,20}(?:\.[0-9]+)?)\s*([a-z]+)", span)
     total = sum(float(number) * _SECONDS.get(unit, 0) for number, unit in parts)
     return min(ENDLESS, int(total) if parts and total else ENDLESS)
 
@@ -44,7 +44,7 @@ def problems(node: str, wanted: Iterable[str], units: Units) -> list[str]:
                 f"cloudvip_services: {node} has no usable unit {name} ({state}): expected it on every node. "
                 "Install its package there first"
             )
-        elif unit["Id"] != f"{name}.service":
+        elif unit.get("Id", f"{name}.service") != f"{name}.service":
             real = unit["Id"].removesuffix(".service")
             found.append(f"cloudvip_services: on {node}, {name} is another name of {real}: write unit: {real}")
         elif unit.get("Type") == "oneshot" and unit.get("RemainAfterExit") == "yes":

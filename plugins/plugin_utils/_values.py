@@ -41,10 +41,11 @@ def structure(value: object) -> Any:
     if not isinstance(value, str):
         return value
     try:
-        read = yaml.safe_load(value)
-    except (yaml.YAMLError, ValueError):
+        read = tidy(yaml.safe_load(value))
+    # PyYAML has errors of many types for a value that does not fit its tag, and an anchor may contain itself.
+    except (yaml.YAMLError, ValueError, LookupError, AttributeError, RecursionError):
         return value
-    return tidy(read) if isinstance(read, (list, dict)) else value
+    return read if isinstance(read, (list, dict)) else value
 
 
 def text(value: object) -> str | None:
@@ -64,7 +65,8 @@ def text(value: object) -> str | None:
 def whole(value: object, low: int, high: int) -> int | None:
     """Return the value as a number, or None if it is none or out of bounds. Templates turn numbers into text."""
     written = str(int(value)) if isinstance(value, float) and value.is_integer() else str(value)
-    if not written.isdecimal() or not low <= int(written) <= high:
+    # Python refuses to read a number with thousands of digits.
+    if not written.isdecimal() or len(written) > 100 or not low <= int(written) <= high:
         return None
     return int(written)
 

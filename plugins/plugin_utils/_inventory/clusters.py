@@ -227,7 +227,7 @@ def _differing(path: str, value: object, expected: object) -> Iterator[tuple[str
             yield path, value, expected
         return
     for key in dict.fromkeys([*wanted, *parts]):
-        yield from _differing(path + masked_key(key), parts.get(key), wanted.get(key))
+        yield from _differing(path + masked_key(path, key), parts.get(key), wanted.get(key))
 
 
 def _parts(value: object) -> dict[str, Any] | None:

@@ -64,10 +64,14 @@ def read_ports(settings: Settings, problems: Problems) -> dict[str, list[Port]]:
         fact = settings.vnics.get(node)
         if not fact or not fact["vnics"]:
             problems.say(f"The node {node} was not asked for its interfaces: run without --limit, with all nodes up")
-        else:
+            continue
+        try:
             found[node] = [Port.from_fact(entry) for entry in fact["vnics"]]
-            if engine_named(settings.engine).has_virtual_routers:
-                _check_interface(node, found[node][0], "keepalived, which talks to the other nodes there", problems)
+        except ValueError as error:
+            problems.say(f"The node {node} has reported an interface that is not understood: {error}")
+            continue
+        if engine_named(settings.engine).has_virtual_routers:
+            _check_interface(node, found[node][0], "keepalived, which talks to the other nodes there", problems)
     return found
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import difflib
 import re
 import sys
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -86,11 +86,15 @@ def read_settings(settings: Settings, problems: Problems) -> Settings:
     if isinstance(nodes, str):
         nodes = re.findall(r"[^\s,]+", nodes)
         problems.add("cloudvip_nodes", settings.nodes, f"a list; write cloudvip_nodes: [{', '.join(nodes)}]")
+    elif not isinstance(nodes, Collection):
+        problems.add("cloudvip_nodes", nodes, "a list of hosts")
+        nodes = []
     elif len(nodes) > MAX_NODES:
         problems.say(f"Cluster '{settings.cluster}' has {len(nodes)} nodes: expected {MIN_NODES} to {MAX_NODES} nodes")
     elif len(nodes) < MIN_NODES:
+        found = f"one node, {next(iter(nodes))}" if nodes else "no node"
         problems.say(
-            f"Cluster '{settings.cluster}' has {f'one node, {nodes[0]}' if nodes else 'no node'}: expected {MIN_NODES} "
+            f"Cluster '{settings.cluster}' has {found}: expected {MIN_NODES} "
             f"to {MAX_NODES} hosts in its group of the inventory. If the other one is down, leave it there, "
             "and add -e cloudvip_absent_nodes=ITS-NAME"
         )
@@ -107,7 +111,9 @@ def _read(name: str, value: object, problems: Problems) -> Any:
     if value in (None, ""):
         return default
     if name in CHOICES:
-        return read_choice(f"cloudvip_{name}", value, CHOICES[name], problems) or value
+        # The other checks look a choice up in tables, which a list cannot be the key of.
+        wrong = value if isinstance(value, Hashable) else shown(value)
+        return read_choice(f"cloudvip_{name}", value, CHOICES[name], problems) or wrong
     parse, expected = _TYPES[type(default)]
     if parse(value) is None:
         problems.add(f"cloudvip_{name}", value, expected)

@@ -9,6 +9,9 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
+from ..._problems import RefusalError
+from ..._values import whole
+
 
 class Member(NamedTuple):
     """A node of a cluster, as corosync knows it."""
@@ -18,13 +21,21 @@ class Member(NamedTuple):
     address: str
 
 
+def _member(source: str, node: Mapping[str, str]) -> Member:
+    name, written = node.get("name", ""), node.get("nodeid", "0")
+    number = whole(written, 0, 2**32 - 1)
+    if number is None:
+        raise RefusalError(f"{source} has nodeid {written!r} for {name}: expected a whole number of 32 bits")
+    return Member(name, number, node.get("ring0_addr", ""))
+
+
 def in_file(text: str) -> list[Member]:
     """Return the nodes that a ``corosync.conf`` names."""
     nodes = [
         dict(re.findall(r"^\s*(\w+):\s*(\S+)", node, re.MULTILINE)) for node in re.findall(r"node\s*{([^}]*)}", text)
     ]
     return [
-        Member(node["name"], int(node["nodeid"]), node.get("ring0_addr", ""))
+        _member("corosync.conf", node)
         for node in nodes
         # The distribution's package starts a cluster of one node at 127.0.0.1, which nobody can join.
         if {"name", "nodeid"} <= node.keys() and not node.get("ring0_addr", "").startswith("127.")
@@ -39,9 +50,7 @@ def in_force(text: str) -> list[Member]:
     nodes: dict[str, dict[str, str]] = {}
     for index, key, value in re.findall(r"^nodelist\.node\.(\d+)\.(\w+) .*= (.+)$", text, re.MULTILINE):
         nodes.setdefault(index, {})[key] = value
-    return [
-        Member(node.get("name", ""), int(node.get("nodeid", 0)), node.get("ring0_addr", "")) for node in nodes.values()
-    ]
+    return [_member("The running corosync", node) for node in nodes.values()]
 
 
 def online(text: str) -> set[int]:
@@ -49,7 +58,9 @@ def online(text: str) -> set[int]:
 
     :param text: the output of ``corosync-cmapctl runtime.members.``
     """
-    return {int(number) for number in re.findall(r"^runtime\.members\.(\d+)\.status .*= joined$", text, re.MULTILINE)}
+    return {
+        int(number) for number in re.findall(r"^runtime\.members\.(\d{1,10})\.status .*= joined$", text, re.MULTILINE)
+    }
 
 
 def cluster_name(conf: str) -> str:

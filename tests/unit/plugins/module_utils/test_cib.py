@@ -409,3 +409,8 @@ def test_a_property_that_is_requested_by_its_new_name_keeps_that_value() -> None
     wanted: dict[str, object] = {"stonith-max-attempts": "100", "fencing-max-attempts": "5"}
 
     assert properties_after({"dc-version": "3.0.2"}, wanted) == wanted
+
+
+def test_bytes_that_are_not_utf_8_are_refused() -> None:
+    with pytest.raises(_cib.CibError, match="is not XML"):
+        _cib.parse(FRESH.replace("vrouters", "\udcff"))

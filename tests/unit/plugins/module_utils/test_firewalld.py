@@ -89,3 +89,8 @@ def test_what_a_reload_would_close_is_named() -> None:
         "zone public, masquerade: yes",
         "zone public, rich rules: rule accept",
     ]
+
+
+def test_a_policy_that_is_not_xml_is_refused() -> None:
+    with pytest.raises(ValueError, match="expected a policy of firewalld in XML: no element found"):
+        firewalld.read("<policy>")

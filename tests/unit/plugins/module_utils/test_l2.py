@@ -70,3 +70,8 @@ def test_an_address_is_asked_for_where_its_subnet_is() -> None:
         ("eth0", "02:aa:00:00:00:01", "2001:db8::50", "2001:db8::11"),
         ("eth1", "02:aa:00:00:00:02", "10.1.0.50", "10.1.0.11"),
     ]
+
+
+def test_output_of_another_form_is_an_error() -> None:
+    with pytest.raises(_host.NodeError, match="the output of ip is not understood"):
+        gather(link("eth0", "02:aa:00:00:00:01", address("10.0.0", 24)))

@@ -156,3 +156,9 @@ def test_a_service_without_its_file_loads_nothing() -> None:
 def test_the_file_that_nftables_loads_is_the_service_s() -> None:
     assert rules.configuration(rules.units(NFTABLES.format("active", "enabled"))) == "/etc/x.conf"
     assert rules.configuration({}) is None
+
+
+def test_chains_that_jump_to_each_other_are_followed_once() -> None:
+    lines = ["-A one -j two", "-A two -j one", "-A INPUT -j one", "-A INPUT -j REJECT"]
+
+    assert rules.edit_iptables(table(*lines), OURS).commands == [f"-I INPUT 2 {OURS['INPUT'][0]}"]

@@ -474,3 +474,31 @@ def test_the_health_checks_in_effect(tmp_path: Path) -> None:
     for text, expected in (('{"checks": [{"name": "web"}]}', {"checks": [{"name": "web"}]}), ("[]", {}), ("{", {})):
         file.write_text(text)
         assert _host.health_checks(str(file)) == expected
+
+
+@pytest.mark.parametrize(
+    ("instance", "vnics"), [(None, [VNIC]), (INSTANCE, None), (INSTANCE, [{**VNIC, "macAddr": 1}])]
+)
+def test_an_answer_of_another_form_is_an_error(service: Service, instance: Any, vnics: Any) -> None:
+    service.bodies = {"/opc/v2/instance/": json.dumps(instance), "/opc/v2/vnics/": json.dumps(vnics)}
+
+    with pytest.raises(_vnics.MetadataError, match="the answer is not understood"):
+        _vnics.gather(client(service), HOST)
+
+
+def test_a_damaged_certificate_is_an_error() -> None:
+    with pytest.raises(_vnics.MetadataError, match="names no tenancy"):
+        _vnics.tenancy_of(PEM.format("abc"))
+
+
+@pytest.mark.parametrize("length", [100, 10**18, 10**20])
+def test_an_answer_that_breaks_off_is_asked_for_again(
+    service: Service, monkeypatch: pytest.MonkeyPatch, length: int
+) -> None:
+    service.bodies["/opc/v2/x"] = "answer"
+    monkeypatch.setattr(BaseHTTPRequestHandler, "version_string", lambda _: f"lab\r\nContent-Length: {length}")
+
+    with pytest.raises(_vnics.MetadataError, match="the answer is not understood"):
+        client(service, retries=1).get("x")
+
+    assert len(service.asked) == 2

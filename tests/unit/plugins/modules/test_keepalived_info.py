@@ -60,3 +60,14 @@ def test_whether_it_is_at_work(
         (tmp_path / name).write_text(CONF)
 
     assert run(keepalived_info.main, conf=str(tmp_path / "conf"), consumer=str(tmp_path / "consumer"))["work"] == work
+
+
+def test_a_state_that_systemctl_does_not_tell_is_not_guessed() -> None:
+    with pytest.raises(ValueError, match="expected ActiveState and UnitFileState"):
+        keepalived_info.work("UnitFileState=enabled\n", True)
+
+
+def test_an_include_of_an_impossible_name_includes_nothing(tmp_path: Path) -> None:
+    (tmp_path / "keepalived.conf").write_text("include a\0/*\nvrrp_instance dns {\n}\n")
+
+    assert keepalived_info.served(str(tmp_path / "keepalived.conf")) == ["vrrp_instance dns"]

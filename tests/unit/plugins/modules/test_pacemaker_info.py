@@ -72,3 +72,9 @@ def test_a_configuration_that_a_power_cut_has_spoilt_counts_as_none(node: Path, 
     (node / "cib.xml").write_text("<cib><confi")
 
     assert run(pacemaker_info.main, corosync=str(node), cib=str(node / "cib.xml"))["resources"] == []
+
+
+def test_a_state_that_systemctl_does_not_tell_is_not_guessed(node: Path, run: Run) -> None:
+    (node / "state").write_text("UnitFileState=enabled\n")
+
+    assert "expected ActiveState and UnitFileState" in run(pacemaker_info.main, corosync=str(node))["msg"]

@@ -42,7 +42,7 @@ def test_a_list_that_has_become_a_text_is_a_list(written: object) -> None:
     assert structure(written) == VIPS
 
 
-@pytest.mark.parametrize("written", ["shop", "[shop", "2026-13-45", "", None])
+@pytest.mark.parametrize("written", ["shop", "[shop", "2026-13-45", "!!bool x", "&a [*a]", "", None])
 def test_any_other_text_stays_one(written: object) -> None:
     assert structure(written) == written
 
@@ -108,3 +108,7 @@ def test_a_value_is_shown_as_one_writes_it() -> None:
 )
 def test_quotes_are_put_around_what_yaml_would_change(value: object, written: str) -> None:
     assert quoted(value) == written
+
+
+def test_a_number_that_is_too_long_for_python_is_out_of_bounds() -> None:
+    assert whole("9" * 5000, 1, 255) is None

@@ -792,3 +792,26 @@ def test_a_pair_with_fencing_needs_a_vip_with_room_for_a_tag(
     found = problems(*vips, **{"fencing": "oci", "nodes": NODES[:2], **inputs})
 
     assert ["expected a VIP with at most 8 tags" in text for text in found] == [True] * refused
+
+
+@pytest.mark.parametrize(
+    ("inputs", "expected"),
+    [
+        ({"cloud": ["oci"]}, "cloudvip_cloud = ['oci']: expected oci or "),
+        ({"fencing": {"oci": True}}, "cloudvip_fencing = {oci: true}: expected none or "),
+        ({"nodes": {"vr1": None}}, "Cluster 'vrouters' has one node, vr1: expected 2 to "),
+        ({"nodes": 2}, "cloudvip_nodes = 2: expected a list of hosts"),
+    ],
+)
+def test_a_setting_of_another_type_is_refused(inputs: dict[str, Any], expected: str) -> None:
+    assert problems(POD1, **inputs)[0].startswith(expected)
+
+
+def test_an_interface_without_a_usable_address_is_refused() -> None:
+    facts = vnics()
+    facts["vr2"]["vnics"][1]["subnet_cidr"] = "<null>"
+
+    (problem,) = problems(POD1, vnics=facts)
+
+    assert problem.startswith("The node vr2 has reported an interface that is not understood: ")
+    assert "<null>" in problem
