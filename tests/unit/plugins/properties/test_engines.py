@@ -1,0 +1,137 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whatever stands in the files of corosync and keepalived, or systemctl prints: a result or a clear error."""
+
+from __future__ import annotations
+
+import contextlib
+from pathlib import Path
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.filter.compat import target
+from ansible_collections.cloudvip.ha.plugins.module_utils import _packet_filter
+from ansible_collections.cloudvip.ha.plugins.modules import keepalived_info, node_info, pacemaker_info
+from ansible_collections.cloudvip.ha.plugins.plugin_utils import _units
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+from hypothesis import given
+from hypothesis import strategies as st
+
+from tests.unit.interpreter import ROOT
+from tests.unit.plugins.modules.test_keepalived_info import CONF as THEIR_KEEPALIVED
+from tests.unit.plugins.properties.damage import damaged
+
+COROSYNC = """# mark
+totem {
+    cluster_name: web
+}
+nodelist {
+    node {
+        name: n1
+        nodeid: 1
+        ring0_addr: 192.0.2.11
+    }
+    node {
+        name: n2
+        nodeid: 2
+        ring0_addr: 192.0.2.12
+    }
+}
+"""
+CMAPCTL = """nodelist.node.0.name (str) = n1
+nodelist.node.0.nodeid (u32) = 1
+nodelist.node.0.ring0_addr (str) = 192.0.2.11
+nodelist.node.1.name (str) = n2
+nodelist.node.1.nodeid (u32) = 2
+nodelist.node.1.ring0_addr (str) = 192.0.2.12
+runtime.members.1.status (str) = joined
+"""
+ADDRESSES = {"n1": "192.0.2.11", "n2": "192.0.2.12"}
+OUR_KEEPALIVED = """vrrp_script cloudvip_consumer {
+    user root
+}
+vrrp_instance main {
+    state BACKUP
+    priority 240
+    unicast_peer {
+        192.0.2.12
+    }
+}
+"""
+TEMPLATE = (ROOT / "templates/keepalived/keepalived.conf.j2").read_text()
+UNIT = """Id=nginx.service
+Names=nginx.service web.service
+LoadState=loaded
+TimeoutStartUSec=1min 30s
+TimeoutStopUSec=1.5s
+ExecStart={ path=/usr/sbin/nft ; argv[]=/usr/sbin/nft -f /etc/nftables.conf ; }
+"""
+STATE = "ActiveState=active\nUnitFileState=enabled\n"
+
+
+@given(damaged(COROSYNC), st.just("") | damaged(CMAPCTL))
+def test_a_member_with_any_corosync_gets_a_verdict_and_an_id_of_its_own(conf: str, running: str) -> None:
+    state = {"state": "active", "enabled": True}
+    good = {
+        "key": "k",
+        "conf": COROSYNC,
+        "running": CMAPCTL,
+        "services": {"pacemaker": state, "corosync": state},
+        "resources": [{"id": "cloudvip-main", "agent": "ocf:cloudvip:vips"}],
+        "references": [],
+    }
+    looks = {"n1": {**good, "conf": pacemaker_info.without_keys(conf), "running": running}, "n2": good}
+    model = {"engine": "pacemaker", "cluster": "web", "addresses": ADDRESSES, "groups": [{"name": "main"}]}
+
+    with contextlib.suppress(RefusalError):
+        found = target("pacemaker_membership")(looks, model, "mark")
+        ids = target("corosync_ids")(list(ADDRESSES), **found["corosync"])
+        assert ids["n1"] != ids["n2"]
+
+
+@pytest.fixture(scope="module")
+def conf(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    return tmp_path_factory.mktemp("keepalived") / "keepalived.conf"
+
+
+@given(damaged(THEIR_KEEPALIVED, OUR_KEEPALIVED))
+def test_any_keepalived_conf_is_read(conf: Path, text: str) -> None:
+    # No pattern may lead out of the directory.
+    conf.write_text(text.replace("/", "_"), errors="surrogateescape")
+
+    assert all(line.startswith(("vrrp_instance", "virtual_server")) for line in keepalived_info.served(str(conf)))
+
+
+@given(damaged(OUR_KEEPALIVED))
+def test_a_line_of_a_person_is_found_whatever_follows_it(text: str) -> None:
+    conf = f"static_routes {{\n}}\n{OUR_KEEPALIVED}{text}"
+
+    assert target("keepalived_own_lines")({"n1": conf}, TEMPLATE)[0] == "n1: static_routes"
+
+
+@given(damaged(UNIT, f"{UNIT}\n{UNIT}"))
+def test_a_service_gets_its_timeouts_or_a_problem(shown: str) -> None:
+    service = {"name": "web", "unit": "nginx", "agent": None, "group": "main", "essential": True}
+    model = {"groups": [{"name": "main", "preferred_node": None}], "services": [service]}
+
+    target("unit_problems")(shown, "n1", model)
+    _packet_filter.configuration(_packet_filter.units(shown))
+    operations = target("pacemaker_resources")(model, {"main": "0"}, [shown])["resources"][-1]["operations"]
+
+    assert all(0 < int(operation["attributes"]["timeout"].removesuffix("s")) < 4000 for operation in operations)
+
+
+@given(damaged("\n".join([STATE] * len(pacemaker_info.SERVICES)), STATE))
+def test_the_state_of_every_unit_is_known_or_the_output_is_refused(shown: str) -> None:
+    node_info.units_in({"ActiveState": "active"}, ["a", "b"], shown)
+    with contextlib.suppress(ValueError):
+        assert list(pacemaker_info.states(shown)) == list(pacemaker_info.SERVICES)
+    with contextlib.suppress(ValueError):
+        assert keepalived_info.work(shown, True) in ("runs", "starts at boot", "")
+
+
+def test_a_node_id_that_is_no_number_is_refused() -> None:
+    with pytest.raises(RefusalError, match="nodeid 'two' for n2: expected a whole number"):
+        target("corosync_ids")(list(ADDRESSES), {"n1": COROSYNC.replace("nodeid: 2", "nodeid: two")}, {})
+
+
+def test_a_time_that_is_no_number_counts_as_endless() -> None:
+    assert _units.seconds("..s") == _units.seconds("9" * 400 + "s") == _units.ENDLESS
