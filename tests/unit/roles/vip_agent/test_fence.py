@@ -10,6 +10,7 @@ import xml.etree.ElementTree as ET
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 from xml.etree import ElementTree
 
@@ -18,9 +19,11 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._oci.permissions impor
 from cloudvip.base.findings import Level
 from cloudvip.base.process import ProcessError
 from cloudvip.base.transport import Endpoint, Response
+from cloudvip.clouds import CLOUDS
 from cloudvip.clouds.oci.fencing import OciFenceDriver
 from cloudvip.clouds.oci.signing import Request, signed_call
-from cloudvip.core.fencing import Fencing, configured
+from cloudvip.core.fencing import Fencing, configured, connect
+from cloudvip.core.mover import Mover
 from cloudvip.engines.pacemaker import fence
 from cloudvip.report.doctor import doctor
 
@@ -521,3 +524,25 @@ def test_a_refused_stop_names_the_doubt_about_tags(lab: Running, tmp_path: Path)
     found = next(f for f in doctor(Agent(lab, tmp_path).node.mover) if f.operation == "InstanceAction")
 
     assert "Oracle lists INSTANCE_POWER_ACTIONS among the permissions that a tag cannot limit" in found.text
+
+
+@pytest.mark.parametrize(
+    ("cloud", "expected"),
+    [("oci", ("oci", True)), ("openstack", ("openstack", True)), ("none", ("oci", False)), (None, ("oci", False))],
+)
+def test_a_node_fences_in_its_own_cloud_and_any_other_instance_in_oracle_cloud(tmp_path, monkeypatch, cloud, expected):
+    file, asked = tmp_path / "config.json", []
+    if cloud:
+        file.write_text(json.dumps({"version": 1, "cloud": cloud, "groups": {}}))
+    monkeypatch.setattr("cloudvip.core.fencing.Mover", lambda: Mover(str(file)))
+    for name, record in CLOUDS.items():
+
+        def make(config, *_, name=name):
+            asked.append((name, config is not None))
+            return SimpleNamespace(power=None)
+
+        monkeypatch.setitem(CLOUDS, name, record._replace(fence_driver=record.fence_driver and make))
+
+    connect()
+
+    assert asked == [expected]
