@@ -2,30 +2,37 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Run the tests that depend on Ansible with every ansible-core that is supported.
 
-Each gets a virtual environment of its own below .cache/matrix, from which the tests in the lab can be run too. The
-Pythons are those on PATH.
+These tests have the marker `ansible`. Each release gets a virtual environment of its own below .cache/matrix, from
+which the tests in the lab can be run too. The large packages are installed once for each Python. The Pythons are those
+on PATH.
 """
 
 from __future__ import annotations
 
 import argparse
+import contextlib
+import os
 import re
 import shutil
 import subprocess
 import sys
 import tomllib
+from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parent.parent
 CACHE = ROOT / ".cache" / "matrix"
 PAGE = ROOT / "docs" / "support.md"
+# Where the marked tests are.
 TESTS = (
     "tests/collection", "tests/unit/test_documentation.py", "tests/unit/playbooks", "tests/unit/plugins",
     "tests/unit/roles",
 )  # fmt: skip
 # Of the development tools, those that these tests need. Others want an ansible-core of their own choice.
-TOOLS = ("ansible-builder", "ansible-runner", "hypothesis", "oci-cli", "pytest", "pytest-xdist")
+TOOLS = ("hypothesis", "pytest", "pytest-xdist")
+# The tests look for its program beside ansible-playbook.
+RUNNER = "ansible-runner"
 
 
 class Release(NamedTuple):
@@ -57,26 +64,43 @@ def interpreter(version: str) -> str | None:
     return asked.stdout.strip() or None
 
 
-def requirements(core: str) -> list[str]:
-    """What is installed beside that ansible-core: the same as for development."""
+def pins() -> dict[str, str]:
+    """The version of each package that development has, by its name."""
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
-    tools = [pin for pin in project["optional-dependencies"]["dev"] if pin.partition("==")[0] in TOOLS]
-    others = [pin for pin in project["dependencies"] if not pin.startswith("ansible-core==")]
-    return [f"ansible-core=={core}", *others, *tools]
+    tools = [pin for pin in project["optional-dependencies"]["dev"] if pin.partition("==")[0] in (*TOOLS, RUNNER)]
+    return {pin.partition("==")[0]: pin for pin in (*project["dependencies"], *tools)}
+
+
+@contextlib.contextmanager
+def stamped(directory: Path, *wanted: str) -> Iterator[bool]:
+    """Tell whether a directory has to be made anew for what is wanted, and note afterwards that it is complete."""
+    stamp, text = directory / "installed", "\n".join(wanted)
+    yield not stamp.exists() or stamp.read_text() != text
+    stamp.write_text(text)
+
+
+def install(directory: Path, *arguments: str) -> None:
+    # Python compiles what it imports, which is a small part of Oracle's SDK.
+    pip = ["-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--no-compile"]
+    subprocess.run([directory / "bin" / "python", *pip, *arguments], check=True)
 
 
 def environment(release: Release, python: str) -> Path:
-    """The Python of a virtual environment with that ansible-core."""
-    directory = CACHE / release.core
-    wanted = "\n".join([python, *requirements(release.core)])
-    stamp = directory / "installed"
-    if not stamp.exists() or stamp.read_text() != wanted:
-        subprocess.run([python, "-m", "venv", "--clear", directory], check=True)
-        pip = [str(directory / "bin" / "pip"), "install", "--quiet", "--disable-pip-version-check"]
-        subprocess.run([*pip, *requirements(release.core)], check=True)
-        subprocess.run([*pip, "--no-deps", "--editable", str(ROOT)], check=True)
-        stamp.write_text(wanted)
-    return directory / "bin" / "python"
+    """The Python of a virtual environment with that ansible-core. It finds all other packages in a shared one."""
+    shared, own = CACHE / f"python{release.python}", CACHE / release.core
+    packages = Path("lib", f"python{release.python}", "site-packages")
+    common = [pin for name, pin in pins().items() if name not in ("ansible-core", RUNNER)]
+    with stamped(shared, python, *common) as is_stale:
+        if is_stale:
+            subprocess.run([python, "-m", "venv", "--clear", shared], check=True)
+            install(shared, *common)
+    with stamped(own, python, *common, pins()[RUNNER]) as is_stale:
+        if is_stale:
+            subprocess.run([python, "-m", "venv", "--clear", "--without-pip", own], check=True)
+            (own / packages / "shared.pth").write_text(f"{shared / packages}\n")
+            install(own, f"ansible-core=={release.core}", pins()[RUNNER])
+            install(own, "--no-deps", "--editable", str(ROOT))
+    return own / "bin" / "python"
 
 
 def run(release: Release) -> str:
@@ -85,8 +109,11 @@ def run(release: Release) -> str:
     python, node = found[release.python], found[release.node]
     if python is None or node is None:
         return "not run, no Python " + " or ".join(version for version, path in found.items() if path is None)
-    pytest = [str(environment(release, python)), "-m", "pytest", "--quiet", "--numprocesses", "2"]
-    done = subprocess.run([*pytest, "--node-python", node, *TESTS], cwd=ROOT)
+    pytest = [str(environment(release, python)), "-m", "pytest", "--quiet", "-m", "ansible"]
+    pytest += ["--numprocesses", "2", "--dist", "worksteal"]
+    # Many container images set it, and every process would compile Ansible again.
+    variables = {name: value for name, value in os.environ.items() if name != "PYTHONDONTWRITEBYTECODE"}
+    done = subprocess.run([*pytest, "--node-python", node, *TESTS], cwd=ROOT, env=variables)
     return "failed" if done.returncode else "passed"
 
 

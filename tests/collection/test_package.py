@@ -7,7 +7,11 @@ import re
 import tarfile
 from pathlib import Path
 
+import pytest
+
 from tests.collection.conftest import Package
+
+pytestmark = pytest.mark.ansible
 
 EXAMPLES = (("inventory", "prod"), ("inventory", "prod-openstack"))
 WHOLE = {"changelogs", "docs", "meta", "playbooks", "plugins", "roles", "templates"}

@@ -15,6 +15,8 @@ import yaml
 from tests.collection.conftest import Package
 from tests.collection.package import ROOT, done, run
 
+pytestmark = pytest.mark.ansible
+
 FILES = sorted(ROOT.glob("playbooks/*.yml"))
 PLAYBOOKS = [f"cloudvip.ha.{file.stem}" for file in FILES]
 EXAMPLE = "cloudvip_vips[0] (transit).address = 'CHANGE_ME_TRANSIT_ADDRESS': expected a value of your own"

@@ -23,6 +23,8 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import v
 
 from tests.unit.interpreter import ROOT
 
+pytestmark = pytest.mark.ansible
+
 MARK = "c4n4ry"
 HOOK = f"https://hooks.example/T0/{MARK}"
 COMMAND = f"/usr/local/bin/page --key {MARK}"

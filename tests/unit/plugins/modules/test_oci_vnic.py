@@ -9,6 +9,8 @@ from ansible_collections.cloudvip.ha.plugins.modules.oci_vnic import main
 from tests.unit.plugins.modules.conftest import Run
 from tests.unit.plugins.world import World
 
+pytestmark = pytest.mark.ansible
+
 
 @pytest.fixture
 def vnic_ids(world: World) -> list[str]:

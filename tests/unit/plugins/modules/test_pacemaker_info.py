@@ -12,6 +12,8 @@ from ansible_collections.cloudvip.ha.plugins.modules import pacemaker_info
 
 from tests.unit.plugins.modules.conftest import Run
 
+pytestmark = pytest.mark.ansible
+
 CONF = "totem {\n  cluster_name: web\n  key: c2VjcmV0\n}\nnodelist {\n}\n"
 CIB = """<cib><configuration><resources>
   <primitive id="cloudvip-main" class="ocf" provider="cloudvip" type="vips"/>

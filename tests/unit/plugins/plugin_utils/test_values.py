@@ -18,6 +18,8 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._values import (
     whole,
 )
 
+pytestmark = pytest.mark.ansible
+
 VIPS = [{"name": "shop", "public_ip": True}]
 
 
