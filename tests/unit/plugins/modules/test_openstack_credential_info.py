@@ -11,8 +11,8 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.access_rules import RULES
 from ansible_collections.cloudvip.ha.plugins.modules.openstack_credential_info import main
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.fencing import RULES
 
 from lab.openstack import clouds
 from tests.unit.hypervisor import SERVERS, Hypervisor
