@@ -27,6 +27,7 @@ action_groups:
     - openstack_address_pair_info
     - openstack_credential_info
     - openstack_floating_ip
+    - openstack_plan
     - openstack_security_group
     - openstack_vip
     - openstack_vip_info

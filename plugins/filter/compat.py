@@ -26,10 +26,9 @@ _FILTERS = {
         oci_foreign_references oci_forwarding_vnics oci_model oci_private_ip_requests oci_public_ip_requests
         oci_route_rules oci_unlisted_vips
     """,
-    "_clouds.openstack.requests": """
-        openstack_failures openstack_model openstack_needed openstack_old_rules openstack_requests
-        openstack_shared_addresses openstack_unlisted_vips
-    """,
+    "_clouds.openstack.failures": "openstack_failures",
+    "_clouds.openstack.released": "openstack_old_rules openstack_shared_addresses",
+    "_clouds.openstack.requests": "openstack_model openstack_needed openstack_requests openstack_unlisted_vips",
     "_engines.keepalived.instances": "keepalived_first_groups keepalived_instances keepalived_own_lines",
     "_engines.pacemaker.membership": "pacemaker_membership",
     "_engines.pacemaker.resources": "corosync_ids pacemaker_resources unit_problems",

@@ -1,5 +1,5 @@
 ---
-- name: Absent | Remove the command, its environment and root's defaults, and put back what was there
+- name: Absent | Remove the command, its environment and root's defaults, and restore what they replaced
   cloudvip.ha.record:
     role: oci_cli
     state: absent
@@ -7,6 +7,6 @@
 # The repository stays enabled, because other packages may come from it.
 - name: Absent | Remove the package
   ansible.builtin.package:
-    name: "{{ __oci_cli_package }}"
+    name: "{{ __oci_cli_package.name }}"
     state: absent
-  when: __oci_cli_package | length > 0
+  when: __oci_cli_package.name | length > 0

@@ -1,5 +1,5 @@
 ---
-- name: Configure | Note root's defaults and their directory
+- name: Configure | Add root's defaults and their directory to the node's record
   cloudvip.ha.record:
     role: oci_cli
     files: ["{{ __oci_cli_defaults }}"]
@@ -13,10 +13,10 @@
     mode: "0700"
 
 - name: Configure | Write root's defaults
-  cloudvip.ha.files:
+  cloudvip.ha.templates:
     record: oci_cli
     files:
-      - path: "{{ __oci_cli_defaults }}"
-        content: "{{ lookup('cloudvip.ha.template', 'oci_cli_rc.j2') }}"
+      - src: oci_cli_rc.j2
+        dest: "{{ __oci_cli_defaults }}"
         mode: "0600"
   register: __oci_cli_configured

@@ -3,15 +3,15 @@
   ansible.builtin.import_tasks: preflight.yml
 
 - name: Install the CLI
-  ansible.builtin.include_tasks: "install_{{ __oci_cli_provider }}.yml"
+  ansible.builtin.include_tasks: "install_{{ __oci_cli_planned.provider }}.yml"
   when: oci_cli_state == 'present'
 
-- name: Configure root's commands to act as the instance
+- name: Configure instance principal authentication for root
   ansible.builtin.include_tasks: configure.yml
   when: oci_cli_state == 'present'
 
-- name: Prove that the CLI acts as the instance
-  ansible.builtin.include_tasks: prove.yml
+- name: Verify that the CLI authenticates as the instance
+  ansible.builtin.include_tasks: verify.yml
   when: oci_cli_state == 'present'
 
 - name: Remove the CLI

@@ -15,7 +15,7 @@ openstack_cloud: "{{ cloudvip_openstack_cloud | default(none) }}"
 openstack_config_file: "{{ cloudvip_openstack_config_file | default(none) }}"
 openstack_region: "{{ cloudvip_openstack_region | default(none) }}"
 
-# The cloud of clouds.yaml with the credential that the nodes get to switch each other off. Needed only for that.
+# The cloud of clouds.yaml with the credential that the nodes get for fencing. Only fencing needs it.
 openstack_fencing_cloud: "{{ cloudvip_fencing_cloud | default('') }}"
 
 # Whether that credential must have access rules. Some clouds accept none that has any.
@@ -27,7 +27,7 @@ openstack_secure_logging: "{{ cloudvip_secure_logging | default(true) }}"
 # For how many seconds a module repeats a call while the API is busy or out of reach
 openstack_timeout: 60
 
-# Whether a security group lets the nodes talk to each other, and its name
+# Whether a security group allows the cluster's traffic between the nodes, and its name
 openstack_security: "{{ cloudvip_openstack_security | default(true) }}"
 openstack_security_group: "cloudvip-{{ openstack_cluster }}"
 

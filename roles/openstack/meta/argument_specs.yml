@@ -9,7 +9,7 @@ argument_specs:
       - Then lets the nodes talk to each other, reserves each address with a port that belongs to no device, and permits the nodes' ports to
         use it.
       - Sets the fact C(openstack_ports) of the first node. For each address, it has C(id), C(network_id) and more.
-      - If the nodes switch each other off, also sets the fact C(openstack_fencing_credential), with a secret.
+      - With fencing, also sets the fact C(openstack_fencing_credential), with a secret.
     author: The cloudvip authors
     version_added: "0.2.0"
     options:
@@ -49,7 +49,7 @@ argument_specs:
         description: The name of that group, C(cloudvip-) and the name of the cluster by default.
         type: str
       openstack_fencing_cloud:
-        description: The cloud in C(clouds.yaml) with the credential that the nodes get to switch each other off. Needed only for that.
+        description: The cloud in C(clouds.yaml) with the credential that the nodes get for fencing. Only fencing needs it.
         type: str
         default: ""
         version_added: "0.2.0"
@@ -107,7 +107,7 @@ argument_specs:
     short_description: Find out what the nodes lack in the cloud
     description:
       - A standby cannot see that Neutron would drop its packets. So this looks for the allowed address pairs and the members of the security group.
-      - Runs on the controller, and sets the fact C(openstack_failures) of the first node, with a list for each node.
+      - Runs on the controller, and sets the fact C(openstack_failures) of the first node that is still in the play, with a list for each such node.
     author: The cloudvip authors
     version_added: "0.2.0"
     options:
@@ -129,7 +129,7 @@ argument_specs:
       openstack_security: *security
       openstack_security_group: *security_group
   remove:
-    short_description: Delete all that the role has made for a cluster
+    short_description: Delete everything that the role has made for a cluster
     description:
       - Run it when the nodes have given up the VIPs. Runs on the controller.
     author: The cloudvip authors

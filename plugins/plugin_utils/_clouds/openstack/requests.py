@@ -1,20 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The filters of the role `openstack`. Their documentation is in files beside this one.
-
-As in vip_model.py, only the filters that need slow modules import them.
-"""
+"""Turn the VIPs of a model into the options of the OpenStack modules."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from ipaddress import ip_network
 from typing import Any
 
-from ....module_utils._peers import old_rules, peer_rules
+from ....module_utils._peers import peer_rules
 from ..._engines import ENGINES
-from ..._inventory.clusters import shared_addresses
 from ..._model import build_part, complete
 from ..._problems import RefusalError
 from ..._settings import Settings
@@ -24,7 +20,6 @@ Vnics = Mapping[str, Mapping[str, Any]]
 
 def openstack_model(model: Mapping[str, Any], ports: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
     """Return the model of a cluster with its VIPs' Neutron ports and the revisions of its groups."""
-
     # Check mode creates no port, and Neutron has none for an address in a subnet with SLAAC.
     return complete(model, {address: {"id": port["id"]} for address, port in ports.items() if port["id"]})
 
@@ -94,48 +89,6 @@ def _floating_ip(vip: Mapping[str, Any], ports: Mapping[str, Mapping[str, Any]])
 def _port(fact: Mapping[str, Any], vnic: Mapping[str, Any]) -> dict[str, Any]:
     """Return how to find the Neutron port of a node's interface."""
     return {"instance_id": fact["instance_id"], "address": vnic["private_ip"], "mac_address": vnic["mac"]}
-
-
-def openstack_failures(
-    pairs: Mapping[str, Any], security: Mapping[str, Any], vnics: Vnics
-) -> dict[str, list[dict[str, Any]]]:
-    """Return what each node lacks in the cloud, in the form in which `cloudvip doctor` describes failures."""
-    failures: dict[str, list[dict[str, Any]]] = {node: [] for node in vnics}
-    # If the cloud cannot be asked, that is no problem of a single node. The first one reports it.
-    unknown = list(dict.fromkeys(found["msg"] for found in (pairs, security) if found.get("msg")))
-    failures[next(iter(vnics))] += [_failure("OpenStack", text, "") for text in unknown]
-    lacking = []
-    for port_id, port in pairs.get("ports", {}).items():
-        text = f"Neutron drops what this node sends from it: its port {port_id} has no allowed address pair for it"
-        lacking += [(port, address, text) for address in port["added"]]
-    for port_id, port in security.get("joined", {}).items():
-        text = f"this node's port {port_id} is not in it, so other nodes may not reach the node"
-        lacking.append((port, "security group", text))
-    for port, subject, text in lacking:
-        for node, fact in vnics.items():
-            if _is_of(port, fact):
-                failures[node].append(_failure(subject, text, "run the site playbook"))
-    return failures
-
-
-def _is_of(port: Mapping[str, Any], fact: Mapping[str, Any]) -> bool:
-    """Tell whether a port is that of a node. Nodes that do not know their instance are found by their addresses."""
-    own = {vnic["private_ip"] for vnic in fact.get("vnics", [])}
-    return fact.get("instance_id") in ("", port["instance_id"]) and not own.isdisjoint(port["addresses"])
-
-
-def _failure(subject: str, text: str, remedy: str) -> dict[str, Any]:
-    return {"subject": subject, "text": text, "remedy": remedy, "permissions": []}
-
-
-def openstack_old_rules(rules: Iterable[Mapping[str, Any]], engine: str) -> list[dict[str, Any]]:
-    """Return the option `rules` of `cloudvip.ha.openstack_security_group` that removes rules of other engines."""
-    return old_rules(ENGINES[engine].traffic, rules)
-
-
-def openstack_shared_addresses(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """List the addresses that two clusters of a run both want to use."""
-    return shared_addresses(hosts, hostvars, "__openstack_planned", "vips")
 
 
 def openstack_unlisted_vips(ports: Mapping[str, Mapping[str, Any]]) -> list[str]:

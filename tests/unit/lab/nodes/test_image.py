@@ -288,12 +288,13 @@ def platform(role: str, major: int) -> dict[str, Any]:
 
 @pytest.mark.parametrize("major", [8, 9, 10])
 def test_a_shape_has_the_packages_that_the_roles_name(major: int) -> None:
-    node, pacemaker, cli = (platform(role, major) for role in ("node", "pacemaker", "oci_cli"))
+    node, pacemaker = (platform(role, major) for role in ("node", "pacemaker"))
     wanted = {
         *node["__node_base_packages"], "chrony", "firewalld", "keepalived",
-        *pacemaker["__pacemaker_packages"], *cli["__oci_cli_packages"],
+        *pacemaker["__pacemaker_packages"],
     }  # fmt: skip
-    wanted |= {cli["__oci_cli_repository"]} if "__oci_cli_repository" in cli else set()
+    cli = yaml.safe_load((ROOT / "roles/oci_cli/vars/main.yml").read_text())["__oci_cli_package_by_platform"]
+    wanted |= {cli[name]["repository"] for name in cli if name == f"OracleLinux {major}"}
 
     assert wanted - set(repositories(major)) == set()
 

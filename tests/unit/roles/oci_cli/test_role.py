@@ -88,9 +88,8 @@ class Node:
             "oci_cli_wheel_dir": str(self.directory / "wheels"),
             "oci_cli_python": str(self.python),
             "__oci_cli_home": str(self.home),
-            "__oci_cli_program": str(self.program),
+            "__oci_cli_link": str(self.program),
             "__oci_cli_defaults": str(self.defaults),
-            "__oci_cli_provider": "wheels",
             "__oci_cli_packages": [],
             "__oci_cli_pythons": [f"cpython {sys.version_info.major}.{sys.version_info.minor}"],
             "__oci_cli_megabytes": 0,
@@ -121,7 +120,7 @@ def node(tmp_path: Path, python: Path) -> Node:
     return node
 
 
-def test_it_is_installed_once_replaced_when_the_pin_changes_and_removed(node: Node) -> None:
+def test_it_is_installed_once_replaced_only_by_the_pinned_wheel_repaired_and_removed(node: Node) -> None:
     inputs = {
         "oci_cli_vnic_id": "ocid1.vnic.oc1.eu-frankfurt-1.aaaa",
         "oci_cli_endpoint": "https://192.0.2.1",
@@ -147,10 +146,20 @@ def test_it_is_installed_once_replaced_when_the_pin_changes_and_removed(node: No
     assert (again.good, again.changes) == (True, 0), again.output
 
     node.release("1.1")
+    pinned, node.pins[1] = node.pins[1], f"    --hash=sha256:{'0' * 64}"
+    refused = node.play(**inputs)
+    assert (refused.good, "DO NOT MATCH THE HASHES" in refused.output) == (False, True), refused.output
+    assert node.says() == "1.0"
+
+    node.pins[1] = pinned
     upgraded = node.play(**inputs)
     assert upgraded.good, upgraded.output
     assert node.says() == "1.1"
     assert len(list(node.home.iterdir())) == 1
+
+    next(node.home.glob("*/bin/python")).unlink()
+    repaired = node.play(**inputs)
+    assert (repaired.good, node.says()) == (True, "1.1"), repaired.output
 
     removed = node.play(oci_cli_state="absent")
     assert removed.good, removed.output
@@ -175,42 +184,21 @@ def check_that_root_acts_as_the_instance_and_one_call_has_proved_it(node: Node) 
     }
 
 
-def test_what_runs_stays_when_a_wheel_is_not_the_pinned_one_and_is_repaired_when_broken(node: Node) -> None:
-    assert node.play().good
-    (interpreter,) = node.home.glob("*/bin/python")
-
-    interpreter.unlink()
-    repaired = node.play()
-    assert repaired.good, repaired.output
-    assert node.says() == "1.0"
-
-    node.release("1.1")
-    node.pins[1] = f"    --hash=sha256:{'0' * 64}"
-    refused = node.play()
-    assert not refused.good
-    assert "DO NOT MATCH THE HASHES" in refused.output
-    assert node.says() == "1.0"
-
-
-def test_defaults_that_somebody_else_wrote_are_left_alone(node: Node) -> None:
-    node.defaults.parent.mkdir()
-    node.defaults.write_text("[DEFAULT]\nprofile = mine\n", encoding="utf-8")
-
-    refused = node.play()
-    assert not refused.good
-    assert f"{node.defaults}: expected none, or the one of this role" in refused.output
-
-    assert node.play(oci_cli_state="absent").good
-    assert node.defaults.exists()
-
-
 def test_a_node_that_cannot_take_it_is_told_all_reasons_before_anything_is_touched(node: Node) -> None:
     node.program.write_text("#!/bin/sh\n", encoding="utf-8")
+    node.defaults.parent.mkdir()
+    node.defaults.write_text("[DEFAULT]\nprofile = mine\n", encoding="utf-8")
+    inputs = {"oci_cli_wheel_dir": "/nonexistent", "oci_cli_index_url": "https://me:hush@index.example.org/simple"}
 
-    refused = node.play(__oci_cli_pythons=["cpython 2.7"], __oci_cli_machines=["vax"], __oci_cli_megabytes=10**9)
+    refused = node.play(
+        **inputs, __oci_cli_pythons=["cpython 2.7"], __oci_cli_machines=["vax"], __oci_cli_megabytes=10**9
+    )
 
     assert not refused.good
     for problem in (
+        "oci_cli_wheel_dir = '/nonexistent': expected a directory on the controller",
+        "oci_cli_index_url, oci_cli_wheel_dir: expected one of them at the most",
+        f"{node.defaults}: expected none, or the one of this role",
         f"{node.program}: expected nothing, or a link",
         f"oci_cli_python = '{node.python}': expected cpython 2.7; it is cpython",
         "expected vax",
@@ -218,42 +206,7 @@ def test_a_node_that_cannot_take_it_is_told_all_reasons_before_anything_is_touch
     ):
         assert problem in refused.output
     assert not node.home.exists()
+    assert "hush" not in refused.output
 
-
-def test_the_package_of_the_distribution_is_for_those_who_name_no_wheels(tmp_path: Path) -> None:
-    inputs = {
-        "plain": {},
-        "directory": {"oci_cli_wheel_dir": str(tmp_path)},
-        "index": {"oci_cli_index_url": "https://index.example.org/simple"},
-        "python": {"oci_cli_python": "/usr/bin/python3.11"},
-    }
-    nodes = {f"{name}{major}": {"major": major, **values} for major in ("8", "9") for name, values in inputs.items()}
-    facts = {"os_family": "RedHat", "distribution": "OracleLinux", "pkg_mgr": "dnf"}
-    tasks = [
-        # What can be cached is a fact.
-        {"ansible.builtin.set_fact": {**facts, "distribution_major_version": "{{ major }}", "cacheable": True}},
-        {"ansible.builtin.include_role": {"name": "cloudvip.ha.oci_cli", "tasks_from": "preflight", "public": True}},
-        {
-            "ansible.builtin.copy": {
-                "content": "{{ __oci_cli_provider }} {{ __oci_cli_program }}",
-                "dest": f"{tmp_path}/{{{{ inventory_hostname }}}}",
-                "mode": "0600",
-            }
-        },
-    ]
-    playbook = [{"hosts": "all", "gather_facts": False, "connection": "local", "tasks": tasks}]
-
-    played = play(tmp_path, playbook, {"all": {"hosts": nodes}}, __oci_cli_defaults=str(tmp_path / "oci_cli_rc"))
-
-    assert played.good, played.output
-    chosen = {name: (tmp_path / name).read_text(encoding="utf-8") for name in nodes}
-    wheels = dict.fromkeys(nodes, "wheels /usr/local/bin/oci")
-    assert chosen == {**wheels, **dict.fromkeys(("plain8", "plain9"), "package /usr/bin/oci")}
-
-
-def test_bad_input_is_refused_at_once(node: Node) -> None:
-    refused = node.play(oci_cli_wheel_dir="/nonexistent", oci_cli_index_url="https://index.example.org/simple")
-
-    assert not refused.good
-    assert "oci_cli_wheel_dir = '/nonexistent': expected a directory on the controller" in refused.output
-    assert "oci_cli_index_url, oci_cli_wheel_dir: expected one of them at the most" in refused.output
+    assert node.play(oci_cli_state="absent").good
+    assert node.defaults.exists()

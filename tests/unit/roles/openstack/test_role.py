@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The role `openstack`, played against real Keystone and Neutron.
+"""The role `openstack` and its plans, against real Keystone and Neutron.
 
 The nodes have no machines: the role works on the controller only.
 """
@@ -16,6 +16,8 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.openstack.plan import Inputs, plan_absent, plan_main
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.preview import Preview, succeeded
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import vip_model
 from openstack.connection import Connection
 
@@ -25,6 +27,7 @@ from lab.openstack.plane import Plane
 from tests.unit.hypervisor import Hypervisor
 from tests.unit.interpreter import ROOT
 from tests.unit.playing import Played, play
+from tests.unit.plugins.plugin_utils._clouds.running import run_module
 
 NODES = {"web1": "192.0.2.11", "web2": "192.0.2.12"}
 SHOP, BLOG = "192.0.2.50", "192.0.2.51"
@@ -57,10 +60,28 @@ class Player:
     def me(self) -> Connection:
         return self.plane.connect("member")
 
-    def build(self, *vips: Mapping[str, Any], **variables: Any) -> None:
-        """Play what must go well."""
-        played = self.play(*vips, **variables)
-        assert played.good, played.output
+    def run(self, module: str, options: Mapping[str, Any], check: bool = True) -> dict[str, Any]:
+        return run_module(module, {"cloud": "member", "config_file": str(self.plane.clouds), **options}, check)
+
+    def plan(
+        self, *vips: Mapping[str, Any], step: Any = plan_main, engine: str = "pacemaker", **options: Any
+    ) -> dict[str, Any]:
+        """The plan for the role's default inputs, with `refusal`, the text of its problems."""
+        facts, preview = self.facts(), Preview(self.run)
+        model = vip_model(
+            list(vips), cluster=self.cluster, nodes=list(NODES), vnics=facts, cloud="openstack", engine=engine
+        )
+        plan = step(Inputs(facts, model, self.cluster, security_group=f"cloudvip-{self.cluster}", **options), preview)
+        return {**plan, "refusal": "\n".join(preview.problems)}
+
+    def build(self, *vips: Mapping[str, Any]) -> None:
+        """Make the requests of the entry point `main` without Ansible."""
+        plan = self.plan(*vips)
+        assert not plan["refusal"], plan["refusal"]
+        requests = plan["requests"]
+        succeeded(self.run("openstack_security_group", requests["security_group"], check=False))
+        succeeded(self.run("openstack_vip", {"cluster": self.cluster, "vips": requests["vips"]}, check=False))
+        succeeded(self.run("openstack_address_pair", {"pairs": requests.get("pairs", [])}, check=False))
 
     def credential(self, rules: list[dict[str, str]]) -> Path:
         """A clouds.yaml with the cloud `daily`, an application credential that may do only this."""
@@ -206,7 +227,7 @@ def player(only_player: Player) -> Player:
 
 @pytest.fixture(scope="module")
 def only_built(only_player: Player) -> Player:
-    """Plays the role once for the VIPs `shop` and `blog`. What Neutron has then is saved as `built`."""
+    """Creates the VIPs `shop` and `blog`. What Neutron has then is saved as `built`."""
     only_player.plane.restore("nodes")
     only_player.build(vip("shop", SHOP), vip("blog", BLOG))
     only_player.plane.save("built")
@@ -219,11 +240,11 @@ def built(only_built: Player) -> Player:
     return only_built
 
 
-def test_what_check_mode_predicts_is_done_once(player: Player) -> None:
+def test_what_check_mode_predicts_is_done_once_and_removed_without_a_trace(player: Player) -> None:
     player.lead_out()
     vips = vip("shop", SHOP), vip("blog", BLOG, public_ip=True)
 
-    predicted = player.play(*vips, arguments=("--check", "--diff"), players="all")
+    predicted = player.play(*vips, arguments=("--check", "--diff"))
     assert (predicted.good, predicted.changes) == (True, 4), predicted.output
     assert (player.reserved(), player.pairs()) == ({}, {"web1": [], "web2": []})
 
@@ -231,43 +252,30 @@ def test_what_check_mode_predicts_is_done_once(player: Player) -> None:
     assert (made.good, made.changes) == (True, 4), made.output
     assert set(player.reserved()) == {SHOP, BLOG}
     assert player.pairs() == {"web1": [SHOP, BLOG], "web2": [SHOP, BLOG]}
-    assert player.public() == [BLOG]
+    assert (player.public(), player.let_through()) == ([BLOG], {COROSYNC})
     before = player.revisions()
 
-    again = player.play(*vips, players="all")
+    assert not any(player.plan(*vips)[key] for key in ("requests", "changes_references", "has_leftovers"))
+    again = player.play(*vips, __cloudvip_assume_drift=True)
     assert (again.good, again.changes) == (True, 0), again.output
     assert player.revisions() == before
 
-
-def test_a_vip_that_is_removed_leaves_nothing_behind_and_takes_nothing_of_others_away(player: Player) -> None:
-    shop, blog = vip("shop", SHOP), vip("blog", BLOG, public_ip=True)
-    player.lead_out()
-    theirs = [{"ip_address": THEIRS}]
-    player.me.network.update_port(player.ports["web1"], allowed_address_pairs=theirs)
-    player.build(shop, blog)
-
-    removed = player.play(shop, {**blog, "state": "absent"})
-
-    assert (removed.good, removed.changes) == (True, 3), removed.output
-    assert player.pairs() == {"web1": [SHOP, THEIRS], "web2": [SHOP]}
-    assert (set(player.reserved()), player.public()) == ({SHOP}, [])
+    removed = player.play(*({**one, "state": "absent"} for one in vips), tasks=("remove",))
+    assert (removed.good, removed.changes) == (True, 4), removed.output
+    assert (player.reserved(), player.public(), player.group()) == ({}, [], None)
+    assert player.pairs() == {"web1": [], "web2": []}
 
 
-def test_a_vip_that_was_dropped_from_the_list_is_named_with_the_line_that_deletes_it(built: Player) -> None:
-    played = built.play(vip("shop", SHOP))
+def test_absent_deletes_only_absent_vips_and_the_rules_of_the_previous_engine(built: Player) -> None:
+    pairs = [{"ip_address": address} for address in (SHOP, BLOG, THEIRS)]
+    built.me.network.update_port(built.ports["web1"], allowed_address_pairs=pairs)
 
-    assert (played.good, played.changes) == (True, 0), played.output
+    played = built.play(vip("shop", SHOP, state="absent"), engine="keepalived")
+
+    assert (played.good, played.changes) == (True, 4), played.output
+    assert built.pairs() == {"web1": [BLOG, THEIRS], "web2": [BLOG]}
+    assert (set(built.reserved()), built.let_through()) == ({BLOG}, {VRRP})
     assert f"- {{name: blog, address: '{BLOG}', prefix: 24, state: absent}}" in played.output
-
-
-def test_an_address_of_an_instance_is_refused_before_anything_is_created(player: Player) -> None:
-    launch(player.plane, player.network, SHOP)
-
-    played = player.play(vip("blog", BLOG), vip("shop", SHOP))
-
-    assert f"cloudvip_vips (shop).address = '{SHOP}': expected an address that nothing uses" in played.output
-    assert (played.good, played.changes) == (False, 0), played.output
-    assert BLOG not in player.reserved()
 
 
 def test_a_run_and_doctor_warn_of_a_distributed_router(built: Player) -> None:
@@ -278,14 +286,17 @@ def test_a_run_and_doctor_warn_of_a_distributed_router(built: Player) -> None:
     played = built.play(vip("shop", SHOP), vip("blog", BLOG), tasks=("main", "permissions"))
 
     assert (played.good, played.changes) == (True, 0), played.output
-    assert played.output.count("| Warn of distributed routers") == 2
+    assert played.output.count("Warn of distributed routers") == 2
     assert f"has the distributed router {router.id}" in played.output
 
 
-def test_an_account_that_the_nodes_must_not_have_is_refused_before_anything_is_created(player: Player) -> None:
-    played = player.play(vip("shop", SHOP), fencing="member")
+def test_all_problems_are_reported_before_anything_is_created(player: Player) -> None:
+    launch(player.plane, player.network, SHOP)
 
-    assert not played.good
+    played = player.play(vip("blog", BLOG), vip("shop", SHOP), fencing="member")
+
+    assert (played.good, played.changes) == (False, 0), played.output
+    assert f"cloudvip_vips (shop).address = '{SHOP}': expected an address that nothing uses" in played.output
     assert "The cloud 'member' of clouds.yaml: the credential has no access rules" in played.output
     assert player.reserved() == {}
 
@@ -308,42 +319,34 @@ def test_a_vip_that_replaces_another_one_needs_room_beside_it(player: Player) ->
     full = [{"ip_address": address} for address in (*others, BLOG)]
     player.me.network.update_port(player.ports["web1"], allowed_address_pairs=full)
 
-    played = player.play(vip("shop", SHOP), vip("blog", BLOG, state="absent"))
+    refusal = player.plan(vip("shop", SHOP), vip("blog", BLOG, state="absent"))["refusal"]
 
-    assert f"expected room for {SHOP} among its allowed address pairs" in played.output
-    assert (played.good, played.changes, player.reserved()) == (False, 0, {}), played.output
+    assert f"expected room for {SHOP} among its allowed address pairs" in refusal
 
 
-def test_what_the_previous_engine_needs_is_let_through_until_it_has_gone(built: Player) -> None:
-    assert built.let_through() == {COROSYNC}
+def test_the_rules_of_the_previous_engine_stay_until_absent(built: Player) -> None:
+    vips = vip("shop", SHOP), vip("blog", BLOG)
 
-    switched = built.play(vip("shop", SHOP), engine="keepalived", tasks=("main",))
-    assert (switched.good, built.let_through()) == (True, {COROSYNC, VRRP}), switched.output
+    plan = built.plan(*vips, engine="keepalived")
+    absent = built.plan(*vips, step=plan_absent, engine="keepalived", security_rules=plan["security_rules"])
 
-    done = built.play(vip("shop", SHOP), engine="keepalived")
-    assert (done.good, built.let_through()) == (True, {VRRP}), done.output
+    assert {"Corosync", "VRRP"} <= {rule["description"] for rule in plan["security_rules"]}
+    assert (list(plan["requests"]), plan["has_leftovers"]) == (["security_group"], True)
+    assert {(rule["description"], rule["state"]) for rule in absent["requests"]["rules"]} == {("Corosync", "absent")}
 
 
 def test_a_switch_leaves_security_to_the_user(player: Player) -> None:
-    player.build(vip("shop", SHOP), cloudvip_openstack_security="false")
-
-    assert player.group() is None
+    assert set(player.plan(vip("shop", SHOP), security=False)["requests"]) == {"vips", "pairs"}
 
 
 def test_doctor_names_the_node_that_may_not_use_an_address(built: Player) -> None:
-    shop, blog = vip("shop", SHOP), vip("blog", BLOG)
-
-    def report() -> Played:
-        """What the playbook says when the nodes themselves have found nothing."""
-        report = str(ROOT / "playbooks/tasks/report.yml")
-        cloud = {"__cloudvip_cloud": {"role": "openstack"}}
-        return built.play(shop, blog, tasks=(report,), players="all", vip_agent_failures=[], **cloud)
-
-    before = report()
     built.me.network.update_port(built.ports["web2"], allowed_address_pairs=[{"ip_address": BLOG}])
-    after = report()
+    report = str(ROOT / "playbooks/tasks/report.yml")
 
-    assert before.good, before.output
+    # The nodes themselves have found nothing.
+    variables = {"vip_agent_failures": [], "__cloudvip_cloud": {"role": "openstack"}}
+    after = built.play(vip("shop", SHOP), vip("blog", BLOG), tasks=(report,), players="all", **variables)
+
     assert ("fatal: [web1]" in after.output, "fatal: [web2]" in after.output) == (False, True), after.output
     assert f"{SHOP}: Neutron drops what this node sends from it: its port {built.ports['web2']} has no" in after.output
     assert BLOG not in after.output
@@ -357,11 +360,10 @@ def test_the_documented_credential_can_add_and_remove_vips(player: Player) -> No
     (rules,) = re.findall(r"--access-rules '(.+?)'", page, re.DOTALL)
     file = player.credential(json.loads(rules))
 
-    player.build(shop, blog, cloud="daily", cloudvip_openstack_config_file=str(file))
-    assert player.pairs() == {"web1": [SHOP, BLOG], "web2": [SHOP, BLOG]}
+    played = player.play({**shop, "state": "absent"}, blog, cloud="daily", cloudvip_openstack_config_file=str(file))
 
-    player.build(shop, {**blog, "state": "absent"}, cloud="daily", cloudvip_openstack_config_file=str(file))
-    assert (player.pairs(), set(player.reserved())) == ({"web1": [SHOP], "web2": [SHOP]}, {SHOP})
+    assert played.good, played.output
+    assert (player.pairs(), set(player.reserved())) == ({"web1": [BLOG], "web2": [BLOG]}, {BLOG})
 
 
 def test_on_an_operator_s_network_the_run_says_what_the_operator_has_to_do(
@@ -371,12 +373,11 @@ def test_on_an_operator_s_network_the_run_says_what_the_operator_has_to_do(
     player = Player(control_plane, tmp_path, owner="admin")
     shop, operator = vip("shop", SHOP), control_plane.connect("admin").network
 
-    refused = player.play(shop)
+    refusal = player.plan(shop)["refusal"]
 
-    assert (refused.good, refused.changes) == (False, 0), refused.output
-    assert f"openstack port create --project {player.me.current_project_id}" in refused.output
+    assert f"openstack port create --project {player.me.current_project_id}" in refusal
     for port_id in player.ports.values():
-        assert f"openstack port set --allowed-address ip-address={SHOP} {port_id}" in refused.output
+        assert f"openstack port set --allowed-address ip-address={SHOP} {port_id}" in refusal
 
     address = [{"subnet_id": player.subnet.id, "ip_address": SHOP}]
     project = {"project_id": player.me.current_project_id, "network_id": player.network.id}

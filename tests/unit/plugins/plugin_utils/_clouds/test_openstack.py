@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The filters of the role `openstack`. The role's tests run them against a real Neutron."""
+"""The options that the OpenStack modules get for a model."""
 
 from __future__ import annotations
 
 from typing import Any
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.openstack.failures import openstack_failures
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.openstack.requests import (
-    openstack_failures,
     openstack_model,
     openstack_needed,
     openstack_requests,

@@ -1,24 +1,24 @@
 ---
-- name: Prove | Look for the program
+- name: Verify | Look for the program
   ansible.builtin.stat:
-    path: "{{ __oci_cli_program }}"
+    path: "{{ __oci_cli_planned.program }}"
   register: __oci_cli_installed
 
 # It is missing only in check mode, which has installed nothing.
-- name: Prove | Run the program
+- name: Verify | Run the program
   when: __oci_cli_installed.stat.exists
   block:
-    - name: Prove | Ask for its version
+    - name: Verify | Ask for its version
       ansible.builtin.command:
-        argv: ["{{ __oci_cli_program }}", --version]
+        argv: ["{{ __oci_cli_planned.program }}", --version]
       changed_when: false
       check_mode: false
 
     # The cheapest call that the cluster's policy permits. It names no identity, so the CLI takes that from root's defaults.
-    - name: Prove | List the private IPs of a VNIC as the instance
+    - name: Verify | List the private IPs of a VNIC as the instance
       ansible.builtin.command:
         argv:
-          - "{{ __oci_cli_program }}"
+          - "{{ __oci_cli_planned.program }}"
           - --no-retry
           - --connection-timeout=10
           - network
@@ -26,7 +26,7 @@
           - list
           - "--vnic-id={{ oci_cli_vnic_id }}"
           - --limit=1
-      environment: "{{ __oci_cli_environment }}"
+      environment: "{{ __oci_cli_planned.environment }}"
       changed_when: false
       check_mode: false
       # If the metadata service does not answer, the CLI itself gives up only after three minutes.

@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Decide how the role `oci_cli` installs Oracle's CLI, and what prevents it."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+_DEFAULT_PYTHON = "/usr/bin/python3"
+# The role recognises the defaults that it has written by these words.
+_MARK = b"oci_cli of cloudvip"
+# Prints a node's interpreter, its processor, and the free space in MiB.
+QUESTION = """\
+import os, sys
+disk = os.statvfs("/opt")
+print(sys.implementation.name, "%d.%d" % sys.version_info[:2])
+print(os.uname().machine)
+print(disk.f_bavail * disk.f_frsize >> 20)
+"""
+
+# The options of the action `cli_plan`.
+Options = Mapping[str, Any]
+
+
+def input_problems(given: Options) -> list[str]:
+    """Return what is wrong with the source of the wheels."""
+    problems, directory = [], given["wheel_dir"]
+    if directory and not Path(directory).expanduser().is_dir():
+        problems.append(f"oci_cli_wheel_dir = '{directory}': expected a directory on the controller")
+    if directory and given["has_index"]:
+        problems.append("oci_cli_index_url, oci_cli_wheel_dir: expected one of them at the most")
+    return problems
+
+
+def installation(given: Options) -> dict[str, Any]:
+    """Return where the CLI comes from, where it goes, and how to call it."""
+    # A platform's package is the default. Whoever sets the source of the wheels, or their interpreter, gets wheels.
+    wants_wheels = given["wheel_dir"] or given["has_index"] or given["python"] != _DEFAULT_PYTHON
+    provider = "package" if given["package"] and not wants_wheels else "wheels"
+    (version,) = re.findall(r"^oci-cli==(\S+)", given["wheels"], re.MULTILINE)
+    # Each list of wheels gets its own directory, so an update never changes a CLI that may be running.
+    release = f"{version}-{hashlib.sha256(given['wheels'].encode()).hexdigest()[:12]}"
+    directory = f"{given['home']}/{release}"
+    # The CLI reads these settings only from the environment.
+    environment = {"OCI_METADATA_BASE_URL": given["metadata_url"]}
+    if given["federation_endpoint"]:
+        environment["OCI_CLI_FEDERATION_ENDPOINT"] = given["federation_endpoint"]
+    return {
+        "provider": provider,
+        "program": "/usr/bin/oci" if provider == "package" else given["link"],
+        "version": version,
+        "release": release,
+        "install_command": [
+            # pip runs at the lowest priority, because the node may serve VIPs.
+            *("nice", "--adjustment=19", f"{directory}/bin/python", "-m", "pip", "install"),
+            *("--require-hashes", "--no-deps", "--only-binary=:all:", "--no-cache-dir"),
+            *("--disable-pip-version-check", "--no-input", "--requirement=/dev/stdin"),
+            *(("--no-index", f"--find-links={directory}/wheels") if given["wheel_dir"] else ()),
+        ],
+        "environment": environment,
+    }
+
+
+def defaults_problems(given: Options, content: bytes) -> list[str]:
+    """Refuse to overwrite root's defaults if somebody else has written them."""
+    return [] if _MARK in content else [f"{given['defaults']}: expected none, or the one of this role; move it away"]
+
+
+def node_problems(given: Options, link: Mapping[str, Any], answer: str) -> list[str]:
+    """Return why a node cannot run the wheels.
+
+    :param link: what the module `stat` says about the command
+    :param answer: what QUESTION has printed
+    """
+    python, machine, free = answer.splitlines()
+    problems = []
+    if link["exists"] and not link["islnk"]:
+        problems.append(f"{given['link']}: expected nothing, or a link; it is not of this role, move it away")
+    if python not in given["pythons"]:
+        problems.append(f"oci_cli_python = '{given['python']}': expected {', '.join(given['pythons'])}; it is {python}")
+    if machine not in given["machines"]:
+        problems.append(f"processor {machine}: expected {' or '.join(given['machines'])}")
+    if int(free) < given["megabytes"]:
+        problems.append(f"/opt: expected {given['megabytes']} MiB of free space; there are {free}")
+    return problems
