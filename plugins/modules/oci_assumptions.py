@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: oci_assumptions
-short_description: Try in OCI what cloudvip takes for granted
+short_description: Test the assumptions that cloudvip makes about OCI
 version_added: "0.2.0"
 author: The cloudvip authors
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: openstack_credential_info
-short_description: Read the credential with which nodes in OpenStack switch each other off
+short_description: Read the credential with which nodes in OpenStack fence each other
 version_added: "0.2.0"
 author: The cloudvip authors
 description:

@@ -252,7 +252,7 @@ def apply(neutron: Neutron, cluster: str, todo: Plan, warn: Callable[[str], None
 def create(neutron: Neutron, cluster: str, wanted: Create) -> None:
     """Create a port. The next plan tags it, or the one that somebody else has just created."""
     request, subnet = wanted.request, wanted.place.subnet
-    owner = neutron.belonging_to(wanted.place.project_id)
+    owner = neutron.owner_attributes(wanted.place.project_id)
     description = " ".join(marks(cluster, request.name))
     try:
         neutron.create_port(subnet, request.address, name=wanted.name, description=description, **owner)

@@ -240,7 +240,7 @@ def parse(params: Iterable[Mapping[str, Any]], cluster: str | None = None) -> tu
     return tuple(requests)
 
 
-def doomed(requests: Iterable[Request], subnets: Mapping[str, str], current: Iterable[PrivateIp]) -> list[PrivateIp]:
+def to_delete(requests: Iterable[Request], subnets: Mapping[str, str], current: Iterable[PrivateIp]) -> list[PrivateIp]:
     """Return the objects that would be deleted if they had no references. The parameters are those of `plan`."""
     found = _found(subnets, current)
     return [
@@ -286,7 +286,7 @@ def plan(
 
     :param subnets: the subnet of each requested address
     :param current: all private IPs of those subnets, of the requested families
-    :param references: what refers to those that are `doomed`, by OCID
+    :param references: what refers to those that `to_delete` returns, by OCID
     :param instances: the names of the instances of `holders`, by VNIC, as far as they are known
     :raises PlanError: with all problems
     """
@@ -347,7 +347,7 @@ def _problem(
     instances: Mapping[str, str],
 ) -> str | None:
     subject = f"{request.label} = {request.address!r}"
-    if _is_stranger(request, found):
+    if _is_used_by_others(request, found):
         expected = "an address that nothing uses" if request.state == "present" else "a private IP of this cluster"
         role = "the primary private IP" if found.is_primary else "a private IP"
         instance = instances.get(found.vnic_id or "")
@@ -381,10 +381,10 @@ def _problem(
 
 
 def _is_foreign(request: Request, found: PrivateIp) -> bool:
-    return _is_stranger(request, found) or _other_cluster(request, found) is not None
+    return _is_used_by_others(request, found) or _other_cluster(request, found) is not None
 
 
-def _is_stranger(request: Request, found: PrivateIp) -> bool:
+def _is_used_by_others(request: Request, found: PrivateIp) -> bool:
     return found.is_primary or found.vnic_id not in (None, *request.vnic_ids)
 
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Find out whether a cloud of clouds.yaml has a credential with which nodes may switch each other off."""
+"""Find out whether a cloud of clouds.yaml has a credential with which nodes may fence each other."""
 
 from __future__ import annotations
 

@@ -57,7 +57,7 @@ class Neutron:
         """Return the ID of the project for which the credentials are."""
         return str(self._call("Authentication", lambda _network: self._connection.current_project_id))
 
-    def belonging_to(self, project_id: str) -> dict[str, str]:
+    def owner_attributes(self, project_id: str) -> dict[str, str]:
         """Return the attributes of a new object of a project. Only an administrator may name another than his own."""
         return {} if project_id == self.project_id else {"project_id": project_id}
 
@@ -158,7 +158,7 @@ class Neutron:
     def create_floating_ip(self, network_id: str, port_id: str | None, tags: Iterable[str], project_id: str) -> None:
         """Create a floating IP for a port. Its description has the tags, which it can only get later."""
         attributes = {"floating_network_id": network_id, "port_id": port_id, "description": " ".join(tags)}
-        attributes |= self.belonging_to(project_id)
+        attributes |= self.owner_attributes(project_id)
         # A second call, after a lost answer, fails because the port already has one.
         self._call("Create a floating IP", lambda network: network.create_ip(**attributes))
 
@@ -227,7 +227,7 @@ class Neutron:
 
     def create_security_group(self, name: str, cluster: str, project_id: str) -> None:
         """Create a security group without rules. Its description says whose it is until it gets the tag."""
-        owner = self.belonging_to(project_id)
+        owner = self.owner_attributes(project_id)
 
         def create(network: Any) -> None:
             group = network.create_security_group(name=name, description=" ".join(marks(cluster)), **owner)
@@ -246,7 +246,7 @@ class Neutron:
         """Add a rule to a security group."""
         low, high = rule.ports or (None, None)
         peer = {"remote_group_id": group.id} if rule.peer == SELF else {"remote_ip_prefix": rule.peer}
-        owner = self.belonging_to(group.project_id)
+        owner = self.owner_attributes(group.project_id)
         self._call(
             "Add a security group rule",
             lambda network: network.create_security_group_rule(

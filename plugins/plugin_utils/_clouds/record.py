@@ -36,7 +36,7 @@ class Cloud:
     :param node_settings: returns what a node needs to reach the cloud, from the inputs and its ``cloudvip_vnic`` fact
     :param topic_settings: returns what more it needs to publish to a topic; None if there are no topics
     :param units: the units that run on every node
-    :param fences: whether nodes can switch each other off
+    :param fences: whether nodes can fence each other
     :param fencing_credential: whether they need the fact `NAME_fencing_credential` of the cloud's role for that
     :param standby_is_blind: whether only the controller can see what a standby lacks in the cloud
     :param checks_removal: whether the role has the entry point `removable`, which may refuse a teardown

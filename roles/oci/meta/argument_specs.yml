@@ -219,7 +219,7 @@ argument_specs:
   removable:
     short_description: Refuse to remove a cluster that something else in the cloud needs
     description:
-      - Run it before the nodes give up the VIPs. Runs on the controller.
+      - Run it before the nodes release the VIPs. Runs on the controller.
     author: The cloudvip authors
     version_added: "0.2.0"
     options:
@@ -230,7 +230,7 @@ argument_specs:
   remove:
     short_description: Delete everything that the role has made for a cluster
     description:
-      - Run it after C(removable), when the nodes have given up the VIPs. Runs on the controller.
+      - Run it after C(removable), when the nodes have released the VIPs. Runs on the controller.
       - A policy or dynamic group that somebody has changed stays.
     author: The cloudvip authors
     version_added: "0.2.0"

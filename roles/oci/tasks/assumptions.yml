@@ -21,7 +21,7 @@
       ansible.builtin.assert:
         that: __oci_wrong | length == 0
         success_msg: "{{ __oci_said }}"
-        fail_msg: "{{ ['Not so in this region:'] + __oci_wrong + __oci_said }}"
+        fail_msg: "{{ ['These assumptions do not hold in this region:'] + __oci_wrong + __oci_said }}"
       vars:
         __oci_wrong: "{{ __oci_tried.facts | dict2items | rejectattr('value') | map(attribute='key') | list }}"
         __oci_said: "{{ __oci_tried.facts | list + ['Moves took ' ~ __oci_tried.move_ms | join(', ') ~ ' ms.'] }}"

@@ -131,7 +131,7 @@ argument_specs:
   remove:
     short_description: Delete everything that the role has made for a cluster
     description:
-      - Run it when the nodes have given up the VIPs. Runs on the controller.
+      - Run it when the nodes have released the VIPs. Runs on the controller.
     author: The cloudvip authors
     version_added: "0.2.0"
     options:

@@ -17,12 +17,12 @@ from ..private_ip import (
     PrivateIp,
     Request,
     Update,
-    doomed,
     family,
     holders,
     parse,
     plan,
     result,
+    to_delete,
     unlisted,
 )
 from . import Task, Work
@@ -110,7 +110,7 @@ def run(task: Task) -> dict[str, Any]:
     current = [
         p for s, mine in places.items() for p in in_subnets(network, [s], dict.fromkeys(map(family, mine)), mine)
     ]
-    found = references(network, doomed(requests, subnets, current))
+    found = references(network, to_delete(requests, subnets, current))
     if task.check_mode:
         for private_ip_id, referring in found.items():
             users = ", ".join(r.text for r in referring)

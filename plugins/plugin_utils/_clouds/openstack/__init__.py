@@ -20,7 +20,7 @@ def _check_fencing(settings: Settings, _tags: Tags, problems: Problems) -> None:
             problems.add("cloudvip_fencing_cloud", cloud, "cloudvip_fencing: openstack beside it, or no such line")
         return
     if not cloud:
-        expected = "the cloud of clouds.yaml with the credential that the nodes get to switch each other off"
+        expected = "the cloud of clouds.yaml with the credential that the nodes get for fencing"
         problems.add("cloudvip_fencing_cloud", None, f"{expected}. {CREATE}")
     for node, fact in (settings.vnics or {}).items():
         if fact and not fact.get("instance_id"):

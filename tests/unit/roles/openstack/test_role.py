@@ -170,7 +170,7 @@ class Player:
         :param tasks: entry points of the role, or files with tasks
         :param arguments: those of ansible-playbook
         :param cloud: the account, by its name in clouds.yaml
-        :param fencing: the account that the nodes get to switch each other off
+        :param fencing: the account that the nodes get for fencing
         :param players: for whom they are played: the first node works for all, and the other costs as much time
         """
         facts = self.facts()

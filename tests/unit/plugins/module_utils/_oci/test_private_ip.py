@@ -17,10 +17,10 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._oci.private_ip import
     Request,
     Update,
     canonical,
-    doomed,
     holders,
     parse,
     plan,
+    to_delete,
     unlisted,
 )
 
@@ -168,7 +168,7 @@ def test_what_something_refers_to_is_not_deleted() -> None:
 def test_references_are_looked_up_for_what_goes_only(
     request_: Request, current: list[PrivateIp], expected: list[PrivateIp]
 ) -> None:
-    assert doomed([request_], SUBNETS, current) == expected
+    assert to_delete([request_], SUBNETS, current) == expected
 
 
 @pytest.mark.parametrize(
