@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import shutil
+import subprocess
 import sys
 import time
 import xml.etree.ElementTree as ET
@@ -119,6 +120,9 @@ class Cluster:
 def cluster(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Cluster:
     cluster = Cluster(tmp_path)
     monkeypatch.setenv("PATH", str(cluster.bin))
+    # With Ansible's hook, Python forks all of pytest for each call of a tool.
+    start = subprocess.Popen
+    monkeypatch.setattr(subprocess, "Popen", lambda argv, **options: start(argv, **{**options, "preexec_fn": None}))
     return cluster
 
 
