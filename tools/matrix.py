@@ -3,8 +3,8 @@
 """Run the tests that depend on Ansible with every ansible-core that is supported.
 
 These tests have the marker `ansible`. Each release gets a virtual environment of its own below .cache/matrix, from
-which the tests in the lab can be run too. The large packages are installed once for each Python. The Pythons are those
-on PATH.
+which the tests in the lab can be run too, except those of Oracle's CLI. The large packages are installed once for each
+Python. The Pythons are those on PATH.
 """
 
 from __future__ import annotations
@@ -29,6 +29,8 @@ TESTS = (
     "tests/collection", "tests/unit/test_documentation.py", "tests/unit/playbooks", "tests/unit/plugins",
     "tests/unit/roles",
 )  # fmt: skip
+# These play a role only to send packets through its rules, which are the same with every release.
+LEFT_OUT = ("tests/unit/roles/firewall/test_packets.py", "tests/unit/roles/vip_agent/test_forwarding.py")
 # Of the development tools, those that these tests need. Others want an ansible-core of their own choice.
 TOOLS = ("hypothesis", "pytest", "pytest-xdist")
 # The tests look for its program beside ansible-playbook.
@@ -110,7 +112,7 @@ def run(release: Release) -> str:
     if python is None or node is None:
         return "not run, no Python " + " or ".join(version for version, path in found.items() if path is None)
     pytest = [str(environment(release, python)), "-m", "pytest", "--quiet", "-m", "ansible"]
-    pytest += ["--numprocesses", "2", "--dist", "worksteal"]
+    pytest += ["--numprocesses", "2", "--dist", "worksteal", *(f"--ignore={path}" for path in LEFT_OUT)]
     # Many container images set it, and every process would compile Ansible again.
     variables = {name: value for name, value in os.environ.items() if name != "PYTHONDONTWRITEBYTECODE"}
     done = subprocess.run([*pytest, "--node-python", node, *TESTS], cwd=ROOT, env=variables)
