@@ -9,7 +9,7 @@ from typing import Any
 
 from ..module_utils._program import fingerprint
 from ..plugin_utils._action import Action
-from ..plugin_utils._drift import differing, rendered, role_version
+from ..plugin_utils._drift import differences, differing, has_old_lists, rendered, role_version
 from ..plugin_utils._files import sources
 
 
@@ -28,6 +28,7 @@ class ActionModule(Action):
                 "checksums": declared.paths,
                 "programs": {program["path"]: program["python"]} if program else {},
                 "units": [*arguments["units"], *arguments["stopped_units"]],
+                "users": arguments["users"],
                 "settings": arguments["settings"],
             },
         )
@@ -35,25 +36,16 @@ class ActionModule(Action):
         if program and found["programs"][program["path"]] != fingerprint(sources(program["sources"])):
             paths.append(program["path"])
         version = role_version(Path(self.variables["role_path"]))
-        age, oldest = found["lists_age"], arguments["package_lists_age"]
-        conditions = {
-            "the package lists are old": manager == "apt" and oldest is not None and (age is None or age > oldest),
-            "the kernel has other settings": not found["in_force"],
-            "this version of the role has not run here": found["converged"] != version,
-            "__cloudvip_assume_drift is set": self.variable("__cloudvip_assume_drift"),
-        }
-        reasons = [
-            *arguments["reasons"],
-            *(f"{name} is not installed" for name in arguments["packages"] if name not in found["packages"]),
-            *(f"{path} differs" for path in paths),
-            *(f"{unit} is not running and enabled" for unit in arguments["units"] if unit not in found["started"]),
-            *(f"{unit} is running or enabled" for unit in arguments["stopped_units"] if unit not in found["stopped"]),
-            *(reason for reason, holds in conditions.items() if holds),
-        ]
+        reasons = [*arguments["reasons"], *(f"{path} differs" for path in paths), *differences(arguments, found)]
+        if found["converged"] != version or self.variable("__cloudvip_assume_drift"):
+            reasons.append("this version of the role has not run here")
+        if manager == "apt" and has_old_lists(found["lists_age"], arguments["package_lists_age"]):
+            reasons.append("the package lists are old")
         return {
             "found": bool(reasons),
             "reasons": reasons,
             "paths": paths,
-            "has_package_lists": age is not None,
+            "missing": [path for path in paths if found["checksums"].get(path, {}) is None],
+            "has_package_lists": found["lists_age"] is not None,
             "version": version,
         }

@@ -4,10 +4,12 @@
 
 from __future__ import annotations
 
+import posixpath
 from typing import Any
 
 from ..plugin_utils._action import Action
 from ..plugin_utils._drift import rendered
+from ..plugin_utils._files import sources
 
 
 class ActionModule(Action):
@@ -16,4 +18,8 @@ class ActionModule(Action):
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
         """Return the result of the module `files`."""
         declared = rendered(arguments["files"], self.render)
-        return self.module("cloudvip.ha.files", {**declared._asdict(), "record": arguments["record"]})
+        options = {**declared._asdict(), "record": arguments["record"]}
+        if program := arguments["program"]:
+            options["programs"] = [{**program, "sources": sources(program["sources"])}]
+            options["exact"] = [posixpath.dirname(program["path"])]
+        return self.module("cloudvip.ha.files", options)

@@ -31,7 +31,8 @@ _FILTERS = {
     "_clouds.openstack.requests": "openstack_model openstack_needed openstack_requests openstack_unlisted_vips",
     "_engines.keepalived.instances": "keepalived_first_groups keepalived_instances keepalived_own_lines",
     "_engines.pacemaker.membership": "pacemaker_membership",
-    "_engines.pacemaker.resources": "corosync_ids pacemaker_resources unit_problems",
+    "_engines.pacemaker.node_ids": "corosync_ids",
+    "_engines.pacemaker.resources": "pacemaker_resources unit_problems",
     "_files": "file_tree is_written",
     "_firewall": "rich_rules",
     "_model.review": """

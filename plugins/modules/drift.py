@@ -35,12 +35,17 @@ options:
     description: A Python program, with the C(path) of its archive, its C(python), and the directory of its C(sources).
     type: dict
   units:
-    description: The units that are to run and to be enabled.
+    description: The units that are to run, and to be enabled if they can be.
     type: list
     elements: str
     default: []
   stopped_units:
     description: The units that are neither to run nor to be enabled.
+    type: list
+    elements: str
+    default: []
+  users:
+    description: The users that are to exist.
     type: list
     elements: str
     default: []
@@ -77,6 +82,11 @@ reasons:
   elements: str
 paths:
   description: The paths of the files and of the program that differ.
+  returned: success
+  type: list
+  elements: str
+missing:
+  description: Those of them that do not exist.
   returned: success
   type: list
   elements: str

@@ -41,6 +41,11 @@ options:
     description: Internal to the collection. The interpreter of each archive that M(cloudvip.ha.files) has packed.
     type: dict
     default: {}
+  users:
+    description: Internal to the collection. The users to look for.
+    type: list
+    elements: str
+    default: []
   role:
     description: Internal to the collection. The role whose version to look up in the node's record.
     type: str
@@ -101,6 +106,15 @@ programs:
   description: A fingerprint of the sources in each of O(programs). Null unless they are compiled for its interpreter.
   returned: success
   type: dict
+file_states:
+  description: The state of each unit's file, as C(systemctl is-enabled) would print it. Empty if there is none.
+  returned: success
+  type: dict
+missing_users:
+  description: Those of O(users) that do not exist.
+  returned: success
+  type: list
+  elements: str
 converged:
   description: The version of O(role) that has last run to its end on the node.
   returned: success
@@ -118,7 +132,7 @@ from typing import Any, Dict, List, Optional, Sequence
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._program import installed
-from ..module_utils._record.store import converged
+from ..module_utils._record.store import converged, has_user
 
 APT = Path("/var/lib/apt")
 
@@ -185,6 +199,7 @@ def main() -> None:
             "settings": {"type": "list", "elements": "str", "default": []},
             "checksums": {"type": "list", "elements": "path", "default": []},
             "programs": {"type": "dict", "default": {}},
+            "users": {"type": "list", "elements": "str", "default": []},
             "role": {"type": "str"},
         },
         supports_check_mode=True,
@@ -218,6 +233,8 @@ def main() -> None:
         in_force=set(settings) <= set(in_force.splitlines()),
         checksums={path: checksum(Path(path)) for path in module.params["checksums"]},
         programs={path: installed(Path(path), python) for path, python in module.params["programs"].items()},
+        file_states={unit: found.get("UnitFileState", "") for unit, found in zip(units, paragraphs(shown, "="))},
+        missing_users=[name for name in module.params["users"] if not has_user(name)],
         converged=converged(module.params["role"]) if module.params["role"] else None,
     )
 

@@ -17,9 +17,15 @@ options:
       - The files. Each has C(src), a template of the role, C(dest), a path or a list of paths, and C(mode), 0644 by
         default.
       - With C(wanted=false), the file is deleted if a role has written it, and C(src) is not rendered.
+      - With C(when=false), the file is left as it is.
     type: list
     elements: dict
     required: true
+  program:
+    description:
+      - A Python program, with the C(path) of its archive, its C(python), and the directory of its C(sources).
+      - Everything in the directory of the archive that is not among O(files) is deleted.
+    type: dict
   record:
     description: The role in whose name the node's record notes the files.
     type: str

@@ -102,11 +102,11 @@ class Action(ActionBase):
         """Return a variable or a fact of another host."""
         return self.hostvars[host].get(name, default)
 
-    def render(self, template: str, **variables: Any) -> str:
-        """Return the text of a template of the role, rendered with the task's variables and with these."""
+    def render(self, template: str, more: Mapping[str, Any] | None = None) -> str:
+        """Return the text of a template of the role, rendered with the task's variables and with more."""
         lookups = self._shared_loader_obj.lookup_loader
         lookup = lookups.get("ansible.builtin.template", loader=self._loader, templar=self._templar)
-        text: str = lookup.run([template], SharedVariables({**self.variables, **variables}), **_AS_TEXT)[0]
+        text: str = lookup.run([template], SharedVariables({**self.variables, **(more or {})}), **_AS_TEXT)[0]
         return text
 
     def module(self, name: str, arguments: Mapping[str, Any], check_mode: bool | None = None) -> dict[str, Any]:

@@ -6,14 +6,14 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from ._problems import RefusalError
 from ._values import switch
 
-_KEYS = ("src", "dest", "mode", "wanted")
+_KEYS = ("src", "dest", "mode", "wanted", "when")
 
 
 class Files(NamedTuple):
@@ -32,9 +32,12 @@ def rendered(entries: Iterable[Mapping[str, Any]], render: Callable[[str], str])
     """Return the files of a role's list: see the action `templates`. Raises RefusalError."""
     found = Files([], [])
     for entry in entries:
-        is_wanted = switch(entry.get("wanted", True))
-        if set(entry) - set(_KEYS) or "dest" not in entry or is_wanted is None or (is_wanted and "src" not in entry):
-            raise RefusalError(f"files: {dict(entry)}: expected src and dest, and perhaps mode and wanted")
+        is_wanted, applies = switch(entry.get("wanted", True)), switch(entry.get("when", True))
+        needed = {"src", "dest"} if is_wanted else {"dest"}
+        if not needed <= set(entry) <= set(_KEYS) or None in (is_wanted, applies):
+            raise RefusalError(f"files: {dict(entry)}: expected src and dest, and perhaps mode, wanted and when")
+        if not applies:
+            continue
         paths = [entry["dest"]] if isinstance(entry["dest"], str) else list(entry["dest"])
         if not is_wanted:
             found.absent.extend(paths)
@@ -54,6 +57,28 @@ def differing(declared: Files, checksums: Mapping[str, Mapping[str, Any] | None]
         for file in declared.files
     }
     return [path for path in declared.paths if checksums[path] != wanted.get(path)]
+
+
+def differences(declared: Mapping[str, Any], found: Mapping[str, Any]) -> Iterator[str]:
+    """Name the packages, units, users and kernel settings that a node does not have as they are declared.
+
+    :param found: the result of the module `node_info`
+    """
+    yield from (f"{name} is not installed" for name in declared["packages"] if name not in found["packages"])
+    yield from (f"the user {name} is missing" for name in found["missing_users"])
+    for unit in declared["units"]:
+        if found["states"].get(unit) != "active" or found["file_states"].get(unit) not in ("enabled", "static"):
+            yield f"{unit} is not running and enabled"
+    for unit in declared["stopped_units"]:
+        if found["states"].get(unit) not in ("inactive", "failed") or found["file_states"].get(unit) == "enabled":
+            yield f"{unit} is running or enabled"
+    if not found["in_force"]:
+        yield "the kernel has other settings"
+
+
+def has_old_lists(age: int | None, oldest: int | None) -> bool:
+    """Tell whether apt has to fetch its package lists."""
+    return oldest is not None and (age is None or age > oldest)
 
 
 def role_version(role: Path) -> str:

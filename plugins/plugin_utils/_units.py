@@ -16,6 +16,12 @@ _SECONDS = {"us": 1e-6, "ms": 1e-3, "s": 1, "min": 60, "h": 3600, "d": 86400, "w
 Units = dict[str, dict[str, str]]
 
 
+def command(units: Iterable[str]) -> list[str]:
+    """Return the command that shows what this module needs to know of the units."""
+    properties = "Names,Id,LoadState,Type,RemainAfterExit,TimeoutStartUSec,TimeoutStopUSec"
+    return ["systemctl", "show", f"--property={properties}", *(f"{unit}.service" for unit in units)]
+
+
 def parse(shown: str) -> Units:
     """Return the properties of each unit by each of its names, without ``.service``."""
     units = {}

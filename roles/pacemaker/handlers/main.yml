@@ -19,6 +19,10 @@
   ansible.builtin.command:
     argv: [corosync-cfgtool, -R]
   changed_when: true
+  vars:
+    __pacemaker_reload_nodes: >-
+      {{ __pacemaker_present_nodes | map('extract', hostvars) | selectattr('__pacemaker_corosync.rc', 'defined')
+         | selectattr('__pacemaker_corosync.rc', 'eq', 0) | map(attribute='inventory_hostname') }}
   when: inventory_hostname == __pacemaker_reload_nodes | first | default('')
   listen: Pacemaker | Reload corosync
 

@@ -5,7 +5,7 @@ argument_specs:
     description:
       - Run it before anything is changed, on all nodes of a cluster. It refuses nodes with different keys, a cluster that this role has not built, new
         names for members or the cluster, more new nodes than the quorum survives, and the loss of constraints that a person has written.
-      - It changes nothing. The other entry points run this one first if the run has not done so.
+      - It changes nothing. C(main) refuses the same.
     author: The cloudvip authors
     version_added: "0.1.0"
     options:
@@ -41,14 +41,9 @@ argument_specs:
   rejoin:
     short_description: Stop the old cluster on a machine that the others have removed
     description:
-      - The machine can then join as a new node. Does nothing to the other nodes. C(main) does this too, if the run has not.
+      - Run it after C(preflight). The machine can then join as a new node. Does nothing to the other nodes. C(main) does this too.
     author: The cloudvip authors
     version_added: "0.2.0"
-    options:
-      pacemaker_model: *model
-      pacemaker_absent_nodes: *absent_nodes
-      pacemaker_shell: *shell
-      pacemaker_pcs_password: *pcs_password
   main:
     short_description: Build or change a Pacemaker cluster and its VIP resources
     description:

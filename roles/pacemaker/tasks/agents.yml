@@ -1,29 +1,26 @@
 ---
-- name: Agents | Find out the platform
-  ansible.builtin.import_tasks: platform.yml
+- name: Agents | Install the packages with the common agents
+  ansible.builtin.package:
+    name: "{{ __pacemaker_agent_packages_of | cloudvip.ha.for_platform(ansible_facts) }}"
+  module_defaults:
+    ansible.builtin.apt:
+      cache_valid_time: 86400
+      install_recommends: false
+      lock_timeout: 300
+      # Do not start the services before they are configured.
+      policy_rc_d: 101
+    ansible.builtin.dnf:
+      enablerepo: "{{ __pacemaker_repositories }}"
+      install_weak_deps: false
+      lock_timeout: 300
 
-- name: Agents | Ask which packages the node has
-  cloudvip.ha.node_info:
-    package_manager: "{{ ansible_facts['pkg_mgr'] }}"
-  register: __pacemaker_node
-
-- name: Agents | Look for the agents of the services
-  ansible.builtin.command:
-    argv: "{{ ['ls', '-d'] + __pacemaker_agents }}"
-  register: __pacemaker_agents_found
-  changed_when: false
-  # With 2, ls says that some are not there.
-  failed_when: __pacemaker_agents_found.rc not in [0, 2]
-  check_mode: false
-
-# A common one may come with a package that the node does not have yet. agent_packages.yml installs that, and looks again.
-- name: Agents | Refuse those that this node does not have
-  ansible.builtin.assert:
-    that: __pacemaker_agents_missing | length == 0
-    fail_msg: >-
-      cloudvip_services: {{ inventory_hostname }} has no {{ __pacemaker_agents_missing | join(', ') }}: expected the agent on every node. Install its
-      package there first, or correct its name
-    quiet: true
-  vars:
-    __pacemaker_has_packages: "{{ __pacemaker_agents_installed is defined or __pacemaker_agent_packages is subset(__pacemaker_node.packages) }}"
-    __pacemaker_agents_missing: "{{ __pacemaker_absent_agents | reject('match', '^$' if __pacemaker_has_packages else __pacemaker_common_agents) | list }}"
+- name: Agents | Refuse agents that the node still does not have
+  cloudvip.ha.pacemaker_plan:
+    purpose: check
+    model: "{{ pacemaker_model }}"
+    nodes: "{{ __pacemaker_present_nodes }}"
+    registered: __pacemaker_state
+    mark: "{{ __pacemaker_mark }}"
+    leaving: "{{ pacemaker_leaving_node | default('') }}"
+    shells: "{{ __pacemaker_shells_of | cloudvip.ha.for_platform(ansible_facts) }}"
+  when: not ansible_check_mode

@@ -9,33 +9,28 @@
     group: root
     # The file may hold a key.
     mode: "0600"
-  when: __pacemaker_foreign
+  when: __pacemaker_plan.has_foreign_conf
 
-# Write it before the packages are installed, which starts corosync: with the distribution's file, each node would form a cluster of its own.
 - name: Configure | Write corosync.conf
   ansible.builtin.template:
-    src: corosync.conf.j2
-    dest: /etc/corosync/corosync.conf
+    src: "{{ __pacemaker_corosync_conf.src }}"
+    dest: "{{ __pacemaker_corosync_conf.dest }}"
     owner: root
     group: root
     mode: "0644"
     validate: sh -c 'test ! -x /usr/sbin/corosync || /usr/sbin/corosync -t -c %s'
   register: __pacemaker_written
-  # Reload also if corosync runs with other values than the file has: an earlier run may have failed before the reload.
-  changed_when: __pacemaker_written is changed or __pacemaker_needs_reload
-  # A reload also restarts the daemon of the quorum device, so a changed comment causes none.
-  notify: "{{ ['Pacemaker | Reload corosync'] if __pacemaker_needs_reload or __pacemaker_has_new_settings else [] }}"
+  changed_when: __pacemaker_written is changed or __pacemaker_plan.missed_reload
+  # corosync is never restarted. It reads its file again if more than comments have changed: see handlers/main.yml.
+  notify: "{{ ['Pacemaker | Reload corosync'] if __pacemaker_plan.needs_reload else [] }}"
   # A file that this role has not written may hold a key.
-  diff: "{{ ansible_diff_mode and not __pacemaker_foreign }}"
-  when: __pacemaker_needs_conf
+  diff: "{{ ansible_diff_mode and not __pacemaker_plan.has_foreign_conf }}"
 
-# If the node has no address yet, the distributions' unit fails for good, and so does Pacemaker. With this file, systemd tries again.
-- name: Configure | Restart corosync until the node has its address
-  cloudvip.ha.files:
+- name: Configure | Write the other files
+  cloudvip.ha.templates:
     record: pacemaker
-    files: "{{ __pacemaker_unit_files }}"
+    files: "{{ __pacemaker_files }}"
   notify: Pacemaker | Reload systemd
-  when: __pacemaker_needs_unit_files
 
 # Tell the running members about a new node before it starts.
 - name: Configure | Reload corosync if its configuration has changed

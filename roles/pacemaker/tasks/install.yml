@@ -1,7 +1,7 @@
 ---
 - name: Install | Install the packages
   ansible.builtin.package:
-    name: "{{ __pacemaker_packages + [pacemaker_shell] }}"
+    name: "{{ __pacemaker_packages }}"
   module_defaults:
     ansible.builtin.apt:
       install_recommends: false
@@ -33,34 +33,5 @@
       VIPs. It is not for anything that must not run twice, such as a disk or a database.
   when:
     - pacemaker_fencing == 'none'
-    - inventory_hostname == __pacemaker_present_nodes | first
+    - inventory_hostname == __pacemaker_first_node
     - __pacemaker_installed is changed
-
-- name: Install | Stop keepalived if it is in charge
-  ansible.builtin.include_role:
-    name: cloudvip.ha.keepalived
-    tasks_from: retire
-    rolespec_validate: false
-  when: __pacemaker_state.services['cloudvip-vrrp'].installed
-
-# A starting node looks for a coordinator for 20 s, unless the CIB sets another time. A new cluster has no coordinator to find.
-- name: Install | Let a new cluster elect its coordinator at once
-  ansible.builtin.shell:
-    cmd: >-
-      file=$(mktemp) && trap 'rm "$file"' EXIT && cibadmin --empty >"$file"
-      && CIB_file="$file" crm_attribute --name dc-deadtime --update 1s
-      && install --owner=hacluster --group=haclient --mode=0600 "$file" /var/lib/pacemaker/cib/cib.xml
-    creates: /var/lib/pacemaker/cib/cib.xml
-  when: __pacemaker_members | length == 0
-
-# systemd starts corosync first, because Pacemaker's unit requires it.
-- name: Install | Start Pacemaker
-  ansible.builtin.systemd_service:
-    name: pacemaker.service
-    enabled: true
-    state: started
-  when: not (ansible_check_mode and __pacemaker_installed is changed)
-
-- name: Install | Let the nodes of a new cluster ask the quorum device
-  ansible.builtin.include_tasks: quorum_daemon.yml
-  when: __pacemaker_asks_device and __pacemaker_state.services['corosync'].state != 'active'

@@ -5,6 +5,15 @@
     cib: /var/lib/pacemaker/cib/cib.xml
   register: __pacemaker_leaving
 
+- name: Leave | Find out whether the role has built it
+  cloudvip.ha.pacemaker_plan:
+    purpose: leave
+    model: "{{ pacemaker_model }}"
+    nodes: ["{{ inventory_hostname }}"]
+    registered: __pacemaker_leaving
+    mark: "{{ __pacemaker_mark }}"
+  register: __pacemaker_left
+
 - name: Leave | Stop the cluster's daemons for good
   ansible.builtin.systemd_service:
     name: "{{ __pacemaker_daemon }}.service"
@@ -13,9 +22,6 @@
   loop: [pacemaker, corosync-qdevice, corosync]
   loop_control:
     loop_var: __pacemaker_daemon
-  vars:
-    __pacemaker_left: >-
-      {{ {inventory_hostname: __pacemaker_leaving} | cloudvip.ha.pacemaker_membership(model=pacemaker_model, mark=__pacemaker_mark) }}
   when:
-    - inventory_hostname in __pacemaker_left.own
+    - __pacemaker_left.is_own
     - __pacemaker_leaving.services[__pacemaker_daemon].installed

@@ -1,30 +1,38 @@
 ---
-- name: Find out the platform and run the preflight, if this run has not
-  ansible.builtin.include_tasks: learn.yml
-  when: ansible_facts['pkg_mgr'] is not defined or ansible_facts['os_family'] is not defined or __pacemaker_needs_preflight
+- name: Read the state of the cluster, and refuse changes that would harm it
+  ansible.builtin.import_tasks: plan.yml
+  vars:
+    __pacemaker_purpose: configure
 
-- name: Load the platform's names for packages and repositories
-  ansible.builtin.import_tasks: platform_names.yml
+- name: Install the agents that services need
+  ansible.builtin.include_tasks: agents.yml
+  when: __pacemaker_plan.lacks_agents
 
-- name: Install the agents of the services
-  ansible.builtin.include_tasks: agent_packages.yml
-  when: __pacemaker_agents_found is defined and __pacemaker_absent_agents | length > 0
+- name: Compare the node with what the role declares
+  cloudvip.ha.drift:
+    role: pacemaker
+    packages: "{{ __pacemaker_packages }}"
+    files: "{{ [__pacemaker_corosync_conf] + __pacemaker_files }}"
+    units: "{{ __pacemaker_units }}"
+    reasons: "{{ __pacemaker_plan.reasons }}"
+  register: __pacemaker_drift
 
 - name: Stop if another node of the cluster has failed
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
-- name: Make the node a member of the cluster
-  ansible.builtin.include_tasks: member.yml
-  when: not __pacemaker_is_settled
-
-- name: Stop if another node of the cluster has failed
-  ansible.builtin.meta: end_host
-  when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
+# All nodes take part, because a new one needs the others' key, and they need to learn of it.
+- name: Install, configure and start the cluster, if a node has drifted
+  ansible.builtin.include_tasks: converge.yml
+  when: __pacemaker_present_nodes | map('extract', hostvars, ['__pacemaker_drift', 'found']) is any
 
 - name: Configure Pacemaker and its VIP groups
   ansible.builtin.import_tasks: resources.yml
 
-- name: Enable the repositories for updates, and let pcs command all nodes
-  ansible.builtin.include_tasks: operators.yml
-  when: __pacemaker_repositories | length > 0 or __pacemaker_pcs_password | length > 0
+- name: Enable the repositories of the packages, for updates
+  ansible.builtin.include_tasks: repositories.yml
+  when: __pacemaker_repositories | length > 0
+
+- name: Let pcs command all nodes
+  ansible.builtin.include_tasks: pcs.yml
+  when: __pacemaker_pcs_password | length > 0

@@ -9,7 +9,6 @@
     argv: [systemctl, stop, pacemaker.service, corosync.service]
   changed_when: true
   become: true
-  when: inventory_hostname in __pacemaker_membership.outdated
 
 - name: Outdated | Move the old configuration and key aside
   ansible.builtin.shell:
@@ -20,12 +19,4 @@
       done
     # Lets check mode report the change.
     removes: /etc/corosync/authkey
-  become: true
-  when: inventory_hostname in __pacemaker_membership.outdated
-
-- name: Outdated | Read the state of the nodes again
-  cloudvip.ha.pacemaker_info:
-    corosync: /etc/corosync
-    cib: /var/lib/pacemaker/cib/cib.xml
-  register: __pacemaker_state
   become: true

@@ -46,7 +46,7 @@
 # The first node tells the others whom to accept.
 - name: Pcs | Have the nodes accept each other's commands
   ansible.builtin.command:
-    argv: "{{ ['pcs', 'host', 'auth', '-u', 'hacluster'] + __pacemaker_pcs_hosts }}"
+    argv: "{{ ['pcs', 'host', 'auth', '-u', 'hacluster'] + __pacemaker_plan.pcs_hosts }}"
     stdin: "{{ __pacemaker_pcs_password }}"
     # Lets check mode report the change.
     removes: /etc
@@ -56,7 +56,7 @@
   failed_when: false
   no_log: "{{ pacemaker_secure_logging | bool }}"
   when:
-    - inventory_hostname == __pacemaker_present_nodes | first
+    - inventory_hostname == __pacemaker_first_node
     - __pacemaker_present_nodes | map('extract', hostvars) | map(attribute='__pacemaker_commands.rc', default=1) | select | length > 0
 
 - name: Pcs | Fail if they do not

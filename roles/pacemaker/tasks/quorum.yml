@@ -10,7 +10,7 @@
   # It may not be installed yet.
   failed_when: false
   ignore_unreachable: true
-  when: inventory_hostname == __pacemaker_present_nodes | first
+  when: inventory_hostname == __pacemaker_first_node
 
 # A cluster that uses the device already can be changed without it.
 - name: Quorum | Refuse a device that cannot be set up
@@ -20,7 +20,7 @@
       cloudvip_quorum_device = '{{ __pacemaker_quorum_device }}': expected a host to which Ansible can connect.
       {{ __pacemaker_authority.msg | default('') }}. The cluster was not changed.
     quiet: true
-  when: inventory_hostname == __pacemaker_present_nodes | first
+  when: inventory_hostname == __pacemaker_first_node
 
 # The server knows a cluster by its name alone, and would take the nodes of two for those of one.
 - name: Quorum | Ask the server who uses it under the name of this cluster
@@ -34,9 +34,9 @@
   # It may not run yet.
   failed_when: false
   when:
-    - inventory_hostname == __pacemaker_present_nodes | first
+    - inventory_hostname == __pacemaker_first_node
     - __pacemaker_authority.content is defined
-    - "'quorum.device.' not in __pacemaker_states.values() | map(attribute='running') | join"
+    - not __pacemaker_plan.uses_device
 
 - name: Quorum | Refuse a server that another cluster uses under this name
   ansible.builtin.assert:
@@ -45,7 +45,7 @@
       cloudvip_quorum_device = '{{ __pacemaker_quorum_device }}': expected a host that no other cluster named '{{ pacemaker_model.cluster }}' uses.
       Name another host, or give a new cluster another name with cloudvip_cluster. The cluster was not changed.
     quiet: true
-  when: inventory_hostname == __pacemaker_present_nodes | first
+  when: inventory_hostname == __pacemaker_first_node
 
 - name: Quorum | Stop if another node of the cluster has failed
   ansible.builtin.meta: end_host
@@ -53,4 +53,4 @@
 
 - name: Quorum | Set up the server and the nodes' certificates
   ansible.builtin.include_tasks: quorum_server.yml
-  when: hostvars[__pacemaker_present_nodes | first].__pacemaker_authority.unreachable is not defined
+  when: hostvars[__pacemaker_first_node].__pacemaker_authority.unreachable is not defined

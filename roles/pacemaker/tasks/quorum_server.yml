@@ -4,13 +4,12 @@
   become: true
   # Several clusters of a run may share the server.
   throttle: 1
-  when: inventory_hostname == __pacemaker_present_nodes | first
+  when: inventory_hostname == __pacemaker_first_node
   block:
     - name: Quorum server | Learn its distribution
       ansible.builtin.setup:
         gather_subset: ["!all", "!min", distribution, pkg_mgr]
       delegate_facts: true
-      register: __pacemaker_server
       when: __pacemaker_authority.content is not defined
 
     - name: Quorum server | Install the package
@@ -26,8 +25,7 @@
           install_weak_deps: false
           lock_timeout: 300
       vars:
-        __pacemaker_distribution: "{{ __pacemaker_server.ansible_facts.ansible_distribution | default('') }}"
-        __pacemaker_version: "{{ __pacemaker_server.ansible_facts.ansible_distribution_major_version | default('') }}"
+        __pacemaker_platform: "{{ hostvars[__pacemaker_quorum_device].ansible_facts }}"
       when: __pacemaker_authority.content is not defined
 
     # Debian's package has done this.
@@ -84,7 +82,7 @@
       corosync-qdevice-net-certutil -r -n {{ pacemaker_model.cluster }} >&2
       base64 --wrap=0 nssdb/qdevice-net-node.crq
     creates: "{{ __pacemaker_certified }}"
-    stdin: "{{ hostvars[__pacemaker_present_nodes | first].__pacemaker_authority.content | default('') }}"
+    stdin: "{{ hostvars[__pacemaker_first_node].__pacemaker_authority.content | default('') }}"
   register: __pacemaker_request
 
 # The server has one file for the certificates of a cluster, and keeps the last one.

@@ -6,16 +6,19 @@
   changed_when: false
   check_mode: false
 
-- name: Repositories | Note the repositories
-  cloudvip.ha.record:
-    role: pacemaker
-    watched:
-      /etc/yum.repos.d: the repositories of Pacemaker's packages stay enabled
+- name: Repositories | Enable the others
   when: __pacemaker_disabled | length > 0
+  vars:
+    __pacemaker_disabled: "{{ __pacemaker_repositories | difference(__pacemaker_enabled.stdout_lines | map('split') | map('first')) }}"
+  block:
+    - name: Repositories | Note the repositories
+      cloudvip.ha.record:
+        role: pacemaker
+        watched:
+          /etc/yum.repos.d: the repositories of Pacemaker's packages stay enabled
 
-# They stay enabled, so that updates come from them too.
-- name: Repositories | Enable the repositories of the packages
-  ansible.builtin.command:
-    argv: "{{ ['dnf', 'config-manager', '--set-enabled'] + __pacemaker_disabled }}"
-  changed_when: true
-  when: __pacemaker_disabled | length > 0
+    # They stay enabled, so that updates come from them too.
+    - name: Repositories | Enable the repositories of the packages
+      ansible.builtin.command:
+        argv: "{{ ['dnf', 'config-manager', '--set-enabled'] + __pacemaker_disabled }}"
+      changed_when: true

@@ -1,40 +1,38 @@
 ---
-# A module prints nothing while it runs. So this one returns every 15 s while it waits for nodes, the task's name says which are missing, and this
-# file includes itself until all have joined.
-- name: Resources | {{ __pacemaker_awaited or 'Properties and VIP groups in one transaction' }}
-  cloudvip.ha.pacemaker_cib:
-    properties: "{{ __pacemaker_properties | combine(__pacemaker_plan.properties, pacemaker_properties) }}"
-    resource_defaults: "{{ pacemaker_resource_defaults }}"
-    protected_agent: ocf:cloudvip:vips
+- name: Resources | Stop if another node of the cluster has failed
+  ansible.builtin.meta: end_host
+  when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
+
+- name: Resources | Set the properties and VIP groups in one transaction
+  cloudvip.ha.pacemaker_groups:
+    model: "{{ pacemaker_model }}"
+    revisions: "{{ pacemaker_revisions }}"
     nodes: "{{ __pacemaker_present_nodes }}"
     # Absent nodes stay members. Nodes that have left the inventory are deleted when all others are back.
     purge_nodes: "{{ __pacemaker_present_nodes | length == pacemaker_nodes | length }}"
-    # An interrupted change of the engine may have left the nodes in maintenance.
-    end_maintenance: true
-    wait_timeout: "{{ pacemaker_wait_timeout }}"
-    patience: "{{ [15, pacemaker_wait_timeout | int] | min }}"
-  # The resources, constraints and alerts. As single options, each would make Ansible work the plan out again.
-  module_defaults:
-    cloudvip.ha.pacemaker_cib: "{{ __pacemaker_plan }}"
+    registered: __pacemaker_plan
+    base_properties: "{{ __pacemaker_properties }}"
+    properties: "{{ pacemaker_properties }}"
+    resource_defaults: "{{ pacemaker_resource_defaults }}"
+    timeout: "{{ pacemaker_wait_timeout }}"
   register: __pacemaker_applied
-  failed_when: >-
-    __pacemaker_applied is failed
-    or (__pacemaker_applied.awaited | length > 0 and __pacemaker_waited | int + 15 >= pacemaker_wait_timeout | int)
-  vars:
-    __pacemaker_properties:
-      cluster-name: "{{ pacemaker_model.cluster }}"
-      stonith-enabled: "{{ pacemaker_fencing != 'none' }}"
-      no-quorum-policy: stop
-      symmetric-cluster: true
-      dc-deadtime: "{{ pacemaker_dc_deadtime }}s"
-      # The coordinator that asks for a decision before its own last changes have come back to it sleeps for a second.
-      transition-delay: 50ms
-    __pacemaker_shown: "{{ __pacemaker_present_nodes | map('extract', hostvars, ['__pacemaker_units', 'stdout']) | map('default', '') | list }}"
-    __pacemaker_plan: "{{ pacemaker_model | cloudvip.ha.pacemaker_resources(revisions=pacemaker_revisions, units=__pacemaker_shown) }}"
-  when: inventory_hostname == __pacemaker_present_nodes | first
+  when: inventory_hostname == __pacemaker_first_node
 
-- name: Resources | Forget nodes that have left, and wait for missing ones
-  ansible.builtin.include_tasks: resources_rare.yml
+# Each node remembers them, and would add them again once it coordinates the cluster. A busy node may miss the command, so retry.
+- name: Resources | Have all nodes forget those that have left
+  ansible.builtin.shell:
+    cmd: |
+      for node in {{ __pacemaker_departed | join(' ') }}; do
+        crm_node --force --remove="$node" || exit
+        case $(crm_node --list) in *" $node "*) exit 1 ;; esac
+      done
   vars:
-    __pacemaker_departed: "{{ hostvars[__pacemaker_present_nodes | first].__pacemaker_applied.departed | default([]) }}"
-  when: __pacemaker_departed | length > 0 or __pacemaker_applied.awaited | default([]) | length > 0
+    __pacemaker_departed: "{{ hostvars[__pacemaker_first_node].__pacemaker_applied.departed | default([]) }}"
+  register: __pacemaker_forgotten
+  changed_when: true
+  until: __pacemaker_forgotten.rc == 0
+  retries: 10
+  delay: 1
+  when:
+    - __pacemaker_departed | length > 0
+    - not ansible_check_mode

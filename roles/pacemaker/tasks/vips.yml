@@ -1,11 +1,7 @@
 ---
-- name: Install the agents of the services
-  ansible.builtin.include_tasks: agent_packages.yml
-  when: __pacemaker_agents_found is defined and __pacemaker_absent_agents | length > 0
-
-- name: Stop if another node of the cluster has failed
-  ansible.builtin.meta: end_host
-  when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
+- name: Install the agents that services need
+  ansible.builtin.include_tasks: agents.yml
+  when: __pacemaker_plan.lacks_agents | default(false)
 
 - name: Give the cluster its VIP groups
   ansible.builtin.import_tasks: resources.yml

@@ -1,6 +1,51 @@
 ---
-# The nodes that the run has.
-__pacemaker_present_nodes: "{{ pacemaker_model.nodes | reject('in', pacemaker_absent_nodes) }}"
+# What the role puts on a node. The comparison in main.yml and the tasks both read these lists.
+
+# resource-agents and the shell are for operators; the VIPs need neither. The shells need pacemaker-cli-utils.
+__pacemaker_packages_of:
+  default: [corosync, pacemaker, pacemaker-cli-utils, resource-agents]
+  # Since 24.04 there is no package that has all agents.
+  Ubuntu: [corosync, pacemaker, pacemaker-cli-utils, resource-agents-base]
+  RedHat: [corosync, pacemaker, resource-agents]
+__pacemaker_packages: >-
+  {{ __pacemaker_packages_of | cloudvip.ha.for_platform(ansible_facts) + [pacemaker_shell] + (['dnf-plugins-core'] if __pacemaker_repositories else []) }}
+
+__pacemaker_corosync_conf: {src: corosync.conf.j2, dest: /etc/corosync/corosync.conf}
+
+# Each has `src`, a template in templates/pacemaker, `dest`, and perhaps `mode`.
+__pacemaker_files:
+  # If the node has no address yet, the distributions' unit fails for good, and so does Pacemaker. With this file, systemd tries again.
+  - {src: corosync.service.conf.j2, dest: /etc/systemd/system/corosync.service.d/cloudvip.conf}
+
+# systemd starts corosync first, because Pacemaker's unit requires it.
+__pacemaker_units: [pacemaker.service]
+
+# What else differs between platforms.
+
+# The packages with all agents ocf:heartbeat:*. A node gets them if a service needs one.
+__pacemaker_agent_packages_of:
+  default: [resource-agents]
+  Ubuntu: [resource-agents-base, resource-agents-extra]
+
+__pacemaker_shells_of:
+  default: [pcs, crmsh]
+  RedHat: [pcs]
+
+# The repositories with the packages, where a platform does not enable them itself.
+__pacemaker_repositories_of:
+  default: []
+  AlmaLinux: [highavailability]
+  AlmaLinux 8: [ha]
+  CentOS: [highavailability]
+  CentOS 8: [ha]
+  OracleLinux: ["ol{{ __pacemaker_platform['distribution_major_version'] }}_addons"]
+  Rocky: [highavailability]
+  Rocky 8: [ha]
+__pacemaker_repositories: "{{ __pacemaker_repositories_of | cloudvip.ha.for_platform(__pacemaker_platform) }}"
+# The facts of the host that gets a package. That of the quorum device may have another platform than the nodes.
+__pacemaker_platform: "{{ ansible_facts }}"
+
+# The cluster's settings.
 
 # token in milliseconds, dc_deadtime in seconds.
 __pacemaker_profiles:
@@ -11,109 +56,29 @@ __pacemaker_profiles:
   # Tolerates maintenance between availability domains.
   tolerant: {token: 10000, dc_deadtime: 20}
 
-# The ids of the repositories with the packages, where a platform does not enable them itself. A table, because the host of the quorum device
-# may have another platform than the nodes. An entry with a major version wins, and VERSION stands for that.
-__pacemaker_repositories_of:
-  AlmaLinux: [highavailability]
-  AlmaLinux 8: [ha]
-  CentOS: [highavailability]
-  CentOS 8: [ha]
-  OracleLinux: [olVERSION_addons]
-  Rocky: [highavailability]
-  Rocky 8: [ha]
-# The platform of the host that gets a package.
-__pacemaker_distribution: "{{ ansible_facts['distribution'] }}"
-__pacemaker_version: "{{ ansible_facts['distribution_major_version'] }}"
-__pacemaker_repositories: >-
-  {{ __pacemaker_repositories_of[__pacemaker_distribution ~ ' ' ~ __pacemaker_version]
-     | default(__pacemaker_repositories_of[__pacemaker_distribution] | default([]))
-     | map('replace', 'VERSION', __pacemaker_version) | list }}
-__pacemaker_disabled: "{{ __pacemaker_repositories | difference(__pacemaker_enabled.stdout_lines | map('split') | map('first')) }}"
-
-# The other files in this directory override these for their platforms.
-# resource-agents and the administration shell are for operators; the VIPs need neither. The shells need pacemaker-cli-utils.
-__pacemaker_packages: [corosync, pacemaker, pacemaker-cli-utils, resource-agents]
-__pacemaker_shells: [pcs, crmsh]
-# The packages with all agents ocf:heartbeat:*.
-__pacemaker_agent_packages: [resource-agents]
-
-# The files of the agents among the services, and the directory of those that come with those packages.
-__pacemaker_agents: >-
-  {{ pacemaker_model.services | map(attribute='agent') | select | map('regex_replace', '^ocf:(.+):(.+)$', '/usr/lib/ocf/resource.d/\1/\2') }}
-__pacemaker_common_agents: /usr/lib/ocf/resource.d/heartbeat
-__pacemaker_absent_agents: "{{ __pacemaker_agents | difference(__pacemaker_agents_found.stdout_lines) }}"
-
-# Empty if nobody has asked for it. It may have been written as a number.
-__pacemaker_pcs_password: "{{ pacemaker_pcs_password | default('', true) | string }}"
-# Each node by name, and the address by which pcs reaches it.
-__pacemaker_pcs_hosts: >-
-  {{ __pacemaker_present_nodes | zip(__pacemaker_present_nodes | map('extract', pacemaker_model.addresses) | map('regex_replace', '^', 'addr=')) | flatten }}
+__pacemaker_properties:
+  cluster-name: "{{ pacemaker_model.cluster }}"
+  stonith-enabled: "{{ pacemaker_fencing != 'none' }}"
+  no-quorum-policy: stop
+  symmetric-cluster: true
+  dc-deadtime: "{{ pacemaker_dc_deadtime }}s"
+  # The coordinator that asks for a decision before its own last changes have come back to it sleeps for a second.
+  transition-delay: 50ms
 
 # A corosync.conf with this text was written by this role. Never change it.
 __pacemaker_mark: "managed-by: cloudvip.ha.pacemaker"
-# Whether this role has built the node's cluster, and whether the node has a corosync.conf of somebody else.
-__pacemaker_is_own: "{{ inventory_hostname in __pacemaker_membership.own }}"
-__pacemaker_foreign: "{{ __pacemaker_state.conf != '' and not __pacemaker_is_own }}"
 
-# The host that decides when half of the nodes are lost. Empty if there is none.
+# Short names for inputs and results.
+
+__pacemaker_present_nodes: "{{ pacemaker_model.nodes | reject('in', pacemaker_absent_nodes) | list }}"
+# The node that makes the changes that concern the whole cluster.
+__pacemaker_first_node: "{{ __pacemaker_present_nodes | first }}"
+__pacemaker_ids: "{{ __pacemaker_plan.ids }}"
+# Empty if the cluster has none.
 __pacemaker_quorum_device: "{{ pacemaker_model.quorum_device | default('') }}"
-# Whether the node asks a quorum device, or is to begin or to end it.
-__pacemaker_asks_device: "{{ __pacemaker_quorum_device | length > 0 or __pacemaker_state.services['corosync-qdevice'].enabled }}"
-# Says that a node has a certificate for this cluster from the server that has this one.
+# A node has this file if it has a certificate for this cluster from the present server of the quorum device.
 __pacemaker_certified: >-
-  /etc/corosync/qdevice/net/cloudvip-{{ (pacemaker_model.cluster ~ hostvars[__pacemaker_present_nodes | first].__pacemaker_authority.content | default(''))
+  /etc/corosync/qdevice/net/cloudvip-{{ (pacemaker_model.cluster ~ hostvars[__pacemaker_first_node].__pacemaker_authority.content | default(''))
   | hash('sha256') | truncate(16, true, '') }}
-
-# Whether this run has not read the state of the nodes yet, or has changed it since.
-__pacemaker_needs_preflight: "{{ __pacemaker_state is not defined or __pacemaker_written is defined or __pacemaker_applied is defined }}"
-__pacemaker_states: "{{ dict(__pacemaker_present_nodes | zip(__pacemaker_present_nodes | map('extract', hostvars, '__pacemaker_state'))) }}"
-__pacemaker_membership: >-
-  {{ __pacemaker_states
-     | cloudvip.ha.pacemaker_membership(model=pacemaker_model, mark=__pacemaker_mark, leaving=pacemaker_leaving_node | default('')) }}
-
-# Whether the node is a running member with all packages and without keepalived. Only the role `node` can have found that out.
-__pacemaker_is_in_charge: >-
-  {{ node_found.packages is defined and (__pacemaker_packages + [pacemaker_shell]) is subset(node_found.packages)
-     and 'pacemaker.service' in node_found.started and __pacemaker_state.services['pacemaker'].state == 'active'
-     and __pacemaker_state.key != '' and __pacemaker_written | default({}) is not changed
-     and not __pacemaker_state.services['cloudvip-vrrp'].installed }}
-
-# Whether member.yml has nothing to do on this node. All nodes take part if one needs the key, and with a quorum device.
-__pacemaker_is_settled: >-
-  {{ __pacemaker_is_in_charge and not (__pacemaker_needs_key or __pacemaker_asks_device or __pacemaker_needs_conf or __pacemaker_needs_unit_files) }}
-__pacemaker_needs_key: "{{ __pacemaker_present_nodes is not subset(__pacemaker_members) }}"
-__pacemaker_needs_conf: "{{ __pacemaker_needs_reload or lookup('cloudvip.ha.template', 'corosync.conf.j2') != __pacemaker_state.conf }}"
-# Whether more than comments change in corosync.conf.
-__pacemaker_has_new_settings: >-
-  {{ (lookup('cloudvip.ha.template', 'corosync.conf.j2') | regex_replace('#.*', '')).split()
-     != (__pacemaker_state.conf | regex_replace('#.*', '')).split() }}
-__pacemaker_needs_unit_files: "{{ not __pacemaker_unit_files | cloudvip.ha.is_written(node_found | default({})) }}"
-__pacemaker_unit_files:
-  - path: /etc/systemd/system/corosync.service.d/cloudvip.conf
-    content: "{{ lookup('ansible.builtin.file', 'corosync.service.conf', rstrip=false) }}"
-
-# The members are the nodes that have the cluster's key. The keeper gives it to the others.
-__pacemaker_members: "{{ __pacemaker_membership.members }}"
-__pacemaker_key_source: "{{ (__pacemaker_members + __pacemaker_present_nodes) | first }}"
-
-# Each node's id: the one in the members' corosync.conf, or a free one.
-__pacemaker_ids: >-
-  {{ pacemaker_nodes | cloudvip.ha.corosync_ids(
-       device=__pacemaker_quorum_device | length > 0, addresses=pacemaker_model.addresses, **__pacemaker_membership.corosync) }}
-
-# Whether the running corosync uses other timers, addresses or another quorum device than its file has.
-__pacemaker_needs_reload: >-
-  {{ __pacemaker_state.running != ''
-     and __pacemaker_state.running | regex_findall('(?:totem.token|totem.consensus|ring0_addr|quorum.device.net.host) .* = (.+)')
-         | symmetric_difference(__pacemaker_state.conf | regex_findall('(?m)^ +(?:token|consensus|ring0_addr|host): (.+)')) | length > 0 }}
-
-# Nodes whose running corosync has not read its new file. Only the handlers know them.
-__pacemaker_reload_nodes: >-
-  {{ __pacemaker_present_nodes | map('extract', hostvars) | selectattr('__pacemaker_corosync.rc', 'defined') | selectattr('__pacemaker_corosync.rc', 'eq', 0)
-     | map(attribute='inventory_hostname') }}
-
-# How many seconds the run has waited for nodes to join, and the name of the task while it waits.
-__pacemaker_waited: 0
-__pacemaker_awaited: >-
-  {{ 'Wait for the cluster, ' ~ __pacemaker_waited ~ ' of at most ' ~ pacemaker_wait_timeout ~ ' s: ' ~ (__pacemaker_applied.awaited | join('; '))
-     if __pacemaker_applied.awaited | default([]) | length > 0 else '' }}
+# Empty if nobody has asked for it. It may have been written as a number.
+__pacemaker_pcs_password: "{{ pacemaker_pcs_password | default('', true) | string }}"

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The filter that compares what the nodes of a Pacemaker cluster know about it, documented beside this file."""
+"""Compare what the nodes of a Pacemaker cluster know about it."""
 
 from __future__ import annotations
 
@@ -10,7 +10,8 @@ from typing import Any
 
 from ..._problems import RefusalError
 from . import corosync, owner
-from .resources import AGENT, FENCE, corosync_ids
+from .node_ids import corosync_ids
+from .resources import AGENT, FENCE
 from .services import PREFIX
 
 Look = Mapping[str, Any]

@@ -1,0 +1,113 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Decide what the role `pacemaker` has to do on a node, from what the module `pacemaker_info` has found on all."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ..._problems import RefusalError
+from .membership import Look, pacemaker_membership
+from .node_ids import corosync_ids
+
+# The settings that a running corosync shows, and the same in its file.
+_IN_FORCE = re.compile(r"(?:totem.token|totem.consensus|ring0_addr|quorum.device.net.host) .* = (.+)")
+_IN_FILE = re.compile(r"^ +(?:token|consensus|ring0_addr|host): (.+)", re.MULTILINE)
+
+
+class Cluster:
+    """The present nodes of a cluster.
+
+    :param states: node -> the result of ``pacemaker_info``
+    :param mark: a text in every ``corosync.conf`` that the role has written
+    :param leaving: a node that the same run removes
+    """
+
+    def __init__(self, model: Mapping[str, Any], states: Mapping[str, Look], mark: str, leaving: str = "") -> None:
+        """Compare the nodes."""
+        self._model, self._states = model, states
+        self._membership = pacemaker_membership(states, model, mark, leaving)
+        self.problems: list[str] = self._membership["problems"]
+
+    def place_of(self, node: str) -> dict[str, Any]:
+        """Return whose cluster a node has, and what it needs to be a member."""
+        members, own = self._membership["members"], node in self._membership["own"]
+        return {
+            "is_own": own,
+            "has_foreign_conf": self._states[node]["conf"] != "" and not own,
+            "is_in_charge": node in self._membership["deciding"],
+            "outdated": self._membership["outdated"],
+            "members": members,
+            "needs_key": not set(self._states) <= set(members),
+            "key_source": [*members, *self._states][0],
+            "uses_device": any("quorum.device." in state["running"] for state in self._states.values()),
+        }
+
+    def node_ids(self) -> dict[str, int]:
+        """Return each node's id: the one in the members' corosync.conf, or a free one. Raises RefusalError."""
+        model = self._model
+        device = bool(model.get("quorum_device"))
+        return corosync_ids(model["nodes"], device=device, addresses=model["addresses"], **self._membership["corosync"])
+
+    def work_on(self, node: str, conf: str) -> dict[str, Any]:
+        """Return what a node has to do besides its packages, files and units, if its corosync.conf is to be this."""
+        state = self._states[node]
+        # An earlier run may have failed between the file and the reload.
+        missed_reload = state["running"] != "" and (
+            set(_IN_FORCE.findall(state["running"])) != set(_IN_FILE.findall(state["conf"]))
+        )
+        asks_device = bool(self._model.get("quorum_device")) or state["services"]["corosync-qdevice"]["enabled"]
+        reasons = {
+            "the node is no member": node not in self._membership["members"],
+            "corosync has not read its file": missed_reload,
+            "the cluster has or had a quorum device": asks_device,
+            "keepalived is in charge": state["services"]["cloudvip-vrrp"]["installed"],
+        }
+        return {
+            "missed_reload": missed_reload,
+            # A reload also restarts the daemon of the quorum device, so a changed comment causes none.
+            "needs_reload": missed_reload or _settings(conf) != _settings(state["conf"]),
+            "asks_device": asks_device,
+            "pcs_hosts": [word for name in self._states for word in (name, f"addr={self._model['addresses'][name]}")],
+            "reasons": [reason for reason, holds in reasons.items() if holds],
+        }
+
+
+def without_pacemaker(model: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Return the model by which to judge the end of Pacemaker: if no other engine follows, the cluster is removed."""
+    return {**model, "engine": "none"} if model["engine"] == "pacemaker" else model
+
+
+def _settings(conf: str) -> list[str]:
+    return re.sub(r"#.*", "", conf).split()
+
+
+def check_shell(shell: str, shells: Sequence[str], has_password: bool, distribution: str) -> None:
+    """Refuse a shell that the platform does not have, or that is of no use with a password for pcs."""
+    if shell == "pcs" or (shell in shells and not has_password):
+        return
+    why, lines = "as pacemaker_pcs_password is set", "one of the two lines"
+    if shell not in shells:
+        why, lines = f"the only one that {distribution} has", "the line"
+    raise RefusalError(
+        f"pacemaker_shell = '{shell}': expected pcs, {why}. Write pacemaker_shell: pcs, or remove {lines}. "
+        "Nothing was touched."
+    )
+
+
+def check_absent(absent: Sequence[str], listed: str) -> None:
+    """Refuse to leave out a member that is online: it would learn of changes, but have no configuration for them.
+
+    :param listed: the output of ``crm_node --list``
+    """
+    online = [node for node in re.findall(r"^\d+ (\S+) member", listed, re.MULTILINE) if node in absent]
+    if online:
+        them = "it" if len(online) == 1 else "them"
+        raise RefusalError(
+            f"cloudvip_absent_nodes = {', '.join(online)}: expected nodes that are down. This run cannot reach {them}, "
+            f"but the cluster can, and may have VIPs there. Power {them} off, or see why SSH fails. "
+            "Nothing was touched."
+        )

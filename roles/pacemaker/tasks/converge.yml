@@ -1,0 +1,55 @@
+---
+- name: Converge | Note what the role replaces
+  ansible.builtin.import_tasks: record.yml
+
+- name: Converge | Prepare nodes that the cluster has removed to join again
+  when: __pacemaker_plan.outdated | length > 0
+  vars:
+    __pacemaker_purpose: configure
+  block:
+    - name: Converge | Stop their old cluster
+      ansible.builtin.include_tasks: rejoin.yml
+
+    - name: Converge | Read the state of the nodes again
+      ansible.builtin.include_tasks: plan.yml
+
+- name: Converge | Give every node the cluster's key
+  ansible.builtin.include_tasks: key.yml
+  when: __pacemaker_plan.needs_key
+
+# The others would wait for it, or go on without it.
+- name: Converge | Stop if another node of the cluster has failed
+  ansible.builtin.meta: end_host
+  when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
+
+- name: Converge | Prepare the quorum device
+  ansible.builtin.include_tasks: quorum.yml
+  when: __pacemaker_quorum_device | length > 0
+
+- name: Converge | Stop if another node of the cluster has failed
+  ansible.builtin.meta: end_host
+  when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
+
+# Before the packages, which start corosync: with the distribution's file, each node would form a cluster of its own.
+- name: Converge | Configure corosync
+  ansible.builtin.import_tasks: configure.yml
+
+# A new device has no vote before that, and the cluster stops if a node is lost meanwhile.
+- name: Converge | Let the running nodes ask the quorum device
+  ansible.builtin.include_tasks: quorum_daemon.yml
+  when: __pacemaker_plan.asks_device and __pacemaker_state.services['corosync'].state == 'active'
+
+- name: Converge | Stop if another node of the cluster has failed
+  ansible.builtin.meta: end_host
+  when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
+
+- name: Converge | Install the packages
+  ansible.builtin.import_tasks: install.yml
+
+- name: Converge | Start the cluster
+  ansible.builtin.import_tasks: start.yml
+
+- name: Converge | Note that this version of the role has run
+  cloudvip.ha.record:
+    role: pacemaker
+    converged: "{{ __pacemaker_drift.version }}"

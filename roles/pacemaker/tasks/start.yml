@@ -1,0 +1,31 @@
+---
+- name: Start | Stop keepalived if it is in charge
+  ansible.builtin.include_role:
+    name: cloudvip.ha.keepalived
+    tasks_from: retire
+    rolespec_validate: false
+  when: __pacemaker_state.services['cloudvip-vrrp'].installed
+
+# A starting node looks for a coordinator for 20 s, unless the CIB sets another time. A new cluster has no coordinator to find.
+- name: Start | Let a new cluster elect its coordinator at once
+  ansible.builtin.shell:
+    cmd: >-
+      file=$(mktemp) && trap 'rm "$file"' EXIT && cibadmin --empty >"$file"
+      && CIB_file="$file" crm_attribute --name dc-deadtime --update 1s
+      && install --owner=hacluster --group=haclient --mode=0600 "$file" /var/lib/pacemaker/cib/cib.xml
+    creates: /var/lib/pacemaker/cib/cib.xml
+  when: __pacemaker_plan.members | length == 0
+
+- name: Start | Start Pacemaker
+  ansible.builtin.systemd_service:
+    name: "{{ __pacemaker_unit }}"
+    enabled: true
+    state: started
+  loop: "{{ __pacemaker_units }}"
+  loop_control:
+    loop_var: __pacemaker_unit
+  when: not (ansible_check_mode and __pacemaker_installed is changed)
+
+- name: Start | Let the nodes of a new cluster ask the quorum device
+  ansible.builtin.include_tasks: quorum_daemon.yml
+  when: __pacemaker_plan.asks_device and __pacemaker_state.services['corosync'].state != 'active'

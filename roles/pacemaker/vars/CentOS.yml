@@ -1,1 +1,0 @@
-Rocky.yml

@@ -1,3 +1,0 @@
----
-__pacemaker_packages: [corosync, pacemaker, resource-agents]
-__pacemaker_shells: [pcs]

@@ -1,2 +1,0 @@
----
-__pacemaker_packages: [corosync, dnf-plugins-core, pacemaker, resource-agents]
