@@ -23,7 +23,7 @@
   hosts: cloudvip
   gather_facts: false
   tasks:
-    - name: In the cloud
+    - name: Reserve the addresses in the cloud
       ansible.builtin.import_tasks: tasks/cloud.yml
 
 - name: Prepare the nodes
@@ -31,7 +31,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Go on with whole clusters
+    - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
 
     # First, because such a node is about to get the program and the open ports with which it could claim VIPs.
@@ -51,14 +51,14 @@
         name: cloudvip.ha.firewall
         rolespec_validate: false
 
-- name: Install the mover
+- name: Install the program that moves VIPs
   hosts: cloudvip
   gather_facts: false
   # Run the handlers even if a later task fails: the next run would find the files unchanged and notify no handler.
   force_handlers: true
   become: true
   tasks:
-    - name: Go on with whole clusters
+    - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Install and configure it
@@ -72,7 +72,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Go on with whole clusters
+    - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Examine the nodes
@@ -81,7 +81,7 @@
         tasks_from: examine
         rolespec_validate: false
 
-    - name: Go on with clusters in which something is wrong
+    - name: Skip clusters in which nothing is wrong
       ansible.builtin.meta: end_host
       when: cloudvip_nodes | intersect(ansible_play_hosts) | map('extract', hostvars, 'vip_agent_failures') | flatten | length == 0
 
@@ -94,7 +94,7 @@
   force_handlers: true
   become: true
   tasks:
-    - name: Go on with whole clusters
+    - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Claim the VIPs that a node serves already
@@ -103,7 +103,7 @@
         tasks_from: adopt
         rolespec_validate: false
 
-    - name: Go on with whole clusters
+    - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
 
     # Each role first stops the other engine. No VIP moves.
@@ -112,7 +112,7 @@
         name: cloudvip.ha.{{ cloudvip_model.engine }}
         rolespec_validate: false
 
-    - name: Go on with whole clusters
+    - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Close the ports that only the stopped engine needed
@@ -126,7 +126,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Go on with whole clusters
+    - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Verify
@@ -139,10 +139,10 @@
   hosts: cloudvip
   gather_facts: false
   tasks:
-    - name: Go on with the first node of each cluster that serves its VIPs
+    - name: Use only the first node of each cluster
       ansible.builtin.import_tasks: tasks/first_nodes.yml
 
-    - name: In the cloud
+    - name: Update the cloud's objects
       ansible.builtin.import_tasks: tasks/references.yml
 
 # For operators: nothing that moves a VIP waits for it.
@@ -151,10 +151,10 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Go on with whole clusters
+    - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
 
-    - name: Go on with the nodes that have cloudvip_oci_cli
+    - name: Skip nodes without cloudvip_oci_cli
       ansible.builtin.meta: end_host
       when: not cloudvip_oci_cli | default(false) | bool
 
@@ -166,7 +166,7 @@
   hosts: cloudvip
   gather_facts: false
   tasks:
-    - name: Go on with whole clusters
+    - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Give the verdict

@@ -28,7 +28,7 @@
   hosts: cloudvip
   gather_facts: false
   tasks:
-    - name: In the cloud
+    - name: Reserve the addresses in the cloud
       ansible.builtin.import_tasks: tasks/cloud.yml
 
 - name: Give the clusters their VIPs
@@ -37,7 +37,7 @@
   force_handlers: true
   become: true
   tasks:
-    - name: Go on with whole clusters
+    - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
 
     # VIPs of one group in several subnets make the nodes routers.
@@ -51,14 +51,14 @@
           cloudvip_model.router != vips_site.router
           or cloudvip_model | cloudvip.ha.vip_interfaces(node=inventory_hostname) != vips_site.interfaces
 
-    - name: Configure the mover
+    - name: Configure the program that moves VIPs
       ansible.builtin.import_role:
         name: cloudvip.ha.vip_agent
         tasks_from: vips
         rolespec_validate: false
 
     # With the old configuration, a holder would take a change of its group as done.
-    - name: Go on with whole clusters
+    - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
 
     # A VIP may have changed its group, or something else may serve a new one.
@@ -68,7 +68,7 @@
         tasks_from: adopt
         rolespec_validate: false
 
-    - name: Go on with whole clusters
+    - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Change the groups of the engine
@@ -77,7 +77,7 @@
         tasks_from: vips
         rolespec_validate: false
 
-    - name: Go on with whole clusters
+    - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Verify that the cloud, the interfaces and the clusters agree
@@ -90,17 +90,17 @@
   hosts: cloudvip
   gather_facts: false
   tasks:
-    - name: Go on with the first node of each cluster that serves its VIPs
+    - name: Use only the first node of each cluster
       ansible.builtin.import_tasks: tasks/first_nodes.yml
 
-    - name: In the cloud
+    - name: Update the cloud's objects
       ansible.builtin.import_tasks: tasks/references.yml
 
 - name: Say where the VIPs are, and whether they would fail over
   hosts: cloudvip
   gather_facts: false
   tasks:
-    - name: Go on with whole clusters
+    - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Give the verdict

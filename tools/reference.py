@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Write docs/reference.md, and each role's variables into its README, from what the roles and modules declare.
 
-Also write the tables of `tables.py` into their pages. With --check, fail if any of them is not up to date.
+Also write the tables of `tables.py`, and the settings of `settings.py`.
+With --check, fail if any of them is not up to date.
 """
 
 from __future__ import annotations
@@ -128,14 +129,14 @@ def shared(roles: list[Path]) -> dict[str, list[str]]:
 
 
 def modules() -> dict[str, str]:
-    """What each module does."""
+    """What each module does that users may call."""
     documentation = re.compile(r'^DOCUMENTATION = r"""\n(.*?)^"""', re.MULTILINE | re.DOTALL)
     found = {}
     for path in sorted((ROOT / "plugins" / "modules").glob("*.py")):
         match = documentation.search(path.read_text(encoding="utf-8"))
         assert match, path
         found[path.stem] = text(yaml.safe_load(match[1])["short_description"])
-    return found
+    return {name: does for name, does in found.items() if not does.endswith("(internal)")}
 
 
 def reference(roles: list[Path]) -> str:
@@ -186,19 +187,25 @@ def reference(roles: list[Path]) -> str:
     )
 
 
-def main() -> int:
-    roles = sorted(p for p in (ROOT / "roles").iterdir())
-    pages = {REFERENCE: reference(roles), **{role / "README.md": readme(role) for role in roles}}
-    # It is beside this program, where Python looks first.
-    pages.update(importlib.import_module("tables").pages())
+def update(pages: dict[Path, str]) -> bool:
+    """Write the files that differ, or with --check name them; whether that has found any."""
     stale = [path for path, page in pages.items() if not path.exists() or path.read_text(encoding="utf-8") != page]
     if "--check" in sys.argv[1:]:
         for path in stale:
             sys.stderr.write(f"{path.relative_to(ROOT)} does not match the code: run `make reference`\n")
-        return 1 if stale else 0
+        return bool(stale)
     for path in stale:
         path.write_text(pages[path], encoding="utf-8")
-    return 0
+    return False
+
+
+def main() -> int:
+    # Both are beside this program, where Python looks first. The pages read what the settings have written.
+    settings, tables = map(importlib.import_module, ("settings", "tables"))
+    is_stale = update(settings.files())
+    roles = sorted(p for p in (ROOT / "roles").iterdir())
+    pages = {REFERENCE: reference(roles), **{role / "README.md": readme(role) for role in roles}}
+    return int(update({**pages, **tables.pages()}) or is_stale)
 
 
 if __name__ == "__main__":

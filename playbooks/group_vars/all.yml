@@ -12,7 +12,7 @@ __cloudvip_engine: "{{ cloudvip_engine | default('') | cloudvip.ha.engine_record
 
 # The model that all roles read. The role `node` builds it on the first node that is present; the cloud's role completes it there.
 cloudvip_newest_model: >-
-  {{ [cloudvip_cloud | default('oci', true) | trim | lower ~ '_completed_model', 'node_built_model']
+  {{ [__cloudvip_cloud.name ~ '_completed_model', 'node_built_model']
      | map('extract', hostvars[cloudvip_present_nodes[0]]) | select('defined') | first | default({}) }}
 
 # Ansible works a variable out again whenever a task reads it. So site.yml and vips.yml keep these two as facts.

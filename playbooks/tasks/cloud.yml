@@ -1,15 +1,15 @@
 ---
-- name: Go on with one node of each cluster
+- name: Use only the first node of each cluster
   ansible.builtin.import_tasks: first_nodes.yml
 
-- name: Go on with clusters in a cloud
+- name: Skip clusters in a plain network
   ansible.builtin.meta: end_host
-  when: cloudvip_model.cloud == 'none'
+  when: not __cloudvip_cloud.role
 
 # The role first checks the cloud. If something else uses an address, it refuses the cluster before it creates anything.
 - name: Reserve the addresses and permit the nodes to move them
   ansible.builtin.include_role:
-    name: cloudvip.ha.{{ cloudvip_model.cloud }}
+    name: cloudvip.ha.{{ __cloudvip_cloud.role }}
 
 - name: Keep the completed model on each node
   ansible.builtin.set_fact:

@@ -1,8 +1,8 @@
 ---
-- name: Go on with whole clusters
+- name: Skip clusters with a failed node
   ansible.builtin.import_tasks: whole.yml
 
 # Ansible starts no process for a `meta` task, but one for each node that skips any other.
-- name: Go on with the first node of each
+- name: Skip all but the first node of each cluster
   ansible.builtin.meta: end_host
   when: inventory_hostname != cloudvip_present_nodes | first

@@ -35,7 +35,5 @@
     tasks_from: fit
     rolespec_validate: false
 
-# Most runs have neither, and Ansible needs time for each task that it skips.
-- name: Look at absent nodes and at keepalived
-  ansible.builtin.include_tasks: input_rare.yml
-  when: node_remembered | default({}) | length > 0 or cloudvip_engine | default('pacemaker') | trim | lower == 'keepalived'
+- name: Give absent nodes the facts that the others remember
+  ansible.builtin.import_tasks: remembered.yml

@@ -1,5 +1,5 @@
 ---
-- name: Go on with whole clusters
+- name: Skip clusters with a failed node
   ansible.builtin.import_tasks: whole.yml
 
 - name: Keep the model
@@ -22,14 +22,17 @@
     - not cloudvip_model.exclusive
     - model_ask_neighbours | default(true)
 
-- name: Go on with whole clusters
+- name: Skip clusters with a failed node
   ansible.builtin.import_tasks: whole.yml
 
-- name: Check the model against the running cluster
-  ansible.builtin.import_role:
-    name: cloudvip.ha.pacemaker
+- name: Refuse to harm an engine that runs, ours or somebody else's
+  ansible.builtin.include_role:
+    name: cloudvip.ha.{{ preflight_role }}
     tasks_from: preflight
     rolespec_validate: false
+  loop: "{{ __cloudvip_engine.preflights }}"
+  loop_control:
+    loop_var: preflight_role
 
 - name: Try the health checks
   ansible.builtin.include_role:

@@ -1,13 +1,13 @@
 ---
-- name: Go on with clusters that nothing has refused
+- name: Skip clusters with a failed node
   ansible.builtin.import_tasks: whole.yml
 
 - name: Attach the interfaces of new PODs
   ansible.builtin.include_role:
-    name: cloudvip.ha.{{ cloudvip_cloud | default('oci', true) | trim | lower }}
+    name: cloudvip.ha.{{ __cloudvip_cloud.role }}
     tasks_from: pods
 
-- name: Go on with whole clusters
+- name: Skip clusters with a failed node
   ansible.builtin.import_tasks: whole.yml
 
 - name: Build the model with these interfaces
@@ -16,7 +16,7 @@
     tasks_from: model
     rolespec_validate: false
 
-- name: Go on with clusters that have a model
+- name: Skip clusters with a failed node
   ansible.builtin.import_tasks: whole.yml
 
 - name: Keep that model

@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-import time
 from typing import Any
 
 from ..plugin_utils._action import Action
 from ..plugin_utils._agent import trial
-from ..plugin_utils._files import file_tree
+from ..plugin_utils._drift import rendered
+from ..plugin_utils._files import sources
 from ..plugin_utils._problems import RefusalError
 from ..plugin_utils._reports.nodes import doctor_report
 
@@ -18,20 +18,25 @@ _PAUSE = 3
 
 
 class ActionModule(Action):
-    """Try a new program and configuration beside those in force."""
+    """Tries a new program and configuration beside those in force."""
 
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
         """Fail unless the candidate works."""
-        if not trial.INTERPRETER.fullmatch(arguments["python"]):
+        program, drift = arguments["program"], arguments["drift"]
+        if not trial.INTERPRETER.fullmatch(program["python"]):
             raise RefusalError(
-                f"vip_agent_python = {arguments['python']!r}: expected an absolute path without spaces, such as "
+                f"vip_agent_python = {program['python']!r}: expected an absolute path without spaces, such as "
                 "/usr/bin/python3. Nothing was switched."
             )
+        files = rendered(arguments["files"], self.render).files
+        is_new = program["path"] in drift["paths"]
+        differs = is_new or any(file["path"] in drift["paths"] for file in files)
         # In check mode, the cloud may not have the objects that the configuration names.
-        if self.check_mode or not self._replaces_something(arguments["files"]):
+        if self.check_mode or not differs or trial.CONFIG_IN_FORCE in drift["missing"]:
             return {"tried": False}
         try:
-            failures = self._stage(arguments) or self._examine(arguments["python"], arguments["timeout"])
+            failures = self._stage(files, program if is_new else None)
+            failures = failures or self._examine(program["python"], arguments["timeout"])
         finally:
             self.command(["rm", "-rf", trial.DIRECTORY])
         if failures:
@@ -41,30 +46,22 @@ class ActionModule(Action):
             )
         return {"tried": True}
 
-    def _replaces_something(self, files: list[dict[str, Any]]) -> bool:
-        # The configuration has a fingerprint of the program, so it also differs if only the program does.
-        planned = self.module("cloudvip.ha.files", {"files": files}, check_mode=True)
-        if planned.get("failed"):
-            raise RefusalError(planned["msg"])
-        return bool(planned["changed"]) and self.command(["test", "-e", trial.CONFIG_IN_FORCE])["rc"] == 0
-
-    def _stage(self, arguments: dict[str, Any]) -> list[dict[str, Any]]:
-        sources = {file["path"]: file["content"] for file in file_tree(arguments["sources"], "cloudvip")}
-        program = {"path": trial.ARCHIVE, "python": arguments["python"], "sources": sources}
+    def _stage(self, files: list[dict[str, str]], program: dict[str, str] | None) -> list[dict[str, Any]]:
+        programs = [{**program, "path": trial.ARCHIVE, "sources": sources(program["sources"])}] if program else []
+        candidate = trial.candidate(files, has_program=bool(program))
         staged = self.module(
-            "cloudvip.ha.files",
-            {"files": trial.candidate(arguments["files"]), "programs": [program], "exact": [trial.DIRECTORY]},
+            "cloudvip.ha.files", {"files": candidate, "programs": programs, "exact": [trial.DIRECTORY]}
         )
         return [trial.broken(staged["msg"])] if staged.get("failed") else []
 
     def _examine(self, python: str, timeout: int) -> list[dict[str, Any]]:
-        began = time.monotonic()
-        while True:
+        failures: list[dict[str, Any]] = []
+
+        def awaited() -> str:
             answer = self.command([python, "-IS", f"{trial.DIRECTORY}/cloudvip", "trial", trial.DIRECTORY])
-            failures = trial.failures(answer)
-            waited = time.monotonic() - began
-            if not failures or waited >= timeout or not all(failure["temporary"] for failure in failures):
-                return failures
-            first = failures[0]
-            self.progress(f"waiting, {waited:.0f} of at most {timeout} s: {first['subject']}: {first['text']}"[:200])
-            time.sleep(_PAUSE)
+            failures[:] = trial.failures(answer)
+            may_heal = failures and all(failure["temporary"] for failure in failures)
+            return f"{failures[0]['subject']}: {failures[0]['text']}" if may_heal else ""
+
+        self.wait(awaited, timeout, _PAUSE)
+        return failures

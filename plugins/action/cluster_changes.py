@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..plugin_utils._action import Action
-from ..plugin_utils._agent.config import program
+from ..plugin_utils._agent.site import program
 from ..plugin_utils._reports.changes import changes
 
 

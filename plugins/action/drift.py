@@ -19,27 +19,27 @@ class ActionModule(Action):
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
         """Return the differences."""
         declared, program = rendered(arguments["files"], self.render), arguments["program"]
-        manager = self.variables["ansible_facts"]["pkg_mgr"] if arguments["packages"] else None
         found = self.ask(
             "cloudvip.ha.node_info",
             {
                 "role": arguments["role"],
-                "package_manager": manager,
-                "checksums": declared.paths,
+                "package_manager": "auto" if arguments["packages"] else None,
+                "checksums": [file["path"] for file in declared.files],
+                "unwanted": declared.absent,
                 "programs": {program["path"]: program["python"]} if program else {},
                 "units": [*arguments["units"], *arguments["stopped_units"]],
                 "users": arguments["users"],
                 "settings": arguments["settings"],
             },
         )
-        paths = differing(declared, found["checksums"])
+        paths = [*differing(declared.files, found["checksums"]), *found["leftovers"]]
         if program and found["programs"][program["path"]] != fingerprint(sources(program["sources"])):
             paths.append(program["path"])
         version = role_version(Path(self.variables["role_path"]))
         reasons = [*arguments["reasons"], *(f"{path} differs" for path in paths), *differences(arguments, found)]
         if found["converged"] != version or self.variable("__cloudvip_assume_drift"):
             reasons.append("this version of the role has not run here")
-        if manager == "apt" and has_old_lists(found["lists_age"], arguments["package_lists_age"]):
+        if found["has_apt"] and has_old_lists(found["lists_age"], arguments["package_lists_age"]):
             reasons.append("the package lists are old")
         return {
             "found": bool(reasons),

@@ -39,7 +39,8 @@ class ActionModule(Action):
         if purpose == "configure":
             result["ids"] = cluster.node_ids()
             ids = {"__pacemaker_ids": result["ids"]}
-            result |= cluster.work_on(self.node, self.render(arguments["template"], ids))
+            result |= cluster.work_on(self.node, self.render("corosync.conf.j2", ids))
+            result["reasons"] += ["an agent is missing"] if result["lacks_agents"] else []
         return result
 
     def _check_options(self, model: dict[str, Any], shells: list[str]) -> None:
@@ -62,7 +63,6 @@ class ActionModule(Action):
     def _lacks_agents(self, paths: list[str], packages: list[str]) -> bool:
         if not paths:
             return False
-        manager = self.variables["ansible_facts"]["pkg_mgr"]
-        found = self.ask("cloudvip.ha.node_info", {"package_manager": manager, "checksums": paths})
+        found = self.ask("cloudvip.ha.node_info", {"package_manager": "auto", "checksums": paths})
         missing = [path for path in paths if found["checksums"][path] is None]
         return agents.need_packages(self.node, missing, set(packages) <= set(found["packages"]))

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: Return what the other nodes remember of absent nodes
   description:
+    - Kept for compatibility; the roles do not use it.
     - Each node keeps the identity and the interfaces of all nodes of its cluster. With them, a run can change the cluster
       while some are down.
     - Run the role P(cloudvip.ha.node#role) first, which asks the nodes.

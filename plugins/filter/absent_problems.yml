@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: List what is wrong with the list of a cluster's absent nodes
   description:
+    - Kept for compatibility; the roles do not use it.
     - Refuses names that no cluster of the inventory has, and a list that leaves no node.
   positional: _input, absent, groups
   options:

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Build the configuration of a node's mover
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns the content of C(/etc/cloudvip/config.json) for one node.
     - Its C(interfaces) are the interfaces of secondary VNICs that carry a VIP and that no network manager configures. Each gets
       the lowest free routing table from 7000 to 7999, and keeps it.

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: Say what belongs to each cluster of an inventory
   description:
+    - Kept for compatibility; the roles do not use it.
     - Reads only the inventory, and asks no node and no cloud.
   positional: _input, hostvars
   options:

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Report the health checks that fail on a node
   description:
+    - Kept for compatibility; the roles do not use it.
     - Turns the output of C(cloudvip check --json) into a text that says what fails, where, and what to do.
   positional: _input, node, serving
   options:

@@ -9,10 +9,14 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
+from ..plugin_utils._agent.bindings import vip_interfaces
+from ..plugin_utils._agent.config import notify_hooks, vip_revisions
 from ..plugin_utils._clouds import cloud_name, cloud_named
 from ..plugin_utils._engines import engine_name, engine_named
 from ..plugin_utils._inventory import clusters, files
 from ..plugin_utils._problems import RefusalError
+from ..plugin_utils._reports.nodes import doctor_report
+from ..plugin_utils._reports.removal import without_vips
 
 
 def cluster_of(
@@ -57,10 +61,11 @@ def _as_data(record: object) -> dict[str, Any]:
     }
 
 
-def for_platform(table: Mapping[str, Any], facts: Mapping[str, Any]) -> Any:
+def for_platform(table: Mapping[Any, Any], facts: Mapping[str, Any]) -> Any:
     """Return the most specific entry of a table for a platform."""
-    version = facts["distribution_major_version"]
-    names = [key for name in (facts["distribution"], facts["os_family"]) for key in (f"{name} {version}", name)]
+    # Ansible reads a role's defaults before the role has gathered these facts.
+    distribution, family, version = map(facts.get, ("distribution", "os_family", "distribution_major_version"))
+    names = [f"{distribution} {version}", distribution, f"{family} {version}", family]
     return next((table[name] for name in names if name in table), table["default"])
 
 
@@ -69,5 +74,16 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters of this file by name."""
-        functions = (cloud_record, cluster_hosts, cluster_of, engine_record, for_platform)
+        functions: tuple[Callable[..., Any], ...] = (
+            cloud_record,
+            cluster_hosts,
+            cluster_of,
+            doctor_report,
+            engine_record,
+            for_platform,
+            notify_hooks,
+            vip_interfaces,
+            vip_revisions,
+            without_vips,
+        )
         return {function.__name__: function for function in functions}

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List conflicts between the clusters of an inventory
   description:
+    - Kept for compatibility; the roles do not use it.
     - Compares each cluster with those before it in the inventory. Two clusters may not share a machine, the address of a VIP in the
       same subnet, the name of a public IP, or a route rule.
   positional: _input, hostvars, groups, hosts

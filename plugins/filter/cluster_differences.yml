@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List settings in which the nodes of a cluster differ
   description:
+    - Kept for compatibility; the roles do not use it.
     - Some variables must have the same value on all nodes of a cluster. Compares each node with the first one. Each difference names the
       variable, both nodes and what differs.
   positional: _input, hostvars, variables

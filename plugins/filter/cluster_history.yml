@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: Show what has moved in all clusters, when and why
   description:
+    - Kept for compatibility; the roles do not use it.
     - Merges the histories of all nodes into the lines of one table, the latest of them last. Shows the last 100 events.
     - A node that died has kept nothing about it. So the table also says which node had not released a group that moved.
   positional: _input, hostvars, answers

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Show which node serves which VIP, and what is not well
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns the lines of a table with a row for each VIP of each cluster, and below it a line for each problem of a node.
   positional: _input, hostvars, answers
   options:

@@ -15,7 +15,8 @@ from ..plugin_utils._problems import RefusalError
 
 # The names of the filters, by the module that has their functions.
 _FILTERS = {
-    "_agent.config": "agent_config notify_hooks site_changes vip_interfaces vip_revisions",
+    "_agent.config": "agent_config",
+    "_agent.site": "site_changes",
     "_clouds.oci.identity": "oci_features oci_permissions oci_statements",
     "_clouds.oci.pods": "oci_new_addresses oci_new_vnics oci_old_vnics",
     "_clouds.oci.released": """
@@ -29,23 +30,25 @@ _FILTERS = {
     "_clouds.openstack.failures": "openstack_failures",
     "_clouds.openstack.released": "openstack_old_rules openstack_shared_addresses",
     "_clouds.openstack.requests": "openstack_model openstack_needed openstack_requests openstack_unlisted_vips",
-    "_engines.keepalived.instances": "keepalived_first_groups keepalived_instances keepalived_own_lines",
+    "_engines.keepalived.instances": "keepalived_first_groups keepalived_instances",
+    "_engines.keepalived.lines": "keepalived_own_lines",
     "_engines.pacemaker.membership": "pacemaker_membership",
     "_engines.pacemaker.node_ids": "corosync_ids",
     "_engines.pacemaker.resources": "pacemaker_resources unit_problems",
     "_files": "file_tree is_written",
     "_firewall": "rich_rules",
+    "_inventory.role_inputs": "role_input_problems",
     "_model.review": """
         absent_nodes absent_problems cluster_conflicts cluster_differences former_nodes
-        inventory_problems role_input_problems silent_nodes vip_model vip_problems vip_review virtual_router_conflicts
+        inventory_problems silent_nodes vip_model vip_problems vip_review virtual_router_conflicts
         virtual_routers
     """,
     "_reports.drill": "drill_plan drill_result",
     "_reports.history": "cluster_history",
     "_reports.nodes": """
-        checks_report doctor_awaited doctor_report update_order vip_disagreements vip_holders vip_unsettled
+        checks_report doctor_awaited update_order vip_disagreements vip_holders vip_unsettled
     """,
-    "_reports.removal": "belongings removal_plan without_vips",
+    "_reports.removal": "belongings removal_plan",
     "_reports.status": "cluster_status",
 }
 # These get the variables of the task as their first argument.

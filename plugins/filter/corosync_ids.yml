@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Choose the node ids of a corosync cluster
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns an id for each node. A running corosync fails if the id of any node changes in its configuration.
     - So a node keeps the id that it has in the members' files, wherever it is in the list. A new node gets the next number above
       all known ids, even if other nodes have left.

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Say which failures may disappear without anybody's help
   description:
+    - Kept for compatibility; the roles do not use it.
     - Says in a few words what the nodes wait for, such as a permission that was just granted.
     - Returns an empty text if one of the failures needs a person, because waiting is then pointless.
   positional: _input

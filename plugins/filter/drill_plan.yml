@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: Plan a drill of a cluster
   description:
+    - Kept for compatibility; the roles do not use it.
     - Says what to do to the holder of a VIP group, and finds the reasons not to. Changes nothing.
   positional: _input, hostvars, answers
   options:

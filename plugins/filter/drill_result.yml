@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: Judge a drill, and draw it
   description:
+    - Kept for compatibility; the roles do not use it.
     - Makes a page for the browser of what a prober has measured and what the nodes have written.
   positional: _input, hostvars, answers, journals, plan, measured, began
   options:

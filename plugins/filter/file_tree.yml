@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Read all files of a directory
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns the files below a directory of the controller as a list for M(cloudvip.ha.files).
     - Leaves out compiled Python (C(__pycache__)).
   positional: _input
@@ -19,7 +20,7 @@ DOCUMENTATION:
       required: true
     comments:
       description:
-        - Whether Python files keep their comments, their docstrings and their types.
+        - Whether Python files keep their comments, their docstrings and the types of their functions.
         - Without them, a program takes less room on a node and starts sooner.
       type: bool
       default: true

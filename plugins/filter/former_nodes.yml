@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: Return the nodes that a cluster had and the inventory does not have any more
   description:
+    - Kept for compatibility; the roles do not use it.
     - Each node keeps the addresses of all nodes of its cluster. A node that another machine replaces counts too.
     - Only for clusters with keepalived. Those with Pacemaker know who is a member.
     - Run the role P(cloudvip.ha.node#role) first, which asks the nodes.

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List why an inventory has no usable clusters
   description:
+    - Kept for compatibility; the roles do not use it.
     - Lists files that are missing or that Ansible cannot read, with the line and the reason, and hosts that belong to no cluster or to
       several.
   positional: _input, groups, hostvars, root

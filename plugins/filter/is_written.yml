@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: Tell whether a node has files as they should be
   description:
+    - Kept for compatibility; the roles do not use it.
     - Compares the input of M(cloudvip.ha.files) with what M(cloudvip.ha.node_info) has found.
     - A file at which that module has not looked counts as different.
   positional: _input

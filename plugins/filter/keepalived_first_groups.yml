@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List the VIP groups that get their first master on a node
   description:
+    - Kept for compatibility; the roles do not use it.
     - For use before keepalived starts. The first master of a group claims it, so the group's present holder must become master first.
     - Returns the groups that the node holds. If keepalived runs on no node yet, also returns groups that no node holds and that prefer
       this one.

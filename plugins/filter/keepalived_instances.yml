@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List the VRRP instances of a node
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns the values for C(keepalived.conf) on one node, with an instance for each VIP group.
     - The group's preferred node has the highest priority, and the others follow in their order. The priorities are far apart, because a
       node with a higher one also takes over sooner.

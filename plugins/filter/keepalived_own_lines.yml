@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Find lines that a person has added to keepalived.conf
   description:
+    - Kept for compatibility; the roles do not use it.
     - Looks at files that the role C(keepalived) has written, and returns the lines and blocks that no version of the role has written.
     - Ignores different values, so a changed list of VIPs does not count as an addition.
   positional: _input, template

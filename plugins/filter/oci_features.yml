@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List the features for which a cluster needs permissions
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns the C(features) that P(cloudvip.ha.oci_statements#filter) needs for the VIPs of the model.
   positional: _input
   options:

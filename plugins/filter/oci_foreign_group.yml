@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Say why a cluster cannot use an existing dynamic group
   description:
+    - Kept for compatibility; the roles do not use it.
     - The role never changes a rule that somebody else has written. The cluster can use such a group if it contains all nodes.
     - A group with the cluster's own description is refused only if it contains none of the cluster's instances. It then belongs to another
       cluster with the same name.

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List other members that a network security group would lose
   description:
+    - Kept for compatibility; the roles do not use it.
     - A cluster's own group contains only the cluster's nodes, so the role removes all other members. If somebody else uses a group of
       that name, its members must stay.
   positional: _input, name

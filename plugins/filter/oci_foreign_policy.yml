@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Say why a cluster cannot use an existing policy
   description:
+    - Kept for compatibility; the roles do not use it.
     - The role never changes statements that somebody else has written. The cluster can use them if no permission is missing.
   positional: _input, name, statements
   options:

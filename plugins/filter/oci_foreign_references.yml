@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Say why private IPs of absent VIPs cannot be deleted
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns a problem for each VIP with C(state=absent) whose private IP something else needs.
     - Ignores the public IP and the route rules that the VIP has in the inventory, which are deleted with it.
   positional: _input, private_ips

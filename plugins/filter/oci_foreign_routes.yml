@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List route rules of somebody else that a VIP would replace
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns a problem for each rule whose next hop is not one of the cluster's VIPs, unless the rule's description is the name of a VIP.
   positional: _input, private_ips, tables
   options:

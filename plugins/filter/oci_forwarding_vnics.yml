@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List the VNICs on which a cluster forwards packets
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns the VNICs that can carry VIPs of routers, for O(cloudvip.ha.oci_vnic#module:vnic_ids).
     - Returns an empty list for a cluster whose VIPs are not the next hop of any route.
   positional: _input

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Tell whether the role may change a dynamic group or a policy
   description:
+    - Kept for compatibility; the roles do not use it.
     - The role C(oci) may change an object that has the description, and a rule or statements, as the role writes them.
   positional: _input, description
   options:

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Complete a model with the private IPs of its VIPs
   description:
+    - Kept for compatibility; the roles do not use it.
     - Adds its private IP to each VIP, and its revision to each VIP group. When the revision changes, the group's holder applies the
       changes.
   positional: _input, private_ips, predicted

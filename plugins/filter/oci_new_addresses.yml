@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List the private IPs of PODs that lack VNICs
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns the option O(cloudvip.ha.oci_private_ip#module:private_ips) for PODs for which a node has no VNIC.
     - Reserve these addresses before the VNICs are attached. Otherwise the cloud may give one of them to a VNIC as its primary address.
   positional: _input

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List the VNICs that PODs lack
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns the option O(cloudvip.ha.oci_vnic_attachment#module:attachments) for each node that has no VNIC in the subnet
       of a POD's address.
   positional: _input

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List the VNICs of absent PODs
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns the option O(cloudvip.ha.oci_vnic_attachment#module:attachments) for the VNICs of PODs with C(state=absent). Leaves out
       VNICs that another VIP needs.
   positional: _input

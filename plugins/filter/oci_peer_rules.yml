@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List the security rules that let the nodes of a cluster talk to each other
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns the option O(cloudvip.ha.oci_network_security_group#module:rules) for a group that contains the nodes of a cluster.
     - The rules allow the traffic of the engine, between members of the group only.
   positional: _input

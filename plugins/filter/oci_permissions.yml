@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List the permissions that a cluster's nodes need
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns the permissions for the given features, for the option O(cloudvip.ha.oci_policy_info#module:needed_permissions).
   positional: _input
   options:

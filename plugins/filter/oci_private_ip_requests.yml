@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List the private IPs of a cluster's VIPs
   description:
+    - Kept for compatibility; the roles do not use it.
     - Turns the model into the option O(cloudvip.ha.oci_private_ip#module:private_ips).
   positional: _input, state, vnics
   options:

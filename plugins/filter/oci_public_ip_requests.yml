@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List the public IPs of a cluster's VIPs
   description:
+    - Kept for compatibility; the roles do not use it.
     - Turns the model into the option O(cloudvip.ha.oci_public_ip#module:public_ips), for the VIPs that have C(public_ip).
     - If C(public_ip) is V(false), the entry has C(state=absent).
   positional: _input, private_ips, state

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List the route rules whose next hop is one of a cluster's VIPs
   description:
+    - Kept for compatibility; the roles do not use it.
     - Turns the model into the option O(cloudvip.ha.oci_route_rule#module:rules), for each route table.
   positional: _input, private_ips, state
   options:

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List addresses that two clusters both want to use
   description:
+    - Kept for compatibility; the roles do not use it.
     - Compares the plans of M(cloudvip.ha.oci_private_ip) for the clusters of a run. Two clusters may have the same address in different
       subnets.
   positional: _input, hostvars

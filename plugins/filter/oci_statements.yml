@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Write the policy statements that a cluster needs
   description:
+    - Kept for compatibility; the roles do not use it.
     - The statements permit the members of a dynamic group to do what the features need, and nothing else.
     - By default, the members can neither create nor delete an address.
   positional: _input, compartment_id, features, whole_verbs, tag

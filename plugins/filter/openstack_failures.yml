@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: Say what each node lacks in OpenStack
   description:
+    - Kept for compatibility; the roles do not use it.
     - Turns the plans of two modules into failures, in the form in which C(cloudvip doctor --json) prints them.
     - If a module has failed, the first node reports why.
   positional: _input, security, vnics

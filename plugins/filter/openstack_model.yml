@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: Complete a model with the Neutron ports of its VIPs
   description:
+    - Kept for compatibility; the roles do not use it.
     - Adds its port to each VIP, and its revision to each VIP group. When the revision changes, the group's holder applies the changes.
   positional: _input, ports
   options:

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: List what the nodes that answer need in OpenStack
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns what P(cloudvip.ha.openstack_requests#filter) does. It needs no model, which can only be built while all nodes answer.
     - Leaves out absent VIPs, and those that it cannot read.
   positional: _input, cluster, engine, vnics

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: List the rules of a security group that only the previous engine needed
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns the option O(cloudvip.ha.openstack_security_group#module:rules) that removes the rules of other engines from a cluster's group.
     - Rules that somebody else has added stay.
   positional: _input

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: List what a cluster needs in OpenStack
   description:
+    - Kept for compatibility; the roles do not use it.
     - Turns the model into the options of the OpenStack modules.
   positional: _input, vnics, state, ports
   options:

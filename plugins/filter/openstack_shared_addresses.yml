@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: List addresses that two clusters both want to use
   description:
+    - Kept for compatibility; the roles do not use it.
     - Compares the plans of M(cloudvip.ha.openstack_vip) for the clusters of a run. Two clusters may have the same address in different
       subnets.
   positional: _input, hostvars

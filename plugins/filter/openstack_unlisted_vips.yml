@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: Write the lines that delete VIPs which the inventory no longer lists
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns a line of C(cloudvip_vips) with C(state=absent) for each port.
   positional: _input
   options:

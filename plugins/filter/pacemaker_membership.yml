@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Compare what the nodes of a Pacemaker cluster know about it
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns the problems for which the playbook must refuse a run before it changes anything.
     - Also returns nodes that the others have removed from the cluster, for example a machine that was replaced and then started again.
   positional: _input

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List the cluster resources that serve the VIP groups
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns the options O(cloudvip.ha.pacemaker_cib#module:resources), O(cloudvip.ha.pacemaker_cib#module:locations)
       and O(cloudvip.ha.pacemaker_cib#module:purge_agent) for a model, one resource for each VIP group, and one for the
       fencing.

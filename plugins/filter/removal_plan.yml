@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: Say how a node leaves its cluster, or why it may not
   description:
+    - Kept for compatibility; the roles do not use it.
     - The others must be enough for a cluster, answer, and be able to take over. The node itself may be dead.
   positional: _input, node, present, hostvars, register
   options:

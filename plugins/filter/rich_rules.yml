@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Read the rules of a firewalld policy
   description:
+    - Kept for compatibility; the roles do not use it.
     - The file of a policy has its rules in XML. Returns them in firewalld's rich language, in the form that
       C(firewall-cmd --list-rich-rules) prints.
   positional: _input

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: List inputs of roles that have a wrong value
   description:
+    - Kept for compatibility; the roles do not use it.
     - A role refuses a wrong input only when its turn comes, when other roles have changed the nodes. This finds it before.
     - Looks at the variables of each node, and at those of the task that calls it, such as the C(vars) of its play.
     - Leaves out values that depend on what the run only finds out later.

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List the nodes of a cluster that did not answer
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns a text for each node that the role P(cloudvip.ha.node#role) could not reach, and one that says what to do.
   positional: _input, hostvars
   options:

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: List what only the site playbook can change
   description:
+    - Kept for compatibility; the roles do not use it.
     - Compares the model of a cluster with the settings that the site playbook has applied to its nodes.
     - VIPs, PODs, services and notifications do not count, because P(cloudvip.ha.vips#playbook) changes them. Every other
       setting of the model does.

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: Say why services cannot follow a VIP group to a node
   description:
+    - Kept for compatibility; the roles do not use it.
     - Finds units that a node lacks, and units that systemd counts as running whatever their programs do.
   positional: _input, node, model
   options:

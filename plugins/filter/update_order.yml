@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.2.0"
   short_description: Say in which order to take the nodes of a cluster out of service
   description:
+    - Kept for compatibility; the roles do not use it.
     - Those that serve the fewest VIP groups come first. Then a group moves to a node that has had its turn.
   positional: _input, hostvars, register
   options:

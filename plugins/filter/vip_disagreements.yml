@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List VIPs about which the nodes of a cluster disagree
   description:
+    - Kept for compatibility; the roles do not use it.
     - Compares the output of C(cloudvip status --json) on every node with the model and with the other nodes.
   positional: _input, model
   options:

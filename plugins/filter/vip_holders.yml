@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Show which node has which VIP
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns the lines of a table with a row for each VIP of each cluster. Use it at the end of a playbook that has built the model
       and asked the nodes.
   positional: _input, hostvars

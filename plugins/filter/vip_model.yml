@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Check and complete the list of VIPs
   description:
+    - Kept for compatibility; the roles do not use it.
     - Turns C(cloudvip_vips) into the model that the roles of this collection read.
     - Reports all problems in one error. Each names the variable, its value and what was expected.
   positional: _input

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List what is wrong with the list of VIPs
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns every problem for which P(cloudvip.ha.vip_model#filter) would refuse the same input, each with the variable,
       its value and what was expected.
   positional: _input

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: Build the model, or list what is wrong with the list of VIPs
   description:
+    - Kept for compatibility; the roles do not use it.
     - Does the work of P(cloudvip.ha.vip_model#filter) and P(cloudvip.ha.vip_problems#filter) at once.
   positional: _input
   options:

@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List what is wrong with the VIPs, as one node sees them
   description:
+    - Kept for compatibility; the roles do not use it.
     - Compares the output of C(cloudvip status --json) on one node with the model.
     - The cloud must deliver every VIP to a node of the cluster. The interfaces of that node must have the VIP, and those of the others
       must not.

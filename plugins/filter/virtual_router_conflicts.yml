@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List virtual routers with the same id as one of another cluster
   description:
+    - Kept for compatibility; the roles do not use it.
     - For clusters with the engine keepalived. Two of them with nodes in the same subnet may not use the same virtual router id. Each
       conflict names both clusters and VIP groups.
     - Usually such clusters do not disturb each other, because each sends its adverts only to its own nodes and ignores others. But an

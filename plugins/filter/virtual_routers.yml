@@ -5,6 +5,7 @@ DOCUMENTATION:
   version_added: "0.1.0"
   short_description: List the virtual routers of a cluster
   description:
+    - Kept for compatibility; the roles do not use it.
     - Returns the input for P(cloudvip.ha.virtual_router_conflicts#filter). Includes PODs that have no VNICs yet.
     - Does not report bad input; P(cloudvip.ha.vip_problems#filter) does.
   positional: _input

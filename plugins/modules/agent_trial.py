@@ -9,7 +9,7 @@ version_added: "0.2.0"
 author: The cloudvip authors
 description:
   - Internal to the role C(vip_agent). It may change in any release.
-  - If the node has a configuration and one of O(files) differs from what it has, puts the program and the files into
+  - If the node has a configuration and the program or one of O(files) differs from what it has, puts them into
     C(/run/cloudvip/trial), runs C(cloudvip trial) from there, and removes them again.
   - Fails if a claim would not work with them. Waits only for what time may mend, such as a new policy.
 attributes:
@@ -20,16 +20,16 @@ attributes:
     description: Changes nothing.
     support: none
 options:
-  sources:
-    description: The directory of the program's sources on the controller.
-    type: str
+  program:
+    description: The program, as for M(cloudvip.ha.templates).
+    type: dict
     required: true
-  python:
-    description: The interpreter that is to run the program.
-    type: str
+  drift:
+    description: The result of M(cloudvip.ha.drift) for the program and the files.
+    type: dict
     required: true
   files:
-    description: The entry points and the configuration, as for M(cloudvip.ha.files).
+    description: The entry points and the configuration, as for M(cloudvip.ha.templates).
     type: list
     elements: dict
     required: true
@@ -42,8 +42,8 @@ options:
 EXAMPLES = r"""
 - name: Try the new program
   cloudvip.ha.agent_trial:
-    sources: "{{ role_path }}/files/lib/cloudvip"
-    python: /usr/bin/python3
+    program: "{{ program }}"
+    drift: "{{ drift }}"
     files: "{{ entry_points + configuration }}"
     timeout: 300
 """

@@ -5,7 +5,7 @@
 
 DOCUMENTATION = r"""
 module: cluster_changes
-short_description: Say in the words of the inventory how a run changes a cluster
+short_description: Say in the words of the inventory how a run changes a cluster (internal)
 version_added: "0.2.0"
 author: The cloudvip authors
 description:

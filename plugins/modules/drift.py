@@ -19,7 +19,7 @@ options:
     type: str
     required: true
   packages:
-    description: The packages that are to be installed. Needs the fact C(pkg_mgr).
+    description: The packages that are to be installed.
     type: list
     elements: str
     default: []

@@ -5,7 +5,7 @@
 
 DOCUMENTATION = r"""
 module: handover_info
-short_description: Find out what a node serves, and what is starting or stopping on it
+short_description: Find out what a node serves, and what is starting or stopping on it (internal)
 version_added: "0.2.0"
 author: The cloudvip authors
 description:

@@ -5,7 +5,7 @@
 
 DOCUMENTATION = r"""
 module: handover_wait
-short_description: Decide whether other nodes have taken over what a node served
+short_description: Decide whether other nodes have taken over what a node served (internal)
 version_added: "0.2.0"
 author: The cloudvip authors
 description:

@@ -5,7 +5,7 @@
 
 DOCUMENTATION = r"""
 module: hook_programs
-short_description: Refuse hooks whose programs a node could not run
+short_description: Refuse hooks whose programs a node could not run (internal)
 version_added: "0.2.0"
 author: The cloudvip authors
 description:

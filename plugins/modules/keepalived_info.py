@@ -5,7 +5,7 @@
 
 DOCUMENTATION = r"""
 module: keepalived_info
-short_description: Find out whether a node's keepalived is at work, and what it serves
+short_description: Find out whether a node's keepalived is at work, and what it serves (internal)
 version_added: "0.2.0"
 author: The cloudvip authors
 description:

@@ -16,6 +16,7 @@ extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
   package_manager:
     description: The fact C(pkg_mgr). With V(apt), the module asks dpkg, and otherwise rpm. Without it, neither.
+      With V(auto), it asks dpkg if the node has apt.
     type: str
   units:
     description: The units of systemd to look at, by their full names.
@@ -34,6 +35,11 @@ options:
     default: []
   checksums:
     description: Internal to the collection. Files of which to return the checksum and the mode, whoever may read them.
+    type: list
+    elements: path
+    default: []
+  unwanted:
+    description: Internal to the collection. Files that are to be deleted if a role has written them.
     type: list
     elements: path
     default: []
@@ -69,6 +75,10 @@ packages:
   returned: success
   type: list
   elements: str
+has_apt:
+  description: Whether the packages are those of apt.
+  returned: success
+  type: bool
 lists_age:
   description: Seconds since apt has fetched its package lists. Null if the node has none.
   returned: success
@@ -102,6 +112,11 @@ checksums:
   description: The C(sha256) and C(mode) of each of O(checksums). Null if it does not exist, empty if it is no file.
   returned: success
   type: dict
+leftovers:
+  description: Those of O(unwanted) that exist and are ours.
+  returned: success
+  type: list
+  elements: str
 programs:
   description: A fingerprint of the sources in each of O(programs). Null unless they are compiled for its interpreter.
   returned: success
@@ -126,13 +141,14 @@ import hashlib
 import os
 import stat
 import time
+from contextlib import suppress
 from pathlib import Path
 from typing import Any, Dict, List, Optional, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._program import installed
-from ..module_utils._record.store import converged, has_user
+from ..module_utils._record.store import Record, converged, has_user
 
 APT = Path("/var/lib/apt")
 
@@ -189,6 +205,16 @@ def checksum(path: Path) -> Optional[Dict[str, Any]]:
     return {"sha256": hashlib.sha256(path.read_bytes()).hexdigest(), "mode": stat.S_IMODE(path.stat().st_mode)}
 
 
+def leftovers(paths: Sequence[str]) -> List[str]:
+    """Return the files that exist, and that a role has written."""
+    found = [path for path in paths if os.path.lexists(path)]
+    # The module that deletes them says what is wrong with the record.
+    with suppress(OSError):
+        record = Record(check_mode=True) if found else None
+        return [path for path in found if record and record.owns(Path(path))]
+    return found
+
+
 def main() -> None:
     """Run the module."""
     module = AnsibleModule(
@@ -198,6 +224,7 @@ def main() -> None:
             "files": {"type": "list", "elements": "path", "default": []},
             "settings": {"type": "list", "elements": "str", "default": []},
             "checksums": {"type": "list", "elements": "path", "default": []},
+            "unwanted": {"type": "list", "elements": "path", "default": []},
             "programs": {"type": "dict", "default": {}},
             "users": {"type": "list", "elements": "str", "default": []},
             "role": {"type": "str"},
@@ -213,9 +240,11 @@ def main() -> None:
         return "" if code else str(output)
 
     packages: List[str] = []
-    if module.params["package_manager"] == "apt":
+    manager = module.params["package_manager"]
+    has_apt = manager == "apt" or (manager == "auto" and bool(module.get_bin_path("apt-get")))
+    if has_apt:
         packages = debian_packages(ask("dpkg-query", "--show", "--showformat=${Package} ${Status}\n"), APT)
-    elif module.params["package_manager"]:
+    elif manager:
         packages = ask("rpm", "--query", "--all", "--nodigest", "--nosignature", "--queryformat=%{NAME}\n").split()
     units = module.params["units"]
     shown = ask("systemctl", "show", "--property=ActiveState,UnitFileState", "--", *units) if units else ""
@@ -225,6 +254,7 @@ def main() -> None:
     module.exit_json(
         changed=False,
         packages=packages,
+        has_apt=has_apt,
         lists_age=lists_age(APT, time.time()),
         started=units_in({"ActiveState": "active", "UnitFileState": "enabled"}, units, shown),
         stopped=units_in({"ActiveState": "inactive", "UnitFileState": "disabled"}, units, shown),
@@ -232,6 +262,7 @@ def main() -> None:
         files=texts(module.params["files"]),
         in_force=set(settings) <= set(in_force.splitlines()),
         checksums={path: checksum(Path(path)) for path in module.params["checksums"]},
+        leftovers=leftovers(module.params["unwanted"]),
         programs={path: installed(Path(path), python) for path, python in module.params["programs"].items()},
         file_states={unit: found.get("UnitFileState", "") for unit, found in zip(units, paragraphs(shown, "="))},
         missing_users=[name for name in module.params["users"] if not has_user(name)],

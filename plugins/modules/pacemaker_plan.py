@@ -16,7 +16,7 @@ options:
   purpose:
     description:
       - V(check) refuses what would harm the cluster, and services that the node cannot run.
-      - V(configure) does the same, and plans the node's C(corosync.conf).
+      - V(configure) does the same, and plans the node's C(corosync.conf) from the role's template.
       - V(retire) refuses to stop a Pacemaker that has other resources.
       - V(leave) refuses nothing.
     type: str
@@ -43,9 +43,6 @@ options:
     description: A node that the same run removes.
     type: str
     default: ""
-  template:
-    description: The template of C(corosync.conf). It gets the ids of the nodes as C(__pacemaker_ids).
-    type: str
   shells:
     description: The shells that the platform has, one of which C(pacemaker_shell) has to be.
     type: list

@@ -5,7 +5,7 @@
 
 DOCUMENTATION = r"""
 module: record
-short_description: Note what a role is about to change on a node, or undo it
+short_description: Note what a role is about to change on a node, or undo it (internal)
 version_added: "0.2.0"
 author: The cloudvip authors
 description:

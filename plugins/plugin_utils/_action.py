@@ -10,8 +10,9 @@ name in `plugins/modules/` has only its documentation, whose options are the arg
 from __future__ import annotations
 
 import importlib
+import shlex
 import time
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible.module_utils.common.yaml import yaml_load
@@ -23,6 +24,8 @@ from ._problems import RefusalError
 _SPEC_KEYS = ("type", "elements", "required", "default", "choices")
 # Before ansible-core 2.19, the lookup turns a text that looks like JSON into data.
 _AS_TEXT = {"convert_data": False} if tuple(map(int, __version__.split(".")[:2])) < (2, 19) else {}
+# A command's output begins after this line. Before it, a banner, a login script or sudo may have said something.
+_BEGIN = "cloudvip-output"
 # A task that waits says so this often, in seconds.
 _PROGRESS_INTERVAL = 10
 
@@ -49,6 +52,22 @@ def argument_spec(name: str) -> dict[str, dict[str, Any]]:
     if isinstance(fragments := documentation.get("extends_documentation_fragment"), list):
         options |= fragment_options(fragments[0])
     return {name: {key: option[key] for key in _SPEC_KEYS if key in option} for name, option in options.items()}
+
+
+class _Values(Mapping[str, Any]):
+    def __init__(self, names: Mapping[str, Any], value: Callable[[str], Any]) -> None:
+        self._names, self._value = names, value
+
+    def __getitem__(self, name: str) -> Any:
+        if name not in self._names:
+            raise KeyError(name)
+        return self._value(name)
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._names)
+
+    def __len__(self) -> int:
+        return len(self._names)
 
 
 class Action(ActionBase):
@@ -98,6 +117,11 @@ class Action(ActionBase):
         """Return the value of a variable of the task, such as an input of its role. None if it is not set."""
         return self._templar.template(self.variables.get(name))
 
+    @property
+    def values(self) -> Mapping[str, Any]:
+        """The variables of the task, each worked out when it is read."""
+        return _Values(self.variables, self.variable)
+
     def variable_of(self, host: str, name: str, default: Any = None) -> Any:
         """Return a variable or a fact of another host."""
         return self.hostvars[host].get(name, default)
@@ -128,11 +152,20 @@ class Action(ActionBase):
             raise RefusalError("\n".join(filter(None, (result.get("msg"), result.get("module_stderr")))))
         return result
 
-    def command(self, argv: Sequence[str], stdin: str | None = None) -> dict[str, Any]:
+    def command(self, argv: Sequence[str]) -> dict[str, Any]:
         """Run a command on the node, and return `rc`, `stdout` and `stderr`. It also runs in check mode."""
-        result = self.module("ansible.builtin.command", {"argv": list(argv), "stdin": stdin}, check_mode=False)
-        stderr = result.get("stderr") or (result.get("msg", "") if not result.get("stdout") else "")
-        return {"rc": result.get("rc", 1), "stdout": result.get("stdout", ""), "stderr": stderr}
+        if self._connection.transport == "ssh" and self._is_pipelining_enabled("new"):
+            # SSH then uses no terminal, which would mix the two outputs. So the node need not start Python.
+            line = f"echo {_BEGIN}; echo {_BEGIN} >&2; {self._compute_environment_string()} {shlex.join(argv)}"
+            result = self._low_level_execute_command(line, in_data=b"\n")
+        else:
+            result = self.module("ansible.builtin.command", {"argv": list(argv)}, check_mode=False)
+        stdout, stderr = (result.get(name, "").split(f"{_BEGIN}\n", 1)[-1].rstrip() for name in ("stdout", "stderr"))
+        return {
+            "rc": result.get("rc", 1),
+            "stdout": stdout,
+            "stderr": stderr or ("" if stdout else result.get("msg", "")),
+        }
 
     def progress(self, line: str) -> None:
         """Tell the user what a task that takes long is waiting for."""

@@ -22,11 +22,6 @@ class Files(NamedTuple):
     files: list[dict[str, str]]
     absent: list[str]
 
-    @property
-    def paths(self) -> list[str]:
-        """The paths of both."""
-        return [*(file["path"] for file in self.files), *self.absent]
-
 
 def rendered(entries: Iterable[Mapping[str, Any]], render: Callable[[str], str]) -> Files:
     """Return the files of a role's list: see the action `templates`. Raises RefusalError."""
@@ -47,16 +42,16 @@ def rendered(entries: Iterable[Mapping[str, Any]], render: Callable[[str], str])
     return found
 
 
-def differing(declared: Files, checksums: Mapping[str, Mapping[str, Any] | None]) -> list[str]:
+def differing(files: Iterable[Mapping[str, str]], checksums: Mapping[str, Mapping[str, Any] | None]) -> list[str]:
     """Return the paths at which a node does not have what is declared.
 
     :param checksums: what the module `node_info` has found
     """
     wanted = {
         file["path"]: {"sha256": hashlib.sha256(file["content"].encode()).hexdigest(), "mode": int(file["mode"], 8)}
-        for file in declared.files
+        for file in files
     }
-    return [path for path in declared.paths if checksums[path] != wanted.get(path)]
+    return [path for path, checksum in wanted.items() if checksums[path] != checksum]
 
 
 def differences(declared: Mapping[str, Any], found: Mapping[str, Any]) -> Iterator[str]:

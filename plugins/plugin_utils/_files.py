@@ -5,12 +5,12 @@
 
 from __future__ import annotations
 
+import ast
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
 from ._problems import RefusalError
-from ._uncommented import uncommented
 
 
 def file_tree(directory: str, to: str, comments: bool = True) -> list[dict[str, str]]:
@@ -18,7 +18,7 @@ def file_tree(directory: str, to: str, comments: bool = True) -> list[dict[str, 
 
     def content(path: Path) -> str:
         text = path.read_text(encoding="utf-8")
-        return text if comments or path.suffix != ".py" else uncommented(text)
+        return text if comments or path.suffix != ".py" else _uncommented(text)
 
     root = Path(directory)
     if not root.is_dir():
@@ -28,6 +28,19 @@ def file_tree(directory: str, to: str, comments: bool = True) -> list[dict[str, 
         for path in sorted(root.rglob("*"))
         if path.is_file() and "__pycache__" not in path.parts
     ]
+
+
+def _uncommented(source: str) -> str:
+    """Return a Python source without its comments, its docstrings and the types of its functions."""
+    tree = ast.parse(source)
+    for node in ast.walk(tree):
+        if isinstance(node, (ast.Module, ast.ClassDef, ast.FunctionDef)) and ast.get_docstring(node) is not None:
+            node.body = node.body[1:] or [ast.Pass()]
+        if isinstance(node, ast.FunctionDef):
+            node.returns = None
+        elif isinstance(node, ast.arg):
+            node.annotation = None
+    return ast.unparse(tree) + "\n"
 
 
 def sources(package: str) -> dict[str, str]:

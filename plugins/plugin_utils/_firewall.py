@@ -1,11 +1,43 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The filter of the role ``firewall``. Its documentation is in a file beside this one."""
+"""Decide what the firewall of a node has to let through."""
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any
+
 from ..module_utils import _firewalld
+from ._agent.bindings import vip_interfaces
+from ._engines import ENGINES
+
+_PCS = {"protocol": "tcp", "ports": 2224}
+
+
+def plan(model: Mapping[str, Any], node: str, states: Mapping[str, str], pcs: bool) -> dict[str, Any]:
+    """Return the other nodes, what they send, and the interfaces on which the node forwards packets.
+
+    :param states: the state of each engine's units on the node
+    :param pcs: whether pcs commands the other nodes
+    """
+    # A previous engine counts while it still runs: until it stops, its nodes must hear each other.
+    engines = [
+        engine
+        for name, engine in ENGINES.items()
+        if name == model["engine"] or (engine.traffic and states.get(engine.units[0]) == "active")
+    ]
+    services: list[dict[str, Any]] = [
+        {"protocol": protocol, **({"ports": ports} if ports else {})}
+        for engine in engines
+        for protocol, ports, _ in engine.traffic
+    ]
+    return {
+        "peers": [model["addresses"][other] for other in model["nodes"] if other != node],
+        "services": [*services, *([_PCS] if pcs and any(engine.has_pcs for engine in engines) else [])],
+        "interfaces": vip_interfaces(model, node) if model["router"] else [],
+        "has_previous_engine": len(engines) > 1,
+    }
 
 
 def rich_rules(policy: str) -> list[str]:

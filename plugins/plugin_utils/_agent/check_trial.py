@@ -29,7 +29,7 @@ _MODULES = (
     *(f"cloudvip/{name}" for name in ("__init__", "core/__init__", "core/checks", "core/service_check")),
     *(f"cloudvip_check_trial/{name}" for name in ("__init__", "script_rights", "subject", "trial")),
 )
-_FILE = "/etc/cloudvip/check-{}.service.json"
+SERVICE_CHECK = "/etc/cloudvip/check-{}.service.json"
 _WAY = "Move it from cloudvip_checks to the service in cloudvip_services, where it counts only while the service runs"
 
 
@@ -112,7 +112,7 @@ def before(model: Model, reports: Reports) -> Review:
     review.pending = bool(pending)
     outdated = {unit for unit in pending - tried if all(unit in report["pending"] for report in reports.values())}
     outdated.update(unit for report in reports.values() for unit in report["of_other_engine"])
-    review.outdated = [_FILE.format(unit) for unit in sorted(outdated)]
+    review.outdated = [SERVICE_CHECK.format(unit) for unit in sorted(outdated)]
     return review
 
 
@@ -150,7 +150,7 @@ def by_engine(model: Model, reports: Reports) -> Review:
             for problem in problems
         ]
         content = json.dumps(check, indent=4, sort_keys=True) + "\n"
-        review.files.append({"path": _FILE.format(unit), "content": content, "mode": "0600"})
+        review.files.append({"path": SERVICE_CHECK.format(unit), "content": content, "mode": "0600"})
     return review
 
 

@@ -17,15 +17,20 @@ ARCHIVE = f"{DIRECTORY}/cloudvip.zip"
 CONFIG_IN_FORCE = "/etc/cloudvip/config.json"
 # What the first line of a script can name.
 INTERPRETER = re.compile(r"/\S{1,120}")
-_PATHS_IN_FORCE = ("/usr/lib/cloudvip/cloudvip.zip", "/etc/cloudvip/fencing-ca.pem")
+_ARCHIVE_IN_FORCE = "/usr/lib/cloudvip/cloudvip.zip"
+_AUTHORITY_IN_FORCE = "/etc/cloudvip/fencing-ca.pem"
 
 
-def candidate(files: Iterable[Mapping[str, Any]]) -> list[dict[str, str]]:
-    """Return the files as they are put beside those in force: in one directory, and naming only each other."""
+def candidate(files: Iterable[Mapping[str, Any]], has_program: bool = True) -> list[dict[str, str]]:
+    """Return the files as they are put beside those in force: in one directory, and naming only each other.
+
+    :param has_program: whether a new program is among them; else they use the one in force
+    """
+    replaced = [_AUTHORITY_IN_FORCE, *([_ARCHIVE_IN_FORCE] if has_program else [])]
     staged = []
     for file in files:
         content = str(file["content"])
-        for path in _PATHS_IN_FORCE:
+        for path in replaced:
             content = content.replace(f'"{path}"', f'"{_beside(path)}"')
         staged.append({"path": _beside(file["path"]), "content": content, "mode": "0600"})
     return staged

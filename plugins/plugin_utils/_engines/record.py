@@ -61,6 +61,7 @@ class Engine:
     :param check_user: the user that runs the health checks
     :param fences: whether it can switch off a silent node, and so run services that must not run twice
     :param has_quorum: whether it can use a quorum device
+    :param has_pcs: whether pcs can administer it from another node
     :param has_virtual_routers: whether each VIP group is a VRRP instance
     :param has_elector: whether another program elects the holder, and may have elected nobody yet
     """
@@ -73,5 +74,6 @@ class Engine:
     check_user: str = "root"
     fences: bool = False
     has_quorum: bool = False
+    has_pcs: bool = False
     has_virtual_routers: bool = False
     has_elector: bool = False

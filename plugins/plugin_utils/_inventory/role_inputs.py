@@ -5,16 +5,20 @@
 
 from __future__ import annotations
 
+import contextlib
+import itertools
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ansible.errors import AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.common.yaml import yaml_load
 from jinja2 import Undefined, UndefinedError
 
 from .._paths import ROLES
 from .._problems import Problems, expected_choice
+from . import timers
 
 _EXPECTED = {
     "bool": "true or false",
@@ -23,6 +27,25 @@ _EXPECTED = {
     "int": "a whole number",
     "list": "a list",
 }
+
+
+def role_input_problems(
+    context: Any, nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], roles: Iterable[str]
+) -> list[str]:
+    """Return the inputs of roles that the inventory or the play sets to what the role cannot use."""
+    roles = list(roles)
+    # Only the context has the variables of a playbook that imports ours.
+    given = [*(hostvars[node] for node in nodes), context]
+    found = problems(given, roles, failure=AnsibleError)
+    for role, variables in itertools.product(roles, given):
+        inputs = {}
+        for name in timers.names(role):
+            # The default of an input may need facts that the run has not gathered yet.
+            with contextlib.suppress(AnsibleError, UndefinedError):
+                value = variables.get(name)
+                inputs[name] = None if isinstance(value, Undefined) else value
+        found += timers.problems(role, nodes, inputs)
+    return list(dict.fromkeys(found))
 
 
 def problems(given: Sequence[Mapping[str, Any]], roles: Iterable[str], failure: type[Exception]) -> list[str]:

@@ -132,7 +132,7 @@ def _revision(vips: Sequence[Mapping[str, Any]]) -> str:
     return hashlib.sha256(text.encode()).hexdigest()[:12]
 
 
-def virtual_routers(raw: object, settings: Settings) -> dict[str, Any]:
+def routers_of(raw: object, settings: Settings) -> dict[str, Any]:
     """Return a cluster's virtual routers and the interfaces on which they talk, for ``_clusters.conflicts``.
 
     Bad input is ignored here; ``build`` reports it.

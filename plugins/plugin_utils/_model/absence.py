@@ -11,7 +11,7 @@ from ipaddress import ip_network
 from typing import Any
 
 from .._engines import engine_of
-from .._problems import Problems, suggest
+from .._problems import Problems, RefusalError, suggest
 
 # What of a node's `cloudvip_vnic` fact stays the same while it is up, so that a second run remembers the same.
 _OF_NODE = ("instance_id", "tenancy_id", "compartment_id", "region", "realm_domain", "availability_domain")
@@ -79,7 +79,7 @@ def recall(
     present = {node: _fact(hostvars[node]) for node in nodes if node not in absent}
     facts: dict[str, dict[str, Any]] = {}
     for node in (node for node in nodes if node in absent):
-        units = (hostvars[node].get("__node_absent_units") or {}).get("stdout", "")
+        units = (hostvars[node].get("__node_asked") or {}).get("engines", "")
         if running := re.findall(r"^([\w-]+)\.service", units, re.MULTILINE):
             problems.add(
                 VARIABLE,
@@ -140,6 +140,23 @@ def former(present: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], kn
         for node, address in fact["site"]["addresses"].items()
         if node not in known and address not in current
     }
+
+
+def check_former(cluster: str, nodes: Mapping[str, str], running: Sequence[str]) -> None:
+    """Refuse to forget a node that runs keepalived: the others stop talking to it, and it then becomes master.
+
+    :param nodes: the result of `former`
+    :param running: the addresses at which keepalived runs
+    """
+    refusals = [
+        f"Nothing was touched in cluster {cluster}. The inventory does not have its node {node} at {address} any more, "
+        "but keepalived still runs there and would go on to claim the VIPs. Switch the machine off, or put it back "
+        f"into the cluster in hosts.yml and run playbooks/remove_node.yml with -e cloudvip_removed_node={node}."
+        for node, address in nodes.items()
+        if address in running
+    ]
+    if refusals:
+        raise RefusalError("\n".join(refusals))
 
 
 def _fact(variables: Mapping[str, Any]) -> Mapping[str, Any]:

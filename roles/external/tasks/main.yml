@@ -10,8 +10,8 @@
     tasks_from: retire
 
 # Without the address of an elector, whoever elects calls `cloudvip claim` and `cloudvip release`.
-- name: Let the guard ask whoever elects
-  ansible.builtin.include_tasks: guard.yml
+- name: Start the service that asks the elector
+  ansible.builtin.include_tasks: elector.yml
   when: external_model.elector | length > 0
 
 - name: Apply changes of the groups

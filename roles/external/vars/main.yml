@@ -1,4 +1,4 @@
 ---
-__external_unit:
-  path: /etc/systemd/system/cloudvip-elector.service
-  content: "{{ lookup('cloudvip.ha.template', 'cloudvip-elector.service.j2') }}"
+# What the role puts on a node with an elector.
+__external_files:
+  - {src: cloudvip-elector.service.j2, dest: /etc/systemd/system/cloudvip-elector.service}

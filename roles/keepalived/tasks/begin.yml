@@ -20,13 +20,16 @@
     - not ansible_check_mode
     - __keepalived_active.rc != 0
 
+- name: Begin | Work out the instances for the keepalived that is installed, and the groups that begin here
+  ansible.builtin.import_tasks: plan.yml
+
 - name: Begin | Start keepalived where a group needs its first master
-  when: __keepalived_first_groups | length > 0
+  when: __keepalived_plan.first_instances | length > 0
   vars:
-    __keepalived_instances: "{{ __keepalived_plan | selectattr('name', 'in', __keepalived_first_groups) }}"
+    __keepalived_instances: "{{ __keepalived_plan.first_instances }}"
   block:
     - name: Begin | Write the configuration of just these groups
-      ansible.builtin.include_tasks: configure.yml
+      ansible.builtin.import_tasks: configure.yml
 
     # 60 s is longer than keepalived needs to become master.
     - name: Begin | Keep the VIPs in place until keepalived is master

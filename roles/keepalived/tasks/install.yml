@@ -1,18 +1,12 @@
 ---
-- name: Install | Read the present configuration, and refuse one of somebody else
-  ansible.builtin.include_tasks: inspect.yml
-  # Unless `tasks_from: preflight` has done so.
-  when: __keepalived_conf is not defined
-
 - name: Install | Note the state of keepalived's service
   cloudvip.ha.record:
     role: keepalived
-    units: [keepalived.service]
-  when: "'keepalived' not in node_found.packages | default([])"
+    units: "{{ __keepalived_units }}"
 
 - name: Install | Install keepalived
   ansible.builtin.package:
-    name: keepalived
+    name: "{{ __keepalived_packages }}"
   module_defaults:
     ansible.builtin.apt:
       install_recommends: false
@@ -23,7 +17,6 @@
       install_weak_deps: false
       lock_timeout: 300
   register: __keepalived_installed
-  when: "'keepalived' not in node_found.packages | default([])"
 
 # After the package, which may bring a configuration.
 - name: Install | Note what the role replaces
@@ -32,14 +25,13 @@
     files:
       - /etc/keepalived/keepalived.conf
       - /etc/keepalived/keepalived.conf.dist
-    units: [keepalived.service]
-    users: [keepalived_script]
+    users: ["{{ __keepalived_user }}"]
   register: __keepalived_noted
 
 # The health checks need no privileges. This user owns no file, because only root may change what keepalived runs.
 - name: Install | Create the user that runs the health checks
   ansible.builtin.user:
-    name: keepalived_script
+    name: "{{ __keepalived_user }}"
     comment: Runs the checks of keepalived
     system: true
     create_home: false
@@ -48,7 +40,10 @@
   when: __keepalived_noted.missing_users | length > 0
 
 - name: Install | Write the units, and the directories for people's own lines
-  ansible.builtin.import_tasks: files.yml
+  cloudvip.ha.templates:
+    record: keepalived
+    files: "{{ __keepalived_files }}"
+  notify: Keepalived | Reload systemd
 
 - name: Install | Save a configuration that this role has not written
   ansible.builtin.copy:
@@ -61,7 +56,7 @@
     group: root
     # It may hold a password.
     mode: "0600"
-  when: __keepalived_foreign
+  when: __keepalived_owner.is_foreign
 
 - name: Install | Reload systemd if a unit has changed
   ansible.builtin.meta: flush_handlers

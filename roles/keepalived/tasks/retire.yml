@@ -2,8 +2,8 @@
 - name: Retire | Check whether this role has set keepalived up
   ansible.builtin.stat:
     path: /etc/systemd/system/cloudvip-vrrp.service
-  register: __keepalived_unit
+  register: __keepalived_consumer_file
 
 - name: Retire | Stop keepalived if it is in charge
-  ansible.builtin.include_tasks: retire_units.yml
-  when: __keepalived_unit.stat.exists
+  ansible.builtin.include_tasks: stop.yml
+  when: __keepalived_consumer_file.stat.exists

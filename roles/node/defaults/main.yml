@@ -6,19 +6,22 @@ node_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | regex_findall
 # A node that the same run removes from the cluster.
 node_leaving_node: ""
 node_vips: "{{ cloudvip_vips | default([] if cloudvip_pods is defined else none) }}"
-node_pods: "{{ cloudvip_pods | default([]) }}"
+
+# begin of what `make reference` writes from plugins/plugin_utils/_settings.py
 node_engine: "{{ cloudvip_engine | default('pacemaker') }}"
 node_cloud: "{{ cloudvip_cloud | default('oci') }}"
 node_profile: "{{ cloudvip_profile | default('balanced') }}"
-node_elector: "{{ cloudvip_elector | default('http://127.0.0.1:8008/primary') }}"
+node_pods: "{{ cloudvip_pods | default([]) }}"
 node_fencing: "{{ cloudvip_fencing | default('none') }}"
 node_fencing_cloud: "{{ cloudvip_fencing_cloud | default('') }}"
 node_fencing_tag: "{{ cloudvip_fencing_tag | default('') }}"
 node_quorum_device: "{{ cloudvip_quorum_device | default('') }}"
+node_elector: "{{ cloudvip_elector | default('http://127.0.0.1:8008/primary') }}"
 node_checks: "{{ cloudvip_checks | default([]) }}"
 node_notify: "{{ cloudvip_notify | default([]) }}"
 node_services: "{{ cloudvip_services | default([]) }}"
 node_virtual_router_ids: "{{ cloudvip_virtual_router_ids | default({}) }}"
+# end of what `make reference` writes
 
 # The entry point `model` builds it.
 node_model: "{{ cloudvip_model }}"
@@ -26,7 +29,7 @@ node_model: "{{ cloudvip_model }}"
 node_metadata_url: "{{ cloudvip_oci_metadata_url | default('http://169.254.169.254/opc/v2') }}"
 node_openstack_metadata_url: "{{ cloudvip_openstack_metadata_url | default('http://169.254.169.254/openstack/latest') }}"
 
-node_packages: "{{ __node_base_packages }}"
+node_packages: "{{ __node_base_packages_of | cloudvip.ha.for_platform(ansible_facts) }}"
 
 # The cloud refuses requests when the node's clock is off by five minutes.
 node_time_sync: true

@@ -22,93 +22,91 @@ argument_specs:
       node_vips: &vips
         description: The VIPs as the user wrote them; checked by the filter P(cloudvip.ha.vip_model#filter).
         type: raw
-      node_pods: &pods
-        description:
-          - VIPs for which the playbook attaches VNICs. The same as O(node_vips), and each also has C(subnet_id), the OCID of its subnet.
-        type: raw
-        default: []
-      node_engine: &engine
-        description: The program that decides which node serves a VIP group.
-        type: str
-        default: pacemaker
-      node_cloud: &cloud
-        description: The cloud in which the cluster runs, or V(none) for a plain network.
-        type: str
-        default: oci
-      node_profile: &profile
-        description: How quickly the other nodes replace a silent one.
-        type: str
-        default: balanced
-      node_fencing: &fencing
-        description:
-          - How the cluster switches off a node that does not answer. V(none) is for clusters that serve only VIPs.
-          - With V(oci), the other nodes stop the instance in Oracle Cloud; with V(openstack), the server in OpenStack.
-        type: str
-        default: none
-      node_fencing_cloud: &fencing_cloud
-        description:
-          - The cloud in C(clouds.yaml) with the application credential that the nodes get to switch each other off.
-          - Only with C(cloudvip_fencing=openstack), which needs it.
-        type: str
-        default: ""
-        version_added: "0.2.0"
-      node_fencing_tag: &fencing_tag
-        description:
-          - A defined tag that the instances of all nodes have, as C(NAMESPACE.KEY=VALUE). The nodes may then stop only instances with this tag.
-          - Without it, they may stop every instance in their compartment.
-          - Oracle's documentation says that a tag cannot limit this permission. A compartment for the cluster alone is the sure way.
-        type: str
-        default: ""
-        version_added: "0.2.0"
-      node_quorum_device: &quorum_device
-        description:
-          - A host of the inventory, outside of the cluster, that decides which half goes on when the nodes lose sight of each other.
-          - Only for clusters with an even number of nodes.
-        type: str
-        default: ""
-        version_added: "0.2.0"
-      node_elector: &elector
-        description:
-          - Only for the engine V(external). A URL that answers 200 on the node that is to serve the VIPs, and anything else on the others.
-            It has to name the node itself. The default is Patroni's; in a standby cluster, use C(/leader) in place of C(/primary).
-          - Empty if whoever elects calls C(cloudvip claim) and C(cloudvip release) on the nodes.
-        type: str
-        default: http://127.0.0.1:8008/primary
-        version_added: "0.2.0"
-      node_checks: &checks
-        description:
-          - Health checks that a node must pass to hold a VIP group. Each has a C(name) and a C(type), which decides its other keys.
-          - C(tcp) needs C(port) and has C(host), 127.0.0.1 by default.
-          - C(http) needs C(url), which begins with http://, and has C(status), 200 by default.
-          - C(process) needs C(process), the name of an executable.
-          - C(script) needs C(command), an absolute path with arguments. It runs without a shell.
-          - All have C(interval), 2 seconds by default, and C(timeout), 1 second by default. C(fall) and C(rise), 2 by default, say how often
-            in a row a check must fail or pass to count.
-        type: raw
-        default: []
-      node_notify: &notify
-        description:
-          - Whom the nodes tell of VIPs that have moved. Each entry has C(command), an absolute path with arguments, C(url), to which the node
-            sends JSON, or C(topic), the OCID of a topic of OCI Notifications.
-          - C(on) lists the events, some of C(moved), C(released), C(let_go), C(lost), C(left), C(fenced) and C(returned). By default all
-            but C(released) and C(let_go).
-        type: raw
-        default: []
-      node_services: &services
-        description:
-          - What runs on the node that serves a VIP group. The services start in this order after the VIPs, and stop in the reverse before them.
-          - Each has a C(name) and a C(unit) of systemd. With fencing, an OCF C(agent) with C(options) can take the place of a unit.
-          - C(group) is the VIP group, by default C(main). With C(essential=false), the VIPs stay where they are if the service fails.
-          - A unit may have a C(check), a health check that counts only where the service runs.
-        type: raw
-        default: []
-      node_virtual_router_ids: &virtual_router_ids
-        description:
-          - For each VIP group by name, the id of its virtual router, 1 to 255. Needed only if another router in the subnet already uses the id
-            that follows from the names of cluster and group.
-          - Only for the engine keepalived.
-        type: raw
-        default: {}
+      <<: &settings
+        # begin of what `make reference` writes from plugins/plugin_utils/_settings.py
+        node_engine:
+          description: >-
+            The program that decides which node serves a VIP group.
+          type: str
+          default: "pacemaker"
+        node_cloud:
+          description: >-
+            The cloud in which the cluster runs, or V(none) for a plain network.
+          type: str
+          default: "oci"
+        node_profile:
+          description: >-
+            How quickly the other nodes replace a silent one. One of V(fast), V(balanced), V(tolerant).
+          type: str
+          default: "balanced"
+        node_pods:
+          description: >-
+            VIPs for which the playbook attaches VNICs. The same as O(node_vips), and each also has C(subnet_id), the OCID of its subnet.
+          type: raw
+          default: []
+        node_fencing:
+          description: >-
+            How the cluster switches off a node that does not answer. V(none) is for clusters that serve only VIPs. With V(oci), the other
+            nodes stop the instance in Oracle Cloud; with V(openstack), the server in OpenStack.
+          type: str
+          default: "none"
+        node_fencing_cloud:
+          description: >-
+            The cloud in C(clouds.yaml) with the application credential that the nodes get to switch each other off. Only with
+            C(cloudvip_fencing=openstack), which needs it.
+          type: str
+          default: ""
+        node_fencing_tag:
+          description: >-
+            A defined tag that the instances of all nodes have, as C(NAMESPACE.KEY=VALUE). The nodes may then stop only instances with this
+            tag. Without it, they may stop every instance in their compartment. Oracle's documentation says that a tag cannot limit this
+            permission. A compartment for the cluster alone is the sure way.
+          type: str
+          default: ""
+        node_quorum_device:
+          description: >-
+            A host of the inventory, outside of the cluster, that decides which half goes on when the nodes lose sight of each other. Only for
+            clusters with an even number of nodes.
+          type: str
+          default: ""
+        node_elector:
+          description: >-
+            Only for the engine V(external). A URL that answers 200 on the node that is to serve the VIPs, and anything else on the others. It
+            has to name the node itself. The default is Patroni's; in a standby cluster, use C(/leader) in place of C(/primary). Empty if
+            whoever elects calls C(cloudvip claim) and C(cloudvip release) on the nodes.
+          type: str
+          default: "http://127.0.0.1:8008/primary"
+        node_checks:
+          description: >-
+            Health checks that a node must pass to hold a VIP group. Each has a C(name) and a C(type), which decides its other keys. C(tcp)
+            needs C(port) and has C(host), 127.0.0.1 by default. C(http) needs C(url), which begins with http://, and has C(status), 200 by
+            default. C(process) needs C(process), the name of an executable. C(script) needs C(command), an absolute path with arguments. It
+            runs without a shell. All have C(interval), 2 seconds by default, and C(timeout), 1 second by default. C(fall) and C(rise), 2 by
+            default, say how often in a row a check must fail or pass to count.
+          type: raw
+          default: []
+        node_notify:
+          description: >-
+            Whom the nodes tell of VIPs that have moved. Each entry has C(command), an absolute path with arguments, C(url), to which the node
+            sends JSON, or C(topic), the OCID of a topic of OCI Notifications. C(on) lists the events, some of C(moved), C(released),
+            C(let_go), C(lost), C(left), C(fenced) and C(returned). By default all but C(released) and C(let_go).
+          type: raw
+          default: []
+        node_services:
+          description: >-
+            What runs on the node that serves a VIP group. The services start in this order after the VIPs, and stop in the reverse before
+            them. Each has a C(name) and a C(unit) of systemd. With fencing, an OCF C(agent) with C(options) can take the place of a unit.
+            C(group) is the VIP group, by default C(main). With C(essential=false), the VIPs stay where they are if the service fails. A unit
+            may have a C(check), a health check that counts only where the service runs.
+          type: raw
+          default: []
+        node_virtual_router_ids:
+          description: >-
+            For each VIP group by name, the id of its virtual router, 1 to 255. Needed only if another router in the subnet already uses the
+            id that follows from the names of cluster and group. Only for the engine keepalived.
+          type: raw
+          default: {}
+        # end of what `make reference` writes
       node_metadata_url:
         description: Base address of the metadata service of Oracle Cloud.
         type: str
@@ -132,19 +130,7 @@ argument_specs:
         node_nodes: *nodes
         node_absent_nodes: *absent_nodes
         node_vips: *vips
-        node_pods: *pods
-        node_engine: *engine
-        node_cloud: *cloud
-        node_profile: *profile
-        node_fencing: *fencing
-        node_fencing_cloud: *fencing_cloud
-        node_fencing_tag: *fencing_tag
-        node_quorum_device: *quorum_device
-        node_elector: *elector
-        node_checks: *checks
-        node_notify: *notify
-        node_services: *services
-        node_virtual_router_ids: *virtual_router_ids
+        <<: *settings
       node_leaving_node:
         description: A node that the same run removes from the cluster. Any other one that runs keepalived has to be in the inventory.
         type: str

@@ -1,16 +1,15 @@
 ---
-# needrestart would restart the engines on all nodes at once after a library's update, and unattended-upgrades would by updating them.
 - name: Configure | Keep automatic updates from restarting the engines
-  cloudvip.ha.files:
+  cloudvip.ha.templates:
     record: node
-    files: "{{ __node_update_files }}"
-  when: ansible_facts['pkg_mgr'] == 'apt'
+    files: "{{ __node_files }}"
 
 - name: Configure | Start time synchronisation
   ansible.builtin.systemd_service:
-    name: "{{ __node_time_service }}"
+    name: "{{ __node_unit }}"
     enabled: true
     state: started
-  when:
-    - node_time_sync | bool
-    - not (ansible_check_mode and __node_packages | default({}) is changed)
+  loop: "{{ __node_units }}"
+  loop_control:
+    loop_var: __node_unit
+  when: not (ansible_check_mode and __node_installed is changed)

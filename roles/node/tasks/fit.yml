@@ -1,15 +1,33 @@
 ---
-# Most runs have none of it, and Ansible needs time for each task that it skips.
-- name: Fit | Look at virtual routers, and at nodes that are silent, absent or gone
-  ansible.builtin.include_tasks: fit_rare.yml
-  when:
-    - inventory_hostname == __node_first or __node_has_absent
-    - node_engine | trim | lower == 'keepalived' or __node_silent | length > 0 or __node_former | length > 0 or __node_has_absent
+- name: Fit | Refuse a cluster with a silent node, or with an absent or former one that still runs
+  cloudvip.ha.cluster_nodes:
+    cluster: "{{ node_cluster }}"
+    nodes: "{{ node_nodes }}"
+    absent: "{{ node_absent_nodes }}"
+    vips: "{{ node_vips }}"
+    leaving: "{{ node_leaving_node }}"
+  register: __node_cluster_nodes
+  become: true
 
-- name: Fit | Leave a cluster alone if one of its nodes has failed
+- name: Fit | Skip absent nodes, and clusters with a failed node
   ansible.builtin.meta: end_host
-  when: __node_present_nodes is not subset(ansible_play_hosts)
+  when: inventory_hostname in node_absent_nodes or __node_present_nodes is not subset(ansible_play_hosts)
 
-- name: Fit | Check the VIPs, once for the cluster
-  ansible.builtin.include_tasks: fit_vips.yml
-  when: inventory_hostname == __node_present_nodes | first
+# The playbook attaches the interfaces of PODs next, so find all other mistakes now.
+- name: Fit | Refuse VIPs that do not fit the nodes or the other clusters
+  cloudvip.ha.cluster_model:
+    cluster: "{{ node_cluster }}"
+    nodes: "{{ node_nodes }}"
+    vips: "{{ node_vips }}"
+    registered: __node_cluster_nodes
+    attached: false
+  register: __node_review
+  when: inventory_hostname == __node_first_node
+  any_errors_fatal: true
+
+# With PODs, the entry point `model` builds it again when they have their interfaces.
+- name: Fit | Store the model, and what the nodes remember of absent ones
+  ansible.builtin.set_fact:
+    node_built_model: "{{ __node_review.model }}"
+    node_remembered: "{{ __node_cluster_nodes.remembered }}"
+  when: inventory_hostname == __node_first_node

@@ -2,22 +2,22 @@
 - name: Forwarding | Note the kernel's present settings
   cloudvip.ha.record:
     role: node
-    settings: "{{ __node_kernel_settings | map('split', ' = ') | map('first') | list }}"
+    settings: "{{ __node_kernel_names }}"
 
 - name: Forwarding | Write the kernel settings
-  cloudvip.ha.files:
+  cloudvip.ha.templates:
     record: node
-    files: "{{ __node_forwarding_files }}"
+    files: "{{ [__node_kernel_file] }}"
 
 # An earlier run may have written the file and failed before loading it, so ask the kernel. sysctl skips interfaces that do not exist; these
 # get their settings when they appear.
 - name: Forwarding | Read the kernel's present settings
   ansible.builtin.command:
-    argv: "{{ ['sysctl', '--ignore'] + (__node_kernel_settings | map('split', ' = ') | map('first') | list) }}"
+    argv: "{{ ['sysctl', '--ignore'] + __node_kernel_names }}"
   register: __node_present_settings
   changed_when: false
   check_mode: false
-  when: not (ansible_check_mode and __node_packages | default({}) is changed)
+  when: not (ansible_check_mode and __node_installed | default({}) is changed)
 
 - name: Forwarding | Load the settings if they differ
   ansible.builtin.command:

@@ -9,28 +9,28 @@
   changed_when: false
   when:
     - ansible_facts['pkg_mgr'] == 'apt'
-    - node_found.lists_age is none
+    - not __node_drift.has_package_lists
 
 - name: Install | Install the base packages
   ansible.builtin.package:
-    name: "{{ __node_wanted_packages }}"
+    name: "{{ __node_packages }}"
   module_defaults:
     ansible.builtin.apt:
       update_cache: true
       update_cache_retries: 2
-      cache_valid_time: "{{ __node_lists_valid }}"
+      cache_valid_time: "{{ __node_package_lists_age }}"
       install_recommends: false
       lock_timeout: 300
     ansible.builtin.dnf:
       install_weak_deps: false
       lock_timeout: 300
-  register: __node_packages
-  failed_when: __node_packages is failed and not __node_lists_are_old
+  register: __node_installed
+  failed_when: __node_installed is failed and 'Failed to update apt cache' not in __node_installed.msg | default('')
 
 # A repository that does not answer must not stop the run if the node has all packages or can still get them.
 - name: Install | Install the base packages with the old lists
   ansible.builtin.apt:
-    name: "{{ __node_wanted_packages }}"
+    name: "{{ __node_packages }}"
     install_recommends: false
     lock_timeout: 300
-  when: __node_lists_are_old
+  when: "'Failed to update apt cache' in __node_installed.msg | default('')"

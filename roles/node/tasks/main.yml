@@ -1,16 +1,19 @@
 ---
-- name: Load the platform's names for packages and services
-  ansible.builtin.import_tasks: platform.yml
+- name: Gather the facts of the platform
+  ansible.builtin.setup:
+    gather_subset: ["!all", "!min", distribution, pkg_mgr]
+  when: ansible_facts['pkg_mgr'] is not defined or ansible_facts['os_family'] is not defined
 
-# The other roles read the answer too.
-- name: Find out what needs no change
-  cloudvip.ha.node_info:
-    package_manager: "{{ ansible_facts['pkg_mgr'] }}"
+- name: Compare the node with what the role declares
+  cloudvip.ha.drift:
+    role: node
+    packages: "{{ __node_packages }}"
+    package_lists_age: "{{ __node_package_lists_age }}"
+    files: "{{ __node_files + [__node_kernel_file] }}"
     units: "{{ __node_units }}"
-    files: "{{ __node_files }}"
     settings: "{{ __node_kernel_settings }}"
-  register: node_found
+  register: __node_drift
 
-- name: Install packages, and configure updates, the time and forwarding
-  ansible.builtin.include_tasks: change.yml
-  when: __node_needs_packages or __node_needs_configuring or __node_needs_forwarding
+- name: Install packages, and configure updates, the time and forwarding, if the node has drifted
+  ansible.builtin.include_tasks: converge.yml
+  when: __node_drift.found

@@ -1,11 +1,15 @@
 ---
-- name: Model | Compare the VIPs with the interfaces of new PODs
-  ansible.builtin.include_tasks: model_pods.yml
-  when:
-    - inventory_hostname == __node_present_nodes | first
-    - node_pods | length > 0 or __node_review is undefined
+- name: Model | Refuse VIPs that do not fit the interfaces of new PODs
+  cloudvip.ha.cluster_model:
+    cluster: "{{ node_cluster }}"
+    nodes: "{{ node_nodes }}"
+    vips: "{{ node_vips }}"
+    registered: __node_cluster_nodes
+    attached: true
+  register: __node_review
+  when: inventory_hostname == __node_first_node
 
 - name: Model | Store the model
   ansible.builtin.set_fact:
     node_built_model: "{{ __node_review.model }}"
-  when: inventory_hostname == __node_present_nodes | first
+  when: inventory_hostname == __node_first_node

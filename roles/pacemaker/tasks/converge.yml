@@ -2,6 +2,10 @@
 - name: Converge | Note what the role replaces
   ansible.builtin.import_tasks: record.yml
 
+- name: Converge | Install the agents that services need
+  ansible.builtin.include_tasks: agents.yml
+  when: __pacemaker_plan.lacks_agents
+
 - name: Converge | Prepare nodes that the cluster has removed to join again
   when: __pacemaker_plan.outdated | length > 0
   vars:

@@ -4,10 +4,6 @@
   vars:
     __pacemaker_purpose: configure
 
-- name: Install the agents that services need
-  ansible.builtin.include_tasks: agents.yml
-  when: __pacemaker_plan.lacks_agents
-
 - name: Compare the node with what the role declares
   cloudvip.ha.drift:
     role: pacemaker

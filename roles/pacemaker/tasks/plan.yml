@@ -23,7 +23,6 @@
     registered: __pacemaker_state
     mark: "{{ __pacemaker_mark }}"
     leaving: "{{ pacemaker_leaving_node | default('') }}"
-    template: "{{ __pacemaker_corosync_conf.src }}"
     shells: "{{ __pacemaker_shells_of | cloudvip.ha.for_platform(ansible_facts) }}"
     agent_packages: "{{ __pacemaker_agent_packages_of | cloudvip.ha.for_platform(ansible_facts) }}"
   register: __pacemaker_plan

@@ -25,14 +25,15 @@ vip_agent_metrics: "{{ cloudvip_metrics | default(cloudvip_metrics_directory is 
 vip_agent_metrics_directory: "{{ cloudvip_metrics_directory | default('/var/lib/prometheus/node-exporter') }}"
 
 # The Python that runs the program, 3.6 or newer. An upgrade of the system keeps the distribution's own working.
-vip_agent_python: "{{ __vip_agent_platform_python }}"
+vip_agent_python: "{{ __vip_agent_python_of | cloudvip.ha.for_platform(ansible_facts) }}"
 
 # Whom the node tells of VIPs that have moved.
 vip_agent_notify: "{{ cloudvip_notify | default([]) }}"
 
-# In OpenStack, what the nodes need to switch each other off. The role `openstack` finds it out for the first node.
+# In OpenStack, what the nodes need to switch each other off. The cloud's role finds it out for the first node.
 vip_agent_fencing_credential: >-
-  {{ vip_agent_model.nodes | default([]) | map('extract', hostvars, 'openstack_fencing_credential') | select('defined') | first | default({}) }}
+  {{ vip_agent_model.nodes | default([]) | map('extract', hostvars, vip_agent_model.cloud | default('') ~ '_fencing_credential')
+  | select('defined') | first | default({}) }}
 
 # Keep the hooks and this credential out of Ansible's output: the address of a web hook is often a secret.
 vip_agent_secure_logging: "{{ cloudvip_secure_logging | default(true) }}"

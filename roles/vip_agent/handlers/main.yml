@@ -14,8 +14,8 @@
     cmd: "! systemctl is-active --quiet cloudvip-vrrp.service || systemctl reload cloudvip-vrrp.service"
   changed_when: true
 
-# So does the guard of an external election on a restart. One whose unit has just been removed cannot start again, and ends by itself.
-- name: Vip_agent | Restart the guard
+# The elector service keeps its VIPs when restarted. One whose unit has just been removed cannot start again, and ends by itself.
+- name: Vip_agent | Restart the elector service
   listen: Vip_agent | Reload the consumer
   ansible.builtin.shell:
     cmd: "! systemctl is-active --quiet cloudvip-elector.service || systemctl restart cloudvip-elector.service"

@@ -49,7 +49,7 @@ argument_specs:
           Path of the Python interpreter that runs the program. By default C(/usr/bin/python3), on Enterprise Linux 8
           C(/usr/libexec/platform-python).
         type: path
-      vip_agent_metrics:
+      vip_agent_metrics: &metrics
         description: >-
           Whether the node writes metrics for Prometheus each minute. It also does if only C(cloudvip_metrics_directory) is set.
         type: bool
@@ -91,6 +91,8 @@ argument_specs:
       vip_agent_absent_nodes: *absent_nodes
       vip_agent_prove_timeout: *prove_timeout
       vip_agent_python: *python
+      vip_agent_metrics: *metrics
+      vip_agent_metrics_directory: *metrics_directory
       vip_agent_vnic: *vnic
       vip_agent_oci_endpoint: *endpoint
       vip_agent_oci_federation_endpoint: *federation_endpoint

@@ -1,14 +1,33 @@
 ---
-- name: Configure | Build the node's configuration
-  ansible.builtin.set_fact:
-    __vip_agent_config: "{{ __vip_agent_built_config }}"
+# Only if `tasks_from: try` has not run, or has run before `install` on a new node: keepalived's user must be able to start the program.
+- name: Configure | Try new health checks
+  ansible.builtin.include_tasks: try.yml
+  when:
+    - not ansible_check_mode
+    - __vip_agent_plan.has_new_checks or __vip_agent_plan.services.have_checks
+    - __vip_agent_tried.report is not defined or (__vip_agent_plan.checks.user != 'root' and not __vip_agent_tried.report.installed)
+
+- name: Configure | Let services follow their VIPs
+  ansible.builtin.include_tasks: services.yml
+  when: (__vip_agent_plan.services.following or __vip_agent_plan.services.old_files) is truthy
+
+- name: Configure | Configure notifications
+  ansible.builtin.include_tasks: notify.yml
+  when: __vip_agent_plan.writes_hooks
 
 # Every node gets its configuration before the cluster learns of a change. The cluster then tells the holder to reload it.
-- name: Configure | Write the groups, endpoints and health checks
-  cloudvip.ha.files:
+- name: Configure | Write the groups, endpoints, health checks and the credential for fencing
+  cloudvip.ha.templates:
     record: vip_agent
-    files: "{{ [__vip_agent_config_file] + __vip_agent_checks_files }}"
-    absent: >-
-      {{ ([] if __vip_agent_checks_files else [__vip_agent_checks_file.path])
-         + ([] if __vip_agent_has_credential | bool else [__vip_agent_credential_path, __vip_agent_authority_path]) }}
-  register: __vip_agent_configured
+    files: "{{ __vip_agent_fencing_files + __vip_agent_config_files }}"
+
+- name: Configure | Configure the interfaces
+  ansible.builtin.import_tasks: interfaces.yml
+
+- name: Configure | Configure the interfaces again at each boot and every 30 s
+  ansible.builtin.systemd_service:
+    name: "{{ __vip_agent_interfaces_timer }}"
+    enabled: "{{ __vip_agent_plan.needs_timer }}"
+    state: "{{ 'started' if __vip_agent_plan.needs_timer else 'stopped' }}"
+  # In check mode, a new node does not have the unit yet.
+  when: not (ansible_check_mode and __vip_agent_installed | default({}) is changed)

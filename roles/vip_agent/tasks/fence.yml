@@ -1,12 +1,18 @@
 ---
-- name: Fence | Load the platform's settings
-  ansible.builtin.import_tasks: platform.yml
+- name: Fence | Gather the facts of the platform
+  ansible.builtin.setup:
+    gather_subset: ["!all", "!min", distribution, pkg_mgr]
+  when: ansible_facts['pkg_mgr'] is not defined or ansible_facts['os_family'] is not defined
 
 - name: Fence | Install the program with the fence agent alone
-  ansible.builtin.include_tasks: install.yml
-  vars:
-    __vip_agent_files:
-      - path: /usr/lib/tmpfiles.d/cloudvip.conf
-        content: "{{ lookup('ansible.builtin.file', 'system/usr/lib/tmpfiles.d/cloudvip.conf', rstrip=false) }}"
-    __vip_agent_more_files: ["{{ __vip_agent_fence_file }}"]
-    __vip_agent_unwanted_files: []
+  cloudvip.ha.templates:
+    record: vip_agent
+    program: "{{ __vip_agent_program }}"
+    files: "{{ [__vip_agent_runtime_directory, __vip_agent_fence_agent] }}"
+  notify:
+    - Vip_agent | Create the runtime directory
+    - Vip_agent | Reload systemd
+    - Vip_agent | Reload the consumer
+
+- name: Fence | Reload what has changed
+  ansible.builtin.meta: flush_handlers

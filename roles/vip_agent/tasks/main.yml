@@ -1,33 +1,13 @@
 ---
-- name: Load the platform's settings
-  ansible.builtin.include_tasks: platform.yml
-  when: ansible_facts['os_family'] is not defined or __vip_agent_platforms | select('exists') is truthy
+- name: Work out the node's configuration, and compare the node with it
+  ansible.builtin.import_tasks: plan.yml
 
-- name: Prove a new program or configuration on every node
-  ansible.builtin.import_tasks: trial.yml
+# All nodes take part, because health checks are judged by the answers of all.
+- name: Install, configure and start the program, if a node has drifted
+  ansible.builtin.include_tasks: converge.yml
+  when: __vip_agent_present_nodes | union([inventory_hostname]) | map('extract', hostvars, ['__vip_agent_drift', 'found']) is any
 
-- name: Install the mover
-  ansible.builtin.import_tasks: install.yml
-  vars:
-    __vip_agent_more_files: >-
-      {{ ([] if __vip_agent_cloud == 'none' else [__vip_agent_fence_file]) + (__vip_agent_metrics_files if vip_agent_metrics | bool else []) }}
-    # Disables the timer, and so tells whether there is something to remove. The guard of an external election ends by itself.
-    __vip_agent_unwanted_files: >-
-      {{ ([] if vip_agent_metrics | bool else [__vip_agent_metrics_link])
-         + ([] if vip_agent_model.elector | default('') else __vip_agent_elector_files) }}
-
-- name: Try new health checks, and prepare services, notifications and fencing
-  ansible.builtin.include_tasks: rare.yml
-  when: __vip_agent_has_rare
-
-- name: Configure the mover
-  ansible.builtin.import_tasks: configure.yml
-
-- name: Configure the interfaces
-  ansible.builtin.import_tasks: interfaces.yml
-
-- name: Start the units that keep the interfaces configured, renew the cloud's token, and write the history and metrics
-  ansible.builtin.include_tasks: units.yml
-  when: >-
-    __vip_agent_program is changed or __vip_agent_needs_timer or __vip_agent_helpers is not subset(node_found.started | default([]))
-    or vip_agent_metrics | bool
+# The command changes only what differs, so each run repairs what somebody has changed.
+- name: Repair the addresses, routing tables and rules of the interfaces that cloudvip configures
+  ansible.builtin.include_tasks: addresses.yml
+  when: __vip_agent_plan.config.interfaces | length > 0

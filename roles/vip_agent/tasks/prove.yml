@@ -1,5 +1,5 @@
 ---
-- name: Prove | That a takeover would work
+- name: Prove | Fail with what would prevent a takeover
   ansible.builtin.assert:
     that: vip_agent_failures | length == 0
     # Before ansible-core 2.19, a template turns null into an empty text.

@@ -4,13 +4,13 @@
     path: /usr/sbin/cloudvip
   register: __vip_agent_command
 
-- name: Remove | Remove the guard of an external election
+- name: Remove | Remove the elector service
   cloudvip.ha.record:
     role: external
     state: absent
   register: vip_agent_guard_removed
 
-# One of them would take back what the node gives up.
+# Otherwise one of them would claim the VIPs again.
 - name: Remove | Stop the services
   cloudvip.ha.record:
     role: vip_agent
@@ -34,14 +34,21 @@
       register: __vip_agent_released
       changed_when: __vip_agent_released.stdout | length > 0
 
-    - name: Remove | Write a configuration without VIPs
-      ansible.builtin.import_tasks: configure.yml
+    - name: Remove | Work out a configuration without VIPs
+      cloudvip.ha.agent_plan:
+        model: "{{ vip_agent_model }}"
+        node: "{{ vip_agent_node }}"
+        vnic: "{{ vip_agent_vnic }}"
+        private_ips: "{{ vip_agent_private_ips }}"
+      register: __vip_agent_plan
+
+    - name: Remove | Write it
+      cloudvip.ha.templates:
+        record: vip_agent
+        files: "{{ __vip_agent_config_files }}"
 
     - name: Remove | Take back what the interfaces had for the VIPs
-      ansible.builtin.command:
-        argv: [/usr/sbin/cloudvip, interfaces, apply]
-      register: __vip_agent_applied
-      changed_when: __vip_agent_applied.stdout | length > 0
+      ansible.builtin.import_tasks: addresses.yml
 
 - name: Remove | Delete the program, its settings and its history, and put back what was there
   cloudvip.ha.record:

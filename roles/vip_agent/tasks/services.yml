@@ -3,12 +3,12 @@
 - name: Services | Note their state
   cloudvip.ha.record:
     role: vip_agent
-    lasting_units: "{{ __vip_agent_units | map('regex_replace', '$', '.service') | list }}"
+    lasting_units: "{{ __vip_agent_plan.services.following | map(attribute='unit') | list }}"
 
 # Nobody can tell from outside what a script checks. So the nodes show that they pass the checks without the services that they will lose.
 - name: Services | Try the health checks without new services
   when:
-    - __vip_agent_checks | length > 0
+    - __vip_agent_plan.has_checks
     - not ansible_check_mode
   block:
     - name: Services | Stop new ones on trial on nodes without their VIPs
@@ -24,13 +24,9 @@
         registered: __vip_agent_stopped
 
 - name: Services | Leave it to the cluster to start them
-  cloudvip.ha.files:
+  cloudvip.ha.templates:
     record: vip_agent
     files: "{{ __vip_agent_service_files }}"
-    absent: >-
-      {{ __vip_agent_retired_units | map('regex_replace', '^(.+)$', __vip_agent_service_path) | list
-         + __vip_agent_unchecked_units | map('regex_replace', '^(.+)$', __vip_agent_service_check_path) | list
-         + __vip_agent_reviewed.outdated | default([]) }}
   register: __vip_agent_services_written
   notify: Vip_agent | Reload systemd
 
@@ -44,12 +40,12 @@
       if test -e "$CLAIM"; then mkdir -p /run/cloudvip/units && touch "/run/cloudvip/units/$UNIT"; else systemctl stop "$UNIT"; fi
   environment:
     CLAIM: /run/cloudvip/claimed-{{ __vip_agent_service.group }}.json
-    UNIT: "{{ __vip_agent_service.unit }}.service"
+    UNIT: "{{ __vip_agent_service.unit }}"
   changed_when: true
-  loop: "{{ vip_agent_model.services | default([]) | selectattr('unit') }}"
+  loop: "{{ __vip_agent_plan.services.following }}"
   loop_control:
     loop_var: __vip_agent_service
     label: "{{ __vip_agent_service.unit }}"
   when:
     - not ansible_check_mode
-    - __vip_agent_service.unit | regex_replace('^(.+)$', __vip_agent_service_path) in __vip_agent_services_written.files
+    - __vip_agent_service.drop_in in __vip_agent_services_written.files

@@ -5,7 +5,7 @@
   cloudvip.ha.check_trial:
     stage: before
     model: "{{ vip_agent_model }}"
-    in_force: "{{ __vip_agent_checks_known }}"
+    in_force: "{{ vip_agent_vnic.health_checks | default({}) }}"
   register: __vip_agent_tried
 
 - name: Try | Refuse checks that would take a VIP away or leave no standby

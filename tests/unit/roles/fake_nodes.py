@@ -3,15 +3,20 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import sys
 from pathlib import Path
 from typing import Any
 
+import yaml
+
 from tests.unit.interpreter import ROOT
 from tests.unit.playing import play
 
+# What the role pacemaker is told when a test plays the parts of `main` one by one.
+CONFIGURING = {"__pacemaker_purpose": "configure"}
 PROGRAMS = (
     "systemctl", "cloudvip", "ip", "keepalived", "crm_attribute", "crm_mon", "corosync-cfgtool", "corosync-cmapctl",
     "semodule",
@@ -56,6 +61,10 @@ elif me == "ip":
     print("lo UNKNOWN 127.0.0.1/8", *markers, "::1/128")
 elif me == "cloudvip" and args[0] == "status":
     print((home / "status").read_text())
+elif me == "keepalived" and "=" not in args[-1]:
+    print("Keepalived v2.3.3", file=sys.stderr)
+elif me == "keepalived" and "vrrp_instance probe" in pathlib.Path(args[1].partition("=")[2]).read_text():
+    print("Unknown keyword 'cloudvip_no_keyword'", file=sys.stderr)
 elif me == "keepalived":
     file = args[1].partition("=")[2]
     sys.exit(0 if args[0] == "--config-test" and "vrrp_instance" in pathlib.Path(file).read_text() else 5)
@@ -114,25 +123,32 @@ class Nodes:
         path.write_text("")
         return lines
 
+    def _moved(self, value: Any) -> Any:
+        """A role's YAML that reads and writes only below the node's directory, and waits for nothing."""
+        if isinstance(value, dict):
+            kept = {key: part for key, part in value.items() if key not in ("owner", "group")}
+            return {key: 0 if key == "delay" else self._moved(part) for key, part in kept.items()}
+        if isinstance(value, list):
+            return [self._moved(part) for part in value]
+        if not isinstance(value, str):
+            return value
+        text = re.sub(r"/usr/s?bin/(?=cloudvip|keepalived)", f"{self.root}/bin/", value)
+        return re.sub(r"(?<![\w/])/(?=(etc|var/lib)/)", f"{self.root}/{{{{ inventory_hostname }}}}/", text)
+
     def play(self, role: str, *entries: str, **variables: Any) -> tuple[bool, int, str]:
         """Play task files of a role on all nodes; whether it was well, what changed, and what was printed."""
         copy = self.root / "roles" / role
         for file in sorted((ROOT / "roles" / role).rglob("*.yml")):
             target = copy / file.relative_to(ROOT / "roles" / role)
             target.parent.mkdir(parents=True, exist_ok=True)
-            # Files have the owner that plays it; nothing outside of the directory is read or written.
-            text = re.sub(r"^ +(owner|group): root\n", "", file.read_text(), flags=re.MULTILINE)
-            text = re.sub(r"/usr/s?bin/(?=cloudvip|keepalived)", f"{self.root}/bin/", text)
-            text = re.sub(r"(?<=, )(/var/lib/[^],]+)(?=[],])", r'"\1"', text)
-            # Nor is anything waited for.
-            text = re.sub(r"^( +delay:) .+", r"\1 0", text, flags=re.MULTILINE)
-            target.write_text(
-                re.sub(r"(?<![\w/])/(?=(etc|var/lib)/)", f"{self.root}/{{{{ inventory_hostname }}}}/", text)
-            )
+            target.write_text(json.dumps(self._moved(yaml.safe_load(file.read_text()))))
         if not (copy / "templates").exists():
             (copy / "templates").symlink_to(ROOT / "templates" / role)
             (copy / "files").symlink_to(ROOT / "roles" / role / "files")
-        tasks = [{"include_role": {"name": str(copy), "tasks_from": entry}} for entry in entries]
+        facts = {"os_family": "Debian", "distribution": "Debian", "distribution_major_version": "12", "pkg_mgr": "apt"}
+        tasks = [{"set_fact": {**facts, "cacheable": True}}] + [
+            {"include_role": {"name": str(copy), "tasks_from": entry}} for entry in entries
+        ]
         environment = {"NODE": "{{ inventory_hostname }}", "PATH": f"{self.root}/bin:{os.environ['PATH']}"}
         environment["CLOUDVIP_ROOT"] = f"{self.root}/{{{{ inventory_hostname }}}}"
         all_nodes = {"hosts": "all", "gather_facts": False, "any_errors_fatal": True}

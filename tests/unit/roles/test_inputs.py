@@ -12,7 +12,9 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.settings import CHOICES
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._settings import TABLE
 from jinja2 import Environment, StrictUndefined, TemplateError, nodes
 from jinja2.nativetypes import NativeEnvironment
 
@@ -73,7 +75,7 @@ def templates(value: Any, key: str = "") -> Iterator[str]:
         for item in value:
             yield from templates(item, key)
     elif isinstance(value, str):
-        yield f"{{{{ {value} }}}}" if key in CONDITIONS else value
+        yield f"{{{{ {value} }}}}" if key in CONDITIONS and "{{" not in value else value
 
 
 def published(role: str) -> set[str]:
@@ -152,10 +154,16 @@ def test_an_input_is_the_same_at_all_entry_points(role: str) -> None:
 @pytest.mark.parametrize(("role", "entry"), ENTRIES)
 def test_an_entry_point_declares_what_it_uses(role: str, entry: str) -> None:
     """It may omit an optional one: Ansible insists on a value for what is declared, and not every caller has one."""
-    # Released, so it is still accepted. The node's record knows where the metrics are.
-    unused = {"vip_agent_metrics_directory"} if (role, entry) == ("vip_agent", "remove") else set()
+    assert used(role, entry, optional=False) <= set(specs(role)[entry])
 
-    assert used(role, entry, optional=False) <= set(specs(role)[entry]) - unused <= used(role, entry, optional=True)
+
+@pytest.mark.parametrize("role", ROLES)
+def test_every_input_is_used(role: str) -> None:
+    """By a task or a template, by an action that reads it by its name, or as a row of the table of settings."""
+    python = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("plugins/**/*.py"))
+    read = {*re.findall(r'(?:inputs|variable)\("(\w+)"\)', python), *(f"node_{name}" for name in TABLE)}
+
+    assert set(inputs(role)) <= read.union(*(used(role, entry, optional=True) for entry in specs(role)))
 
 
 @pytest.mark.parametrize("role", ROLES)
@@ -174,6 +182,8 @@ def meant(name: str, entry: str) -> Iterable[str]:
     """The roles that a playbook plays by this name, which may be a template for that of the cloud or the engine."""
     if name.isidentifier():
         return [name]
+    if "preflight_role" in name:
+        return {role for engine in ENGINES.values() for role in engine.preflights}
     if "engine" in name:
         return CHOICES["engine"]
     flag = {"pods": "pods", "removable": "checks_removal", "assumptions": "tries_assumptions"}.get(entry, "role")

@@ -48,7 +48,11 @@ def tasks(value: Any) -> Iterator[tuple[str, str, dict[str, Any]]]:
         if "delegate_to" not in task:
             yield from (found for part in ("block", "rescue", "always") for found in tasks(task.get(part)))
             for module in (key for key in task if "." in key):
-                yield task["name"], module, task[module] if isinstance(task[module], dict) else {}
+                options = task[module] if isinstance(task[module], dict) else {}
+                # A loop stands for the list that it goes through.
+                item = f"{{{{ {task.get('loop_control', {}).get('loop_var')} }}}}"
+                is_list = options.get("name") == item and isinstance(task["loop"], str)
+                yield task["name"], module, {**options, "name": task["loop"]} if is_list else options
 
 
 def of_role(role: str) -> list[tuple[str, str, dict[str, Any]]]:
@@ -59,16 +63,25 @@ def of_role(role: str) -> list[tuple[str, str, dict[str, Any]]]:
 def expanded(role: str, text: str) -> PurePosixPath:
     """A path with the role's own variables in their places, as far as they begin it."""
     variables = yaml.safe_load((ROOT / f"roles/{role}/vars/main.yml").read_text())
-    while (first := re.match(r"{{ (\w+)( \| dirname)? }}", text)) and first[1] in variables:
-        value = variables[first[1]]
-        text = (str(PurePosixPath(value).parent) if first[2] else value) + text[first.end() :]
+    while (first := re.match(r"{{ (\w+)(\.dest)?( \| dirname)? }}", text)) and first[1] in variables:
+        value = variables[first[1]]["dest"] if first[2] else variables[first[1]]
+        if not isinstance(value, str) or value.startswith("{{ ["):
+            break
+        text = (str(PurePosixPath(value).parent) if first[3] else value) + text[first.end() :]
     return PurePosixPath(text)
+
+
+def is_in_a_noted_list(role: str, name: str, notes: list[dict[str, Any]]) -> bool:
+    """Whether a note names a unit or a user, or a variable of the role that does."""
+    variables = yaml.safe_load((ROOT / f"roles/{role}/vars/main.yml").read_text())
+    noted = str([note.get(kind) for note in notes for kind in ("units", "lasting_units", "users")])
+    return name.strip("{ }") in noted + str([value for variable, value in variables.items() if variable in noted])
 
 
 def left_by(module: str, options: dict[str, Any]) -> list[str]:
     if module == "systemd_service":
         # Our own units are in the record with their files.
-        is_own = options.get("name", "").startswith(("cloudvip-", "{{ __vip_agent_helper"))
+        is_own = options.get("name", "").startswith(("cloudvip-", "{{ __vip_agent_"))
         return [options["name"]] if "enabled" in options and not is_own else []
     named = [options[LEAVES[module][0]]] if LEAVES[module][0] in options else []
     return named + WRITTEN.findall(str(options.get("cmd") or " ".join(map(str, options.get("argv", [])))))
@@ -80,7 +93,9 @@ def test_the_module_files_records_what_a_role_writes(role: str) -> None:
         name
         for name, module, options in of_role(role)
         # A candidate is tried beside what is in force, and deleted in the same run.
-        if module == "cloudvip.ha.files" and options.get("record") != role and "candidate" not in name
+        if module in ("cloudvip.ha.files", "cloudvip.ha.templates")
+        and options.get("record") != role
+        and "candidate" not in name
     ]
 
     assert unrecorded == [], f"give these tasks `record: {role}`"
@@ -102,7 +117,8 @@ def test_all_else_that_a_role_leaves_on_a_node_is_noted(role: str) -> None:
         for text in left_by(short, options):
             path = expanded(role, text)
             is_parent = options.get("state") == "directory" and any(path in one.parents for one in noted)
-            if not (str(path) in EXCUSED or is_parent or any(path.is_relative_to(one) for one in noted)):
+            is_listed = short in ("systemd_service", "user") and is_in_a_noted_list(role, text, notes)
+            if not (str(path) in EXCUSED or is_parent or is_listed or any(path.is_relative_to(one) for one in noted)):
                 unnoted.append(f"{name}: {text}")
 
     assert unnoted == [], "write files with cloudvip.ha.files, or note them with cloudvip.ha.record first"

@@ -1,17 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The filters of the role ``keepalived``. Their documentation is in files beside this one."""
+"""Plan the VRRP instances of a node."""
 
 from __future__ import annotations
 
 import math
-import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ..._problems import RefusalError
-from .lines import EVER_WRITTEN, MARK
 
 # The priority of a group's first node, and the largest step to the next one.
 _HIGHEST = 240
@@ -19,9 +17,6 @@ _STEP = 80
 _SPAN = 200
 # RFC 5798: the others replace a master after three intervals, unless keepalived has a setting for it.
 _RFC_ADVERTS = 3
-# Separates the first line of a block from the lines in it.
-_WITHIN = " > "
-_VALUE = f"(?:(?!{_WITHIN}).)+"
 
 
 def keepalived_instances(
@@ -132,43 +127,3 @@ def _held(status: Mapping[str, Any]) -> list[str]:
         for name, group in status["groups"].items()
         if group["claimed"] and not any(vip["cloud"] == "elsewhere" for vip in group["vips"])
     ]
-
-
-def keepalived_own_lines(configurations: Mapping[str, str], template: str) -> list[str]:
-    """Return the lines that a person has added to configurations that the role has written.
-
-    Values may differ from the inventory. Only lines that no version of the role has written count.
-
-    :param configurations: for each node the text of its ``keepalived.conf``; one that is not from the role has no such
-        lines
-    :param template: the text of the role's template
-    """
-    # The template's line that says who manages the file becomes comments.
-    written = re.sub(r"{%.*?%}|{{ ansible_managed .*?}}", "", EVER_WRITTEN + template)
-    known = [
-        re.compile(_VALUE.join(map(re.escape, re.split(r"{{.*?}}", _WITHIN.join(line))))) for line in _lines(written)
-    ]
-    found: list[str] = []
-    for node, text in configurations.items():
-        unknown: tuple[str, ...] | None = None
-        for line in _lines(text) if MARK in text.splitlines() else ():
-            if unknown and line[: len(unknown)] == unknown:
-                # Skip lines of a block that is already in the result.
-                continue
-            unknown = None
-            if not any(pattern.fullmatch(_WITHIN.join(line)) for pattern in known):
-                unknown = line
-                found.append(f"{node}: {_WITHIN.join(word.rstrip(' {') for word in line)}")
-    return found
-
-
-def _lines(text: str) -> Iterator[tuple[str, ...]]:
-    """Return each line except comments and empty ones, after the first lines of the blocks that contain it."""
-    blocks: list[str] = []
-    for line in (line.strip() for line in text.splitlines()):
-        if line == "}":
-            del blocks[-1:]
-        elif line and line[0] not in "#!":
-            yield (*blocks, line)
-            if line.endswith("{"):
-                blocks.append(line)

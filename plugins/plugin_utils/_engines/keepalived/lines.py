@@ -3,7 +3,16 @@
 # This plugin util is PRIVATE to the collection.
 """What marks a ``keepalived.conf`` of the role, and which lines any version of the role has written into it."""
 
-# A setting, not a comment, so no change of wording loses it. The role's __keepalived_mark is the same.
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+
+# Separates the first line of a block from the lines in it.
+_WITHIN = " > "
+_VALUE = f"(?:(?!{_WITHIN}).)+"
+
+# A setting, not a comment, so no change of wording loses it.
 MARK = "vrrp_script cloudvip_consumer {"
 
 # Add each new line of the template, and never delete one: nodes still have what an older version wrote.
@@ -70,3 +79,43 @@ vrrp_instance {{}} {
     include /etc/keepalived/conf.d/{{}}/*.conf
 }
 """
+
+
+def keepalived_own_lines(configurations: Mapping[str, str], template: str) -> list[str]:
+    """Return the lines that a person has added to configurations that the role has written.
+
+    Values may differ from the inventory. Only lines that no version of the role has written count.
+
+    :param configurations: for each node the text of its ``keepalived.conf``; one that is not from the role has no such
+        lines
+    :param template: the text of the role's template
+    """
+    # The template's line that says who manages the file becomes comments.
+    written = re.sub(r"{%.*?%}|{{ ansible_managed .*?}}", "", EVER_WRITTEN + template)
+    known = [
+        re.compile(_VALUE.join(map(re.escape, re.split(r"{{.*?}}", _WITHIN.join(line))))) for line in _lines(written)
+    ]
+    found: list[str] = []
+    for node, text in configurations.items():
+        unknown: tuple[str, ...] | None = None
+        for line in _lines(text) if MARK in text.splitlines() else ():
+            if unknown and line[: len(unknown)] == unknown:
+                # Skip lines of a block that is already in the result.
+                continue
+            unknown = None
+            if not any(pattern.fullmatch(_WITHIN.join(line)) for pattern in known):
+                unknown = line
+                found.append(f"{node}: {_WITHIN.join(word.rstrip(' {') for word in line)}")
+    return found
+
+
+def _lines(text: str) -> Iterator[tuple[str, ...]]:
+    """Return each line except comments and empty ones, after the first lines of the blocks that contain it."""
+    blocks: list[str] = []
+    for line in (line.strip() for line in text.splitlines()):
+        if line == "}":
+            del blocks[-1:]
+        elif line and line[0] not in "#!":
+            yield (*blocks, line)
+            if line.endswith("{"):
+                blocks.append(line)

@@ -31,4 +31,5 @@ ENGINE = Engine(
     ),
     fences=True,
     has_quorum=True,
+    has_pcs=True,
 )

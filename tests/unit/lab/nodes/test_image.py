@@ -7,15 +7,14 @@ import re
 import subprocess
 from collections.abc import Iterable
 from pathlib import Path
-from typing import Any
 
 import pytest
 import yaml
-from jinja2.nativetypes import NativeEnvironment
 
 from lab import paths
 from lab.host import HostError
 from lab.nodes import image
+from tests.unit.roles.test_platform import called
 
 ROOT = Path(__file__).parents[4]
 INSTALL = ROOT / "lab/nodes/rootfs/install.sh"
@@ -271,27 +270,12 @@ def repositories(major: int) -> dict[str, str]:
     }
 
 
-def platform(role: str, major: int) -> dict[str, Any]:
-    """What a role calls things on an Oracle Linux."""
-    facts = {"distribution_major_version": str(major)}
-    values: dict[str, Any] = {}
-    for name in ("main", "RedHat", f"RedHat_{major}", "OracleLinux", f"OracleLinux_{major}"):
-        path = ROOT / "roles" / role / "vars" / f"{name}.yml"
-        values |= yaml.safe_load(path.read_text(encoding="utf-8")) if path.exists() else {}
-    environment = NativeEnvironment()
-    return {
-        name: [environment.from_string(item).render(ansible_facts=facts) for item in value]
-        for name, value in values.items()
-        if isinstance(value, list) and all(isinstance(item, str) for item in value)
-    } | {name: value for name, value in values.items() if isinstance(value, str)}
-
-
 @pytest.mark.parametrize("major", [8, 9, 10])
 def test_a_shape_has_the_packages_that_the_roles_name(major: int) -> None:
-    node, pacemaker = (platform(role, major) for role in ("node", "pacemaker"))
+    platform = ("RedHat", "OracleLinux", str(major))
     wanted = {
-        *node["__node_base_packages"], "chrony", "firewalld", "keepalived",
-        *pacemaker["__pacemaker_packages"],
+        *called("node", "base_packages", platform), "chrony", "firewalld", "keepalived",
+        *called("pacemaker", "packages", platform), "dnf-plugins-core",
     }  # fmt: skip
     cli = yaml.safe_load((ROOT / "roles/oci_cli/vars/main.yml").read_text())["__oci_cli_package_by_platform"]
     wanted |= {cli[name]["repository"] for name in cli if name == f"OracleLinux {major}"}
@@ -301,8 +285,7 @@ def test_a_shape_has_the_packages_that_the_roles_name(major: int) -> None:
 
 @pytest.mark.parametrize("major", [8, 9, 10])
 def test_pacemaker_is_in_a_repository_that_has_to_be_enabled(major: int) -> None:
-    table = yaml.safe_load((ROOT / "roles/pacemaker/vars/main.yml").read_text())["__pacemaker_repositories_of"]
-    (wanted,) = (name.replace("VERSION", str(major)) for name in table["OracleLinux"])
+    (wanted,) = called("pacemaker", "repositories", ("RedHat", "OracleLinux", str(major)))
     found = {repositories(major)[name] for name in ("corosync", "pacemaker", "pcs", "resource-agents")}
 
     assert {f"ol{major}_{name}" for name in found} == {wanted}

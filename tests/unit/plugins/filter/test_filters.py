@@ -9,7 +9,7 @@ TABLE = {"default": "any", "RedHat": "family", "RedHat 8": "family 8", "Rocky": 
 def test_a_released_filter_answers_and_refuses_as_a_filter():
     filters = compat.FilterModule().filters()
 
-    assert filters["vip_revisions"]({"groups": [{"name": "main", "revision": "a"}]}) == {"main": "a"}
+    assert filters["corosync_ids"](["n1", "n2"], files={}, running={}) == {"n1": 1, "n2": 2}
     with pytest.raises(AnsibleFilterError, match="nothing was touched"):
         filters["vip_model"]("no list", cluster="web", nodes=["n1", "n2"])
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 
 import xml.etree.ElementTree as ET
 from pathlib import Path
-from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._firewall import rich_rules
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._firewall import plan, rich_rules
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from jinja2.nativetypes import NativeEnvironment
 
@@ -19,15 +19,20 @@ COROSYNC = ("port", {"port": "5405-5412", "protocol": "udp"})
 VRRP = ("protocol", {"value": "vrrp"})
 
 
+def planned(engine, states, pcs=False):
+    addresses = {"n1": "192.0.2.10", "n2": "192.0.2.11", "n3": "2001:db8::13"}
+    return plan(
+        {"engine": engine, "nodes": list(addresses), "addresses": addresses, "router": False}, "n1", states, pcs
+    )
+
+
 def rendered(name: str, router: bool = True, engines: tuple[str, ...] = ("pacemaker",)) -> ET.Element:
     environment = Environment(loader=FileSystemLoader(TEMPLATES), trim_blocks=True, undefined=StrictUndefined)
     environment.filters["comment"] = lambda text, _style: f"<!-- {text} -->"
-    variables = yaml.safe_load((ROLE / "vars/main.yml").read_text(encoding="utf-8"))
     text = environment.get_template(f"{name}.xml.j2").render(
         ansible_managed="managed",
         firewall_model={"router": router},
-        __firewall_peers=["192.0.2.11", "2001:db8::13"],
-        __firewall_services=[what for engine, what in variables["__firewall_needs"].items() if engine in engines],
+        __firewall_plan=planned(engines[0], {ENGINES[name].units[0]: "active" for name in engines}),
     )
     return ET.fromstring(text)
 
@@ -62,15 +67,10 @@ def test_what_the_engine_needs_is_open_to_the_peers_only(
     ],
 )
 def test_an_engine_that_still_runs_is_not_shut_out(engine: str, running: list[str], engines: list[str]) -> None:
-    environment = NativeEnvironment(undefined=StrictUndefined)
-    environment.filters["zip"] = zip
-    variables = yaml.safe_load((ROLE / "vars/main.yml").read_text(encoding="utf-8"))
+    found = planned(engine, dict(zip(("corosync.service", "keepalived.service"), running, strict=True)))
 
-    found = environment.from_string(variables["__firewall_engines"]).render(
-        firewall_model={"engine": engine}, __firewall_states=running
-    )
-
-    assert list(found) == engines
+    assert {s["protocol"] for s in found["services"]} == {ENGINES[name].traffic[0].protocol for name in engines}
+    assert found["has_previous_engine"] == (len(engines) > 1)
 
 
 @pytest.mark.parametrize(
@@ -79,15 +79,9 @@ def test_an_engine_that_still_runs_is_not_shut_out(engine: str, running: list[st
 )
 def test_pcs_has_its_port_where_it_may_command_the_nodes(engine: str, password: object, opened: list[str]) -> None:
     environment = NativeEnvironment(undefined=StrictUndefined)
-    environment.filters.update(bool=bool, dict2items=lambda value: [{"key": k, "value": v} for k, v in value.items()])
     default = yaml.safe_load((ROLE / "defaults/main.yml").read_text(encoding="utf-8"))["firewall_pcs"]
-    variables = yaml.safe_load((ROLE / "vars/main.yml").read_text(encoding="utf-8"))
 
-    found: Any = environment.from_string(variables["__firewall_services"]).render(
-        __firewall_needs=variables["__firewall_needs"],
-        __firewall_engines=[engine],
-        firewall_pcs=environment.from_string(default).render(pacemaker_pcs_password=password),
-    )
+    found = planned(engine, {}, environment.from_string(default).render(pacemaker_pcs_password=password))["services"]
 
     assert [service["protocol"] for service in found] == opened
 

@@ -16,7 +16,7 @@ from tests.unit.roles.firewall.hosts import ALL, PEER, STRANGER, Host
 FIREWALL_CMD = """#!{python}
 import pathlib, sys
 sys.path.insert(0, {collections!r})
-from ansible_collections.cloudvip.ha.plugins.filter.firewall import rich_rules
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._firewall import rich_rules
 home, files = pathlib.Path({home!r}), pathlib.Path("/etc/firewalld/policies")
 arguments = sys.argv[1:]
 def quoted(texts):
@@ -273,7 +273,7 @@ def test_firewalld_is_not_started_where_it_would_shut_out_whoever_is_connected(
         printed = firewalld.play("main", good=False, firewall_provider="firewalld")[1]
 
         assert ("firewall_provider = firewalld: expected" in printed) == refused
-        assert ("Firewalld | Write the policies" in printed) != refused
+        assert ("Converge | Write the policies" in printed) != refused
 
 
 def test_rules_of_policies_that_run_are_changed_without_a_reload(firewalld: Host) -> None:

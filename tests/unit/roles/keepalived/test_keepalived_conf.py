@@ -15,7 +15,7 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 ROOT = Path(__file__).parents[4]
 ROLE = ROOT / "roles/keepalived"
 PROFILES = yaml.safe_load((ROLE / "vars/main.yml").read_text())["__keepalived_profiles"]
-KEYWORDS = yaml.safe_load((ROLE / "vars/main.yml").read_text())["__keepalived_keywords"]
+KEYWORDS = ["down_timer_adverts"]
 NODES = ["vr1", "vr2", "vr3"]
 MACS = {"ens3": "02:00:17:00:00:03", "ens5": "02:00:17:00:00:05"}
 CHECK = {

@@ -47,7 +47,7 @@ def start(nodes: Nodes, wanted: dict[str, Any]) -> tuple[int, str]:
     features = {"version": "2.3.3", "keywords": ["down_timer_adverts"]}
     good, changed, output = nodes.play(
         "keepalived",
-        *("begin", "service"),
+        *("begin", "start", "apply"),
         keepalived_model=wanted,
         keepalived_nodes=list(NAMES),
         __keepalived_features=features,
@@ -155,14 +155,12 @@ THEIRS = """vrrp_instance dns {
 """
 
 
-@pytest.mark.parametrize("entry", ["preflight", "install"])
+@pytest.mark.parametrize("entry", ["preflight", "main"])
 def test_a_keepalived_of_somebody_else_that_runs_is_refused(nodes: Nodes, entry: str) -> None:
     (nodes.root / "vr2/running/keepalived.service").touch()
     (nodes.root / "vr2/etc/keepalived/keepalived.conf").write_text(THEIRS)
 
-    good, changed, output = nodes.play(
-        "keepalived", entry, keepalived_nodes=list(NAMES), node_found={"packages": ["keepalived"]}
-    )
+    good, changed, output = nodes.play("keepalived", entry, keepalived_nodes=list(NAMES), keepalived_model=model())
 
     assert (good, changed, nodes.calls()) == (False, 0, []), output
     assert "but one runs here. It serves:\n  vrrp_instance dns: 10.0.0.53/24\n" in output
@@ -222,7 +220,7 @@ def test_a_node_that_is_down_stays_a_peer_and_is_not_asked(nodes: Nodes) -> None
 
     good, _, output = nodes.play(
         "keepalived",
-        *("begin", "service"),
+        *("begin", "start", "apply"),
         keepalived_model=wanted,
         keepalived_nodes=wanted["nodes"],
         keepalived_absent_nodes=[absent],

@@ -11,7 +11,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible.plugins.filter import core, mathstuff
+from ansible.plugins.filter import core
+from ansible_collections.cloudvip.ha.plugins.filter.cluster import vip_interfaces
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from lab.fabric import ns
@@ -45,8 +46,7 @@ class Node:
         vips = [{"bindings": {NODE: {"interface": interface}}} for interface in INTERFACES]
         variables: dict[str, Any] = {
             "node_model": {"router": router, "groups": [{"vips": vips}]},
-            "__node_forwarding": str(self.directory / "zz-cloudvip.conf"),
-            "__node_packages": {"changed": False},
+            "__node_kernel_file": {"src": "zz-cloudvip.conf.j2", "dest": str(self.directory / "zz-cloudvip.conf")},
         }
         tasks = [{"ansible.builtin.include_role": {"name": "cloudvip.ha.node", "tasks_from": "forwarding"}}]
         environment = {"PATH": f"{self.directory}/bin:{os.environ['PATH']}"}
@@ -118,7 +118,7 @@ def test_a_router_sends_no_redirects_from_the_interfaces_that_it_has() -> None:
     # The VNIC of the last one is yet to be attached.
     vips = [vip(vr1="ens3", vr2="eth0"), vip(vr1="ens5.9", vr2="eth1"), vip(vr1="ens5.9", vr2="eth1"), vip(vr2="eth2")]
     environment = Environment(loader=FileSystemLoader(TEMPLATES), trim_blocks=True, undefined=StrictUndefined)
-    environment.filters.update({**core.FilterModule().filters(), **mathstuff.FilterModule().filters()})
+    environment.filters.update({**core.FilterModule().filters(), "cloudvip.ha.vip_interfaces": vip_interfaces})
 
     lines = (
         environment.get_template("zz-cloudvip.conf.j2")

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import program
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import program
 
 from tests.unit.playing import Played, play
 

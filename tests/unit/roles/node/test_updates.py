@@ -6,6 +6,8 @@ from __future__ import annotations
 import subprocess
 
 import pytest
+from ansible.plugins.filter.core import comment
+from jinja2 import Environment
 
 from tests.unit.interpreter import ROOT
 
@@ -15,6 +17,14 @@ our %nrconf = (override_rc => {qr(^dbus) => 0});
 do $ARGV[0]; die $@ if $@;
 for my $re (keys %{$nrconf{override_rc}}) { exit !$nrconf{override_rc}->{$re} if $ARGV[1] =~ /$re/ }
 """
+
+
+def written(folder, name):
+    environment = Environment()
+    environment.filters["comment"] = comment
+    template = environment.from_string((ROOT / f"templates/node/{name}.j2").read_text())
+    (folder / name).write_text(template.render(ansible_managed="managed") + "\n")
+    return folder / name
 
 
 @pytest.mark.parametrize(
@@ -29,8 +39,8 @@ for my $re (keys %{$nrconf{override_rc}}) { exit !$nrconf{override_rc}->{$re} if
         ("corosync-qnetd.service", True),
     ],
 )
-def test_needrestart_leaves_the_engines_alone_and_nothing_else(unit: str, restarted: bool) -> None:
-    path = ROOT / "roles/node/files/needrestart.conf"
+def test_needrestart_leaves_the_engines_alone_and_nothing_else(unit: str, restarted: bool, tmp_path) -> None:
+    path = written(tmp_path, "needrestart.conf")
 
     done = subprocess.run(["perl", "-e", RESTARTED, str(path), unit], check=False, capture_output=True, text=True)
 
@@ -38,8 +48,8 @@ def test_needrestart_leaves_the_engines_alone_and_nothing_else(unit: str, restar
     assert (done.returncode == 0) == restarted
 
 
-def test_unattended_upgrades_leave_out_the_engines_packages() -> None:
-    path = ROOT / "roles/node/files/apt.conf"
+def test_unattended_upgrades_leave_out_the_engines_packages(tmp_path) -> None:
+    path = written(tmp_path, "apt.conf")
 
     shown = subprocess.run(
         ["apt-config", "dump", "Unattended-Upgrade::Package-Blacklist"],

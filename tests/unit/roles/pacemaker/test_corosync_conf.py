@@ -13,7 +13,7 @@ import yaml
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from jinja2.nativetypes import NativeEnvironment
 
-from tests.unit.roles.fake_nodes import Nodes
+from tests.unit.roles.fake_nodes import CONFIGURING, Nodes
 
 ROOT = Path(__file__).parents[4]
 ROLE = ROOT / "roles/pacemaker"
@@ -147,9 +147,10 @@ def configure(nodes: Nodes, *names: str, **variables: Any) -> tuple[int, list[st
     nodes.names = names
     good, changed, output = nodes.play(
         "pacemaker",
-        "preflight",
+        "plan",
         "key",
         "configure",
+        **CONFIGURING,
         cloudvip_model=model(*names),
         cloudvip_nodes=list(names),
         **variables,
@@ -215,7 +216,13 @@ def test_members_that_do_not_agree_are_left_as_they_are(pair: Nodes) -> None:
     conf(pair, "n2").write_text(before.replace("nodeid: 2", "nodeid: 7"))
 
     good, changed, output = pair.play(
-        "pacemaker", "preflight", "key", "configure", cloudvip_model=model("n1", "n2"), cloudvip_nodes=["n1", "n2"]
+        "pacemaker",
+        "plan",
+        "key",
+        "configure",
+        **CONFIGURING,
+        cloudvip_model=model("n1", "n2"),
+        cloudvip_nodes=["n1", "n2"],
     )
 
     assert (good, changed) == (False, 0)
@@ -252,7 +259,7 @@ def test_nodes_that_cost_the_members_their_quorum_are_refused(pair: Nodes) -> No
     pair.names = tuple(names)
 
     good, changed, output = pair.play(
-        "pacemaker", "preflight", "key", cloudvip_model=model(*names), cloudvip_nodes=names
+        "pacemaker", "plan", "key", **CONFIGURING, cloudvip_model=model(*names), cloudvip_nodes=names
     )
 
     assert (good, changed) == (False, 0)

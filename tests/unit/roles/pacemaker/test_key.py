@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.roles.fake_nodes import Nodes
+from tests.unit.roles.fake_nodes import CONFIGURING, Nodes
 
 NAMES = ("vr1", "vr2")
 ADDRESSES = {"vr1": "192.0.2.11", "vr2": "192.0.2.12"}
@@ -34,7 +34,7 @@ def keys(nodes: Nodes) -> list[bytes]:
 
 
 def play(nodes: Nodes) -> list[str]:
-    good, _, output = nodes.play("pacemaker", "preflight", "key", cloudvip_nodes=NAMES, cloudvip_model=MODEL)
+    good, _, output = nodes.play("pacemaker", "plan", "key", **CONFIGURING, cloudvip_nodes=NAMES, cloudvip_model=MODEL)
     assert good, output
     return nodes.calls()
 
@@ -90,7 +90,9 @@ def test_a_cluster_of_somebody_else_is_not_ended(
 ) -> None:
     build(nodes, *primitives, key=key)
 
-    good, changed, output = nodes.play("pacemaker", "preflight", "key", cloudvip_nodes=NAMES, cloudvip_model=MODEL)
+    good, changed, output = nodes.play(
+        "pacemaker", "plan", "key", **CONFIGURING, cloudvip_nodes=NAMES, cloudvip_model=MODEL
+    )
 
     assert (good, changed, nodes.calls()) == (False, 0, [])
     assert said in output
@@ -119,13 +121,13 @@ def test_its_configuration_is_kept_once(nodes: Nodes) -> None:
     build(nodes, conf=SHIPPED)
     inputs = {"cloudvip_nodes": NAMES, "cloudvip_model": MODEL}
     for _ in range(2):
-        good, changed, output = nodes.play("pacemaker", "preflight", "key", "configure", **inputs)
+        good, changed, output = nodes.play("pacemaker", "plan", "key", "configure", **CONFIGURING, **inputs)
         assert good, output
     kept = nodes.root / "vr1/etc/corosync/corosync.conf.dist"
     assert changed == 0
     (kept.parent / "corosync.conf").write_text("another\n")
 
-    nodes.play("pacemaker", "preflight", "key", "configure", **inputs)
+    nodes.play("pacemaker", "plan", "key", "configure", **CONFIGURING, **inputs)
 
     assert kept.read_text() == SHIPPED
     assert kept.stat().st_mode & 0o777 == 0o600
@@ -140,7 +142,7 @@ def test_only_the_step_after_the_preflight_stops_a_node_that_the_others_have_rem
     good, changed, output = nodes.play("pacemaker", "preflight", **inputs)
     assert (good, changed, nodes.calls()) == (True, 0, []), output
 
-    good, _, output = nodes.play("pacemaker", "rejoin", **inputs)
+    good, _, output = nodes.play("pacemaker", "preflight", "rejoin", **inputs)
     assert (good, nodes.calls()) == (True, STOPPED[2:]), output
     assert (nodes.root / "vr2/var/lib/pacemaker/outdated/authkey").exists()
 

@@ -7,6 +7,8 @@ import json
 import shutil
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker import agents
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 
 from tests.unit.interpreter import ROOT
 from tests.unit.playing import play
@@ -44,26 +46,18 @@ def played(folder, copy, facts, entries, **variables):
     return play(folder, playbook, "n1,witness,", "--connection=local", **variables)
 
 
-@pytest.mark.parametrize(("agent", "good"), [("Filesystem", True), ("Filesistem", False)])
-def test_ubuntu_gets_the_package_of_an_agent_and_is_asked_again(tmp_path, agent, good):
-    agents = tmp_path / "heartbeat"
-    agents.mkdir()
-    replaced = {
-        "/usr/lib/ocf/resource.d": str(tmp_path),
-        "ansible.builtin.package:": "install:",
-        "cloudvip.ha.node_info:": "installed:",
-        "import_tasks: resources.yml": "debug:\n    msg: configured",
-    }
-    copy = role(tmp_path, **replaced)
-    stand_in(copy, "installed", "{'packages': ['resource-agents-base']}")
-    touch = f"pathlib.Path({str(agents / 'Filesystem')!r}).touch()"
-    stand_in(copy, "install", f"{{'changed': 'resource-agents-extra' in args['name'] and not {touch}}}")
-    model = {"nodes": ["n1"], "groups": [], "services": [{"agent": f"ocf:heartbeat:{agent}"}]}
+@pytest.mark.parametrize(
+    ("agent", "has_packages", "installs"),
+    [("heartbeat:Filesystem", False, True), ("heartbeat:Filesistem", True, False), ("linbit:drbd", False, False)],
+)
+def test_a_missing_agent_is_refused_unless_a_package_may_bring_it(agent, has_packages, installs):
+    (path,) = agents.paths([{"agent": f"ocf:{agent}"}, {"agent": None, "unit": "nginx"}])
 
-    found = played(tmp_path, copy, ("Debian", "Ubuntu", "24", "apt"), ["agents", "vips"], cloudvip_model=model)
-
-    assert (found.good, found.changes) == (good, 1), found.output
-    assert (f"n1 has no {agents}/{agent}" in found.output) is not good
+    if installs:
+        assert agents.need_packages("n1", [path], has_packages)
+    else:
+        with pytest.raises(RefusalError, match=f"n1 has no /usr/lib/ocf/resource.d/{agent.replace(':', '/')}"):
+            agents.need_packages("n1", [path], has_packages)
 
 
 def test_the_host_of_the_quorum_device_gets_its_own_repositories(tmp_path):
@@ -76,7 +70,7 @@ def test_the_host_of_the_quorum_device_gets_its_own_repositories(tmp_path):
     stand_in(copy, "learn", json.dumps({"ansible_facts": facts}))
 
     found = played(
-        *(tmp_path, copy, ("RedHat", "OracleLinux", "9", "dnf"), ["platform", "quorum_server"]),
+        *(tmp_path, copy, ("RedHat", "OracleLinux", "9", "dnf"), ["quorum_server"]),
         cloudvip_model={"nodes": ["n1"], "quorum_device": "witness"},
         __pacemaker_authority={},
     )

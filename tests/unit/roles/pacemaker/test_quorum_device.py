@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from tests.unit.roles.fake_nodes import Nodes
+from tests.unit.roles.fake_nodes import CONFIGURING, Nodes
 
 NAMES = ("n1", "n2")
 RELOAD = "n1 corosync-cfgtool -R"
@@ -21,7 +21,8 @@ MODEL = {
 def play(nodes: Nodes, **device: str) -> tuple[int, list[str]]:
     """Configure the cluster with this device, or none; what that changed, and what happened in which order."""
     good, changed, output = nodes.play(
-        *("pacemaker", "preflight", "key", "configure", "quorum_daemon"),
+        *("pacemaker", "plan", "key", "configure", "quorum_daemon"),
+        **CONFIGURING,
         cloudvip_model={**MODEL, **device},
         cloudvip_nodes=list(NAMES),
         pacemaker_quorum_address="192.0.2.99",
@@ -62,7 +63,8 @@ def test_a_server_that_another_cluster_of_this_name_uses_is_refused(tmp_path: Pa
     tool.chmod(0o755)
 
     good, _, output = nodes.play(
-        *("pacemaker", "preflight", "key", "quorum"),
+        *("pacemaker", "plan", "key", "quorum"),
+        **CONFIGURING,
         cloudvip_model={**MODEL, "quorum_device": "localhost"},
         cloudvip_nodes=list(NAMES),
     )

@@ -5,15 +5,21 @@ from __future__ import annotations
 
 import subprocess
 from pathlib import Path
-from typing import Any
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.plan import check_shell
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 
-from tests.unit.playing import play
-from tests.unit.roles.fake_nodes import Nodes
+from tests.unit.roles.fake_nodes import CONFIGURING, Nodes
 
 NAMES = ("vr1", "vr2")
-MODEL = {"engine": "pacemaker", "nodes": list(NAMES), "addresses": {"vr1": "192.0.2.11", "vr2": "192.0.2.12"}}
+MODEL = {
+    "engine": "pacemaker",
+    "cluster": "web",
+    "groups": [],
+    "nodes": list(NAMES),
+    "addresses": {"vr1": "192.0.2.11", "vr2": "192.0.2.12"},
+}
 PASSWORD = "it's a $secret \\n"
 # Each node has a line of /etc/shadow, and a file `known` if pcs may command the others.
 PROGRAMS = {
@@ -41,7 +47,8 @@ def nodes(tmp_path: Path) -> Nodes:
 
 
 def prepare(nodes: Nodes, password: str = PASSWORD) -> tuple[bool, int, str]:
-    return nodes.play("pacemaker", "pcs", cloudvip_nodes=NAMES, cloudvip_model=MODEL, pacemaker_pcs_password=password)
+    inputs = {"cloudvip_nodes": NAMES, "cloudvip_model": MODEL, "pacemaker_pcs_password": password}
+    return nodes.play("pacemaker", "plan", "pcs", **CONFIGURING, **inputs)
 
 
 def hashes(nodes: Nodes) -> list[str]:
@@ -87,24 +94,12 @@ def test_a_closed_port_is_named_and_the_password_is_not(nodes: Nodes) -> None:
 
 
 @pytest.mark.parametrize(
-    ("os_family", "distribution", "password", "expected"),
+    ("shells", "distribution", "password", "expected"),
     [
-        ("RedHat", "Rocky", "", "expected pcs, the only one that Rocky has. Write pacemaker_shell: pcs"),
-        ("Debian", "Debian", "x", "expected pcs, as pacemaker_pcs_password is set. Write pacemaker_shell: pcs"),
+        (["pcs"], "Rocky", "", "expected pcs, the only one that Rocky has. Write pacemaker_shell: pcs"),
+        (["pcs", "crmsh"], "Debian", "x", "expected pcs, as pacemaker_pcs_password is set. Write pacemaker_shell: pcs"),
     ],
 )
-def test_a_shell_that_cannot_be_used_is_refused_first(
-    tmp_path: Path, os_family: str, distribution: str, password: str, expected: str
-) -> None:
-    facts = {"os_family": os_family, "distribution": distribution, "distribution_major_version": "9", "pkg_mgr": "x"}
-    tasks: list[dict[str, Any]] = [
-        {"ansible.builtin.set_fact": {**facts, "cacheable": True}},
-        {"ansible.builtin.include_role": {"name": "cloudvip.ha.pacemaker", "tasks_from": "preflight"}},
-    ]
-    inputs = {"cloudvip_model": MODEL, "pacemaker_shell": "crmsh", "pacemaker_pcs_password": password}
-
-    played = play(tmp_path, [{"hosts": "all", "gather_facts": False, "tasks": tasks}], "localhost,", **inputs)
-
-    assert not played.good
-    assert f"pacemaker_shell = 'crmsh': {expected}" in played.output
-    assert "Read the state of the cluster" not in played.output
+def test_a_shell_that_cannot_be_used_is_refused(shells, distribution, password, expected):
+    with pytest.raises(RefusalError, match=f"pacemaker_shell = 'crmsh': {expected}"):
+        check_shell("crmsh", shells, bool(password), distribution)

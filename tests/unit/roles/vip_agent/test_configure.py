@@ -1,68 +1,62 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The role's `configure.yml`, played on this machine with another directory in the place of /etc/cloudvip."""
+"""The files that the role's `configure.yml` writes, with a directory in the place of the node."""
 
-from __future__ import annotations
-
-import shutil
+import json
 import stat
-from pathlib import Path
-from typing import Any
 
-import pytest
 from cloudvip.core.checks import load
 
-from tests.unit.interpreter import ROOT
-from tests.unit.playing import play
+from tests.unit.roles.fake_nodes import Nodes
 from tests.unit.roles.vip_agent.checking import process, tcp
 
-ROLE = ROOT / "roles" / "vip_agent"
+MODEL = {"nodes": ["vr1"], "groups": [], "router": False, "engine": "pacemaker"}
+VNIC = {
+    **dict.fromkeys(("tenancy_id", "instance_id", "region", "realm_domain"), "x"),
+    "vnics": [],
+    "network_managers": [],
+}
 CHECKS = [tcp("db", 5432), process("lb", "haproxy")]
 
 
-def configure(folder: Path, model: dict[str, Any]) -> int:
-    """Play it; how many tasks have changed something."""
-    constants = (ROLE / "vars/main.yml").read_text()
-    assert "/etc/cloudvip/" in constants
-    (folder / "vars.yml").write_text(constants.replace("/etc/cloudvip/", f"{folder}/etc/"))
-    (folder / "configure.yml").write_text((ROLE / "tasks/configure.yml").read_text())
-    shutil.copytree(ROLE / "templates", folder / "templates", dirs_exist_ok=True)
-    tasks = [{"import_tasks": "configure.yml"}]
-    playbook = [{"hosts": "all", "gather_facts": False, "vars_files": ["vars.yml"], "tasks": tasks}]
-    variables = {"vip_agent_model": model, "__vip_agent_built_config": {"version": 1}}
-    played = play(folder, playbook, "vr1,", "--connection=local", **variables)
-    assert played.good, played.output
-    return played.changes
+def configure(nodes, vnic=VNIC, **model):
+    vnic = {**vnic, "health_checks": {"user": "root", "checks": CHECKS}}
+    inputs = {"vip_agent_model": MODEL | model, "vip_agent_vnic": vnic}
+    credential = {"id": "a", "secret": "hush", "ca": "-----BEGIN\nCERTIFICATE\n"}
+    good, changes, output = nodes.play(
+        "vip_agent", "plan", "configure", **inputs, vip_agent_fencing_credential=credential
+    )
+    assert good, output
+    assert "hush" not in output
+    return changes
 
 
-def modes(folder: Path) -> dict[str, str]:
+def modes(folder):
     return {file.name: oct(stat.S_IMODE(file.stat().st_mode)) for file in (folder, *folder.iterdir())}
 
 
-def test_anybody_may_read_the_checks_and_only_root_the_configuration(tmp_path: Path) -> None:
-    assert configure(tmp_path, {"checks": CHECKS}) == 1
+def test_anybody_may_read_the_checks_and_the_last_one_goes_with_its_file(tmp_path):
+    nodes, folder = Nodes(tmp_path, ("vr1",)), tmp_path / "vr1/etc/cloudvip"
 
-    assert modes(tmp_path / "etc") == {"etc": "0o755", "config.json": "0o640", "checks.json": "0o644"}
-    assert [check.name for check in load(str(tmp_path / "etc" / "checks.json"))] == ["db", "lb"]
-    assert configure(tmp_path, {"checks": CHECKS}) == 0
+    assert configure(nodes, checks=CHECKS) == 1
+    assert modes(folder) == {"cloudvip": "0o755", "config.json": "0o640", "checks.json": "0o644"}
+    assert [check.name for check in load(str(folder / "checks.json"))] == ["db", "lb"]
+    # The node refuses an empty text, which ansible-core before 2.19 makes of a template that is null.
+    assert json.loads((folder / "config.json").read_text())["oci"]["ca_bundle"] is None
+    assert configure(nodes, checks=CHECKS) == 0
 
-
-@pytest.mark.parametrize("model", [{}, {"checks": []}])
-def test_the_last_check_goes_with_its_file(tmp_path: Path, model: dict[str, Any]) -> None:
-    configure(tmp_path, {"checks": CHECKS})
-
-    assert configure(tmp_path, model) == 1
-
-    assert list(modes(tmp_path / "etc")) == ["etc", "config.json"]
-    assert configure(tmp_path, model) == 0
+    assert configure(nodes) == 1
+    assert list(modes(folder)) == ["cloudvip", "config.json"]
 
 
-def test_without_an_authority_of_its_own_a_node_gets_null(tmp_path: Path) -> None:
-    """The node refuses an empty text, which ansible-core before 2.19 makes of a template that is null."""
-    vnic = dict.fromkeys(("tenancy_id", "instance_id", "region", "realm_domain"), "x")
-    files = [str(ROLE / "defaults/main.yml"), str(ROLE / "vars/main.yml")]
-    tasks = [{"assert": {"that": "__vip_agent_oci.ca_bundle is none"}}]
-    playbook = [{"hosts": "all", "gather_facts": False, "vars_files": files, "tasks": tasks}]
+def test_only_root_may_read_the_credential_for_fencing_which_goes_with_the_fencing(tmp_path):
+    nodes, folder = Nodes(tmp_path, ("vr1",)), tmp_path / "vr1/etc/cloudvip"
 
-    played = play(tmp_path, playbook, "vr1,", vip_agent_vnic=vnic)
+    configure(nodes, cloud="openstack", fencing="openstack")
 
-    assert played.good, played.output
+    assert {modes(folder)[name] for name in ("fencing.json", "fencing-ca.pem")} == {"0o600"}
+    assert json.loads((folder / "fencing.json").read_text())["ca"] == "/etc/cloudvip/fencing-ca.pem"
+    assert (folder / "fencing-ca.pem").read_text() == "-----BEGIN\nCERTIFICATE\n"
+
+    configure(nodes, cloud="openstack", fencing="none")
+
+    assert list(modes(folder)) == ["cloudvip", "config.json"]

@@ -17,7 +17,7 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 ROOT = Path(__file__).parents[4]
 LIBRARY = ROOT / "roles/vip_agent/files/lib/cloudvip"
 TEMPLATES = ROOT / "templates" / "vip_agent"
-SYSTEM = ROOT / "roles/vip_agent/files/system"
+NETWORK = {"unmanaged": ["02:00:17:00:00:07", "02:00:17:00:00:08"], "unmanaged_names": ["ens8"]}
 BUDGET = 500_000
 ARCHIVE = "/usr/lib/cloudvip/cloudvip.zip"
 
@@ -33,19 +33,16 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Path:
     environment = Environment(loader=FileSystemLoader(TEMPLATES), undefined=StrictUndefined, keep_trailing_newline=True)
     environment.filters["comment"] = lambda text: f"# {text}"
     for template in TEMPLATES.glob("*.j2"):
-        if not template.name.endswith(".json.j2"):
+        if not template.name.endswith((".json.j2", ".pem.j2")):
             text = environment.get_template(template.name).render(
                 ansible_managed="managed",
                 vip_agent_python=sys.executable,
                 vip_agent_metrics_directory="/var/lib/prometheus/node-exporter",
-                __vip_agent_unmanaged=["02:00:17:00:00:07", "02:00:17:00:00:08"],
-                __vip_agent_unmanaged_names=["ens8"],
+                __vip_agent_plan={"network": NETWORK},
             )
             file = directory / template.stem
             file.write_text(text.replace(ARCHIVE, str(archive)))
             file.chmod(0o755)
-    for entry in file_tree(str(SYSTEM), ""):
-        (directory / Path(entry["path"]).name).write_text(entry["content"])
     return directory
 
 

@@ -208,7 +208,7 @@ def test_the_journal_has_no_secret_although_the_error_repeats_it(world: World, h
 
 
 def test_the_service_lets_mail_programs_work() -> None:
-    unit = Path(__file__).parents[4] / "roles/vip_agent/files/system/etc/systemd/system/cloudvip-notify.service"
+    unit = Path(__file__).parents[4] / "templates/vip_agent/cloudvip-notify.service.j2"
     settings = dict(line.split("=", 1) for line in unit.read_text().splitlines() if re.match(r"\w+=", line))
     # For a user other than root, systemd sets NoNewPrivileges with each of these.
     disarming = r"NoNewPriv|DynamicUser|SystemCall|Restrict|PrivateDevices|Protect(Kernel|Clock|Host)|MemoryDeny|LockP"

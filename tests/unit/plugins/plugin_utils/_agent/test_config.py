@@ -9,13 +9,14 @@ import json
 from typing import Any
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.bindings import vip_interfaces
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import (
     agent_config,
-    site_changes,
-    vip_interfaces,
     vip_revisions,
 )
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import site_changes
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+from cloudvip.base import interfaces as on_node
 from cloudvip.core.config_file import parse
 
 NODES = ("vr1", "vr2")
@@ -280,7 +281,9 @@ def test_the_node_accepts_its_interfaces() -> None:
 
     config = parse(agent_config(model, "vr1", [PRIMARY, BARE], PRIVATE_IPS, OCI), "config.json")
 
-    assert [(i.address, i.table, i.vips) for i in config.interfaces] == [("10.0.0.5", 7000, ("10.0.0.4",))]
+    assert [(i.address, i.table, i.vips) for i in on_node.vip_interfaces(config.file)] == [
+        ("10.0.0.5", 7000, ("10.0.0.4",))
+    ]
 
     server = {**MODEL, "router": False}
     six = {**VNICS[1], "ipv6_subnet_cidr": "2001:db8::/64", "ipv6_virtual_router_ip": "fe80::1"}
@@ -288,7 +291,7 @@ def test_the_node_accepts_its_interfaces() -> None:
         agent_config(server, "vr1", [{**PRIMARY, "ipv6_subnet_cidr": None}, six], PRIVATE_IPS, OCI), "config.json"
     )
 
-    assert [(i.address, i.mtu, i.ipv6) for i in config.interfaces] == [
+    assert [(i.address, i.mtu, i.ipv6) for i in on_node.vip_interfaces(config.file)] == [
         ("172.20.136.131", None, ("", "")),
         ("10.0.0.5", None, ("2001:db8::/64", "fe80::1")),
     ]

@@ -11,8 +11,8 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived.instances import (
     keepalived_first_groups,
     keepalived_instances,
-    keepalived_own_lines,
 )
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived.lines import keepalived_own_lines
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 
 ALL = ["down_timer_adverts"]

@@ -6,8 +6,8 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.node_ids import corosync_ids
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.resources import (
-    corosync_ids,
     pacemaker_resources,
 )
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError

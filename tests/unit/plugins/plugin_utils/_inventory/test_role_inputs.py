@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import role_input_problems
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.role_inputs import role_input_problems
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.settings import SWITCHES
 
 from tests.unit.interpreter import ROOT

@@ -72,7 +72,7 @@ def test_a_list_may_name_nodes_of_another_cluster() -> None:
 
 @pytest.mark.parametrize("unit", ["keepalived", "cloudvip-elector"])
 def test_a_listed_node_that_runs_its_engine_is_refused(unit: str) -> None:
-    alive = {"__node_absent_units": {"stdout": f"{unit}.service loaded active running What it is\n"}}
+    alive = {"__node_asked": {"engines": f"{unit}.service loaded active running What it is\n"}}
 
     _, (found,) = recall(NODES, ["n2"], cluster(n2=alive), [], "keepalived")
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import _site, program
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import program, site
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.changes import changes
 
 
@@ -26,7 +26,7 @@ MODEL: dict[str, Any] = {
     "groups": vips(50),
     "checks": [{"name": "page", "port": 80}],
 }
-BUILT = {"site": _site(MODEL, "a"), "vips": ["192.0.2.50"], "health_checks": {"checks": MODEL["checks"]}}
+BUILT = {"site": site(MODEL, "a"), "vips": ["192.0.2.50"], "health_checks": {"checks": MODEL["checks"]}}
 
 
 def test_a_first_run_names_the_cluster_and_what_it_has() -> None:

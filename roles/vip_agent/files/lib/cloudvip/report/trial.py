@@ -25,13 +25,16 @@ from cloudvip.core.mover import Mover
 from cloudvip.report.doctor.node import Node
 
 _SECONDS = 60.0
+# A new configuration comes without a program if that has not changed.
+_IN_FORCE = "/usr/lib/cloudvip/cloudvip.zip"
 _PYTHON = "set vip_agent_python to a Python that all users can run, such as the distribution's"
 
 
 def trial(directory: str) -> List[Finding]:
     """The failures of the program and the configuration in a directory."""
     mover = Mover(f"{directory}/config.json", State(f"{directory}/run"), checks_file=f"{directory}/checks.json")
-    broken = [*_modules(f"{directory}/cloudvip.zip"), *_agents(directory)]
+    archive = f"{directory}/cloudvip.zip"
+    broken = [*_modules(archive if os.path.exists(archive) else _IN_FORCE), *_agents(directory)]
     return broken or configuration(mover)
 
 

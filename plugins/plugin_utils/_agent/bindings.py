@@ -1,0 +1,30 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Find the VIPs that a node can have, and its interfaces for them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from .._model.interfaces import interfaces
+
+
+def bound(group: Mapping[str, Any], node: str) -> list[tuple[Mapping[str, Any], Mapping[str, Any]]]:
+    """Return the VIPs of a group, each with the node's interface. Leave out new PODs in check mode, which have none."""
+    return [(vip, vip["bindings"][node]) for vip in group["vips"] if node in vip["bindings"]]
+
+
+def vip_interfaces(model: Mapping[str, Any], node: str) -> list[str]:
+    """Return the interfaces on which a node can have VIPs."""
+    return sorted({binding["interface"] for group in model["groups"] for _, binding in bound(group, node)})
+
+
+def configured_interfaces(model: Mapping[str, Any], node: str, vnics: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+    """Return how the node's program configures the interfaces for the VIPs of the model."""
+    vips: dict[str, list[str]] = {}
+    for group in model["groups"]:
+        for vip, binding in bound(group, node):
+            vips.setdefault(binding["vnic_id"], []).append(vip["address"])
+    return {**interfaces(vnics, vips, model["router"]), "router": model["router"]}

@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Plan how a node's network managers are kept from removing VIPs."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Mapping
+from typing import Any
+
+from .bindings import configured_interfaces
+
+
+def _configured(model: Mapping[str, Any], node: str, vnic: Mapping[str, Any]) -> set[str]:
+    return {interface["mac"] for interface in configured_interfaces(model, node, vnic["vnics"])["interfaces"]}
+
+
+def retired(model: Mapping[str, Any], node: str, vnic: Mapping[str, Any]) -> set[str]:
+    """Return the MAC addresses of the interfaces that cloudvip has configured, and that no VIP needs any more.
+
+    :param vnic: the node's ``cloudvip_vnic`` fact
+    """
+    return {interface["mac"] for interface in vnic["vnics"] if interface["owned"]} - _configured(model, node, vnic)
+
+
+def has_leftovers(model: Mapping[str, Any], node: str, vnic: Mapping[str, Any]) -> bool:
+    """Tell whether the inventory has dropped VIPs or interfaces that the node had before this run."""
+    wanted = {vip["address"] for group in model["groups"] for vip in group["vips"]}
+    return bool(set(vnic.get("vips", ())) - wanted or model["absent"] or retired(model, node, vnic))
+
+
+def plan(model: Mapping[str, Any], node: str, vnic: Mapping[str, Any], keep_retired: bool) -> dict[str, Any]:
+    """Return the interfaces that network managers have to ignore, and those on which they have to leave VIPs alone.
+
+    :param keep_retired: whether interfaces that no VIP needs stay ours, because the cluster still has VIPs there
+    """
+    unneeded = retired(model, node, vnic)
+    unmanaged = _configured(model, node, vnic) | (unneeded if keep_retired else set())
+    ours = [interface for interface in vnic["vnics"] if interface["mac"] in unmanaged]
+    theirs = [interface["network_file"] for interface in vnic["vnics"] if interface["mac"] not in unmanaged]
+    return {
+        "unmanaged": sorted(unmanaged),
+        # NetworkManager knows an interface only by its original MAC address.
+        "unmanaged_names": [own["interface"] for own in ours if own["interface"] and not own["permanent"]],
+        "managers": list(vnic["network_managers"]) if unmanaged else [],
+        "drop_ins": [f"/etc/systemd/network/{posixpath.basename(file)}.d/90-cloudvip.conf" for file in theirs if file],
+        "has_retired": bool(unneeded),
+    }

@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Decide which files and units the role `vip_agent` gives a node."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from .._clouds import cloud_name, cloud_of
+from .._clouds.record import Inputs
+from .._engines import engine_of
+from .._units import of_services
+from .check_trial import SERVICE_CHECK, new_checks
+
+_DROP_IN = "/etc/systemd/system/{}.service.d/50-cloudvip.conf"
+
+
+def features(model: Mapping[str, Any], vnic: Mapping[str, Any], inputs: Inputs) -> dict[str, Any]:
+    """Return what follows from the cluster's cloud, checks and hooks.
+
+    :param vnic: the node's ``cloudvip_vnic`` fact
+    """
+    cloud, kinds = cloud_of(model), model.get("notify", [])
+    topic = {}
+    if "topic" in kinds and cloud.topic_settings:
+        topic = {cloud_name(model.get("cloud")): {**cloud.node_settings(inputs, vnic), **cloud.topic_settings(inputs)}}
+    return {
+        "cloud_units": list(cloud.units),
+        "can_fence": cloud.fences,
+        "has_credential": cloud.fencing_credential and model.get("fencing", "none") != "none",
+        "has_elector": bool(model.get("elector")),
+        "checks": {"user": engine_of(model).check_user, "checks": list(model.get("checks", []))},
+        "has_checks": bool(model.get("checks")),
+        "has_new_checks": bool(new_checks(model, vnic.get("health_checks", {}))),
+        "has_hooks": bool(kinds),
+        # A node that had hooks gets an empty list, with which it discards the events that it has queued.
+        "writes_hooks": bool(kinds or vnic.get("site", {}).get("notify")),
+        "topic_settings": topic,
+    }
+
+
+def services(model: Mapping[str, Any], vnic: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the units that follow VIP groups, their files, and the files of those that go back to systemd."""
+    following = [service for service in model.get("services", []) if service["unit"]]
+    units = of_services(following)
+    retired = [unit for unit in vnic.get("site", {}).get("units", []) if unit not in units]
+    checked = [service["unit"] for service in following if "check" in service]
+    return {
+        "following": [
+            {
+                "unit": f"{service['unit']}.service",
+                "group": service["group"],
+                "drop_in": _DROP_IN.format(service["unit"]),
+            }
+            for service in following
+        ],
+        "have_checks": bool(checked),
+        "old_files": [
+            *(_DROP_IN.format(unit) for unit in retired),
+            *(SERVICE_CHECK.format(unit) for unit in (*units, *retired) if unit not in checked),
+        ],
+    }

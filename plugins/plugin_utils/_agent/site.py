@@ -1,0 +1,91 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""What a node remembers of the settings that only the site playbook applies, and how they differ from a model."""
+
+from __future__ import annotations
+
+import functools
+import hashlib
+from collections.abc import Mapping
+from typing import Any
+
+from ...module_utils._secrets import masked
+from .._model.settings import VARIABLES
+from .._paths import ROLES
+from .bindings import vip_interfaces
+
+# The keys of the model that are no settings for `site_changes` to compare. Every other key is one that only the site
+# playbook applies, so vips.yml refuses a change of a new setting until it is listed here.
+_NOT_OF_SITE = (
+    # vips.yml applies these.
+    *("groups", "absent", "router", "services", "notify", "members"),
+    # These are compared in a way of their own, or follow from others.
+    *("nodes", "addresses", "checks", "exclusive"),
+    # These are facts of the nodes, which they may change at a boot.
+    "interfaces",
+)
+# What `site` notes beside the settings.
+_NOTED = ("program", "units")
+
+
+def _of_site(values: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the settings that only the site playbook applies, of a model or of what a node has noted."""
+    return {key: value for key, value in values.items() if key not in (*_NOT_OF_SITE, *_NOTED)}
+
+
+@functools.cache
+def program() -> str:
+    """Return a fingerprint of the program that the role installs."""
+    role = ROLES / "vip_agent"
+    digest = hashlib.sha256()
+    for part in ("files/lib", "templates"):
+        for path in sorted((role / part).rglob("*")):
+            if path.is_file() and "__pycache__" not in path.parts:
+                digest.update(path.read_bytes())
+    return digest.hexdigest()[:16]
+
+
+def site(model: Mapping[str, Any], node: str) -> dict[str, Any]:
+    """Return what the site playbook has configured beyond the VIPs, for `site_changes`."""
+    return {
+        "program": program(),
+        **_of_site(model),
+        "router": model["router"],
+        "addresses": dict(model.get("addresses", {})),
+        "interfaces": vip_interfaces(model, node),
+        "members": dict(model.get("members", {})),
+        "notify": bool(model.get("notify")),
+        "units": [service["unit"] for service in model.get("services", ()) if service["unit"]],
+    }
+
+
+def site_changes(model: Mapping[str, Any], nodes: Mapping[str, Mapping[str, Any]]) -> list[str]:
+    """Return what a cluster's inventory asks for that only the site playbook can do."""
+    changes = []
+    for name in model["nodes"]:
+        known = nodes[name].get("site") or {}
+        if not known:
+            changes.append(f"{name} is new, or an earlier version of the playbook has configured it")
+            continue
+        # What another version has not noted is no difference; that it is another version is said below.
+        keys = {**_of_site(known), **(_of_site(model) if known.get("program") == program() else {})}
+        changes += [
+            _change(name, key, model.get(key), known.get(key)) for key in keys if known.get(key) != model.get(key)
+        ]
+        if known["addresses"] != model["addresses"]:
+            changes.append(f"the nodes are {_named(model['addresses'])}, and {name} knows {_named(known['addresses'])}")
+        if known.get("program") != program():
+            changes.append(f"{name} has the program of another version of this playbook")
+        if model["checks"] != nodes[name].get("health_checks", {}).get("checks", []):
+            changes.append(f"cloudvip_checks differs from the checks of {name}")
+    return changes
+
+
+def _change(node: str, key: str, wanted: object, known: object) -> str:
+    name = f"cloudvip_{key}" if key in VARIABLES else key
+    return f"{name} = {masked(name, wanted)!r}: on {node}, the cluster runs with {masked(name, known)!r}"
+
+
+def _named(addresses: Mapping[str, str]) -> str:
+    return ", ".join(f"{name} ({address})" for name, address in addresses.items())

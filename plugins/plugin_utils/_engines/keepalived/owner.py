@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Refuse to replace a ``keepalived.conf`` that somebody else has written, or lines that a person has added to ours."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ..._problems import RefusalError
+from .lines import MARK, keepalived_own_lines
+
+
+def is_marked(conf: str) -> bool:
+    """Tell whether the role has written a configuration."""
+    return MARK in conf.splitlines()
+
+
+def check_foreign(found: Mapping[str, Any]) -> None:
+    """Refuse a keepalived of somebody else that is at work.
+
+    :param found: the result of the module `keepalived_info`
+    """
+    if not found["work"]:
+        return
+    lines = [
+        "cloudvip_engine = 'keepalived': expected nodes without a keepalived of somebody else, but one "
+        f"{found['work']} here. It serves:",
+        *(f"  {served}" for served in found["serves"] or ["nothing that /etc/keepalived/keepalived.conf names"]),
+        "The run would replace its configuration. Nothing was touched.",
+        "- To keep it, set cloudvip_engine: pacemaker, which leaves keepalived alone.",
+        "- To serve its addresses as VIPs, see docs/operations.md, 'Take over VIPs that are served already'.",
+        "- If nothing needs it any more, run on each node: systemctl disable --now keepalived",
+    ]
+    raise RefusalError("\n".join(lines))
+
+
+def check_added_lines(node: str, conf: str, template: str) -> None:
+    """Refuse a configuration of ours with lines that the next one would not have."""
+    if added := keepalived_own_lines({node: conf}, template):
+        lines = [
+            "/etc/keepalived/keepalived.conf has lines that are not from this playbook, and that it would remove. "
+            "Nothing was touched.",
+            *(f"- {line}" for line in added),
+            "Move lines of a vrrp_instance to /etc/keepalived/conf.d/NAME-OF-THE-INSTANCE/own.conf, and blocks to",
+            "/etc/keepalived/conf.d/own.conf. They stay there, and keepalived reads them from this run on.",
+        ]
+        raise RefusalError("\n".join(lines))

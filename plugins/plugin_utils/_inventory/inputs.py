@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Read a cluster from the inputs of the role `node`, and say why the inventory cannot be used."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+from .._clouds.record import Inputs
+from .._problems import RefusalError
+from .._settings import TABLE, Settings
+
+HostVars = Mapping[str, Mapping[str, Any]]
+
+# The model checks these by itself, or the playbook has derived them.
+_NO_PLACEHOLDERS = (
+    *("vips", "pods", "checks", "notify", "services", "cluster"),
+    *("nodes", "present_nodes", "wanted_nodes", "model", "newest_model"),
+)
+
+
+def refuse(problems: Iterable[str]) -> None:
+    """Raise RefusalError with each of the problems once, if there are any."""
+    if found := list(dict.fromkeys(problems)):
+        raise RefusalError("\n- ".join(["The inventory cannot be used; nothing was touched.", *found]))
+
+
+def settings_of(inputs: Inputs, cluster: str, nodes: Sequence[str], **more: Any) -> Settings:
+    """Return the settings of a cluster: for each row of the table, the input of the role `node`."""
+    return Settings(cluster=cluster, nodes=nodes, **{name: inputs(f"node_{name}") for name in TABLE}, **more)
+
+
+def other_variables(names: Iterable[str], inputs: Inputs, nodes: Sequence[str], hostvars: HostVars) -> dict[str, Any]:
+    """Return the variables that may be misspelt, or have a placeholder of the example inventory."""
+    skipped = {f"cloudvip_{name}" for name in _NO_PLACEHOLDERS}
+    chosen = [
+        name for name in names if (name.startswith("cloudvip_") and name not in skipped) or name == "ansible_user"
+    ]
+    addresses = {node: hostvars[node].get("ansible_host", "") for node in nodes}
+    return {**{name: inputs(name) for name in chosen}, "ansible_host": addresses}
+
+
+def facts_of(nodes: Sequence[str], hostvars: HostVars, remembered: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the ``cloudvip_vnic`` fact of each node; for an absent one, what the others remember."""
+    facts = {node: (hostvars[node].get("ansible_facts") or {}).get("cloudvip_vnic", {}) for node in nodes}
+    return {**facts, **remembered}
+
+
+def partial_run(cluster: str, nodes: Sequence[str], absent: Sequence[str], hosts: Sequence[str]) -> list[str]:
+    """Return the problem of a run that has only some of a cluster's present nodes."""
+    missing = [node for node in nodes if node not in absent and node not in hosts]
+    if not missing:
+        return []
+    return [
+        f"nodes in this run = {[str(node) for node in nodes if node in hosts]}: expected all of cluster '{cluster}', "
+        f"{[str(node) for node in nodes]}. Run without --limit, or with the cluster as the limit. If a node is down, "
+        f"leave it out with -e cloudvip_absent_nodes={','.join(missing)}"
+    ]

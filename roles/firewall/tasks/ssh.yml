@@ -1,0 +1,25 @@
+---
+# Ansible's own port does not tell: it can be set in many places, and a gateway may translate it.
+- name: SSH | Ask on which port the node receives SSH
+  ansible.builtin.command:
+    argv: [printenv, SSH_CONNECTION]
+  register: __firewall_ssh
+  changed_when: false
+  check_mode: false
+  # 1: the connection does not use SSH.
+  failed_when: __firewall_ssh.rc not in [0, 1]
+  vars:
+    # sudo does not pass this variable on.
+    ansible_become: false
+
+# A starting firewalld would block SSH on any other port.
+- name: SSH | Refuse to start it unless SSH uses port 22
+  ansible.builtin.assert:
+    that: __firewall_ssh_port | int == 22
+    fail_msg: >-
+      firewall_provider = firewalld: expected it to run already where SSH is on port {{ __firewall_ssh_port }}, as it lets in SSH on port 22 and nothing
+      else when it starts. Open the port in /etc/firewalld/zones, install firewalld and start it.
+    quiet: true
+  vars:
+    # SSH_CONNECTION holds the client's address and port, then the server's address and port.
+    __firewall_ssh_port: "{{ __firewall_ssh.stdout.split() | last | default(22, true) }}"

@@ -1,3 +1,0 @@
----
-__node_base_packages: [ca-certificates, iproute, openssl, procps-ng]
-__node_time_service: chronyd.service

@@ -1,0 +1,17 @@
+---
+- name: Converge | Prove a new program or configuration on every node
+  ansible.builtin.import_tasks: trial.yml
+
+- name: Converge | Install the program
+  ansible.builtin.import_tasks: install.yml
+
+- name: Converge | Configure it, and the interfaces
+  ansible.builtin.import_tasks: configure.yml
+
+- name: Converge | Start its units
+  ansible.builtin.import_tasks: start.yml
+
+- name: Converge | Note that this version of the role has run
+  cloudvip.ha.record:
+    role: vip_agent
+    converged: "{{ __vip_agent_drift.version }}"

@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run an action without Ansible, on a node whose commands a test answers."""
+
+import importlib
+import json
+from types import SimpleNamespace
+
+from ansible_collections.cloudvip.ha.plugins.plugin_utils import _action
+
+
+def said(value, rc=0):
+    """The answer of a command that prints JSON."""
+    return {"rc": rc, "stdout": json.dumps(value), "stderr": ""}
+
+
+def action(name, monkeypatch, answer, node="vr1"):
+    """The action, whose commands `answer` gets. It keeps them in `calls`, and its progress in `told`."""
+    clock = SimpleNamespace(now=0)
+
+    def sleep(seconds):
+        clock.now += seconds
+
+    monkeypatch.setattr(_action, "time", SimpleNamespace(monotonic=lambda: clock.now, sleep=sleep))
+    made = object.__new__(
+        importlib.import_module(f"ansible_collections.cloudvip.ha.plugins.action.{name}").ActionModule
+    )
+    made.calls, made.told = [], []
+
+    def command(argv):
+        made.calls.append(" ".join(argv[1:]))
+        return answer(made.calls)
+
+    task = SimpleNamespace(check_mode=False)
+    vars(made).update(_task=task, variables={"inventory_hostname": node}, command=command, progress=made.told.append)
+    return made

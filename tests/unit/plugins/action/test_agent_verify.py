@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import network
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+
+from tests.unit.plugins.action.acting import action, said
+
+VNIC = "ocid1.vnic.oc99.lab.a5"
+VIP = {"address": "10.0.0.4", "bindings": {"vr1": {"vnic_id": VNIC}}}
+MODEL = {"nodes": ["vr1"], "groups": [{"name": "main", "vips": [VIP]}], "absent": [], "router": False}
+NOTHING = {"rc": 0, "stdout": "", "stderr": ""}
+
+
+def status(revision="r1", **changes):
+    where = {"cloud": "here", "cloud_vnic_id": VNIC, "local": "here", "claimed": True, "pending": None, "detail": ""}
+    vip = {"address": "10.0.0.4", "interface": "ens5", "wanted": True, **where, **changes}
+    return said({"groups": {"main": {"revision": "r1", "claimed_revision": revision, "vips": [vip]}}})
+
+
+def verify(monkeypatch, *answers, had=("10.0.0.4",)):
+    """The action and its result, if the commands give these answers, and the last one for ever."""
+    made = action("agent_verify", monkeypatch, lambda calls: answers[min(len(calls), len(answers)) - 1])
+    monkeypatch.setattr(network, "retired", lambda *_: set())
+    vnic = {"vips": had}
+    return made, made.act({"model": MODEL, "node": "vr1", "vnic": vnic, "timeout": 120, "registered": None})
+
+
+@pytest.mark.parametrize(("had", "leftovers"), [(("10.0.0.4",), False), ((), False), (("10.0.0.9",), True)])
+def test_a_vip_that_is_where_it_should_be_needs_one_look(monkeypatch, had, leftovers):
+    made, result = verify(monkeypatch, status(), had=had)
+
+    assert (made.calls, result["changed"], result["has_leftovers"]) == (["status --json"], False, leftovers)
+
+
+def test_a_holder_that_has_missed_a_change_applies_it(monkeypatch):
+    made, result = verify(monkeypatch, status("r0"), {**NOTHING, "stdout": "main"}, status())
+
+    assert (made.calls, result["changed"]) == (["status --json", "apply", "status --json"], True)
+
+
+def test_while_it_waits_it_says_what_does_not_agree_yet(monkeypatch):
+    early = status(local="elsewhere")
+
+    made, _ = verify(monkeypatch, early, NOTHING, early, status())
+
+    assert made.told == ["waiting, 0 of at most 120 s: vr1: this node must serve 10.0.0.4, but ens5 does not have it"]
+
+
+@pytest.mark.parametrize(
+    ("answers", "problem"),
+    [
+        ((status("r0"), {"rc": 1, "stdout": "", "stderr": "disk is full"}), "disk is full"),
+        ((status(local="elsewhere"),), "this node must serve 10.0.0.4, but ens5 does not have it"),
+        ((status(cloud="unknown", detail="no answer within 5 s"),), "is unknown: no answer within 5 s"),
+        (({"rc": 1, "stdout": "", "stderr": "no configuration"},), "vr1: no configuration"),
+    ],
+)
+def test_it_fails_with_what_does_not_agree(monkeypatch, answers, problem):
+    with pytest.raises(RefusalError, match=problem):
+        verify(monkeypatch, *answers)

@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The gate of a role, played on this machine with a small role that has one."""
+
+import json
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._drift import differences, rendered
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+
+from tests.unit.playing import play
+
+FILES = [
+    {"src": "motd.j2", "dest": "{{ home }}/motd", "mode": "0600"},
+    {"src": "motd.j2", "dest": "{{ home }}/extra", "wanted": "{{ extra }}"},
+]
+MAIN = [
+    {"cloudvip.ha.drift": {"role": "toy", "files": FILES}, "register": "drift"},
+    {"include_tasks": "converge.yml", "when": "drift.found"},
+]
+CONVERGE = [
+    {"cloudvip.ha.templates": {"record": "toy", "files": FILES}},
+    {"cloudvip.ha.record": {"role": "toy", "converged": "{{ drift.version }}"}},
+]
+
+
+def test_the_tasks_run_when_a_file_or_the_role_itself_has_changed_and_only_then(tmp_path):
+    role = tmp_path / "roles/toy"
+    for name, text in {
+        "tasks/main.yml": MAIN,
+        "tasks/converge.yml": CONVERGE,
+        "templates/motd.j2": "{{ word }}",
+    }.items():
+        (role / name).parent.mkdir(parents=True, exist_ok=True)
+        (role / name).write_text(json.dumps(text))
+
+    def run(word="hush", extra=True):
+        playbook = [{"hosts": "all", "gather_facts": False, "roles": ["toy"]}]
+        variables = {"home": str(tmp_path), "word": word, "extra": extra}
+        played = play(tmp_path, playbook, "n1,", "--connection=local", "-v", **variables)
+        assert played.good, played.output
+        assert word not in played.output
+        return played.ok["n1"] > 1, played.changes
+
+    assert run() == (True, 1)
+    assert run() == (False, 0)
+
+    (tmp_path / "motd").chmod(0o644)
+    assert run() == (True, 1)
+
+    assert run(extra=False) == (True, 1)
+    assert not (tmp_path / "extra").exists()
+
+    (tmp_path / "extra").write_text("Somebody else's.")
+    assert run(extra=False) == (False, 0)
+
+    new_task = {"copy": {"content": "new", "dest": f"{tmp_path}/new"}}
+    (role / "tasks/converge.yml").write_text(json.dumps([new_task, *CONVERGE]))
+    assert run(extra=False) == (True, 1)
+    assert run(extra=False) == (False, 0)
+
+
+@pytest.mark.parametrize("entry", [{"dest": "/a"}, {"src": "a.j2"}, {"src": "a.j2", "dest": "/a", "owner": "me"}])
+def test_an_entry_that_cannot_be_understood_is_refused(entry):
+    with pytest.raises(RefusalError, match="expected src and dest"):
+        rendered([entry], str)
+
+
+@pytest.mark.parametrize(
+    ("state", "file", "runs", "is_stopped"),
+    [
+        ("active", "enabled", True, False),
+        ("active", "static", True, False),
+        ("active", "disabled", False, False),
+        ("inactive", "enabled", False, False),
+        ("activating", "disabled", False, False),
+        ("inactive", "", False, True),
+        ("failed", "disabled", False, True),
+    ],
+)
+def test_a_unit_has_to_be_right_now_and_at_the_next_boot(state, file, runs, is_stopped):
+    found = {"packages": [], "missing_users": [], "in_force": True, "states": {"a": state}, "file_states": {"a": file}}
+    declared = {"packages": [], "units": [], "stopped_units": []}
+
+    assert (not list(differences(declared | {"units": ["a"]}, found))) is runs
+    assert (not list(differences(declared | {"stopped_units": ["a"]}, found))) is is_stopped
