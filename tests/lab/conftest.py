@@ -35,7 +35,7 @@ _ORDER = [
     "campaign", "sdk_and_cli", "engine_switch", "keepalived", "network_managers", "upgrade", "openstack",
     "fencing_openstack", "pair", "l2", "release", "collection", "checks", "drill", "fencing", "fence_agent",
     "pair_failures", "services", "share", "keepalived_pair", "external", "hosts", "life", "quorum_device", "update",
-    "other_engines", "service_checks", "sabotage", "canary",
+    "other_engines", "service_checks", "extending", "sabotage", "canary",
 ]  # fmt: skip
 # What the playbook is told beyond the lab's inventories, which are for Pacemaker.
 ENGINES = {"pacemaker": (), "keepalived": ("-e", "cloudvip_engine=keepalived")}

@@ -123,17 +123,19 @@ def life(lab: Lab, request: pytest.FixtureRequest, tmp_path_factory: pytest.Temp
     lab.down()
 
 
-def test_a_service_is_taken_over_as_it_runs_and_a_second_run_changes_nothing(life: Life) -> None:
+def test_a_service_is_taken_over_as_it_runs_and_a_run_with_every_gate_open_changes_nothing(life: Life) -> None:
     lab, holder = life.lab, life.holder()
     process = pid(lab, holder)
     life.variables = WANTED
 
     with life.undisturbed():
         life.run()
-        again = life.run()
+        again = life.run(*extra(__cloudvip_assume_drift=True))
 
     assert {node: pid(lab, node) for node in life.hosts} == {**dict.fromkeys(life.hosts, 0), holder: process}
     assert set(again.changed.values()) == {0}, again.output[-8000:]
+    for role in ("node", "firewall", "vip_agent", life.engine):
+        assert f"[cloudvip.ha.{role} : Converge | Note that this version of the role has run]" in again.output
 
 
 def test_a_vip_is_added(life: Life) -> None:

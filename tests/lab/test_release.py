@@ -96,6 +96,7 @@ def take_over(lab: Lab, inventory: str) -> None:
 
     again = lab.converge(inventory)
     assert set(again.changed.values()) == {0}, again.output
+    assert "Converge |" not in again.output, "a gate stays open"
 
 
 def history(lab: Lab, node: str) -> list[dict]:

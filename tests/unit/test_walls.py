@@ -1,0 +1,144 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The walls between the parts of the controller's code and between the roles. The nodes' program has its own test."""
+
+import ast
+import graphlib
+import re
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.filter import compat
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
+
+from tests.unit.interpreter import ROOT
+
+PLUGINS = ROOT / "plugins"
+# What each directory may import besides itself. An action reads the documentation in `modules` by its name.
+MAY_IMPORT = {
+    "action": {"plugin_utils", "module_utils"},
+    "callback": {"plugin_utils", "module_utils"},
+    "filter": {"plugin_utils"},
+    "lookup": {"plugin_utils"},
+    "plugin_utils": {"module_utils"},
+    "modules": {"module_utils"},
+    "module_utils": set(),
+    "doc_fragments": set(),
+}
+SOURCES = {path.relative_to(PLUGINS): ast.parse(path.read_text()) for path in sorted(PLUGINS.rglob("*.py"))}
+ROLES = sorted(path.name for path in (ROOT / "roles").iterdir())
+TEXTS = {
+    path.relative_to(ROOT): re.sub(r"(?m)^ *#.*", "", path.read_text())
+    for pattern in ("roles/*/[dhtv]*/*.yml", "templates/*/*.j2", "playbooks/**/*.yml")
+    for path in sorted(ROOT.glob(pattern))
+}
+# `none` is also a value of cloudvip_fencing and of firewall_provider.
+NAMES = (set(CLOUDS) | set(ENGINES)) - {"none"}
+
+
+def imported(path):
+    """The files of the collection that a file imports, also inside functions and for types only."""
+    for node in ast.walk(SOURCES[path]):
+        if isinstance(node, ast.ImportFrom) and node.level:
+            base = path.parents[node.level - 1].joinpath(*(node.module or "").split("."))
+            for name in node.names:
+                ways = (base / f"{name.name}.py", base / name.name / "__init__.py", base / "__init__.py")
+                yield next((way for way in ways if way in SOURCES), base.with_name(f"{base.name}.py"))
+
+
+def test_each_directory_imports_only_those_below_it():
+    wrong = [
+        f"{path} imports {other}"
+        for path in SOURCES
+        for other in imported(path)
+        if other.parts[0] not in {path.parts[0], *MAY_IMPORT[path.parts[0]]}
+    ]
+
+    assert wrong == []
+
+
+def test_no_files_import_each_other_in_a_circle():
+    order = list(graphlib.TopologicalSorter({path: set(imported(path)) for path in SOURCES}).static_order())
+
+    assert set(order) == set(SOURCES)
+
+
+def test_the_controller_s_reasoning_does_not_use_ansible():
+    """So it is tested without Ansible, and a new release of ansible-core concerns three files."""
+    users = {
+        path.name
+        for path, tree in SOURCES.items()
+        for node in ast.walk(tree)
+        if path.parts[0] == "plugin_utils"
+        and isinstance(node, ast.ImportFrom)
+        and re.match(r"ansible\b", node.module or "")
+    }
+
+    assert users == {"_action.py", "_values.py", "role_inputs.py"}
+
+
+def compared(tree):
+    """The names of clouds and engines in comparisons, and those that are the keys of a table."""
+    for node in ast.walk(tree):
+        parts = [node.left, *node.comparators] if isinstance(node, ast.Compare) else []
+        parts += [item for part in parts if isinstance(part, (ast.Tuple, ast.List, ast.Set)) for item in part.elts]
+        parts += node.keys if isinstance(node, ast.Dict) else []
+        yield from (part.value for part in parts if isinstance(part, ast.Constant) and part.value in NAMES)
+
+
+def test_no_python_compares_the_name_of_a_cloud_or_an_engine_outside_of_its_place():
+    """Modules cannot import the records: they are told what to do, or are those of one cloud or engine."""
+    wrong = [
+        f"{path}: {name}"
+        for path, tree in SOURCES.items()
+        for name in compared(tree)
+        if path.parts[0] not in ("modules", "module_utils") and not {"_clouds", "_engines"} & set(path.parts)
+    ]
+
+    assert wrong == []
+
+
+def test_no_role_or_playbook_does():
+    name = rf"['\"](?:{'|'.join(NAMES)})['\"]"
+    comparison = re.compile(
+        rf"(?:[=!]=|'(?:eq|ne)',|\bin [\[(][^\])]*) *{name}|{name} *(?:[=!]=|(?:not )?in\b)|cloud *[=!]= *'none'"
+    )
+
+    found = [(path, text) for path, whole in TEXTS.items() for text in comparison.findall(whole)]
+
+    # A role may know its own name.
+    assert [f"{path}: {text}" for path, text in found if f"'{path.parts[1]}'" not in text] == []
+
+
+@pytest.mark.parametrize("role", ROLES)
+def test_nobody_reads_the_internals_of_a_role(role):
+    longer = "".join(f"(?!{other.removeprefix(f'{role}_')}_)" for other in ROLES if other.startswith(f"{role}_"))
+    outside = {path: text for path, text in TEXTS.items() if path.parts[1] != role}
+
+    assert [str(path) for path, text in outside.items() if re.search(rf"\b__{role}_{longer}", text)] == []
+
+
+def test_no_task_file_includes_itself_or_is_named_after_how_often_it_runs():
+    wrong = [
+        str(path)
+        for path, text in TEXTS.items()
+        if re.search(r"(rare|again)\.yml", path.name)
+        or re.search(rf"_tasks: {re.escape(path.name)}$", text, re.MULTILINE)
+    ]
+
+    assert wrong == []
+
+
+@pytest.mark.parametrize("role", ROLES)
+def test_a_role_has_one_gate_at_most(role):
+    texts = [text for path, text in TEXTS.items() if path.parts[:2] == ("roles", role)]
+
+    assert sum(text.count("cloudvip.ha.drift:") for text in texts) <= 1
+
+
+def test_the_filters_that_are_kept_for_compatibility_say_so_and_are_not_used():
+    kept = set(compat.FilterModule().filters())
+    used = {name for text in TEXTS.values() for name in re.findall(r"\|\s*cloudvip\.ha\.(\w+)", text)}
+    marked = {path.stem for path in PLUGINS.glob("filter/*.yml") if "Kept for compatibility" in path.read_text()}
+
+    assert kept & used == set()
+    assert marked == kept
