@@ -17,7 +17,7 @@ from bench.measures import turns
 from bench.rig import CACHE, ROOT, BenchError, host
 from bench.stats import Measure, Series
 
-RELEASED = "d1d1889"
+RELEASED = "766c948"
 _INVENTORY = "inventory/lab"
 _VIPS = [
     {"name": "transit", "address": "172.20.136.140", "prefix": 28},
@@ -120,7 +120,7 @@ def provisioning(before: Site, now: Site, repetitions: int) -> list[Measure]:
     # One turn adds the VIP, the next one removes it.
     turns(
         repetitions + repetitions % 2,
-        lambda: change(before, "site.yml", their_daily),
+        lambda: change(before, "playbooks/vips.yml", their_daily),
         lambda: change(now, "playbooks/vips.yml", daily),
         pcs,
     )
@@ -132,9 +132,9 @@ def provisioning(before: Site, now: Site, repetitions: int) -> list[Measure]:
         return Series(tuple(run.cpu for run in runs), "s")
 
     return [
-        Measure("run with nothing to do, controller's CPU", "the released version", cpu(idle), cpu(theirs), 0.5),
-        Measure("the same, wall-clock time", "the released version", wall(idle), wall(theirs), 0.5),
-        Measure("a VIP added or removed by vips.yml", "the released site.yml", wall(daily), wall(their_daily), 1 / 3),
+        Measure("run with nothing to do, controller's CPU", "the released version", cpu(idle), cpu(theirs), 0.75),
+        Measure("the same, wall-clock time", "the released version", wall(idle), wall(theirs), None),
+        Measure("a VIP added or removed by vips.yml", "the released version", wall(daily), wall(their_daily), 0.75),
         Measure("the same", "this version's run with nothing to do", wall(daily), wall(idle), None),
         Measure("the same", "pcs on a node, without the cloud", wall(daily), Series(tuple(by_hand), "s"), None),
     ]
