@@ -7,27 +7,27 @@ export MOLECULE_GLOB := molecule/*/molecule.yml
 unexport PYTHONDONTWRITEBYTECODE
 SHELL := /bin/sh
 
-.PHONY: help setup demo down test test-all lint unit checks life lab-test molecule bench campaign reference format ee matrix
+.PHONY: help setup demo down test test-all lint unit test-more upgrade-and-life life-and-scenarios lab-test molecule bench campaign reference format ee matrix
 .DEFAULT_GOAL := help
 
 # Which of the lab's tests are run, by the markers of pyproject.toml.
 SELECT ?= not thorough and not long
 
-# Other targets that make test runs after the unit tests, beside the life of a cluster.
-BESIDE ?=
+LAB_TESTS = pytest --tb=short -ra --no-fold-skipped --durations 20 tests/lab
 
 # How many random faults a campaign has. SEED, if set, says which.
 COUNT ?= 200
 
 help:
 	@echo 'make demo      build a cluster on an emulated cloud, cut the power of its active node, watch the VIPs come back'
-	@echo 'make test      lint, unit tests, and the end-to-end tests in the lab'
+	@echo 'make test      lint, unit tests, and a cluster in the lab that survives a power cut'
+	@echo 'make test-more the life of a cluster with each engine, an upgrade, the other clouds; CI runs both'
 	@echo 'make molecule  the scenarios of the roles; SCENARIOS=--help for options'
 	@echo 'make test-all  these, the known failures one by one, and every scenario on every release (two hours)'
 	@echo 'make bench     against the OCI CLI, ocivip and a tutorial, in the lab (most of an hour; BENCH=--help for options)'
 	@echo 'make campaign  the long tests, many flaps and freezes, then random faults (hours; COUNT=50: so many, SEED=7: the same again)'
 	@echo 'make down      remove the lab'
-	@echo 'also: setup lint unit life lab-test matrix ee reference format'
+	@echo 'also: setup lint unit lab-test matrix ee reference format'
 
 setup:
 	@tools/bootstrap
@@ -45,24 +45,28 @@ down: setup
 	lab down
 	lab --name life down
 
-# One lab leaves most of a core idle, so the life of a cluster has one of its own, beside the checks. It starts first,
-# because that builds the image of the nodes. The other tests in the lab measure outages, so nothing runs beside them.
+# The tests in the lab measure outages, so nothing runs beside them.
 test: setup
-	lab --name life up --topology pair
-	$(MAKE) --no-print-directory --jobs 2 life checks SELECT='$(SELECT)'
-	$(MAKE) --no-print-directory lab-test SELECT='($(SELECT)) and not life'
+	$(MAKE) --no-print-directory --jobs 2 --output-sync=target lint unit
+	$(MAKE) --no-print-directory lab-test SELECT='($(SELECT)) and smoke'
 
-checks:
-	$(MAKE) --no-print-directory --jobs 1 lint unit $(BESIDE)
-
-life:
+# One lab leaves most of a core idle, so the lives of clusters, which measure no time, run in two.
+test-more: setup
 	lab --name life up --topology pair
-	lab --name life run -- pytest --tb=short -ra --durations 20 -m '($(SELECT)) and life' tests/lab
+	$(MAKE) --no-print-directory --jobs 2 upgrade-and-life life-and-scenarios
+	$(MAKE) --no-print-directory lab-test SELECT='($(SELECT)) and not life and not smoke'
+
+upgrade-and-life:
+	lab --name life run -- $(LAB_TESTS) -m '($(SELECT)) and life' -k 'not pacemaker'
 	lab --name life down
 
-test-all: SELECT = not long
-test-all: SCENARIOS = --every
-test-all: test molecule
+life-and-scenarios:
+	$(LAB_TESTS) -m '($(SELECT)) and life' -k pacemaker
+	tools/scenarios.py $(or $(SCENARIOS),pacemaker keepalived)
+
+test-all: export SELECT = not long
+test-all: export SCENARIOS = --every
+test-all: test test-more
 
 lint:
 	ruff check .
@@ -91,7 +95,7 @@ unit: $(if $(shell command -v promtool),,.cache/prometheus)
 	  || { rm -rf $(CURDIR)/$@.partial; echo 'no promtool: the tests of the alerts are left out'; }
 
 lab-test:
-	pytest --tb=short -ra --no-fold-skipped --durations 20 -m '$(SELECT)' tests/lab
+	$(LAB_TESTS) -m '$(SELECT)'
 
 # All on the default release, and those of the engines on every Debian release.
 molecule: setup

@@ -12,7 +12,7 @@ import pytest
 from tests.lab.conftest import Lab
 from tests.lab.test_drill import as_host
 
-pytestmark = pytest.mark.usefixtures("cluster")
+pytestmark = [pytest.mark.smoke, pytest.mark.usefixtures("cluster")]
 
 
 def check(report: dict[str, Any]) -> None:

@@ -48,6 +48,7 @@ def test_check_mode_runs_clean_on_bare_nodes_and_changes_nothing(lab: Lab) -> No
 
 
 @pytest.mark.usefixtures("cluster")
+@pytest.mark.smoke
 class TestConverged:
     def test_every_vip_is_reserved_and_on_one_node_in_cloud_and_interface(self, lab: Lab) -> None:
         assert set(lab.holders()) == {v["address"] for v in VIPS}
