@@ -2,8 +2,7 @@
 - name: Converge | Install keepalived
   ansible.builtin.import_tasks: install.yml
 
-# The others would wait for it, or go on without it.
-- name: Converge | Stop if another node of the cluster has failed
+- name: Converge | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __keepalived_present_nodes is not subset(ansible_play_hosts)
 
@@ -12,14 +11,14 @@
     name: cloudvip.ha.pacemaker
     tasks_from: retire
 
-- name: Converge | Stop if another node of the cluster has failed
+- name: Converge | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __keepalived_present_nodes is not subset(ansible_play_hosts)
 
 - name: Converge | Give every group its first master, where its VIPs are
   ansible.builtin.import_tasks: begin.yml
 
-- name: Converge | Stop if another node of the cluster has failed
+- name: Converge | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __keepalived_present_nodes is not subset(ansible_play_hosts)
 

@@ -19,7 +19,7 @@
   register: __keepalived_installed
 
 # After the package, which may bring a configuration.
-- name: Install | Note what the role replaces
+- name: Install | Save what the role replaces, for teardown
   cloudvip.ha.record:
     role: keepalived
     files:

@@ -24,7 +24,7 @@
     stopped_units: [pacemaker.service, corosync.service]
   register: __keepalived_drift
 
-- name: Stop if another node of the cluster has failed
+- name: Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __keepalived_present_nodes is not subset(ansible_play_hosts)
 

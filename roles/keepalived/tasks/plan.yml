@@ -4,7 +4,7 @@
     keywords: [down_timer_adverts]
   register: __keepalived_features
 
-- name: Plan | Stop if another node of the cluster has failed
+- name: Plan | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __keepalived_present_nodes is not subset(ansible_play_hosts)
 

@@ -7,6 +7,6 @@
   register: __keepalived_owner
   become: true
 
-- name: Preflight | Stop if another node of the cluster has failed
+- name: Preflight | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __keepalived_present_nodes is not subset(ansible_play_hosts)

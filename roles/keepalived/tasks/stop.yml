@@ -6,7 +6,7 @@
     state: stopped
 
 # Where the consumer still runs, it would claim the VIPs of the nodes that stop.
-- name: Stop | Stop if another node of the cluster has failed
+- name: Stop | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: keepalived_nodes | default(ansible_play_hosts) | difference(keepalived_absent_nodes | default([]) + ansible_play_hosts) | length > 0
 

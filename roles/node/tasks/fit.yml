@@ -1,5 +1,5 @@
 ---
-- name: Fit | Refuse a cluster with a silent node, or with an absent or former one that still runs
+- name: Fit | Refuse a cluster if a node is unreachable, or runs although the run leaves it out
   cloudvip.ha.cluster_nodes:
     cluster: "{{ node_cluster }}"
     nodes: "{{ node_nodes }}"

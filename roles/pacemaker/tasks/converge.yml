@@ -1,12 +1,12 @@
 ---
-- name: Converge | Note what the role replaces
+- name: Converge | Save what the role replaces, for teardown
   ansible.builtin.import_tasks: record.yml
 
 - name: Converge | Install the agents that services need
   ansible.builtin.include_tasks: agents.yml
   when: __pacemaker_plan.lacks_agents
 
-- name: Converge | Prepare nodes that the cluster has removed to join again
+- name: Converge | Let nodes rejoin that were removed earlier
   when: __pacemaker_plan.outdated | length > 0
   vars:
     __pacemaker_purpose: configure
@@ -21,8 +21,7 @@
   ansible.builtin.include_tasks: key.yml
   when: __pacemaker_plan.needs_key
 
-# The others would wait for it, or go on without it.
-- name: Converge | Stop if another node of the cluster has failed
+- name: Converge | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
@@ -30,20 +29,20 @@
   ansible.builtin.include_tasks: quorum.yml
   when: __pacemaker_quorum_device | length > 0
 
-- name: Converge | Stop if another node of the cluster has failed
+- name: Converge | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
-# Before the packages, which start corosync: with the distribution's file, each node would form a cluster of its own.
-- name: Converge | Configure corosync
+# Before the packages: if corosync ever started with the distribution's file, each node would form a cluster of its own.
+- name: Converge | Write corosync.conf and the other files, and reload corosync
   ansible.builtin.import_tasks: configure.yml
 
-# A new device has no vote before that, and the cluster stops if a node is lost meanwhile.
+# At once: until this daemon runs, the quorum device has no vote, and the loss of a node would stop the cluster.
 - name: Converge | Let the running nodes ask the quorum device
   ansible.builtin.include_tasks: quorum_daemon.yml
   when: __pacemaker_plan.asks_device and __pacemaker_state.services['corosync'].state == 'active'
 
-- name: Converge | Stop if another node of the cluster has failed
+- name: Converge | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 

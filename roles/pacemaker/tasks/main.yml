@@ -13,12 +13,12 @@
     reasons: "{{ __pacemaker_plan.reasons }}"
   register: __pacemaker_drift
 
-- name: Stop if another node of the cluster has failed
+- name: Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
 # All nodes take part, because a new one needs the others' key, and they need to learn of it.
-- name: Install, configure and start the cluster, if a node has drifted
+- name: Write corosync.conf, install the packages and start the cluster, if a node has drifted
   ansible.builtin.include_tasks: converge.yml
   when: __pacemaker_present_nodes | map('extract', hostvars, ['__pacemaker_drift', 'found']) is any
 
@@ -29,6 +29,6 @@
   ansible.builtin.include_tasks: repositories.yml
   when: __pacemaker_repositories | length > 0
 
-- name: Let pcs command all nodes
+- name: Authenticate pcs between the nodes
   ansible.builtin.include_tasks: pcs.yml
   when: __pacemaker_pcs_password | length > 0

@@ -1,5 +1,5 @@
 ---
-- name: Outdated | Note what the role replaces
+- name: Outdated | Save what the role replaces, for teardown
   ansible.builtin.import_tasks: record.yml
 
 # The other nodes have removed this one from the cluster. While its corosync runs, they form their membership anew every two seconds. And if its CIB

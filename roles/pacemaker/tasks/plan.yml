@@ -11,7 +11,7 @@
   register: __pacemaker_state
   become: true
 
-- name: Plan | Stop if another node of the cluster has failed
+- name: Plan | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
@@ -28,6 +28,6 @@
   register: __pacemaker_plan
   become: true
 
-- name: Plan | Stop if another node of the cluster has failed
+- name: Plan | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)

@@ -47,7 +47,7 @@
     quiet: true
   when: inventory_hostname == __pacemaker_first_node
 
-- name: Quorum | Stop if another node of the cluster has failed
+- name: Quorum | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 

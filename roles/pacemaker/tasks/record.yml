@@ -1,5 +1,5 @@
 ---
-- name: Record | Note what the role replaces
+- name: Record | Save what the role replaces, for teardown
   cloudvip.ha.record:
     role: pacemaker
     files:

@@ -1,4 +1,4 @@
 ---
-- name: Rejoin | Prepare nodes that the cluster has removed to join again
+- name: Rejoin | Stop the old cluster on a node that was removed earlier
   ansible.builtin.include_tasks: outdated.yml
   when: inventory_hostname in __pacemaker_plan.outdated

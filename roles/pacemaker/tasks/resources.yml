@@ -1,5 +1,5 @@
 ---
-- name: Resources | Stop if another node of the cluster has failed
+- name: Resources | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 

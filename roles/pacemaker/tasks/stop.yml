@@ -19,7 +19,7 @@
     - __pacemaker_state.services['pacemaker'].state == 'active'
 
 # A node that is not in maintenance would take the VIPs of those that stop.
-- name: Stop | Stop if another node of the cluster has failed
+- name: Stop | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 

@@ -1,5 +1,7 @@
 ---
 # What the role puts on a node. The comparison in main.yml and the tasks both read these lists.
+# Besides these, a node gets /etc/corosync/authkey (key.yml), a first CIB (start.yml), and for a quorum device the package
+# corosync-qdevice and a certificate (quorum_server.yml).
 
 # resource-agents and the shell are for operators; the VIPs need neither. The shells need pacemaker-cli-utils.
 __pacemaker_packages_of:
@@ -62,7 +64,7 @@ __pacemaker_properties:
   no-quorum-policy: stop
   symmetric-cluster: true
   dc-deadtime: "{{ pacemaker_dc_deadtime }}s"
-  # The coordinator that asks for a decision before its own last changes have come back to it sleeps for a second.
+  # Without a delay, the coordinator often decides before the CIB has its last changes, and then sleeps for a second.
   transition-delay: 50ms
 
 # A corosync.conf with this text was written by this role. Never change it.
@@ -80,5 +82,5 @@ __pacemaker_quorum_device: "{{ pacemaker_model.quorum_device | default('') }}"
 __pacemaker_certified: >-
   /etc/corosync/qdevice/net/cloudvip-{{ (pacemaker_model.cluster ~ hostvars[__pacemaker_first_node].__pacemaker_authority.content | default(''))
   | hash('sha256') | truncate(16, true, '') }}
-# Empty if nobody has asked for it. It may have been written as a number.
+# Always a text, also if the inventory has a number or nothing.
 __pacemaker_pcs_password: "{{ pacemaker_pcs_password | default('', true) | string }}"

@@ -9,20 +9,19 @@
     daemon_reload: true
 
 # With keepalived, the consumer runs all the time. On a reload it starts its new version and keeps its VIPs.
-- name: Vip_agent | Reload the consumer
+- name: Vip_agent | Reload cloudvip-vrrp.service
   ansible.builtin.shell:
     cmd: "! systemctl is-active --quiet cloudvip-vrrp.service || systemctl reload cloudvip-vrrp.service"
-  changed_when: true
+    removes: /etc/systemd/system/cloudvip-vrrp.service
 
 # The elector service keeps its VIPs when restarted. One whose unit has just been removed cannot start again, and ends by itself.
 - name: Vip_agent | Restart the elector service
-  listen: Vip_agent | Reload the consumer
+  listen: Vip_agent | Reload cloudvip-vrrp.service
   ansible.builtin.shell:
     cmd: "! systemctl is-active --quiet cloudvip-elector.service || systemctl restart cloudvip-elector.service"
     removes: /etc/systemd/system/cloudvip-elector.service
-  changed_when: true
 
-# It may be trying an address that has just been corrected.
+# It may still be retrying a hook's old URL.
 - name: Vip_agent | Restart the notifier
   ansible.builtin.command:
     argv: [systemctl, try-restart, cloudvip-notify.service]

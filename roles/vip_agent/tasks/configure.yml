@@ -1,5 +1,5 @@
 ---
-# Only if `tasks_from: try` has not run, or has run before `install` on a new node: keepalived's user must be able to start the program.
+# The playbook has usually tried them already. On a new node, it could not see whether keepalived's user may start the program.
 - name: Configure | Try new health checks
   ansible.builtin.include_tasks: try.yml
   when:
@@ -16,7 +16,7 @@
   when: __vip_agent_plan.writes_hooks
 
 # Every node gets its configuration before the cluster learns of a change. The cluster then tells the holder to reload it.
-- name: Configure | Write the groups, endpoints, health checks and the credential for fencing
+- name: Configure | Write config.json, the health checks and the credential for fencing
   cloudvip.ha.templates:
     record: vip_agent
     files: "{{ __vip_agent_fencing_files + __vip_agent_config_files }}"

@@ -12,7 +12,7 @@
   notify:
     - Vip_agent | Create the runtime directory
     - Vip_agent | Reload systemd
-    - Vip_agent | Reload the consumer
+    - Vip_agent | Reload cloudvip-vrrp.service
 
 - name: Fence | Reload what has changed
   ansible.builtin.meta: flush_handlers

@@ -15,7 +15,7 @@
   notify:
     - Vip_agent | Create the runtime directory
     - Vip_agent | Reload systemd
-    - Vip_agent | Reload the consumer
+    - Vip_agent | Reload cloudvip-vrrp.service
 
 # Reload the consumer before the new configuration is written: it asks who is master, and keepalived still uses the old configuration.
 - name: Install | Reload what has changed

@@ -24,6 +24,6 @@
     stopped_units: "{{ [] if __vip_agent_plan.needs_timer else [__vip_agent_interfaces_timer] }}"
   register: __vip_agent_drift
 
-- name: Plan | Stop if another node of the cluster has failed
+- name: Plan | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __vip_agent_present_nodes is not subset(ansible_play_hosts)

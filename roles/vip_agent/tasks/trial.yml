@@ -6,6 +6,6 @@
     drift: "{{ __vip_agent_drift }}"
     timeout: "{{ vip_agent_prove_timeout }}"
 
-- name: Trial | Switch no node of a cluster in which one has failed
+- name: Trial | Skip clusters in which the trial has failed on a node
   ansible.builtin.meta: end_host
   when: __vip_agent_present_nodes is not subset(ansible_play_hosts)
