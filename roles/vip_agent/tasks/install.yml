@@ -17,6 +17,6 @@
     - Vip_agent | Reload systemd
     - Vip_agent | Reload cloudvip-vrrp.service
 
-# Reload the consumer before the new configuration is written: it asks who is master, and keepalived still uses the old configuration.
+# Reload cloudvip-vrrp.service before the new configuration is written: it asks who is master, and keepalived still uses the old configuration.
 - name: Install | Reload what has changed
   ansible.builtin.meta: flush_handlers

@@ -15,6 +15,7 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._record import marks
 from ansible_collections.cloudvip.ha.plugins.module_utils._record.removal import Removal
 from ansible_collections.cloudvip.ha.plugins.module_utils._record.store import Record
 from ansible_collections.cloudvip.ha.plugins.modules import record
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived import lines
 
 from tests.unit.interpreter import ROOT
 from tests.unit.plugins.modules.test_files import run_module
@@ -40,6 +41,7 @@ CONF, KEY, CIB = "/etc/corosync/corosync.conf", "/etc/corosync/authkey", "/var/l
 OURS = "# managed-by: cloudvip.ha.pacemaker\ncluster_name: web\n"
 OLDER = "# A node that dies silently is given up after token + consensus\n"
 NOTED = yaml.safe_load((ROOT / "roles/pacemaker/tasks/record.yml").read_text())[0]["cloudvip.ha.record"]
+NOTED["units"] = ["pacemaker.service", "corosync.service"]
 THEIRS = (
     "/etc/sysctl.d/90-cloudvip.conf", "/etc/nginx/conf.d/cloudvip.conf", "/etc/rsyslog.d/30-cloudvip.conf",
     "/etc/systemd/system/cloudvip-backup.service", "/etc/NetworkManager/conf.d/90-cloudvip.conf",
@@ -248,7 +250,8 @@ def test_the_key_of_such_a_node_is_never_deleted(node: Node, replaced: str, key:
 
 @pytest.mark.parametrize("role", marks.CONFIGURATIONS)
 def test_the_record_knows_the_mark_of_each_engine(node: Node, role: str) -> None:
-    mark = yaml.safe_load((ROOT / f"roles/{role}/vars/main.yml").read_text())[f"__{role}_mark"]
+    pacemaker = yaml.safe_load((ROOT / "roles/pacemaker/vars/main.yml").read_text())["__pacemaker_mark"]
+    mark = {"pacemaker": pacemaker, "keepalived": lines.MARK}[role]
     node.put(marks.CONFIGURATIONS[role], mark)
 
     assert marks.has_mark(node.at(marks.CONFIGURATIONS[role]))
