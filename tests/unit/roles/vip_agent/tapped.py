@@ -40,7 +40,10 @@ class Call:
 
 @dataclass
 class Fault:
-    """An answer that replaces the real one for the next `count` calls that match."""
+    """An answer that replaces the real one for the next `count` calls that match.
+
+    token: only calls that are signed with it match.
+    """
 
     method: str
     path: str
@@ -48,6 +51,7 @@ class Fault:
     body: Any = None
     headers: dict[str, str] = field(default_factory=dict)
     count: int = 1
+    token: str = ""
 
 
 class TappedCloud:
@@ -154,7 +158,8 @@ class TappedCloud:
             return refusal
 
         with self._lock:
-            fault = next((f for f in self.faults if f.count and f.method == method and f.path in target), None)
+            faults = (f for f in self.faults if f.token in str(headers))
+            fault = next((f for f in faults if f.count and f.method == method and f.path in target), None)
             if fault:
                 fault.count -= 1
         if fault is None:

@@ -127,7 +127,8 @@ def test_claim_tries_not_found_a_few_times_and_then_names_the_policy(bench: Benc
 
 def test_claim_authenticates_anew_once_after_a_401(bench: Bench) -> None:
     bench.mover.claim("main", 50)
-    bench.cloud.faults.append(Fault("PUT", "", 401, {"code": "NotAuthenticated", "message": "x"}, count=2))
+    (old,) = re.findall(r'keyId="([^"]+)"', str(bench.cloud.of("PUT", "")[0].request.headers))
+    bench.cloud.faults.append(Fault("PUT", "", 401, {"code": "NotAuthenticated", "message": "x"}, count=99, token=old))
     bench.cloud.calls.clear()
 
     assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
