@@ -53,7 +53,7 @@ def test_the_playbooks_are_found_by_their_names(installed: Package) -> None:
 
     assert [said.count(f"playbook: {installed.root}/playbooks/{path.name}\n") for path in FILES] == [1] * len(FILES)
     assert "cloudvip.ha.node : " in said
-    assert "cloudvip.ha.vip_agent : Install | " in said
+    assert "cloudvip.ha.vip_agent : Plan | " in said
 
 
 def test_bad_input_is_refused_as_from_a_checkout(installed: Package) -> None:

@@ -412,13 +412,25 @@ def test_a_failing_metadata_service_is_not_asked_for_each_address(client: Client
     cloud.metadata_down = True
     vips = [VIP._replace(address=f"10.0.0.{n}") for n in range(32)]
     first = threading.Barrier(32)
-    credential = client.session.credential
+    credential, asking, all_ask = client.session.credential, [], threading.Event()
+
+    class Slow(list):
+        """A real service takes long enough for all threads to wait for its answer."""
+
+        def append(self, call):
+            all_ask.wait(timeout=10)
+            super().append(call)
+
+    cloud.metadata_calls = Slow()
 
     with pytest.MonkeyPatch.context() as patch:
 
         def all_at_once() -> object:
             with contextlib.suppress(threading.BrokenBarrierError):
                 first.wait(timeout=10)
+            asking.append(None)
+            if len(asking) >= len(vips):
+                all_ask.set()
             return credential()
 
         patch.setattr(client.session, "credential", all_at_once)
