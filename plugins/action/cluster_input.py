@@ -29,13 +29,17 @@ class ActionModule(Action):
             return {}
         inputs.refuse(absent_problems(nodes, absent, self.variables["groups"]))
         inputs.refuse(inputs.partial_run(cluster, nodes, absent, hosts))
+        shared = [f"cloudvip_{name}" for name in ("vips", *TABLE)]
+        # This fails for one that uses an undefined variable. The role's default would silently take its place.
+        for name in shared:
+            self.variable(name)
         others = inputs.other_variables(self.variables, self.variable, nodes, hostvars)
         settings = inputs.settings_of(self.variable, cluster, nodes, predicted=self.check_mode, settings=others)
         roles = ["node", "firewall", "vip_agent", engine_name(settings.engine), cloud_named(settings.cloud).role]
         inputs.refuse(
             [
                 *review(arguments["vips"], settings)["problems"],
-                *clusters.differences(nodes, hostvars, [f"cloudvip_{name}" for name in ("vips", *TABLE)]),
+                *clusters.differences(nodes, hostvars, shared),
                 *role_input_problems(self.values, nodes, hostvars, filter(None, roles)),
             ]
         )

@@ -118,6 +118,7 @@ def test_a_wrong_value_that_a_role_takes_over_is_reported_once_as_it_was_written
     "variables",
     [
         {"cloudvip_vips": "{{ nope }}"},
+        {"cloudvip_checks": "{{ nope }}"},
         {"cloudvip_vips": [{"name": "x", "address": "{{ nope }}", "prefix": 24}]},
         {"cloudvip_engine": "{{ nope }}x", "cloudvip_profile": "{{ nope.fast }}", "cloudvip_pods": ["{{ nope }}"]},
     ],

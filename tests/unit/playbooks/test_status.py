@@ -84,4 +84,4 @@ def test_check_mode_asks_the_nodes_too(tmp_path: Path, playbook: str) -> None:
     played = play(tmp_path, ROOT / f"playbooks/{playbook}.yml", inventory, "--check")
 
     # This machine has no such program, which only a run of it can tell.
-    assert re.search("^a: Error executing command", played.output, re.MULTILINE), played.output
+    assert re.search("^a: (Error executing command|.*No such file)", played.output, re.MULTILINE), played.output
