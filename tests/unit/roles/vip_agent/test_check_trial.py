@@ -74,6 +74,16 @@ def test_a_trial_does_not_run_such_a_script_and_a_check_in_force_goes_on(program
 
 
 @needs_root
+def test_the_program_of_the_first_release_starts_although_it_cannot_try_checks(program, tmp_path, monkeypatch):
+    program.write_text("#!/bin/sh\necho 'cloudvip: error: unrecognized arguments: --json --file' >&2\nexit 2\n")
+    monkeypatch.setattr("cloudvip.core.checks.PROGRAM", str(program))
+    file = tmp_path / "checks.json"
+    file.write_text(json.dumps({"user": "nobody", "checks": [script("up", "/bin/true"), script("down", "/bin/false")]}))
+
+    assert list(failing_later(load(str(file)))) == ["down"]
+
+
+@needs_root
 def test_the_user_of_the_checks_really_starts_the_program(
     program: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -283,6 +283,9 @@ def _failing_in_program(checks: Sequence[Check], seconds: float, user: str) -> D
     except OSError as error:
         why = _why(error)
     else:
+        if b"unrecognized arguments" in errors:
+            # The program of the first release starts, but cannot try checks.
+            return failing(checks, seconds)
         try:
             reasons: Dict[str, str] = json.loads(output.decode("utf-8"))["failing"]
         except ValueError:
