@@ -8,6 +8,7 @@ from typing import Any
 
 from ..plugin_utils._action import Action
 from ..plugin_utils._agent.site import program
+from ..plugin_utils._inventory.inputs import facts_of
 from ..plugin_utils._reports.changes import changes
 
 
@@ -16,6 +17,5 @@ class ActionModule(Action):
 
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
         """Compare the model with the facts of the nodes."""
-        facts = {node: self.variable_of(node, "ansible_facts", {}) for node in arguments["nodes"]}
-        nodes = {node: known.get("cloudvip_vnic", {}) for node, known in facts.items()}
+        nodes = facts_of(arguments["nodes"], self.hostvars, {})
         return {"cluster_changes": changes(arguments["model"], nodes, program())}

@@ -80,7 +80,7 @@ class Scene:
 
     def start(self) -> ElectorService:
         def make(*arguments: object) -> ByHand:
-            self.workers.append(ByHand(*arguments))  # type: ignore[arg-type]
+            self.workers.append(ByHand(*arguments))
             return self.workers[-1]
 
         return ElectorService(self.bench.mover, make_worker=make)
