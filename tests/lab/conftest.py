@@ -40,6 +40,7 @@ _ORDER = [
 # What the playbook is told beyond the lab's inventories, which are for Pacemaker.
 ENGINES = {"pacemaker": (), "keepalived": ("-e", "cloudvip_engine=keepalived")}
 KEEPALIVED = ENGINES["keepalived"]
+_FAILED = re.compile(r"^(fatal|failed): ", re.MULTILINE)
 _RECAP = re.compile(r"^(\S+)\s*: ok=(\d+)\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)", re.MULTILINE)
 
 
@@ -149,6 +150,12 @@ class Play:
         """Host -> number of changed tasks."""
         return {m[1]: int(m[3]) for m in _RECAP.finditer(self.output)}
 
+    @property
+    def story(self) -> str:
+        """The tasks that have failed, and the end. The other nodes may have gone on for pages after a failure."""
+        failed = [task[-2500:] for task in re.split(r"\n(?=TASK |RUNNING HANDLER )", self.output) if _FAILED.search(task)]
+        return "\n[…]\n".join([*failed[:3], self.output[-2500:]])
+
 
 class Lab:
     """The lab's command line and its cloud's admin, for tests."""
@@ -226,7 +233,7 @@ class Lab:
         """Run a playbook, of this version or of another one, and insist that it succeeds."""
         play = self.play(inventory, *arguments, playbook=playbook, checkout=checkout)
         if play.returncode != 0:
-            pytest.fail(f"{playbook} -i {inventory} {' '.join(arguments)}:\n{play.output[-6000:]}")
+            pytest.fail(f"{playbook} -i {inventory} {' '.join(arguments)}:\n{play.story}")
         return play
 
     def network(self) -> oci.core.VirtualNetworkClient:

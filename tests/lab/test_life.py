@@ -73,7 +73,7 @@ class Life:
     def run(self, *arguments: str, playbook: str = "site.yml", absent: str = "") -> Play:
         """The same, and insist that it succeeds."""
         play = self.play(*arguments, playbook=playbook, absent=absent)
-        assert play.returncode == 0, play.output[-8000:]
+        assert play.returncode == 0, play.story
         return play
 
     def holder(self) -> str:
