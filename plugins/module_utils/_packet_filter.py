@@ -25,6 +25,18 @@ SAVED = {
 NFTABLES = "nftables.service"
 FIREWALLD = "firewalld.service"
 
+# ufw's own commands know no VRRP before version 0.36.2, and would replace a rule of somebody else for the same packets.
+# Its manual has these files for such rules. Forwarding comes after the user's rules, so that these keep their effect.
+UFW_SETTINGS = "/etc/ufw/ufw.conf"
+UFW_FILES = (
+    *((4, "/etc/ufw/before.rules"), (4, "/etc/ufw/after.rules")),
+    *((6, "/etc/ufw/before6.rules"), (6, "/etc/ufw/after6.rules")),
+)
+_UFW_CHAINS = {
+    4: {"INPUT": "ufw-before-input", "FORWARD": "ufw-after-forward"},
+    6: {"INPUT": "ufw6-before-input", "FORWARD": "ufw6-after-forward"},
+}
+
 _REFUSE = "refuse"
 _NUMBERS = {"vrrp": "112"}
 
@@ -137,6 +149,18 @@ def iptables_rules(wanted: Wanted, version: int) -> Dict[str, List[str]]:
     }
 
 
+def ufw_rules(wanted: Wanted, version: int, text: str) -> Dict[str, List[str]]:
+    """Return the same for those chains of ufw that a text declares: one of its files, or the loaded rules."""
+    declared = re.findall(r"^:(\S+)", text, re.MULTILINE)
+    chains = _UFW_CHAINS[version]
+    return {chains[name]: rules for name, rules in iptables_rules(wanted, version).items() if chains[name] in declared}
+
+
+def is_ufw_enabled(settings: str) -> bool:
+    """Tell by the text of its settings whether ufw filters. Its service is active either way."""
+    return re.search(r"""^\s*ENABLED=["']?yes""", settings, re.MULTILINE | re.IGNORECASE) is not None
+
+
 def _iptables_match(service: Service) -> str:
     if service.protocol in _NUMBERS:
         return f"-p {_NUMBERS[service.protocol]}"
@@ -183,7 +207,8 @@ def _edit_chain(text: str, chain: str, rules: Sequence[str]) -> Edit:
     chains = {name: [rule for _, rule in numbered] for name, numbered in every.items()}
     own = [number for number, rule in every.get(chain, ()) if rule.mine]
     others = [(number, rule) for number, rule in every.get(chain, ()) if not rule.mine]
-    limit = next((number for number, rule in others if refuses(rule, chains, chain == "INPUT")), len(lines))
+    is_input = chain.upper().endswith("INPUT")
+    limit = next((number for number, rule in others if refuses(rule, chains, is_input)), len(lines))
     mine = [rule.mine for _, rule in every.get(chain, ()) if rule.mine]
     if mine == [_iptables_rule(rule).mine for rule in rules] and all(number < limit for number in own):
         return Edit(text, [])

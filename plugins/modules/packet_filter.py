@@ -5,7 +5,7 @@
 
 DOCUMENTATION = r"""
 module: packet_filter
-short_description: Open iptables or nftables for the nodes of a cluster
+short_description: Open iptables, nftables or ufw for the nodes of a cluster
 version_added: "0.1.0"
 author: The cloudvip authors
 description:
@@ -17,6 +17,8 @@ description:
     and writes only the table C(filter), and only for versions of IP that have such a file.
   - With nftables, its rules are in every chain that filters incoming or forwarded packets, in the tables that the
     configuration of C(nftables.service) names. A line at the end of that file includes C(/etc/cloudvip/firewall.nft).
+  - With ufw, its rules are in C(/etc/ufw/before.rules), and the rule for forwarded packets is in
+    C(/etc/ufw/after.rules). C(ufw status) does not list the rules of these files.
 extends_documentation_fragment: cloudvip.ha.attributes
 options:
   provider:
@@ -26,9 +28,10 @@ options:
         C(netfilter-persistent.service), C(iptables.service) or C(ip6tables.service) is active and has rules in
         C(/etc/iptables) or C(/etc/sysconfig). Otherwise it chooses V(nftables) if C(nftables.service) is enabled, or
         else changes nothing.
+      - If ufw is enabled, V(auto) opens it as well. V(ufw) writes its files even if it is not enabled yet.
       - Has no effect with O(state=absent).
     type: str
-    choices: [auto, iptables, nftables]
+    choices: [auto, iptables, nftables, ufw]
     default: auto
   peers:
     description: The IPv4 and IPv6 addresses of the peers.
@@ -81,7 +84,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 provider:
-  description: The program that loads the node's rules, V(iptables), V(nftables), V(firewalld) or V(none).
+  description: The program that loads the node's rules, V(iptables), V(nftables), V(firewalld), V(ufw) or V(none).
   returned: success
   type: str
   sample: iptables
@@ -93,7 +96,7 @@ import os
 import tempfile
 from functools import partial
 from pathlib import Path
-from typing import Callable, Dict, Iterable, List, NoReturn, Optional, Set, Tuple
+from typing import Callable, Dict, List, NoReturn, Optional, Sequence, Set, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -164,27 +167,45 @@ def read(path: Path) -> str:
         return ""
 
 
-def plan_iptables(node: Node, files: Iterable[Tuple[int, str]], wanted: rules.Wanted) -> None:
+def plan_loaded(node: Node, version: int, ours: Callable[[str], Dict[str, List[str]]]) -> bool:
+    """Plan the changes of the rules that iptables has loaded, and return whether it is installed.
+
+    :param ours: returns our rules by their chain, for the text of the loaded rules
+    """
+    program = PROGRAMS[version]
+    # Files may remain after the package was removed.
+    if not node.has(f"{program}-save"):
+        return False
+    loaded = node.run(f"{program}-save", "-t", "filter")
+    now = rules.edit_iptables(loaded, ours(loaded))
+    if now.commands:
+        names = {"before_header": f"{program}-save", "after_header": f"{program}-save"}
+        lines = "".join(f"{line}\n" for line in ("*filter", *now.commands, "COMMIT"))
+        step = partial(node.run, f"{program}-restore", "--wait", "--noflush", stdin=lines)
+        node.change({**names, "before": loaded, "after": now.text}, step)
+    return True
+
+
+def plan_iptables(node: Node, files: Sequence[Tuple[int, str]], wanted: rules.Wanted) -> None:
     """Plan the changes of the loaded rules, and of the files that contain them."""
-    paths: Dict[int, List[Path]] = {}
-    for version, name in files:
-        paths.setdefault(version, []).append(Path(name))
-    for version in paths:
-        program, ours = PROGRAMS[version], rules.iptables_rules(wanted, version)
-        # The files may remain after the package was removed.
-        installed = node.has(f"{program}-save")
-        loaded = node.run(f"{program}-save", "-t", "filter") if installed else ""
-        now = rules.edit_iptables(loaded, ours)
-        if now.commands:
-            names = {"before_header": f"{program}-save", "after_header": f"{program}-save"}
-            lines = "".join(f"{line}\n" for line in ("*filter", *now.commands, "COMMIT"))
-            step = partial(node.run, f"{program}-restore", "--wait", "--noflush", stdin=lines)
-            node.change({**names, "before": loaded, "after": now.text}, step)
-        for path in paths[version]:
+    for version in dict(files):
+        ours = rules.iptables_rules(wanted, version)
+        installed = plan_loaded(node, version, lambda _: ours)
+        for path in (Path(name) for its, name in files if its == version):
             saved = read(path)
             boot = rules.edit_iptables(saved, ours).text
-            test = partial(node.run, f"{program}-restore", "--wait", "--test", stdin=boot)
+            test = partial(node.run, f"{PROGRAMS[version]}-restore", "--wait", "--test", stdin=boot)
             node.replace(path, saved, boot, *([test] if installed else []))
+
+
+def plan_ufw(node: Node, wanted: rules.Wanted) -> None:
+    """Plan the changes of ufw's files, and of its chains if they are loaded. A reload would open the node meanwhile."""
+    files = [(version, Path(name)) for version, name in rules.UFW_FILES if os.path.exists(name)]
+    for version in dict(files):
+        plan_loaded(node, version, partial(rules.ufw_rules, wanted, version))
+    for version, path in files:
+        saved = read(path)
+        node.replace(path, saved, rules.edit_iptables(saved, rules.ufw_rules(wanted, version, saved)).text)
 
 
 def plan_nftables(node: Node, configuration: Path, wanted: rules.Wanted) -> None:
@@ -221,7 +242,14 @@ def plan(node: Node, provider: str, wanted: Optional[rules.Wanted]) -> str:
         every = [file for saved in rules.SAVED.values() for file in saved.items() if os.path.exists(file[1])]
         plan_iptables(node, every, rules.Wanted())
         plan_nftables(node, Path(rules.configuration(units) or rules.CONFIGURATION), rules.Wanted())
+        plan_ufw(node, rules.Wanted())
         return rules.detect(units, files)
+    if provider == "ufw" and not os.path.exists(rules.UFW_SETTINGS):
+        node.fail(f"provider ufw: expected it to be installed, but there is no {rules.UFW_SETTINGS}")
+    # People enable it beside the firewall that their image came with, and a packet has to pass both.
+    has_ufw = provider == "ufw" or (provider == "auto" and rules.is_ufw_enabled(read(Path(rules.UFW_SETTINGS))))
+    if has_ufw:
+        plan_ufw(node, wanted)
     if provider == "auto":
         provider = rules.detect(units, files)
     if provider == "iptables":
@@ -234,14 +262,14 @@ def plan(node: Node, provider: str, wanted: Optional[rules.Wanted]) -> str:
         if configuration is None or not rules.active(units, rules.NFTABLES):
             node.fail(f"provider nftables: expected {rules.NFTABLES} to have loaded its rules, but it is not active")
         plan_nftables(node, Path(configuration), wanted)
-    return provider
+    return "ufw" if has_ufw and provider == "none" else provider
 
 
 def main() -> None:
     """Run the module."""
     module = AnsibleModule(
         argument_spec={
-            "provider": {"type": "str", "choices": ["auto", "iptables", "nftables"], "default": "auto"},
+            "provider": {"type": "str", "choices": ["auto", "iptables", "nftables", "ufw"], "default": "auto"},
             "peers": {"type": "list", "elements": "str", "default": []},
             "services": {
                 "type": "list",

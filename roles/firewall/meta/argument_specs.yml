@@ -17,8 +17,9 @@ argument_specs:
           - With V(auto), M(cloudvip.ha.packet_filter) finds out which firewall the node uses. A node without one stays open, and the
             run says so.
           - With V(firewalld), the role installs firewalld where it is missing. With V(none), the role changes nothing.
+          - With V(ufw), the role writes its rules even if ufw is not enabled yet. It never enables it.
         type: str
-        choices: [auto, firewalld, nftables, iptables, none]
+        choices: [auto, firewalld, nftables, iptables, ufw, none]
         default: auto
       firewall_pcs:
         description: Open the port of C(pcsd) to the nodes as well. By default if C(pacemaker_pcs_password) is set.

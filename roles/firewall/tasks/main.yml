@@ -5,7 +5,7 @@
     pcs: "{{ firewall_pcs | bool }}"
   register: __firewall_plan
 
-- name: Add rules to iptables or nftables, or find out which firewall the node uses
+- name: Add rules to iptables, nftables or ufw, or find out which firewall the node uses
   ansible.builtin.include_tasks: packet_filter.yml
   when: firewall_provider not in ['firewalld', 'none']
 

@@ -10,8 +10,8 @@
 - name: Packet_filter | Say which ports the role could not open
   ansible.builtin.debug:
     msg: >-
-      This node has no firewall that the playbook knows how to open: neither firewalld, nor iptables or nftables with rules that a service
-      loads. So nothing was changed. If other software filters packets here, it has to let in from {{ __firewall_plan.peers | join(', ') }}:
+      This node has no firewall that the playbook knows how to open: neither firewalld nor ufw, nor iptables or nftables with rules that a
+      service loads. So nothing was changed. If other software filters packets here, it has to let in from {{ __firewall_plan.peers | join(', ') }}:
       {% for service in __firewall_plan.services %}{{ service.values() | join(' ') }}{{ '.' if loop.last else ', ' }}{% endfor %}
   when:
     - __firewall_filter.provider == 'none'

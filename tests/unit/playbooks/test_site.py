@@ -90,7 +90,7 @@ def test_a_cloud_that_does_not_exist_is_refused(tmp_path: Path) -> None:
     ("name", "value"),
     [
         ("node_time_sync", "perhaps"),
-        ("firewall_provider", "ufw"),
+        ("firewall_provider", "shorewall"),
         ("vip_agent_metrics", "x"),
         ("pacemaker_token", "2s"),
     ],

@@ -115,6 +115,31 @@ NFTABLES_MORE = """table ip extra {
 \t}
 }
 """
+# The chains of ufw that have a bearing here, in the order in which it loads them. `{ufw}` is ufw or ufw6.
+UFW_FRAME = """*filter
+:INPUT DROP [0:0]
+:FORWARD DROP [0:0]
+:{ufw}-before-input - [0:0]
+:{ufw}-user-input - [0:0]
+:{ufw}-user-forward - [0:0]
+:{ufw}-after-forward - [0:0]
+-A INPUT -j {ufw}-before-input
+-A INPUT -j {ufw}-user-input
+-A FORWARD -j {ufw}-user-forward
+-A FORWARD -j {ufw}-after-forward
+-A {ufw}-user-input -p tcp --dport 22 -j ACCEPT
+COMMIT
+"""
+UFW_FILES = {
+    "before": """*filter
+:{ufw}-before-input - [0:0]
+# Answers.
+-A {ufw}-before-input -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
+-A {ufw}-before-input -m conntrack --ctstate INVALID -j DROP
+COMMIT
+""",
+    "after": "*filter\n:{ufw}-after-forward - [0:0]\n\n# The last line.\nCOMMIT\n",
+}
 UNITS = {
     "iptables": ("netfilter-persistent.service", ""),
     "nftables": (
@@ -178,10 +203,21 @@ class Host:
             (self.etc / "iptables/rules.v4").write_text(RULES_V4)
             (self.etc / "iptables/rules.v4").chmod(0o640)
             (self.etc / "iptables/rules.v6").write_text(RULES_V6)
+        if self.provider == "ufw":
+            self.install_ufw("yes")
         if self.provider == "nftables":
             # Without a newline at its end, which nft does not mind.
             (self.etc / "nftables.conf").write_text(NFTABLES.rstrip())
             (self.etc / "nftables.d/more.nft").write_text(NFTABLES_MORE)
+
+    def install_ufw(self, enabled: str) -> None:
+        """Have the files of ufw."""
+        (self.etc / "ufw").mkdir()
+        (self.etc / "ufw/ufw.conf").write_text(f"# ENABLED=yes starts it at boot.\nENABLED={enabled}\n")
+        for six in ("", "6"):
+            for name, text in UFW_FILES.items():
+                (self.etc / f"ufw/{name}{six}.rules").write_text(text.format(ufw=f"ufw{six}"))
+                (self.etc / f"ufw/{name}{six}.rules").chmod(0o640)
 
     def program(self, name: str, text: str) -> None:
         """Put a program before those of the machine."""
@@ -305,6 +341,12 @@ class Host:
             self.run("ip6tables-restore", "/etc/iptables/rules.v6")
         if self.provider == "nftables":
             self.run("nft", "-f", "/etc/nftables.conf")
+        if self.provider == "ufw":
+            for six in ("", "6"):
+                self.run(f"ip{six}tables-restore", stdin=UFW_FRAME.format(ufw=f"ufw{six}"))
+                for name in UFW_FILES:
+                    self.run(f"ip{six}tables-restore", "--noflush", f"/etc/ufw/{name}{six}.rules")
+            self.run("iptables", "-A", "ufw-user-forward", "-d", ADDRESSES[FORBIDDEN][0], "-j", "DROP")
 
     def rules(self) -> str:
         """All rules, without their counters."""
@@ -314,7 +356,7 @@ class Host:
 
     def files(self) -> dict[str, bytes]:
         """Every file below /etc that rules are loaded from."""
-        names = ("iptables", "nftables.conf", "nftables.d", "cloudvip", "firewalld")
+        names = ("iptables", "nftables.conf", "nftables.d", "cloudvip", "firewalld", "ufw")
         found = (path for name in names for path in (self.etc / name, *(self.etc / name).rglob("*")))
         return {str(path.relative_to(self.etc)): path.read_bytes() for path in found if path.is_file()}
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which packets get in, with the rules of iptables and of nftables that the module makes."""
+"""Which packets get in, with the rules of iptables, nftables and ufw that the module makes."""
 
 from __future__ import annotations
 
@@ -190,6 +190,7 @@ def test_no_packet_of_a_peer_is_lost_while_rules_change(host: Host) -> None:
     assert {*sent} == {*arrived, *(text for _, _, text in host.received())}
 
 
+@pytest.mark.parametrize("host", ["iptables", "iptables-legacy", "nftables"], indirect=True)
 def test_a_refusal_that_came_before_ours_is_found(host: Host) -> None:
     host.filter()
     if host.provider == "iptables":
@@ -314,3 +315,28 @@ def test_the_namespaces_are_gone_afterwards(tmp_path: Path) -> None:
         made = {name for name in names() if name.startswith(host.name)}
         assert len(made) == 3
     assert not made & names()
+
+
+def test_a_ufw_that_is_off_is_left_alone_unless_it_is_named_and_then_it_can_be_enabled(tmp_path: Path) -> None:
+    with Host(tmp_path, "none").make() as host:
+        assert "expected it to be installed" in host.filter(provider="ufw")["msg"]
+        host.install_ufw("no")
+        found = host.filter()
+        assert (found["provider"], found["changed"]) == ("none", False)
+
+        assert host.filter(provider="ufw")["changed"]
+
+        host.provider = "ufw"
+        host.boot()
+        assert host.heard() == OPEN
+
+
+@pytest.mark.parametrize("host", ["nftables"], indirect=True)
+def test_a_ufw_beside_another_firewall_is_opened_too(host: Host) -> None:
+    host.install_ufw("yes")
+    host.provider = "ufw"
+    host.boot()
+
+    assert host.filter()["provider"] == "nftables"
+
+    assert host.heard() == OPEN

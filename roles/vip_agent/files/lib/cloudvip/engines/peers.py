@@ -23,7 +23,7 @@ def firewall_remedy(config: Config, traffic: str) -> str:
 
 
 def has_ufw() -> bool:
-    """Whether ufw filters on this node. The playbook does not open it."""
+    """Whether ufw filters on this node. It may have been enabled or reset after the playbook ran."""
     try:
         with open(_UFW, encoding="utf-8", errors="replace") as stream:
             return "ENABLED=yes" in stream.read().split()

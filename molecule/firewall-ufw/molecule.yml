@@ -1,0 +1,26 @@
+---
+# With ufw, which lets in only SSH, and which the role has to find.
+# For Debian and Ubuntu; an Enterprise Linux comes with firewalld, which the scenario firewall has.
+ansible:
+  executor:
+    args:
+      ansible_playbook:
+        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventory/lab-pair
+        - --extra-vars=firewall_provider=auto
+  playbooks:
+    cleanup: cleanup.yml
+scenario:
+  test_sequence:
+    - cleanup
+    - check
+    - converge
+    - idempotence
+    - verify
+    - side_effect
+    - verify
+    - side_effect ../firewall/remove.yml
+    - verify ../firewall/tests_removed ../firewall/tests_ufw
+verifier:
+  directory: ../firewall/tests
+  additional_files_or_dirs:
+    - ../tests_ufw/test_*.py
