@@ -35,6 +35,8 @@ class ActionModule(Action):
         if serves:
             services = model.get("services", [])
             result["units"] = self._units(_units.of_services(services))
+            if purpose == "check" and (unwatched := _units.unwatched(services, _units.parse(result["units"]))):
+                result["warnings"] = unwatched
             result["lacks_agents"] = self._lacks_agents(agents.paths(services), arguments["agent_packages"])
         if purpose == "configure":
             result["ids"] = cluster.node_ids()

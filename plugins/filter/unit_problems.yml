@@ -6,7 +6,7 @@ DOCUMENTATION:
   short_description: Say why services cannot follow a VIP group to a node
   description:
     - Kept for compatibility; the roles do not use it.
-    - Finds units that a node lacks, and units that systemd counts as running whatever their programs do.
+    - Finds units that a node lacks, that end at once, or that only stand for other units.
   positional: _input, node, model
   options:
     _input:

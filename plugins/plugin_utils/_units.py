@@ -12,13 +12,15 @@ from collections.abc import Iterable, Mapping
 MARGIN = 10
 ENDLESS = 3600
 _SECONDS = {"us": 1e-6, "ms": 1e-3, "s": 1, "min": 60, "h": 3600, "d": 86400, "w": 604800}
+# The program of a unit that only starts and stops others.
+_NOTHING = re.compile(r"(/usr)?/bin/true|true")
 
 Units = dict[str, dict[str, str]]
 
 
 def command(units: Iterable[str]) -> list[str]:
     """Return the command that shows what this module needs to know of the units."""
-    properties = "Names,Id,LoadState,Type,RemainAfterExit,TimeoutStartUSec,TimeoutStopUSec"
+    properties = "Names,Id,LoadState,Type,RemainAfterExit,ExecStart,TimeoutStartUSec,TimeoutStopUSec"
     return ["systemctl", "show", f"--property={properties}", *(f"{unit}.service" for unit in units)]
 
 
@@ -27,6 +29,9 @@ def parse(shown: str) -> Units:
     units = {}
     for block in shown.strip().split("\n\n"):
         properties = dict(line.split("=", 1) for line in block.splitlines() if "=" in line)
+        # Each command has a line of its own.
+        if programs := re.findall(r"^ExecStart=\{ path=(.*?) ; ", block, re.MULTILINE):
+            properties["ExecStart"] = "\n".join(programs)
         for name in properties.get("Names", properties.get("Id", "")).split():
             units[name.removesuffix(".service")] = properties
     return units
@@ -53,13 +58,29 @@ def problems(node: str, wanted: Iterable[str], units: Units) -> list[str]:
         elif unit.get("Id", f"{name}.service") != f"{name}.service":
             real = unit["Id"].removesuffix(".service")
             found.append(f"cloudvip_services: on {node}, {name} is another name of {real}: write unit: {real}")
-        elif unit.get("Type") == "oneshot" and unit.get("RemainAfterExit") == "yes":
+        elif unit.get("Type") == "oneshot" and unit.get("RemainAfterExit") == "no":
+            found.append(
+                f"cloudvip_services: on {node}, the unit {name} ends as soon as it has started, which the cluster "
+                "takes for a failure: expected RemainAfterExit=yes in it. To run a command after each move, use "
+                "cloudvip_notify"
+            )
+        elif unit.get("Type") == "oneshot" and all(map(_NOTHING.fullmatch, unit.get("ExecStart", "").splitlines())):
             example = "; on Debian, write unit: postgresql@VERSION-main" if name == "postgresql" else ""
             found.append(
-                f"cloudvip_services: on {node}, the unit {name} counts as running whatever its programs do: expected "
-                f"the unit that runs them{example}"
+                f"cloudvip_services: on {node}, the unit {name} runs no program, and only stands for other units: "
+                f"expected the one that does the work{example}"
             )
     return found
+
+
+def unwatched(services: Iterable[Mapping[str, object]], units: Units) -> list[str]:
+    """Warn of the services whose failure nobody would notice."""
+    return [
+        f"cloudvip_services: {service['name']} follows its VIPs, but systemd cannot watch {service['unit']}: it counts "
+        "as running once it has started (Type=oneshot). Give the service a check, so that the cluster notices a failure"
+        for service in services
+        if "check" not in service and units.get(str(service["unit"]), {}).get("Type") == "oneshot"
+    ]
 
 
 def timeouts(nodes: Iterable[Units]) -> dict[str, dict[str, int]]:

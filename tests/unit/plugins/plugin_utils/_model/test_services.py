@@ -98,13 +98,38 @@ LoadState=loaded
 """
 
 
-def test_a_unit_that_a_node_lacks_or_that_always_runs_is_refused() -> None:
+def test_a_unit_that_a_node_lacks_or_that_runs_nothing_is_refused() -> None:
     found = _units.problems("vr1", ["nginx", "postgresql", "nothing", "mysql"], _units.parse(SHOWN))
 
     assert len(found) == 3
     assert "write unit: postgresql@VERSION-main" in found[0]
     assert "vr1 has no usable unit nothing (not-found)" in found[1]
     assert "write unit: mariadb" in found[2]
+
+
+def oneshot(*programs: str, remains: str = "yes") -> _units.Units:
+    starts = "".join(f"ExecStart={{ path={path} ; argv[]={path} up ; ignore_errors=no ; pid=0 }}\n" for path in programs)
+    return _units.parse(f"Type=oneshot\nRemainAfterExit={remains}\n{starts}Id=vpn.service\nLoadState=loaded\n")
+
+
+@pytest.mark.parametrize("programs", [["/usr/bin/wg-quick"], ["/usr/sbin/rpc.nfsd", "/bin/true"]])
+def test_a_unit_that_systemd_cannot_watch_is_accepted_with_a_warning_unless_it_has_a_check(programs: list[str]) -> None:
+    units, service = oneshot(*programs), {"name": "office", "unit": "vpn"}
+
+    assert _units.problems("vr1", ["vpn"], units) == []
+    (warning,) = _units.unwatched([service], units)
+    assert "systemd cannot watch vpn" in warning
+    assert _units.unwatched([{**service, "check": {"type": "tcp", "port": 80}}], units) == []
+
+
+@pytest.mark.parametrize(
+    ("units", "why"),
+    [(oneshot("/bin/true"), "runs no program"), (oneshot("/bin/work", remains="no"), "RemainAfterExit=yes")],
+)
+def test_an_empty_wrapper_and_a_unit_that_ends_at_once_are_refused(units: _units.Units, why: str) -> None:
+    (problem,) = _units.problems("vr1", ["vpn"], units)
+
+    assert why in problem
 
 
 def test_a_unit_gets_the_time_that_it_needs_on_the_slowest_node() -> None:
