@@ -18,6 +18,15 @@ NAME = re.compile(r"[a-z][a-z0-9-]{0,31}")
 NAME_EXPECTED = "a lower-case letter, then up to 31 lower-case letters, digits or '-'"
 PLACEHOLDER = re.compile(r"(?<![a-z])(change|replace)[_-]?me(?![a-z])|^<[^<>]+>$", re.IGNORECASE)
 
+# The longest lists of a cluster: see docs/inventory.md, 'Limits'.
+MOST_ENTRIES = {
+    "cloudvip_vips": 1000,
+    "cloudvip_pods": 256,
+    "cloudvip_services": 64,
+    "cloudvip_checks": 32,
+    "cloudvip_notify": 32,
+    "routes": 1000,
+}
 
 # The name of each entry in messages, and the entry.
 Entries = list[tuple[str, Any]]
@@ -100,11 +109,14 @@ def read_text(variable: str, value: object, problems: Problems) -> str | None:
 
 
 def read_entries(variable: str, value: object, keys: Iterable[str], expectation: str, problems: Problems) -> Entries:
-    """Return the entries of a list, each with its name in messages.
+    """Return the entries of a list, each with its name in messages. A list that is too long has none.
 
     The entries may also be in a mapping, by name, and a single entry needs no list.
     """
     value = structure(value)
+    if isinstance(value, (list, Mapping)) and (found := too_long(variable, len(value))):
+        problems.say(*found)
+        return []
     # Templates turn an empty value into a text.
     if value in (None, ""):
         return []
@@ -123,6 +135,12 @@ def read_entries(variable: str, value: object, keys: Iterable[str], expectation:
         )
         for name, entry in value.items()
     ]
+
+
+def too_long(variable: str, count: int) -> list[str]:
+    """Return the problem of a list with so many entries, if it has one."""
+    most = MOST_ENTRIES.get(variable.rpartition(".")[2], count)
+    return [f"{variable} has {count} entries: expected at most {most}"] if count > most else []
 
 
 def check_placeholders(values: object, problems: Problems, path: str = "") -> None:

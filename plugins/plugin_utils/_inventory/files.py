@@ -16,6 +16,7 @@ from pathlib import Path
 import yaml
 
 from ...module_utils._secrets import without_lines
+from .._problems import too_long
 
 # These directories may stand beside the files of an inventory.
 NO_INVENTORY = ("group_vars", "host_vars")
@@ -119,6 +120,10 @@ def _no_yaml(path: str, hosts: bool) -> Iterator[str]:
             mark = error.problem_mark
             yield f"{path}, line {mark.line + 1 if mark else 1}: expected YAML; {without_lines(str(error.problem))}"
         return
+    # Ansible itself would take a minute to load such a list.
+    for variable, entries in _pairs(tree):
+        if str(variable.value).startswith("cloudvip_") and not isinstance(entries, yaml.ScalarNode):
+            yield from (f"{path}: {problem}" for problem in too_long(variable.value, len(entries.value)))
     for name in _host_names(tree) if hosts else ():
         if name.tag.rpartition(":")[2] in ("int", "float", "bool", "timestamp"):
             where = f"{path}, line {name.start_mark.line + 1}"

@@ -173,22 +173,23 @@ def _check_cloud_keys(given: Mapping[str, Any], label: str, settings: Settings, 
 
 def check_duplicates(vips: Sequence[Vip], problems: Problems) -> None:
     """Refuse two VIPs of a cluster with the same name, address or other unique value."""
-    for index, vip in enumerate(vips):
-        for other in vips[:index]:
-            if vip.name == other.name:
-                problems.add(f"{vip.label}.name", vip.written["name"], f"a name of its own: {other.label} has this one")
-            if vip.address == other.address:
-                expectation = f"an address of its own: {other.label} has this one"
-                problems.add(f"{vip.label}.address", vip.written["address"], expectation)
-            if None not in (vip.public_ip, other.public_ip) and vip.display_name == other.display_name:
-                expectation = f"a name of its own, by which its public IP is found: {other.label} has this one"
-                problems.add(f"{vip.label}.display_name", vip.display_name, expectation)
-        routes = [(route, other.label) for other in vips[:index] for route in other.routes]
-        for position, route in enumerate(vip.routes):
-            taken = dict([*routes, *((r, vip.label) for r in vip.routes[:position])])
-            if route in taken:
-                expectation = f"one VIP per table and destination: {taken[route]} has this one"
-                problems.add(f"{vip.label}.routes", f"{route.destination} in {route.route_table_id}", expectation)
+    owners: dict[tuple[str, object], str] = {}
+    for vip in vips:
+        unique: list[tuple[str, object, object, str]] = [
+            ("name", vip.name, vip.written["name"], "a name of its own"),
+            ("address", vip.address, vip.written["address"], "an address of its own"),
+        ]
+        if vip.public_ip is not None:
+            expectation = "a name of its own, by which its public IP is found"
+            unique.append(("display_name", vip.display_name, vip.display_name, expectation))
+        unique += [
+            ("routes", route, f"{route.destination} in {route.route_table_id}", "one VIP per table and destination")
+            for route in vip.routes
+        ]
+        for key, value, written, expectation in unique:
+            if (key, value) in owners:
+                problems.add(f"{vip.label}.{key}", written, f"{expectation}: {owners[key, value]} has this one")
+            owners.setdefault((key, value), vip.label)
 
 
 def preferred_nodes(vips: Sequence[Vip], nodes: Sequence[str], problems: Problems) -> dict[str, str]:

@@ -6,7 +6,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.files import problems
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.files import problems, unreadable_variables
 
 GOOD = "cloudvip:\n  children:\n    web:\n      hosts:\n        web1:\n        web2:\n"
 
@@ -41,3 +41,12 @@ def test_what_ansible_can_read_is_accepted(tmp_path: Path) -> None:
     (tmp_path / "hosts.yml.orig").write_text(GOOD)
 
     assert problems([str(tmp_path)], {"cloudvip": ["web1", "102"]}) == []
+
+
+def test_a_list_past_its_limit_is_refused_before_ansible_loads_it(tmp_path: Path) -> None:
+    (tmp_path / "group_vars").mkdir()
+    (tmp_path / "group_vars/web.yml").write_text("cloudvip_vips:\n" + "  - {name: web}\n" * 1001)
+
+    (problem,) = unreadable_variables([str(tmp_path)], {"web": ["n1"]})
+
+    assert problem.endswith("web.yml: cloudvip_vips has 1001 entries: expected at most 1000")

@@ -815,3 +815,17 @@ def test_an_interface_without_a_usable_address_is_refused() -> None:
 
     assert problem.startswith("The node vr2 has reported an interface that is not understood: ")
     assert "<null>" in problem
+
+
+@pytest.mark.parametrize(("name", "most"), [("pods", 256), ("services", 64), ("checks", 32), ("notify", 32)])
+def test_a_list_past_its_limit_is_refused_with_one_line(name: str, most: int) -> None:
+    found = problems(POD1, **{name: [{"name": "same"}] * (most + 1)})
+
+    assert found == [f"cloudvip_{name} has {most + 1} entries: expected at most {most}"]
+
+
+def test_a_thousand_vips_are_accepted_and_no_more() -> None:
+    vips = [{"name": f"v{n}", "address": f"10.1.{n // 250}.{n % 250 + 2}/16"} for n in range(1001)]
+
+    assert problems(*vips[:1000], vnics=None, cloud="none") == []
+    assert problems(*vips * 60, vnics=None, cloud="none") == ["cloudvip_vips has 60060 entries: expected at most 1000"]
