@@ -167,30 +167,28 @@ def read(path: Path) -> str:
         return ""
 
 
-def plan_loaded(node: Node, version: int, ours: Callable[[str], Dict[str, List[str]]]) -> bool:
-    """Plan the changes of the rules that iptables has loaded, and return whether it is installed.
+def read_loaded(node: Node, version: int) -> str:
+    """Return the rules that iptables has loaded. Its files may remain after the package was removed."""
+    program = f"{PROGRAMS[version]}-save"
+    return node.run(program, "-t", "filter") if node.has(program) else ""
 
-    :param ours: returns our rules by their chain, for the text of the loaded rules
-    """
-    program = PROGRAMS[version]
-    # Files may remain after the package was removed.
-    if not node.has(f"{program}-save"):
-        return False
-    loaded = node.run(f"{program}-save", "-t", "filter")
-    now = rules.edit_iptables(loaded, ours(loaded))
+
+def plan_loaded(node: Node, version: int, loaded: str, ours: Dict[str, List[str]]) -> None:
+    """Plan the changes of the loaded rules."""
+    program, now = PROGRAMS[version], rules.edit_iptables(loaded, ours)
     if now.commands:
         names = {"before_header": f"{program}-save", "after_header": f"{program}-save"}
         lines = "".join(f"{line}\n" for line in ("*filter", *now.commands, "COMMIT"))
         step = partial(node.run, f"{program}-restore", "--wait", "--noflush", stdin=lines)
         node.change({**names, "before": loaded, "after": now.text}, step)
-    return True
 
 
 def plan_iptables(node: Node, files: Sequence[Tuple[int, str]], wanted: rules.Wanted) -> None:
     """Plan the changes of the loaded rules, and of the files that contain them."""
     for version in dict(files):
         ours = rules.iptables_rules(wanted, version)
-        installed = plan_loaded(node, version, lambda _: ours)
+        installed = node.has(f"{PROGRAMS[version]}-restore")
+        plan_loaded(node, version, read_loaded(node, version), ours)
         for path in (Path(name) for its, name in files if its == version):
             saved = read(path)
             boot = rules.edit_iptables(saved, ours).text
@@ -199,10 +197,11 @@ def plan_iptables(node: Node, files: Sequence[Tuple[int, str]], wanted: rules.Wa
 
 
 def plan_ufw(node: Node, wanted: rules.Wanted) -> None:
-    """Plan the changes of ufw's files, and of its chains if they are loaded. A reload would open the node meanwhile."""
+    """Plan the changes of ufw's files, and of its chains if they are loaded. A reload would change other rules too."""
     files = [(version, Path(name)) for version, name in rules.UFW_FILES if os.path.exists(name)]
     for version in dict(files):
-        plan_loaded(node, version, partial(rules.ufw_rules, wanted, version))
+        loaded = read_loaded(node, version)
+        plan_loaded(node, version, loaded, rules.ufw_rules(wanted, version, loaded))
     for version, path in files:
         saved = read(path)
         node.replace(path, saved, rules.edit_iptables(saved, rules.ufw_rules(wanted, version, saved)).text)
