@@ -16,9 +16,12 @@ class ActionModule(Action):
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
         """Raise RefusalError if one of them is no node of the cluster."""
         model = arguments["model"]
-        names = {vip["address"]: vip["name"] for group in model["groups"] for vip in group["vips"]}
+        vips = [vip for group in model["groups"] for vip in group["vips"]]
+        names = {vip["address"]: vip["name"] for vip in vips}
+        routed = {vip["address"]: vip["routed_to"] for vip in vips if "routed_to" in vip}
         ours = [vnic["mac"] for member in model["members"].values() for vnic in member["vnics"]]
-        found = self.ask("cloudvip.ha.neighbour_info", {"addresses": list(names), "expected": ours})
+        question = {"addresses": list(names), "interfaces": routed, "expected": ours}
+        found = self.ask("cloudvip.ha.neighbour_info", question)
         refusals = [
             f"cloudvip_vips ({names[address]}).address = '{address}': expected one that nobody has, but "
             f"{' and '.join(devices)} answers for it and is no node of this cluster. Choose another address, or give "

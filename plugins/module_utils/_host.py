@@ -59,6 +59,7 @@ class Host(NamedTuple):
     :param health_checks: the content of CHECKS_FILE
     :param site: the cluster's settings that the site playbook has applied to the node
     :param vips: the addresses of the VIPs in the node's configuration
+    :param tables_by_address: the same as `shared`, by the interface's own address
     """
 
     interfaces: Mapping[str, str]
@@ -75,6 +76,7 @@ class Host(NamedTuple):
     health_checks: Mapping[str, Any] = {}
     site: Mapping[str, Any] = {}
     vips: Sequence[str] = ()
+    tables_by_address: Mapping[str, int] = {}
 
 
 def interfaces_by_mac(root: str = "/sys/class/net") -> Dict[str, str]:
@@ -156,6 +158,7 @@ class Configured(NamedTuple):
     served: FrozenSet[str]
     site: Mapping[str, Any] = {}
     vips: Sequence[str] = ()
+    tables_by_address: Mapping[str, int] = {}
 
 
 def configured(path: str = CONFIG_FILE) -> Configured:
@@ -175,7 +178,8 @@ def configured(path: str = CONFIG_FILE) -> Configured:
         )
         vips = [vip for group in config.get("groups", {}).values() for vip in group["vips"]]
         served = frozenset(vip["mac"] for vip in vips)
-        return Configured(tables, shared, served, config.get("site", {}), [vip["address"] for vip in vips])
+        by_address = {entry.get("address"): entry["table"] for entry in config.get("shared_interfaces", [])}
+        return Configured(tables, shared, served, config.get("site", {}), [vip["address"] for vip in vips], by_address)
     except FileNotFoundError:
         return Configured({}, {}, frozenset())
     except OSError as error:
@@ -260,4 +264,5 @@ def read_host(run: Run = run_program, config_file: str = CONFIG_FILE) -> Host:
         health_checks=health_checks(),
         site=config.site,
         vips=config.vips,
+        tables_by_address=config.tables_by_address,
     )

@@ -28,9 +28,10 @@ def _understanding() -> Iterator[None]:
 
 
 @_understanding()
-def gather(host: Host, run: Run = run_program) -> Dict[str, Any]:
+def gather(host: Host, run: Run = run_program, has_ports: bool = False) -> Dict[str, Any]:
     """Return the ``cloudvip_vnic`` fact.
 
+    :param has_ports: whether each interface is the port of a cloud, which has one subnet of each version of IP
     :raises NodeError: when the node has no interface with an address
     """
     links = _decode(run(["ip", "-json", "address", "show"]))
@@ -38,11 +39,18 @@ def gather(host: Host, run: Run = run_program) -> Dict[str, Any]:
         family: _gateways(_decode(run(["ip", "-json", option, "route", "show", "default"])))
         for family, option in _OPTIONS
     }
-    found = [port for port in (_port(link, gateways, host) for link in links) if port]
-    if not found:
-        raise NodeError("ip address show: no interface has an IPv4 address: expected one in the subnet of the VIPs")
+    found = []
+    for link in (link for link in links if link.get("link_type") == "ether"):
+        ipv4, ipv6 = _own(link, "inet"), _own(link, "inet6")
+        if has_ports:
+            found += [_port(link, ipv4[:1] + ipv6[:1], gateways, host)] if ipv4 else []
+        else:
+            own = (ipv4 or _alone(link, host)) + ipv6
+            found += [_port(link, own, gateways, host)] if own else []
     # List the interface with the default route first: the node reaches the other nodes through it too.
-    found.sort(key=lambda port: not port["way_out"])
+    found.sort(key=lambda port: (":" in port["private_ip"], not port["way_out"]))
+    if not found or ":" in found[0]["private_ip"]:
+        raise NodeError("ip address show: no interface has an IPv4 address: expected one at which the nodes meet")
     return {
         # MAC addresses are unique in a network.
         "instance_id": found[0]["mac"],
@@ -58,18 +66,25 @@ def gather(host: Host, run: Run = run_program) -> Dict[str, Any]:
     }
 
 
-def places(addresses: Sequence[str], run: Run = run_program) -> List[Tuple[str, str, str, str]]:
+def places(
+    addresses: Sequence[str], run: Run = run_program, interfaces: Optional[Mapping[str, str]] = None
+) -> List[Tuple[str, str, str, str]]:
     """Return the name and the MAC address of the interface in the subnet of each address, and both addresses.
 
+    :param interfaces: address -> its interface, for those that are in no subnet of the node
     :raises NodeError: when the interfaces cannot be read
     """
     found = []
     for link in _decode(run(["ip", "-json", "address", "show"])):
-        for family, _ in _OPTIONS:
-            own = _own(link, family)
-            for address in addresses:
-                if own and ipaddress.ip_address(address) in own.network and own.ip != ipaddress.ip_address(address):
-                    found.append((link["ifname"], link["address"].lower(), address, str(own.ip)))
+        own = _own(link, "inet") + _own(link, "inet6")
+        for address in addresses:
+            wanted = ipaddress.ip_address(address)
+            senders = [str(mine.ip) for mine in own if wanted in mine.network]
+            if (interfaces or {}).get(address) == link["ifname"]:
+                # A request from this address is a probe, which every device answers.
+                senders.append("0.0.0.0")
+            if senders and senders[0] != str(wanted):
+                found.append((link["ifname"], link["address"].lower(), address, senders[0]))
     return found
 
 
@@ -88,21 +103,24 @@ def _gateways(routes: Sequence[Mapping[str, Any]]) -> Dict[str, str]:
     return found
 
 
-def _port(link: Mapping[str, Any], gateways: Mapping[str, Mapping[str, str]], host: Host) -> Optional[Dict[str, Any]]:
-    """Return an interface that can carry VIPs, or None if it has no address of its own."""
-    name, mac = link["ifname"], str(link.get("address", "")).lower()
-    own = {family: _own(link, family) for family, _ in _OPTIONS}
-    address = own["inet"]
-    if link.get("link_type") != "ether" or address is None:
-        return None
-    ipv6 = own["inet6"]
+def _port(
+    link: Mapping[str, Any], own: Sequence[Any], gateways: Mapping[str, Mapping[str, str]], host: Host
+) -> Dict[str, Any]:
+    """Return an interface that can carry VIPs.
+
+    :param own: its own addresses, one in each subnet, and those of IPv4 first
+    """
+    name, mac, address = link["ifname"], str(link.get("address", "")).lower(), own[0]
+    ipv6 = next((mine for mine in own if mine.version == 6), None)
+    others = [str(mine) for mine in own if mine not in (address, ipv6)]
     return {
         "vnic_id": mac,
         "mac": mac,
         "private_ip": str(address.ip),
         "subnet_cidr": str(address.network),
         "ipv6_subnet_cidr": str(ipv6.network) if ipv6 else None,
-        "virtual_router_ip": gateways["inet"].get(name),
+        **({"other_addresses": others} if others else {}),
+        "virtual_router_ip": gateways["inet"].get(name) if address.version == 4 else None,
         "ipv6_virtual_router_ip": gateways["inet6"].get(name),
         "interface": name,
         # Whoever has installed the node has configured its interfaces.
@@ -110,15 +128,31 @@ def _port(link: Mapping[str, Any], gateways: Mapping[str, Mapping[str, str]], ho
         "network_file": host.network_files.get(name),
         "permanent": name in host.permanent,
         "owned": False,
-        "table": host.shared.get(mac),
+        "table": host.tables_by_address.get(str(address.ip)),
         "way_out": host.way_out in (None, name),
     }
 
 
-def _own(link: Mapping[str, Any], family: str) -> Any:
-    """Return the interface's own address of a family, with its network."""
-    for entry in link.get("addr_info", []):
-        usable = entry.get("scope") == "global" and not entry.get("secondary")
-        if entry.get("family") == family and usable and entry["prefixlen"] <= _LONGEST_PREFIX[family]:
-            return ipaddress.ip_interface("{}/{}".format(entry["local"], entry["prefixlen"]))
-    return None
+def _global(link: Mapping[str, Any], family: str) -> List[Any]:
+    """Return the interface's lasting addresses of a family, each with its network."""
+    return [
+        ipaddress.ip_interface("{}/{}".format(entry["local"], entry["prefixlen"]))
+        for entry in link.get("addr_info", [])
+        if entry.get("family") == family and entry.get("scope") == "global"
+        if not entry.get("secondary") and not entry.get("temporary")
+    ]
+
+
+def _own(link: Mapping[str, Any], family: str) -> List[Any]:
+    """Return the interface's first address in each of its subnets of a family."""
+    found: Dict[Any, Any] = {}
+    for address in _global(link, family):
+        if address.network.prefixlen <= _LONGEST_PREFIX[family]:
+            found.setdefault(address.network, address)
+    return list(found.values())
+
+
+def _alone(link: Mapping[str, Any], host: Host) -> List[Any]:
+    """Return the address of a server that has no subnet, and reaches everything through its hoster's gateway."""
+    own = [address for address in _global(link, "inet") if str(address.ip) not in host.vips]
+    return own[:1] if link["ifname"] == host.way_out else []

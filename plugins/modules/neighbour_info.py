@@ -20,6 +20,11 @@ options:
     type: list
     elements: str
     required: true
+  interfaces:
+    description: For each address that is in no subnet of the node, the name of the interface on which to ask.
+    type: dict
+    default: {}
+    version_added: "0.2.0"
   expected:
     description: MAC addresses of devices that may have the addresses, such as the nodes of the cluster.
     type: list
@@ -56,13 +61,14 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "addresses": {"type": "list", "elements": "str", "required": True},
+            "interfaces": {"type": "dict", "default": {}},
             "expected": {"type": "list", "elements": "str", "default": []},
             "seconds": {"type": "float", "default": 1.0},
         },
         supports_check_mode=True,
     )
     try:
-        places = _l2.places(module.params["addresses"])
+        places = _l2.places(module.params["addresses"], interfaces=module.params["interfaces"])
     except _host.NodeError as error:
         module.fail_json(msg=str(error))
         return

@@ -115,7 +115,7 @@ ansible_facts:
               description: MAC address in lower case.
               type: str
             private_ip:
-              description: Primary private address.
+              description: Primary private address. In a plain network, it is an IPv6 address if there is no other.
               type: str
             subnet_cidr:
               description: The subnet of the VNIC.
@@ -123,6 +123,13 @@ ansible_facts:
             ipv6_subnet_cidr:
               description: The IPv6 network of the subnet, null where it has none.
               type: str
+            other_addresses:
+              description: The interface's own addresses in further subnets.
+              returned: in a plain network, if there are any
+              type: list
+              elements: str
+              sample: [198.51.100.11/24]
+              version_added: "0.2.0"
             virtual_router_ip:
               description: The subnet's gateway.
               type: str
@@ -192,7 +199,7 @@ def main() -> None:
         if cloud == "none":
             fact = _l2.gather(host)
         elif cloud == "openstack":
-            fact = _l2.gather(host)
+            fact = _l2.gather(host, has_ports=True)
             server = _openstack_server.identify(_metadata(module.params))
             fact.update(instance_id=server.instance_id, tenancy_id=server.project_id)
             if server.problems:

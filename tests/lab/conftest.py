@@ -153,7 +153,9 @@ class Play:
     @property
     def story(self) -> str:
         """The tasks that have failed, and the end. The other nodes may have gone on for pages after a failure."""
-        failed = [task[-2500:] for task in re.split(r"\n(?=TASK |RUNNING HANDLER )", self.output) if _FAILED.search(task)]
+        failed = [
+            task[-2500:] for task in re.split(r"\n(?=TASK |RUNNING HANDLER )", self.output) if _FAILED.search(task)
+        ]
         return "\n[…]\n".join([*failed[:3], self.output[-2500:]])
 
 

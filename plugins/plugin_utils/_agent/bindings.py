@@ -8,7 +8,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from .._model.interfaces import interfaces
+from .._clouds import cloud_of
+from .._model.interfaces import Key, interfaces
 
 
 def bound(group: Mapping[str, Any], node: str) -> list[tuple[Mapping[str, Any], Mapping[str, Any]]]:
@@ -23,8 +24,18 @@ def vip_interfaces(model: Mapping[str, Any], node: str) -> list[str]:
 
 def configured_interfaces(model: Mapping[str, Any], node: str, vnics: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     """Return how the node's program configures the interfaces for the VIPs of the model."""
-    vips: dict[str, list[str]] = {}
+    vips: dict[Key, list[str]] = {}
     for group in model["groups"]:
         for vip, binding in bound(group, node):
-            vips.setdefault(binding["vnic_id"], []).append(vip["address"])
-    return {**interfaces(vnics, vips, model["router"]), "router": model["router"]}
+            vips.setdefault((binding["vnic_id"], binding["interface"]), []).append(vip["address"])
+    return {**interfaces(vnics, vips, model["router"], cloud_of(model).has_ports), "router": model["router"]}
+
+
+def neighbours(model: Mapping[str, Any], node: str) -> dict[str, dict[str, str]]:
+    """Return the other nodes' interfaces on the link of each of a node's own, by the addresses of both."""
+    found: dict[str, dict[str, str]] = {}
+    for group in model["groups"]:
+        for vip, own in bound(group, node):
+            others = (binding for name, binding in vip["bindings"].items() if name != node)
+            found.setdefault(own["primary"], {}).update((other["primary"], other["vnic_id"]) for other in others)
+    return found

@@ -12,7 +12,7 @@ from .._clouds import CLOUDS, cloud_name
 from .._clouds.oci.requests import oci_model
 from .._model.notify import parse_hooks
 from .._problems import Problems, RefusalError
-from .bindings import bound, configured_interfaces
+from .bindings import bound, configured_interfaces, neighbours
 from .site import site
 
 
@@ -71,6 +71,8 @@ def agent_config(
             for vip in group["vips"]
             for name, binding in vip["bindings"].items()
         },
+        # An ordinary host may change its MAC addresses, but answers for its own address with the new one.
+        **({} if CLOUDS[cloud].has_ports else {"neighbours": neighbours(model, node)}),
     }
 
 
@@ -106,6 +108,7 @@ def _groups(model: Mapping[str, Any], node: str, cloud: str) -> dict[str, Any]:
                     "prefix": vip["prefix"],
                     "interface": binding["interface"],
                     "mac": binding["mac"].lower(),
+                    **({} if CLOUDS[cloud].has_ports else {"primary": binding["primary"]}),
                     **on_node(vip, binding),
                 }
                 for vip, binding in bound(group, node)

@@ -27,6 +27,8 @@ class Cloud:
     :param variables: what an inventory may set for it, without the prefix `cloudvip_`
     :param switches: more such variables, which are on or off
     :param exclusive: whether it delivers an address to one node only, whatever several nodes believe
+    :param has_ports: whether it gives a node its interfaces, each with a MAC address that stays and one subnet. It then
+        delivers no address outside of these subnets
     :param vip_keys: the keys of ``cloudvip_vips`` that only some clouds have
     :param pods: whether the playbook can attach interfaces for ``cloudvip_pods``
     :param most_vips: how many VIPs an interface can hold, by the version of IP
@@ -49,6 +51,7 @@ class Cloud:
     variables: tuple[str, ...] = ()
     switches: tuple[str, ...] = ()
     exclusive: bool = False
+    has_ports: bool = False
     vip_keys: tuple[str, ...] = ()
     pods: bool = False
     most_vips: Mapping[int, int] = field(default_factory=dict)

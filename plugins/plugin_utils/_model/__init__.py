@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from ipaddress import ip_network
 from typing import Any
 
-from .._clouds import CLOUDS
+from .._clouds import CLOUDS, cloud_named
 from .._engines import engine_named
 from .._problems import ModelError, Problems, check_placeholders
 from .._settings import Settings
@@ -20,7 +20,7 @@ from .addresses import Network
 from .checks import parse_checks
 from .fencing import check_fencing, fencing
 from .notify import parse_hooks
-from .ports import Port, bind, check_capacity, check_ipv6, is_unattached, read_ports
+from .ports import Port, bind, check_capacity, check_ipv6, is_routed, is_unattached, read_ports
 from .quorum import check_quorum_device
 from .services import parse_services
 from .settings import check_elector, check_names, check_switches, plain_settings, read_settings
@@ -65,7 +65,8 @@ def build(raw: object, settings: Settings) -> dict[str, Any]:
     router_ids = virtual_router_ids(vips, all_read, settings, problems)
     ports = read_ports(settings, problems)
     vips = [vip for vip in vips if not is_unattached(vip, ports, settings.predicted)]
-    bindings = {vip.name: bind(vip, ports, settings.predicted, problems) for vip in vips}
+    has_ports = cloud_named(settings.cloud).has_ports
+    bindings = {vip.name: bind(vip, ports, settings.predicted, has_ports, problems) for vip in vips}
     check_capacity(vips, bindings, settings, problems)
     check_ipv6(vips, bindings, settings, problems)
     if problems.messages:
@@ -84,11 +85,7 @@ def build(raw: object, settings: Settings) -> dict[str, Any]:
         **({"quorum_device": settings.quorum_device} if settings.quorum_device else {}),
         **({"elector": settings.elector or ""} if engine_named(settings.engine).has_elector else {}),
         "router": any(vip.routes for vip in present)
-        or any(
-            # Routes in a cloud cannot lead to an IPv6 address.
-            len({_network(vip) for vip in present if vip.group == group and vip.address.version == 4}) > 1
-            for group in groups
-        ),
+        or any(len(_links([vip for vip in present if vip.group == group], bindings)) > 1 for group in groups),
         "nodes": [str(node) for node in settings.nodes],
         "addresses": {node: str(own[0].address) for node, own in ports.items()},
         "interfaces": {node: own[0].interface for node, own in ports.items()},
@@ -128,7 +125,9 @@ def complete(model: Mapping[str, Any], objects: Mapping[str, Mapping[str, str | 
 
 def _revision(vips: Sequence[Mapping[str, Any]]) -> str:
     """Return a fingerprint of a group's addresses and objects. When it changes, the holder applies the group again."""
-    text = json.dumps(sorted([vip["address"], vip["cloud"].get("id", "")] for vip in vips), separators=(",", ":"))
+    # Any other VIP gets another interface only together with another address.
+    places = sorted([vip["address"], vip["cloud"].get("id", vip.get("routed_to", ""))] for vip in vips)
+    text = json.dumps(places, separators=(",", ":"))
     return hashlib.sha256(text.encode()).hexdigest()[:12]
 
 
@@ -170,11 +169,12 @@ def build_part(raw: object, settings: Settings) -> dict[str, Any]:
     settings = read_settings(settings, problems)
     ports = read_ports(settings, problems)
     vips = [vip for vip in parse_vips(raw, settings, problems) if vip.state == "present"]
+    has_ports = cloud_named(settings.cloud).has_ports
     return {
         "cluster": str(settings.cluster),
         "engine": settings.engine,
         "nodes": list(ports),
-        "groups": [{"vips": [_as_data(vip, bind(vip, ports, False, problems)) for vip in vips]}],
+        "groups": [{"vips": [_as_data(vip, bind(vip, ports, False, has_ports, problems)) for vip in vips]}],
         "absent": [],
     }
 
@@ -207,6 +207,7 @@ def _as_data(vip: Vip, bindings: Mapping[str, Port]) -> dict[str, Any]:
         "subnet_id": vip.subnet_id,
         "routes": [{"route_table_id": r.route_table_id, "destination": str(r.destination)} for r in vip.routes],
         "group": vip.group,
+        **({"routed_to": next(iter(bindings.values())).interface} if is_routed(vip, bindings) else {}),
         "bindings": {
             node: {
                 "interface": port.interface,
@@ -219,5 +220,11 @@ def _as_data(vip: Vip, bindings: Mapping[str, Port]) -> dict[str, Any]:
     }
 
 
-def _network(vip: Vip) -> Network:
-    return ip_network((vip.address, vip.prefix), strict=False)
+def _links(vips: Sequence[Vip], bindings: Mapping[str, Mapping[str, Port]]) -> set[Network]:
+    """Return one network for each link on which there are IPv4 VIPs. Routes in a cloud cannot lead to IPv6."""
+    ports = {vip.name: next(iter(bindings[vip.name].values()), None) for vip in vips}
+    return {
+        port.subnet if (port := ports[vip.name]) else ip_network((vip.address, vip.prefix), strict=False)
+        for vip in vips
+        if vip.address.version == 4
+    }

@@ -40,11 +40,15 @@ def memory(vnics: Mapping[str, Mapping[str, Any] | None] | None) -> dict[str, di
     return {
         str(node): {
             **{key: fact[key] for key in _OF_NODE if key in fact},
-            "vnics": [{key: vnic.get(key) for key in _OF_VNIC} for vnic in fact["vnics"]],
+            "vnics": [_remembered(vnic) for vnic in fact["vnics"]],
         }
         for node, fact in (vnics or {}).items()
         if fact
     }
+
+
+def _remembered(vnic: Mapping[str, Any]) -> dict[str, Any]:
+    return {key: vnic.get(key) for key in (*_OF_VNIC, *vnic.keys() & {"other_addresses"})}
 
 
 def list_problems(nodes: Sequence[str], absent: Sequence[str], known: Iterable[str]) -> list[str]:

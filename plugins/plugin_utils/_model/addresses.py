@@ -16,11 +16,18 @@ from .._values import whole
 Address = IPv4Address | IPv6Address
 Network = IPv4Network | IPv6Network
 
+# That of a subnet, and that of a single address.
 LONGEST_PREFIX = {4: 30, 6: 126}
+_SINGLE = {4: 32, 6: 128}
 
 
-def read_address(given: Mapping[str, Any], label: str, problems: Problems) -> tuple[Address | None, int | None]:
-    """Return the address and its prefix length, which may also follow the address after a slash."""
+def read_address(
+    given: Mapping[str, Any], label: str, problems: Problems, may_be_single: bool = False
+) -> tuple[Address | None, int | None]:
+    """Return the address and its prefix length, which may also follow the address after a slash.
+
+    :param may_be_single: whether it may belong to no subnet
+    """
     if "address" not in given:
         return None, None
     written = str(given["address"])
@@ -28,12 +35,12 @@ def read_address(given: Mapping[str, Any], label: str, problems: Problems) -> tu
     address = _parse_address(host, given["address"], f"{label}.address", problems)
     if address is None:
         return None, None
-    longest = LONGEST_PREFIX[address.version]
+    longest = (_SINGLE if may_be_single else LONGEST_PREFIX)[address.version]
     expectation = f"the prefix length of the address's subnet, 1 to {longest}"
     prefixes = []
     for key, value in (("address", length if slash else None), ("prefix", given.get("prefix"))):
         if value is not None:
-            prefixes.append(_parse_prefix(value, address.version))
+            prefixes.append(_parse_prefix(value, address.version, longest))
             if prefixes[-1] is None:
                 problems.add(f"{label}.{key}", given[key], expectation)
     if len(prefixes) == 2 and None not in prefixes and prefixes[0] != prefixes[1]:
@@ -61,7 +68,7 @@ def _parse_address(host: str, value: object, variable: str, problems: Problems) 
     return address
 
 
-def _parse_prefix(value: object, version: int) -> int | None:
+def _parse_prefix(value: object, version: int, longest: int) -> int | None:
     """Return the prefix length from a number, a number after a slash, or a netmask."""
     if isinstance(value, str):
         value = value.removeprefix("/")
@@ -70,7 +77,7 @@ def _parse_prefix(value: object, version: int) -> int | None:
                 value = IPv4Network(f"0.0.0.0/{value}").prefixlen
             except ValueError:
                 return None
-    return whole(value, 1, LONGEST_PREFIX[version])
+    return whole(value, 1, longest)
 
 
 def octal(value: object, wanted: object) -> str:

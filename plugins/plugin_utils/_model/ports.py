@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Find the interface that serves a VIP on each node: the one whose network contains the address."""
+"""Find the interface that serves a VIP on each node: the one whose network contains the address, or a named one."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from ipaddress import IPv4Address, IPv4Network, IPv6Network
+from ipaddress import IPv4Address, IPv4Interface, IPv6Interface, IPv6Network, ip_address, ip_interface, ip_network
 from typing import TYPE_CHECKING, Any
 
 from .._clouds import CLOUDS
@@ -26,20 +26,27 @@ class Port:
     """An interface of a node in a network: its name in the cloud, and its Linux interface.
 
     :param id: its name in the cloud
+    :param others: on an ordinary host, its own addresses in further subnets
     """
 
     id: str
     mac: str
-    address: IPv4Address
-    subnet: IPv4Network
+    address: Address
+    subnet: Network
     gateway: IPv4Address | None
     interface: str | None
     ipv6_subnet: IPv6Network | None = None
+    others: tuple[IPv4Interface | IPv6Interface, ...] = ()
+
+    def networks(self, version: int) -> list[Network]:
+        """Return the port's networks of a version of IP."""
+        every = dict.fromkeys([self.subnet, self.ipv6_subnet, *(own.network for own in self.others)])
+        return [network for network in every if network and network.version == version]
 
     def network_of(self, address: Address) -> Network | None:
-        """Return the port's network that contains the address, if there is one."""
-        network: Network | None = self.subnet if address.version == 4 else self.ipv6_subnet
-        return network if network is not None and address in network else None
+        """Return the port's smallest network that contains the address, if there is one."""
+        around = (network for network in self.networks(address.version) if address in network)
+        return max(around, key=lambda network: network.prefixlen, default=None)
 
     @classmethod
     def from_fact(cls, fact: Mapping[str, Any]) -> Port:
@@ -47,11 +54,12 @@ class Port:
         return cls(
             id=str(fact["vnic_id"]),
             mac=str(fact["mac"]),
-            address=IPv4Address(str(fact["private_ip"])),
-            subnet=IPv4Network(str(fact["subnet_cidr"])),
+            address=ip_address(str(fact["private_ip"])),
+            subnet=ip_network(str(fact["subnet_cidr"])),
             gateway=IPv4Address(str(fact["virtual_router_ip"])) if fact["virtual_router_ip"] else None,
             interface=None if fact["interface"] is None else str(fact["interface"]),
             ipv6_subnet=IPv6Network(fact["ipv6_subnet_cidr"]) if fact.get("ipv6_subnet_cidr") else None,
+            others=tuple(ip_interface(str(own)) for own in fact.get("other_addresses") or ()),
         )
 
 
@@ -92,13 +100,31 @@ def _may_lack_ports(vip: Vip, predicted: bool) -> bool:
     return vip.subnet_id is not None and (vip.state == "absent" or (predicted and vip.address.version == 4))
 
 
-def bind(vip: Vip, ports: Mapping[str, Sequence[Port]], predicted: bool, problems: Problems) -> dict[str, Port]:
-    """Return the port that serves a VIP on each node: the one whose subnet contains the address."""
+def is_routed(vip: Vip, bindings: Mapping[str, Port]) -> bool:
+    """Tell whether a VIP is outside of the subnets of a node's interface, to which the network routes it."""
+    return any(port.network_of(vip.address) is None for port in bindings.values())
+
+
+def bind(
+    vip: Vip, ports: Mapping[str, Sequence[Port]], predicted: bool, has_ports: bool, problems: Problems
+) -> dict[str, Port]:
+    """Return the port that serves a VIP on each node: the one whose subnet contains the address.
+
+    :param has_ports: see the cloud's record. Without ports, `interface` also names the one for any other address
+    """
     bindings: dict[str, Port] = {}
     # Report the same problem on several nodes only once.
     nodes_of: dict[tuple[str, str], list[str]] = {}
     for node, own in ports.items():
         candidates = [port for port in own if port.network_of(vip.address)]
+        if not candidates and vip.interface is not None and not has_ports:
+            named = [port for port in own if str(port.interface).lower() == vip.interface.lower()]
+            if named:
+                bindings[node] = named[0]
+            else:
+                expectation = f"an interface of {{}} that has an address: {' or '.join(str(p.interface) for p in own)}"
+                nodes_of.setdefault(("interface", expectation), []).append(node)
+            continue
         if not candidates:
             # An earlier removal may have stopped half-way, and a new node may lack a port that the others have.
             if not _may_lack_ports(vip, predicted):
@@ -121,23 +147,22 @@ def bind(vip: Vip, ports: Mapping[str, Sequence[Port]], predicted: bool, problem
         expectation = expectation.format(", ".join(nodes))
         if key == "address" and bindings:
             expectation += f"; only {', '.join(bindings)} can serve this one"
+        if key == "address" and not has_ports:
+            expectation += ". If your network routes this address to the nodes, name its interface, as in interface: "
+            expectation += str(ports[nodes[0]][0].interface)
         if key == "address" and vip.subnet_id is not None and vip.address.version == 6:
             expectation += "; cloudvip attaches and configures interfaces for IPv4 only"
         problems.add(f"{vip.label}.{key}", vip.written.get(key), expectation)
     for node, own in ports.items():
-        if any(vip.address == port.address for port in own):
+        further = [other.ip for port in own for other in port.others if other.version == 4]
+        if vip.address in (*(port.address for port in own), *further):
             expectation = f"an address that no node has for itself: this one is {node}'s"
             problems.add(f"{vip.label}.address", vip.written["address"], expectation)
     return bindings
 
 
 def _subnets(own: Sequence[Port], version: int) -> str:
-    subnets = ", ".join(
-        str(network)
-        for port in own
-        for network in (port.subnet, port.ipv6_subnet)
-        if network and network.version == version
-    )
+    subnets = ", ".join(str(network) for port in own for network in port.networks(version))
     return f"an address in a subnet of {{}}: {subnets or 'none has one for this version of IP'}"
 
 

@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from .._clouds import CLOUDS
+from .._clouds import CLOUDS, cloud_named
 from .._problems import Entries, Problems, given_values, read_choice, read_entries, read_name, read_text, suggest
 from .._settings import Settings
 from .._values import node as meant_node
@@ -119,7 +119,7 @@ def parse_vip(
         key: read_text(f"{label}.{key}", given[key], problems) for key in ("interface", "display_name") if key in given
     }
     _check_cloud_keys(given, label, settings, problems)
-    address, prefix = read_address(given, label, problems)
+    address, prefix = read_address(given, label, problems, not cloud_named(settings.cloud).has_ports)
     version = 4 if address is None else address.version
     routes: tuple[Route, ...] = ()
     if given.get("routes") and version == 6:

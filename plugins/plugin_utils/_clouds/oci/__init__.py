@@ -32,6 +32,7 @@ CLOUD = Cloud(
     ),
     switches=("oci_cli", "oci_security", "oci_whole_verbs"),
     exclusive=True,
+    has_ports=True,
     vip_keys=("display_name", "tags", "public_ip", "routes"),
     pods=True,
     # A VNIC holds 64 IPv4 addresses, its own included, and 32 IPv6 addresses.

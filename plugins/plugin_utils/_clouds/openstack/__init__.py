@@ -39,6 +39,7 @@ CLOUD = Cloud(
     role="openstack",
     variables=("openstack_cloud", "openstack_config_file", "openstack_metadata_url", "openstack_region"),
     switches=("openstack_access_rules", "openstack_security"),
+    has_ports=True,
     vip_keys=("display_name", "tags", "public_ip"),
     check=_check_fencing,
     identity=_identity,

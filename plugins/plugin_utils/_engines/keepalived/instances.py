@@ -87,7 +87,7 @@ def _definitions(model: Mapping[str, Any], node: str) -> dict[str, str]:
     return {
         interface: f"$mac_{binding['mac'].lower().replace(':', '')}"
         if macs.count(binding["mac"]) == 1
-        else f"$address_{binding['primary'].replace('.', '_')}"
+        else f"$address_{binding['primary'].replace('.', '_').replace(':', 'x')}"
         for interface, binding in bound.items()
     }
 

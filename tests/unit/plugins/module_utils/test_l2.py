@@ -28,13 +28,13 @@ ETH1 = link("eth1", "02:aa:00:00:00:02", address("10.1.0.11", 24))
 DEFAULT = {"dst": "default", "gateway": "10.0.0.1", "dev": "eth0"}
 
 
-def gather(*links: dict[str, Any], routes: Sequence[dict[str, Any]] = (DEFAULT,)) -> dict[str, Any]:
+def gather(*links: dict[str, Any], routes: Sequence[dict[str, Any]] = (DEFAULT,), **more: Any) -> dict[str, Any]:
     def run(argv: Sequence[str]) -> str:
         if "route" in argv:
             return json.dumps(list(routes)) if "-4" in argv else ""
         return json.dumps([LOOPBACK, {}, *links])
 
-    return _l2.gather(HOST, run)
+    return _l2.gather(HOST._replace(vips=["10.0.0.50"]), run, **more)
 
 
 def test_the_interface_with_the_default_route_comes_first() -> None:
@@ -51,6 +51,27 @@ def test_a_vip_is_not_taken_for_the_address_of_the_node() -> None:
     served = link("eth0", "02:aa:00:00:00:01", address("10.0.0.50", 32), other, address("10.0.0.11", 24))
 
     assert gather(served)["vnics"][0]["private_ip"] == "10.0.0.11"
+
+
+def test_all_subnets_of_an_interface_count_but_not_in_a_cloud() -> None:
+    further = address("10.0.9.11", 24), address("2001:db8:9::11", 64), address("2001:db8:9::abc", 64, temporary=True)
+    links = (
+        {**ETH0, "addr_info": [*ETH0["addr_info"], *further]},
+        link("six", "02:aa:00:00:00:06", address("fd00::1", 64)),
+    )
+
+    first, second = gather(*links)["vnics"]
+
+    assert (first["private_ip"], first["other_addresses"]) == ("10.0.0.11", ["10.0.9.11/24", "2001:db8:9::11/64"])
+    assert (second["private_ip"], second["ipv6_subnet_cidr"]) == ("fd00::1", "fd00::/64")
+    assert gather(*links, has_ports=True) == gather(ETH0)
+
+
+def test_a_server_without_a_subnet_has_the_address_that_is_no_vip() -> None:
+    own = link("eth0", "02:aa:00:00:00:01", address("10.0.0.50", 32), address("10.0.0.11", 32))
+    overlay = link("flannel.1", "02:aa:00:00:00:07", address("10.42.0.0", 32))
+
+    assert [port["subnet_cidr"] for port in gather(overlay, own)["vnics"]] == ["10.0.0.11/32"]
 
 
 def test_a_node_without_a_router_can_serve_its_own_network() -> None:
@@ -70,6 +91,12 @@ def test_an_address_is_asked_for_where_its_subnet_is() -> None:
         ("eth0", "02:aa:00:00:00:01", "2001:db8::50", "2001:db8::11"),
         ("eth1", "02:aa:00:00:00:02", "10.1.0.50", "10.1.0.11"),
     ]
+
+
+def test_a_routed_address_is_asked_for_on_its_interface() -> None:
+    found = _l2.places(["192.0.2.1"], lambda _: json.dumps([ETH0, ETH1]), {"192.0.2.1": "eth1"})
+
+    assert found == [("eth1", "02:aa:00:00:00:02", "192.0.2.1", "0.0.0.0")]
 
 
 def test_output_of_another_form_is_an_error() -> None:

@@ -14,7 +14,7 @@ PRINTER, NODE = "02:aa:00:00:00:99", "02:aa:00:00:00:01"
 
 def test_only_strangers_are_named(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
     heard = {"10.0.0.50": {PRINTER, NODE}, "10.0.0.51": {NODE}, "10.0.0.52": set()}
-    monkeypatch.setattr(_l2, "places", lambda addresses: [("eth0", NODE, address) for address in addresses])
+    monkeypatch.setattr(_l2, "places", lambda addresses, **_: [("eth0", NODE, address) for address in addresses])
     monkeypatch.setattr(
         _neighbours,
         "ask",

@@ -71,7 +71,7 @@ def test_a_node_that_cannot_be_looked_at_fails_with_the_reason(run: Run, monkeyp
 def warnings(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     """The warnings of an OpenStack server with one interface, and without a config drive or firmware."""
     found = _l2.gather(HOST, lambda argv: json.dumps([ETH0]) if "address" in argv else "")
-    monkeypatch.setattr(_l2, "gather", lambda _host: found)
+    monkeypatch.setattr(_l2, "gather", lambda _host, **_: found)
     identify = partial(_openstack_server.identify, drives=(), dmi="/nonexistent")
     monkeypatch.setattr(_openstack_server, "identify", identify)
     said: list[str] = []

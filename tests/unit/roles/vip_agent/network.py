@@ -89,7 +89,8 @@ class Network:
 
     def configure(self, node: str, cloud: str = "none") -> None:
         """Write the configuration of a node: one group with a VIP of each kind."""
-        common = {"interface": "eth0", "mac": mac(node)}
+        own, others = f"10.0.0.{node[1:]}", [other for other in NODES if other != node]
+        common = {"interface": "eth0", "mac": mac(node), **({"primary": own} if cloud == "none" else {})}
         vips = [
             {"name": "web", "address": VIP, "prefix": 24, **common},
             {"name": "web6", "address": VIP6, "prefix": 64, **common},
@@ -98,6 +99,7 @@ class Network:
             "version": 1, "cloud": cloud, "router": False, "interfaces": [], "shared_interfaces": [],
             "groups": {"main": {"revision": "r1", "vips": vips}}, "vrrp": {"main": 51},
             "nodes": {mac(name): name for name in NODES},
+            "neighbours": {own: {f"10.0.0.{other[1:]}": mac(other) for other in others}},
         }  # fmt: skip
         (self.directory / node / "config.json").write_text(json.dumps(data))
 
@@ -108,7 +110,7 @@ class Network:
             file = self.directory / node / "config.json"
             data = json.loads(file.read_text())
             vip = {"name": "dmz", "address": IN_VLAN, "prefix": 24, "interface": "vlan3", "mac": mac(node)}
-            data["groups"]["main"]["vips"].append(vip)
+            data["groups"]["main"]["vips"].append({**vip, "primary": f"10.0.3.{node[1:]}"})
             file.write_text(json.dumps(data))
 
     def argv(self, machine: str, *argv: str) -> list[str]:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Interfaces that share a MAC address, as a VLAN and its parent do."""
+"""Interfaces that share a MAC address, as a VLAN and its parent do, or change it, as bonds and bridges do."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from cloudvip.base.interfaces import Current, Link, VipInterface, plan
+from cloudvip.base.interfaces import Current, Link, VipInterface, parse, plan
 from cloudvip.base.model import Vip
 from cloudvip.base.netdev import Interface, find
 from cloudvip.core import config_file
@@ -67,6 +67,76 @@ def test_the_monitor_fails_when_the_vlan_has_gone_and_its_vip_lands_nowhere_else
     assert f"{IN_VLAN}: the interface vlan3 has gone" in net.log("n1")
     assert net.agent("n1", "stop") == RUNNING
     assert net.agent("n1", "start") != RUNNING
+
+
+def test_a_holder_whose_mac_address_changes_keeps_its_vips_and_is_still_known_to_the_others(net: Network) -> None:
+    assert net.agent("n1", "start") == RUNNING
+    net.silence()
+
+    net.run("n1", "ip", "link", "set", "eth0", "address", "02:00:00:00:00:99")
+
+    assert (net.agent("n1", "monitor"), net.audit("n1")) == (RUNNING, RUNNING)
+    vips = json.loads(net.cloudvip("n2", "status", "--json").stdout)["groups"]["main"]["vips"]
+    assert {(vip["cloud_node"], vip["rival"]) for vip in vips} == {("n1", None)}
+
+
+def test_a_standby_whose_mac_address_has_changed_takes_over_and_announces_the_new_one(net: Network) -> None:
+    net.mistake("n1")
+    net.run("n2", "ip", "link", "set", "eth0", "address", "02:00:00:00:00:99")
+
+    assert net.agent("n2", "start") == RUNNING
+
+    until(lambda: "02:00:00:00:00:99" in net.run("n3", "ip", "neighbour", "show", VIP).stdout)
+
+
+@pytest.mark.parametrize(
+    ("interfaces", "expected"),
+    [
+        ([interface("vlan3", member=True), interface("br3", "10.0.3.1")._replace(mac="other")], "br3"),
+        ([interface("vlan3", "10.0.0.1"), interface("eth0", "10.0.3.1")], "eth0"),
+        ([interface("dummy0", "10.0.3.1", 32), interface("vlan3", "10.0.3.1")], "vlan3"),
+        ([interface("vlan3", IN_VLAN, 32)._replace(mac="other")], "vlan3"),
+        ([interface("vlan3", "10.0.3.7")], "vlan3"),
+        ([interface("vlan3", "10.0.0.1")._replace(mac="other")], None),
+        ([interface("eth0", "10.0.3.7")], None),
+    ],
+)
+def test_the_own_address_finds_the_interface_and_else_its_name(interfaces: list[Interface], expected: str) -> None:
+    (vip,) = config_file.parse(settings("none", {**DMZ, "primary": "10.0.3.1"}), "config").groups["main"].vips
+
+    found = find(interfaces, Vip.read(vip.flat()))
+
+    assert (found and found.name) == expected
+
+
+def test_neither_an_upgrade_nor_another_mac_address_calls_for_a_new_claim() -> None:
+    old = Vip.read(DMZ)
+    new = old._replace(primary="10.0.3.1", mac="02:00:00:00:00:99")
+
+    assert new.is_same(old)
+    assert new.is_same(new._replace(interface="renamed"))
+    assert not new.is_same(new._replace(interface="eth0", primary="10.0.0.1"))
+
+
+def test_the_answers_of_a_vip_find_the_further_subnets_and_routers_of_its_interface() -> None:
+    own = [{"local": "10.0.3.1", "prefixlen": 24}]
+    links = [{"ifname": "bond0", "address": "02:00:00:00:00:99", "mtu": 1500, "flags": ["UP"], "addr_info": own}]
+    routes = [
+        {"dst": "10.0.9.0/24", "dev": "bond0", "protocol": "kernel", "prefsrc": "10.0.9.1"},
+        {"dst": "172.16.0.0/12", "gateway": "10.0.3.253", "dev": "bond0"},
+        {"dst": "192.0.2.0/24", "gateway": "10.0.3.252", "dev": "bond0", "protocol": "bgp"},
+        {"dst": "172.17.0.0/16", "dev": "docker0", "protocol": "kernel"},
+    ]
+    wanted = VipInterface(MAC, "10.0.3.1", 24, "10.0.3.254", 7000, (IN_VLAN,), None, copies_routes=True)
+
+    lines = plan([wanted], parse(json.dumps(links), json.dumps(routes), "[]"))
+
+    assert [line.split(" table ")[0] for line in lines if line.startswith("route")] == [
+        "route replace 10.0.3.0/24 dev bond0",
+        "route replace default via 10.0.3.254 dev bond0",
+        "route replace 10.0.9.0/24 dev bond0",
+        "route replace 172.16.0.0/12 via 10.0.3.253 dev bond0",
+    ]
 
 
 def test_doctor_looks_at_each_interface(net: Network) -> None:

@@ -106,7 +106,9 @@ def interfaces(*vnics: dict[str, Any], vips: Any = VIPS, kind: str = "interfaces
             **template,
             "name": name,
             "address": address,
-            "bindings": {"vr1": {**template["bindings"]["vr1"], "vnic_id": vnic("vr1", interface)}},
+            "bindings": {
+                "vr1": {**template["bindings"]["vr1"], "vnic_id": vnic("vr1", interface), "interface": interface}
+            },
         }
         for name, (address, interface) in vips.items()
     ]

@@ -25,7 +25,11 @@ def problems(**variables: Any) -> list[str]:
 @pytest.mark.parametrize(
     ("name", "value", "expected"),
     [
-        ("firewall_provider", "firewald", "'firewald': expected auto or firewalld or nftables or iptables or ufw or none"),
+        (
+            "firewall_provider",
+            "firewald",
+            "'firewald': expected auto or firewalld or nftables or iptables or ufw or none",
+        ),
         ("firewall_provider", "firewald", "(did you mean 'firewalld'?)"),
         ("pacemaker_token", "2s", "'2s': expected a whole number"),
         ("pacemaker_properties", "x", "'x': expected a mapping"),

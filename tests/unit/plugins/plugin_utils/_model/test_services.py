@@ -108,7 +108,9 @@ def test_a_unit_that_a_node_lacks_or_that_runs_nothing_is_refused() -> None:
 
 
 def oneshot(*programs: str, remains: str = "yes") -> _units.Units:
-    starts = "".join(f"ExecStart={{ path={path} ; argv[]={path} up ; ignore_errors=no ; pid=0 }}\n" for path in programs)
+    starts = "".join(
+        f"ExecStart={{ path={path} ; argv[]={path} up ; ignore_errors=no ; pid=0 }}\n" for path in programs
+    )
     return _units.parse(f"Type=oneshot\nRemainAfterExit={remains}\n{starts}Id=vpn.service\nLoadState=loaded\n")
 
 

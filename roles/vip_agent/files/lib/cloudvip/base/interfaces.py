@@ -39,6 +39,7 @@ class VipInterface(NamedTuple):
     address, prefix: its primary one. gateway: the subnet's. table: its routing table.
     vips: the addresses of the VIPs on it. mtu: None if something else configures the interface, its address included.
     ipv6: its IPv6 network and the gateway there, each empty if an IPv6 VIP cannot be on it.
+    copies_routes: its table also gets the main table's routes through it, to further subnets and routers.
     """
 
     mac: str
@@ -49,6 +50,7 @@ class VipInterface(NamedTuple):
     vips: Tuple[str, ...]
     mtu: Optional[int]
     ipv6: Tuple[str, str] = ("", "")
+    copies_routes: bool = False
 
 
 def _is_ipv4(value: str) -> bool:
@@ -80,7 +82,8 @@ def vip_interfaces(top: Reader) -> Tuple[VipInterface, ...]:
         found.append(interface._replace(mtu=reader.number("mtu", 1280, 65535)))
     for reader in top.objects("shared_interfaces") if "shared_interfaces" in top.names() else ():
         ipv6 = (reader.optional_text("ipv6_subnet") or "", reader.optional_text("ipv6_gateway") or "")
-        found.append(_read(reader, bool, "a list of addresses")._replace(ipv6=ipv6))
+        copies_routes = reader.values().get("copies_routes") is True
+        found.append(_read(reader, bool, "a list of addresses")._replace(ipv6=ipv6, copies_routes=copies_routes))
     return tuple(found)
 
 
@@ -118,20 +121,26 @@ class Rule(NamedTuple):
 
 
 class Current(NamedTuple):
-    """What the kernel has: the interfaces, and of routes and rules those of our tables."""
+    """What the kernel has: the interfaces, of routes and rules those of our tables, and the static routes of main."""
 
     links: Tuple[Link, ...]
     routes: FrozenSet[Route]
     rules: FrozenSet[Rule]
+    main: Tuple[Route, ...] = ()
 
     def link(self, interface: VipInterface) -> Optional[Link]:
-        """The link with the interface's MAC address; of a VLAN and its parent, the one with its address too."""
+        """The link with the interface's MAC address; of a VLAN and its parent, the one with its address too.
+
+        Where something else configures it, the address is enough: a bond or a bridge changes its MAC address.
+        """
         own = (interface.address, interface.prefix)
-        alike = (link for link in self.links if link.mac == interface.mac)
+        alike = (
+            link for link in self.links if link.mac == interface.mac or (own in link.addresses and not interface.mtu)
+        )
         return min(alike, key=lambda link: (own not in link.addresses, link.member), default=None)
 
 
-def _routes(interface: VipInterface, name: str) -> List[Route]:
+def _routes(interface: VipInterface, name: str, main: Sequence[Route]) -> List[Route]:
     subnet = ipaddress.ip_network((interface.address, interface.prefix), strict=False)
     # By its source an address is known as ours.
     source = interface.address if interface.mtu else ""
@@ -140,9 +149,14 @@ def _routes(interface: VipInterface, name: str) -> List[Route]:
         Route(interface.table, "default", interface.gateway, name, ""),
     ]
     network, gateway = interface.ipv6
-    if gateway and any(":" in vip for vip in interface.vips):
+    has_ipv6 = bool(gateway) and any(":" in vip for vip in interface.vips)
+    if has_ipv6:
         routes += [Route(interface.table, network, "", name, ""), Route(interface.table, _ALL_IPV6, gateway, name, "")]
-    return routes
+    by_destination = {route.destination: route for route in routes}
+    for route in main if interface.copies_routes else ():
+        if route.interface == name and (has_ipv6 or ":" not in route.destination):
+            by_destination.setdefault(route.destination, route._replace(table=interface.table))
+    return list(by_destination.values())
 
 
 def _rules(interface: VipInterface, inside: bool) -> List[Rule]:
@@ -175,11 +189,12 @@ def plan(desired: Sequence[VipInterface], current: Current) -> List[str]:
     routes: List[Route] = []
     rules: List[Rule] = []
     # The configuration of an earlier version does not name all of them.
-    known = {i.mac for i in desired} if any(i.mtu is None for i in desired) else set()
+    has_all = any(interface.mtu is None for interface in desired)
+    known = {current.link(interface) for interface in desired if has_all}
     lines += [
-        f"link set dev {link.name} group {_GROUP if link.mac in known else 'default'}"
+        f"link set dev {link.name} group {_GROUP if link in known else 'default'}"
         for link in current.links
-        if link.group == ("default" if link.mac in known else _GROUP)
+        if link.group == ("default" if link in known else _GROUP)
     ]
     for interface in desired:
         link = current.link(interface)
@@ -193,8 +208,8 @@ def plan(desired: Sequence[VipInterface], current: Current) -> List[str]:
             if (interface.address, interface.prefix) not in link.addresses:
                 lines.append(f"address replace {interface.address}/{interface.prefix} dev {link.name}")
         if interface.vips or interface.mtu:
-            routes += _routes(interface, link.name) if link.up or interface.mtu else []
-            rules += _rules(interface, bool(known))
+            routes += _routes(interface, link.name, current.main) if link.up or interface.mtu else []
+            rules += _rules(interface, has_all)
     # A rule comes after the routes that it leads to and goes before them: no packet is to find half a table.
     # systemd-networkd takes away what it has not made itself and does not believe to be the kernel's.
     lines += [f"route replace {_route_words(r)} protocol kernel" for r in routes if r not in current.routes]
@@ -281,9 +296,22 @@ def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rul
                 for rule in json.loads(text)
                 if _is_ours(rule) or (rule["priority"] == _INSIDE and rule.get("suppress_ifgroup") == _GROUP)
             ),
+            tuple(
+                Route(_MAIN, str(route["dst"]), str(route.get("gateway", "")), str(route["dev"]), "")
+                for text in (routes, ipv6_routes)
+                for route in json.loads(text)
+                if _is_static(route)
+            ),
         )
     except (ValueError, KeyError, TypeError, AttributeError, OverflowError) as error:
         raise NetdevError(f"the output of ip is not understood: {error!r}") from error
+
+
+def _is_static(route: Dict[str, Any]) -> bool:
+    """Whether it is a plain route of the main table. Those of a routing daemon may be a million, and change often."""
+    is_plain = route.keys().isdisjoint(("table", "type", "via", "encap")) and "onlink" not in route.get("flags", ())
+    is_made_here = route.get("protocol", "boot") in ("boot", "kernel", "static", "dhcp", "ra")
+    return is_plain and is_made_here and "dev" in route and route["dst"] != "default"
 
 
 def _is_ours(entry: Dict[str, Any]) -> bool:

@@ -52,7 +52,8 @@ class Vip(NamedTuple):
     """One VIP as this node serves it. `interface` is the name that its interface had when it was configured.
 
     cloud: what its cloud knows it by. Only the cloud's driver looks inside. by_mac: whether `mac` alone identifies the
-    interface, as it does in a cloud. On an ordinary host, a VLAN has the MAC address of its parent.
+    interface, as it does in a cloud. On an ordinary host, a VLAN has the MAC address of its parent, and a bond or a
+    bridge changes its own. primary: there, the node's own address on the interface; empty from earlier versions.
     """
 
     name: str
@@ -62,6 +63,7 @@ class Vip(NamedTuple):
     mac: str
     cloud: Mapping[str, Any] = MappingProxyType({})
     by_mac: bool = True
+    primary: str = ""
 
     @classmethod
     def read(cls, data: Mapping[str, Any]) -> "Vip":
@@ -71,14 +73,17 @@ class Vip(NamedTuple):
         """
         cloud = {key: value for key, value in data.items() if key not in cls._fields}
         known = data["name"], data["address"], data["prefix"], data["interface"], data["mac"]
-        if tuple(map(type, known)) != (str, str, int, str, str):
+        primary = data.get("primary", "")
+        if tuple(map(type, (*known, primary))) != (str, str, int, str, str, str):
             raise TypeError(known)
         # Without `by_mac`, as in all claims of earlier versions, a VIP that a cloud has an object for is in a cloud.
-        return cls(*known, MappingProxyType(cloud), bool(data.get("by_mac", cloud)))
+        return cls(*known, MappingProxyType(cloud), bool(data.get("by_mac", cloud)), primary)
 
     def flat(self) -> Dict[str, Any]:
         """The reverse of read()."""
-        flat = dict(zip(self._fields[:-2], self), **self.cloud)
+        flat = dict(zip(self._fields[:5], self), **self.cloud)
+        if self.primary:
+            flat["primary"] = self.primary
         return flat if self.by_mac == bool(self.cloud) else dict(flat, by_mac=self.by_mac)
 
     @property
@@ -86,7 +91,7 @@ class Vip(NamedTuple):
         """What to say when its interface is not found."""
         if self.by_mac:
             return f"no interface has the MAC address {self.mac} ({self.interface})"
-        return f"the interface {self.interface} has gone, or no longer has the MAC address {self.mac}"
+        return f"the interface {self.interface} has gone, or no longer has the address {self.primary or self.mac}"
 
     @property
     def ipv6(self) -> bool:
@@ -100,9 +105,15 @@ class Vip(NamedTuple):
         """
         return (
             other is not None
-            and (self.address, self.mac) == (other.address, other.mac)
+            and self.address == other.address
+            and self._has_interface_of(other)
             and all(other.cloud.get(key, value) == value for key, value in self.cloud.items())
         )
+
+    def _has_interface_of(self, other: "Vip") -> bool:
+        if not self.by_mac and self.interface == other.interface:
+            return True
+        return self.primary == other.primary if self.primary and other.primary else self.mac == other.mac
 
 
 class Group(NamedTuple):

@@ -58,9 +58,12 @@ def find(interfaces: Iterable[Interface], vip: Vip) -> Optional[Interface]:
     """The interface of a VIP, whatever its name is today; None if it has gone.
 
     A VLAN, a bridge or a bond shares its MAC address with what it stands on. In a cloud they are all in one network, so
-    the configured name decides, and failing that the one that is not just a port. On an ordinary host they are not: the
-    interface has to be in the VIP's subnet or, while none is, have the configured name.
+    the configured name decides, and failing that the one that is not just a port. On an ordinary host they are not, and
+    the node's own address decides. Earlier versions have not noted that: the interface then has to be in the VIP's
+    subnet or, while none is, have the configured name.
     """
+    if vip.primary:
+        return _by_own_address(interfaces, vip)
     candidates = [i for i in interfaces if i.mac == vip.mac]
     candidates.sort(key=lambda i: (i.name != vip.interface, i.member))
     if not candidates:
@@ -69,6 +72,21 @@ def find(interfaces: Iterable[Interface], vip: Vip) -> Optional[Interface]:
     if vip.by_mac or (named and len(candidates) == 1):
         return candidates[0]
     return next((i for i in candidates if _is_in_subnet(i, vip)), named)
+
+
+def _by_own_address(interfaces: Iterable[Interface], vip: Vip) -> Optional[Interface]:
+    """The interface with the node's own address. A network manager may take that off for a moment."""
+    named = owner = None
+    for interface in interfaces:
+        if interface.name == vip.interface:
+            named = interface
+        if vip.primary in interface.addresses and (owner is None or interface is named):
+            owner = interface
+    if owner or named is None:
+        return owner
+    # After a boot, another interface may have the name. It then has an address in another subnet.
+    is_bare = all(a.startswith("fe80:") or set(prefixes) <= {32, 128} for a, prefixes in named.addresses.items())
+    return named if named.mac == vip.mac or is_bare else None
 
 
 def _is_in_subnet(interface: Interface, vip: Vip) -> bool:

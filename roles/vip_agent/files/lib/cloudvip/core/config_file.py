@@ -30,6 +30,8 @@ def _vip(reader: Reader, by_mac: bool) -> Vip:
     reader.number("prefix", 1, 128 if ":" in address else 32)
     reader.text("interface", bool, "the name of an interface")
     reader.text("mac", is_mac, "a MAC address in lower case such as 02:00:17:aa:bb:cc")
+    if "primary" in reader.names():
+        reader.text("primary", bool, _ADDRESS)
     return Vip.read(dict(reader.values(), address=address, by_mac=by_mac))
 
 

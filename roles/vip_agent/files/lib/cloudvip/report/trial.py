@@ -92,7 +92,7 @@ def _checks(file: str) -> Iterator[Finding]:
 def _interfaces(node: Node) -> Iterator[Finding]:
     for vip in node.vips:
         if find(node.interfaces, vip) is None:
-            text = f"this node has no interface {vip.interface} with the MAC address {vip.mac}"
+            text = f"this node has no interface {vip.interface} with the address {vip.primary or vip.mac}"
             yield failure(vip.address, text, "attach it, or correct the inventory")
 
 

@@ -9,7 +9,20 @@ died does not. A device that is no node of the cluster moves nothing; it is repo
 import contextlib
 import os
 import signal
-from typing import TYPE_CHECKING, Any, Callable, Collection, Dict, Iterator, List, NamedTuple, Sequence, Set
+from typing import (
+    TYPE_CHECKING,
+    Any,
+    Callable,
+    Collection,
+    Dict,
+    Iterator,
+    List,
+    NamedTuple,
+    Optional,
+    Sequence,
+    Set,
+    Tuple,
+)
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
@@ -48,7 +61,10 @@ class L2(Driver):
 
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
         del state
+        self._node = config.node
         self._nodes = config.nodes
+        # For each own address, the other nodes' addresses on that link, with the MAC addresses that they once had.
+        self._neighbours: Dict[str, Dict[str, str]] = config.file.values().get("neighbours") or {}
         self._vips = {vip.address for group in config.groups.values() for vip in group.vips}
         self._router = config.router
         self._clock = clock
@@ -100,9 +116,12 @@ class L2(Driver):
         heard = ask(questions, seconds)
         # An interface of this node may be asked through another one.
         own = {interface.mac for interface in interfaces}
+        unknown = {a for a, found in heard.items() if found.answering - own - set(self._nodes)}
+        known_as = self._recognise([(vip, links[vip.address]) for vip in vips if vip.address in unknown])
         seen = {}
         for address in links:
-            answering, announcing = heard.get(address, Heard(set(), set()))
+            found = heard.get(address, Heard(set(), set()))
+            answering, announcing = ({known_as.get(mac, mac) for mac in macs} for macs in found)
             nodes = {self._nodes[mac]: mac for mac in answering - own if mac in self._nodes}
             seen[address] = _Seen(
                 any(address in interface.addresses for interface in interfaces),
@@ -112,6 +131,17 @@ class L2(Driver):
             )
         return seen
 
+    def _recognise(self, places: Sequence[Tuple[Vip, Optional[Interface]]]) -> Dict[str, str]:
+        """The configured MAC addresses of the other nodes, by those with which they answer on these links now."""
+        asked = {
+            Question(link.name, link.mac, address, self.own(link)): configured
+            for vip, link in places
+            if link
+            for address, configured in self._neighbours.get(vip.primary, {}).items()
+        }
+        heard = ask(list(asked), _ANSWER) if asked else {}
+        return {mac: configured for question, configured in asked.items() for mac in heard[question.address].answering}
+
     def own(self, link: Interface) -> str:
         """An IPv4 address of an interface that is no VIP, best the one with a subnet; 0.0.0.0 if there is none."""
         own = [address for address in link.addresses if ":" not in address and address not in self._vips]
@@ -119,7 +149,7 @@ class L2(Driver):
 
     def _outranked(self, vip: Vip, seen: _Seen) -> bool:
         """Whether this node is to let go if another one has the VIP too: both find the same."""
-        return bool(seen.nodes) and min(seen.nodes) < self._nodes.get(vip.mac, vip.mac)
+        return bool(seen.nodes) and min(seen.nodes) < (self._node or self._nodes.get(vip.mac, vip.mac))
 
     def _judge(self, vip: Vip, seen: _Seen) -> Location:
         if not seen.nodes:
@@ -156,13 +186,13 @@ class L2(Driver):
                 _detach(lambda: self._repeat(vips, held, seconds))
 
     def _where_they_are(self, vips: Sequence[Vip]) -> Sequence[Vip]:
-        """The VIPs that have an interface, each with the name that the kernel has for it now."""
+        """The VIPs that have an interface, each with the name and the MAC address that this has now."""
         try:
             interfaces = self._netdev.read()
         except NetdevError:
             return vips
         links = ((vip, find(interfaces, vip)) for vip in vips)
-        return [vip._replace(interface=link.name) for vip, link in links if link]
+        return [vip._replace(interface=link.name, mac=link.mac) for vip, link in links if link]
 
     def _announce_once(self, vips: Sequence[Vip]) -> None:
         for vip in vips:

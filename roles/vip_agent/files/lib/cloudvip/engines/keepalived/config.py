@@ -34,7 +34,7 @@ def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = IN
             meant = [vip for vip in alike if vip.interface == before] or alike
             found = find(interfaces, meant[0]) if meant else None
         else:
-            found = next((i for i in interfaces if value.replace("_", ".") in i.addresses), None)
+            found = next((i for i in interfaces if value.replace("_", ".").replace("x", ":") in i.addresses), None)
         if found and found.name != before:
             lines.append(f"${kind}_{value}={found.name}\n")
     with open(target, "w", encoding="utf-8") as stream:

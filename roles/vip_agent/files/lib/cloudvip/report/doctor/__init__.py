@@ -104,7 +104,7 @@ def _interfaces(node: Node) -> Iterator[Finding]:
         if not problems:
             interface = find(node.interfaces, vip)
             name = interface.name if interface else vip.interface
-            yield ok(name, f"has {vip.mac}, a carrier and no strict reverse-path check")
+            yield ok(name, f"has {vip.primary or vip.mac}, a carrier and no strict reverse-path check")
 
 
 def _interface(node: Node, vip: Vip) -> Iterator[Finding]:
