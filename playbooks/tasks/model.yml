@@ -7,7 +7,7 @@
 
 - name: Refuse an elector that is not on each node itself
   cloudvip.ha.elector_info:
-    host: "{{ cloudvip_model.elector | urlsplit('hostname') }}"
+    host: "{{ cloudvip_model.electors[inventory_hostname] | default(cloudvip_model.elector) | urlsplit('hostname') }}"
   when: cloudvip_model.elector | default('') | length > 0
   # A mistake in the inventory stops the run for all clusters.
   any_errors_fatal: true

@@ -24,17 +24,19 @@ class ActionModule(Action):
         hosts, hostvars = self.variables["ansible_play_hosts_all"], self.hostvars
         if isinstance(nodes, str):
             # The model says how to write a list.
-            inputs.refuse(review(arguments["vips"], inputs.settings_of(self.variable, cluster, nodes))["problems"])
+            inputs.refuse(review(arguments["vips"], inputs.settings_of(self.variable, cluster, nodes, {}))["problems"])
         if self.node != next((node for node in nodes if node in hosts), None):
             return {}
         inputs.refuse(absent_problems(nodes, absent, self.variables["groups"]))
         inputs.refuse(inputs.partial_run(cluster, nodes, absent, hosts))
-        shared = [f"cloudvip_{name}" for name in ("vips", *TABLE)]
+        shared = ["cloudvip_vips", *(f"cloudvip_{name}" for name, row in TABLE.items() if not row.per_node)]
         # This fails for one that uses an undefined variable. The role's default would silently take its place.
-        for name in shared:
-            self.variable(name)
+        for name in ("vips", *TABLE):
+            self.variable(f"cloudvip_{name}")
         others = inputs.other_variables(self.variables, self.variable, nodes, hostvars)
-        settings = inputs.settings_of(self.variable, cluster, nodes, predicted=self.check_mode, settings=others)
+        settings = inputs.settings_of(
+            self.variable, cluster, nodes, hostvars, predicted=self.check_mode, settings=others
+        )
         roles = ["node", "firewall", "vip_agent", engine_name(settings.engine), cloud_named(settings.cloud).role]
         inputs.refuse(
             [

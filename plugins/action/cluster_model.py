@@ -22,7 +22,9 @@ class ActionModule(Action):
         own = self.variable(arguments["registered"]) or {}
         facts = inputs.facts_of(nodes, self.hostvars, own.get("remembered", {}))
         predicted = self.check_mode or not attached
-        settings = inputs.settings_of(self.variable, arguments["cluster"], nodes, vnics=facts, predicted=predicted)
+        settings = inputs.settings_of(
+            self.variable, arguments["cluster"], nodes, self.hostvars, vnics=facts, predicted=predicted
+        )
         reviewed = review(arguments["vips"], settings)
         if attached and reviewed["problems"]:
             raise RefusalError("\n".join(reviewed["problems"]))

@@ -46,8 +46,8 @@ from ..module_utils import _host
 
 _REFUSAL = (
     "cloudvip_elector names {host}: expected the node itself, but {why}. Each node asks whether it leads, so they must "
-    "not share one elector. Let the elector listen on 127.0.0.1 too, and write http://127.0.0.1:8008/primary (/leader "
-    "in a Patroni standby cluster). Nothing was touched."
+    "not share one elector. Write http://127.0.0.1:8008/primary (/leader in a Patroni standby cluster), or give each "
+    "node a cloudvip_elector with its own address. Nothing was touched."
 )
 
 

@@ -22,17 +22,21 @@ class Setting(NamedTuple):
     :param description: for the reference, in Ansible's markup
     :param choices: the values that a text may have; any if there are none
     :param has_parser: whether code of its own in `_model` checks the value and puts it into the model
+    :param per_node: whether each node may have a value of its own
     """
 
     default: Any
     description: str
     choices: tuple[str, ...] = ()
     has_parser: bool = False
+    per_node: bool = False
 
 
-def setting(default: Any, description: str, choices: tuple[str, ...] = (), has_parser: bool = False) -> Any:
+def setting(
+    default: Any, description: str, choices: tuple[str, ...] = (), has_parser: bool = False, per_node: bool = False
+) -> Any:
     """Return a field of `Settings` that is a row of the table."""
-    row = Setting(default, description, choices, has_parser)
+    row = Setting(default, description, choices, has_parser, per_node)
     return field(default_factory=lambda: copy.copy(default), metadata={"row": row})
 
 
@@ -43,6 +47,7 @@ class Settings:
     :param vnics: node -> ``cloudvip_vnic`` fact; None checks only what can be checked without connecting to a node.
     :param predicted: whether nodes may lack the interface of a POD, as in check mode. PODs without any are left out
     :param settings: further variables, by name, that are searched for placeholders
+    :param differing: for each setting in which the nodes differ, the value of each node
     """
 
     cluster: str
@@ -50,6 +55,7 @@ class Settings:
     vnics: Mapping[str, Mapping[str, Any] | None] | None = None
     predicted: bool = False
     settings: Mapping[str, Any] = field(default_factory=dict)
+    differing: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
 
     engine: str = setting(
         "pacemaker",
@@ -102,10 +108,19 @@ class Settings:
     elector: object = setting(
         "http://127.0.0.1:8008/primary",
         "Only for the engine V(external). A URL that answers 200 on the node that is to serve the VIPs, and "
-        "anything else on the others. It has to name the node itself. The default is Patroni's; in a standby "
-        "cluster, use C(/leader) in place of C(/primary). Empty if whoever elects calls C(cloudvip claim) and "
-        "C(cloudvip release) on the nodes.",
+        "anything else on the others. It has to name the node itself, so each node may have its own. The "
+        "default is Patroni's; in a standby cluster, use C(/leader) in place of C(/primary). Empty if whoever "
+        "elects calls C(cloudvip claim) and C(cloudvip release) on the nodes.",
         has_parser=True,
+        per_node=True,
+    )
+    elector_tls: object = setting(
+        {},
+        "For an elector with https. C(cafile) has the authority of its certificate, by default those of the system. "
+        "C(certfile) and C(keyfile) are a client certificate. All three are paths on the nodes. C(server_name) is the "
+        "name in its certificate, if that is not the host of the URL. Each node may have its own.",
+        has_parser=True,
+        per_node=True,
     )
     checks: object = setting(
         [],
@@ -141,6 +156,14 @@ class Settings:
         "keepalived.",
         has_parser=True,
     )
+
+    def of_nodes(self, name: str) -> dict[str, Any]:
+        """Return each node's value of a setting."""
+        return {node: self.differing.get(name, {}).get(node, getattr(self, name)) for node in self.nodes}
+
+    def label(self, name: str, node: str) -> str:
+        """Return what messages call a node's value of a setting."""
+        return f"cloudvip_{name} of {node}" if name in self.differing else f"cloudvip_{name}"
 
 
 TABLE: Mapping[str, Setting] = {column.name: column.metadata["row"] for column in fields(Settings) if column.metadata}

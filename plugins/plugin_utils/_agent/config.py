@@ -10,6 +10,7 @@ from typing import Any
 
 from .._clouds import CLOUDS, cloud_name
 from .._clouds.oci.requests import oci_model
+from .._model import elector
 from .._model.notify import parse_hooks
 from .._problems import Problems, RefusalError
 from .bindings import bound, configured_interfaces, neighbours
@@ -60,7 +61,7 @@ def agent_config(
         **configured_interfaces(model, node, vnics),
         "groups": groups,
         **({"services": services} if (services := _services(model)) else {}),
-        **({"elector": model["elector"]} if "elector" in model else {}),
+        **elector.of_node(model, node),
         "site": site(model, node),
         # Write it for both engines: a node gets this file before the previous engine has stopped.
         "vrrp": {group["name"]: group["virtual_router_id"] for group in model["groups"]},

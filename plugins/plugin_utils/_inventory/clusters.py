@@ -114,9 +114,6 @@ def differences(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]],
                 wanted = masked(path, expected)
                 same = repr(wanted) if wanted != masked(path, value) else "the same, also in the part that is hidden,"
                 expectation = f"{same} as on {first}: set it for all nodes of the cluster, not for a host"
-                if variable == "cloudvip_elector":
-                    # The URL of the first node may name that node, which the others must not ask.
-                    expectation = "one URL for all nodes by which each asks itself: http://127.0.0.1:8008/primary"
                 problems.add(f"{path} of {node}", value, expectation)
     return problems.messages
 

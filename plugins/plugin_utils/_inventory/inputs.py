@@ -27,9 +27,16 @@ def refuse(problems: Iterable[str]) -> None:
         raise RefusalError("\n- ".join(["The inventory cannot be used; nothing was touched.", *found]))
 
 
-def settings_of(inputs: Inputs, cluster: str, nodes: Sequence[str], **more: Any) -> Settings:
+def settings_of(inputs: Inputs, cluster: str, nodes: Sequence[str], hostvars: HostVars, **more: Any) -> Settings:
     """Return the settings of a cluster: for each row of the table, the input of the role `node`."""
-    return Settings(cluster=cluster, nodes=nodes, **{name: inputs(f"node_{name}") for name in TABLE}, **more)
+    variables = {node: hostvars[node] for node in nodes if node in hostvars}
+    differing = {}
+    for name, row in TABLE.items():
+        values = {node: own.get(f"cloudvip_{name}", row.default) for node, own in variables.items() if row.per_node}
+        if any(value != next(iter(values.values())) for value in values.values()):
+            differing[name] = values
+    shared = {name: inputs(f"node_{name}") for name in TABLE}
+    return Settings(cluster=cluster, nodes=nodes, differing=differing, **shared, **more)
 
 
 def other_variables(names: Iterable[str], inputs: Inputs, nodes: Sequence[str], hostvars: HostVars) -> dict[str, Any]:

@@ -12,18 +12,18 @@ from ipaddress import ip_network
 from typing import Any
 
 from .._clouds import CLOUDS, cloud_named
-from .._engines import engine_named
 from .._problems import ModelError, Problems, check_placeholders
 from .._settings import Settings
 from .absence import memory
 from .addresses import Network
 from .checks import parse_checks
+from .elector import parse_elector
 from .fencing import check_fencing, fencing
 from .notify import parse_hooks
 from .ports import Port, bind, check_capacity, check_ipv6, is_routed, is_unattached, read_ports
 from .quorum import check_quorum_device
 from .services import parse_services
-from .settings import check_elector, check_names, check_switches, plain_settings, read_settings
+from .settings import check_names, check_switches, plain_settings, read_settings
 from .vips import (
     POD_KEYS,
     POD_REQUIRED_KEYS,
@@ -60,7 +60,7 @@ def build(raw: object, settings: Settings) -> dict[str, Any]:
     services = parse_services(
         settings.services, names, checks, settings.engine, settings.fencing, settings.cloud, problems
     )
-    check_elector(settings, checks, services, problems)
+    elector = parse_elector(settings, checks, services, problems)
     # Include PODs that have no interfaces yet, so that a duplicate id is found before they get any.
     router_ids = virtual_router_ids(vips, all_read, settings, problems)
     ports = read_ports(settings, problems)
@@ -83,7 +83,7 @@ def build(raw: object, settings: Settings) -> dict[str, Any]:
         **plain_settings(settings),
         **fencing(settings),
         **({"quorum_device": settings.quorum_device} if settings.quorum_device else {}),
-        **({"elector": settings.elector or ""} if engine_named(settings.engine).has_elector else {}),
+        **elector,
         "router": any(vip.routes for vip in present)
         or any(len(_links([vip for vip in present if vip.group == group], bindings)) > 1 for group in groups),
         "nodes": [str(node) for node in settings.nodes],

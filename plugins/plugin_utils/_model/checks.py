@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 import re
 import shlex
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlsplit
@@ -42,13 +42,13 @@ def _matching(pattern: re.Pattern[str]) -> Callable[[object], str | None]:
     return lambda value: read if (read := text(value)) and pattern.fullmatch(read) else None
 
 
-def http_url(value: object) -> str | None:
-    """Return a URL that the program on the nodes can ask without TLS, None for anything else."""
+def http_url(value: object, schemes: Collection[str] = ("http",)) -> str | None:
+    """Return a URL that the program on the nodes can ask, None for anything else."""
     if not isinstance(value, str) or re.search(r"[^!-~]", value):
         return None
     try:
         parts = urlsplit(value)
-        usable = parts.scheme == "http" and parts.hostname and parts.username is None and parts.port != 0
+        usable = value.partition("://")[0] in schemes and parts.hostname and parts.username is None and parts.port != 0
     except ValueError:
         return None
     return value if usable else None

@@ -8,17 +8,16 @@ from __future__ import annotations
 import difflib
 import re
 import sys
-from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Mapping
 from dataclasses import replace
 from typing import Any
 
 from ...module_utils._secrets import masked
 from .._clouds import CLOUDS
-from .._engines import ENGINES, engine_named
+from .._engines import ENGINES
 from .._problems import Problems, read_choice
 from .._settings import TABLE, Settings
 from .._values import shown, switch, text, whole
-from .checks import http_url
 
 CHOICES = {
     "engine": tuple(ENGINES),
@@ -124,17 +123,3 @@ def _read(name: str, value: object, problems: Problems) -> Any:
 def plain_settings(settings: Settings) -> dict[str, Any]:
     """Return the settings that the model has as they are."""
     return {name: getattr(settings, name) for name, row in TABLE.items() if not row.has_parser}
-
-
-def check_elector(settings: Settings, checks: Sequence[object], services: Sequence[object], problems: Problems) -> None:
-    """Refuse what nobody would do if somebody else elects."""
-    if not engine_named(settings.engine).has_elector:
-        return
-    if settings.elector and not http_url(settings.elector):
-        expected = "a URL that begins with http:// and answers 200 on the node that is to serve the VIPs"
-        example = "http://127.0.0.1:8008/primary, or /leader in a Patroni standby cluster"
-        problems.add("cloudvip_elector", settings.elector, f"{expected}, such as {example}")
-    if checks:
-        problems.say("cloudvip_checks: expected none, as cloudvip_engine is external: whoever elects has to check")
-    if services and not settings.elector:
-        problems.say("cloudvip_services: expected none, as cloudvip_elector is empty: nobody would start them")

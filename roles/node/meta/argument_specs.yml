@@ -72,10 +72,17 @@ argument_specs:
         node_elector:
           description: >-
             Only for the engine V(external). A URL that answers 200 on the node that is to serve the VIPs, and anything else on the others. It
-            has to name the node itself. The default is Patroni's; in a standby cluster, use C(/leader) in place of C(/primary). Empty if
-            whoever elects calls C(cloudvip claim) and C(cloudvip release) on the nodes.
+            has to name the node itself, so each node may have its own. The default is Patroni's; in a standby cluster, use C(/leader) in
+            place of C(/primary). Empty if whoever elects calls C(cloudvip claim) and C(cloudvip release) on the nodes.
           type: str
           default: "http://127.0.0.1:8008/primary"
+        node_elector_tls:
+          description: >-
+            For an elector with https. C(cafile) has the authority of its certificate, by default those of the system. C(certfile) and
+            C(keyfile) are a client certificate. All three are paths on the nodes. C(server_name) is the name in its certificate, if that is
+            not the host of the URL. Each node may have its own.
+          type: raw
+          default: {}
         node_checks:
           description: >-
             Health checks that a node must pass to hold a VIP group. Each has a C(name) and a C(type), which decides its other keys. C(tcp)

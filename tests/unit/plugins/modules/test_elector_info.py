@@ -9,7 +9,7 @@ import socket
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils import _host
 from ansible_collections.cloudvip.ha.plugins.modules import elector_info
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import cluster_differences, vip_problems
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import vip_problems
 
 from tests.unit.plugins.modules.conftest import Run
 
@@ -45,15 +45,6 @@ def test_any_other_host_is_refused_with_the_way_on(run: Run, host: str) -> None:
     assert answer["failed"]
     assert answer["msg"].startswith(f"cloudvip_elector names {host}: expected the node itself")
     assert "http://127.0.0.1:8008/primary" in answer["msg"]
-
-
-def test_nodes_whose_urls_differ_are_not_advised_to_ask_the_first_one() -> None:
-    hostvars = {f"n{n}": {"cloudvip_elector": f"http://10.0.0.1{n}:8008/primary"} for n in (1, 2)}
-
-    (problem,) = cluster_differences(["n1", "n2"], hostvars, ["cloudvip_elector"])
-
-    assert "10.0.0.11" not in problem
-    assert "http://127.0.0.1:8008/primary" in problem
 
 
 def test_the_message_about_a_wrong_url_names_the_one_for_a_standby_cluster() -> None:

@@ -3,7 +3,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
+import socket
+import ssl
+import subprocess
 import threading
 import time
 from collections.abc import Iterator
@@ -16,6 +20,7 @@ from cloudvip.engines.external.elector import ElectorService
 from cloudvip.engines.registry import engine_status
 from cloudvip.engines.worker import GroupWorker
 from cloudvip.report.doctor import doctor
+from cloudvip.report.trial import configuration
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, FakeClock
@@ -36,6 +41,22 @@ class Elector(ThreadingHTTPServer):
         self.body = b""
         self.awake = threading.Event()
         self.awake.set()
+        self.tls: ssl.SSLContext | None = None
+
+    def finish_request(self, request, address) -> None:
+        if self.tls is None:
+            super().finish_request(request, address)
+            return
+        with self.tls.wrap_socket(request, server_side=True, do_handshake_on_connect=False) as connection:
+            try:
+                connection.do_handshake()
+            except OSError:
+                # Until the client has read the reason: a close with unread data would reset the connection.
+                with contextlib.suppress(OSError):
+                    while socket.socket.recv(connection, 4096):
+                        pass
+                return
+            super().finish_request(connection, address)
 
 
 class Question(BaseHTTPRequestHandler):
@@ -44,7 +65,9 @@ class Question(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         self.server.awake.wait()
         if self.server.leads is not None:
-            self.send_response(200 if self.server.leads and self.path == "/primary" else 503)
+            self.send_response(
+                200 if self.path == "/health" or (self.server.leads and self.path == "/primary") else 503
+            )
             self.end_headers()
             self.wfile.write(self.server.body)
 
@@ -74,9 +97,18 @@ class Scene:
         self.name(elector.url)
         self.guard = self.start()
 
-    def name(self, url: str | None) -> None:
+    def name(self, url: str | None, **tls: str) -> None:
         config = json.loads(self.bench.config_file.read_text())
-        self.bench.config_file.write_text(json.dumps({**config, "elector": url}))
+        self.bench.config_file.write_text(json.dumps({**config, "elector": url, "elector_tls": tls}))
+
+    def refusals(self, url: str, **tls: str) -> list[str]:
+        """What a trial says of a change to this elector."""
+        before = self.bench.config_file.with_name("in-force.json")
+        before.write_text(self.bench.config_file.read_text())
+        self.name(url, **tls)
+        found = configuration(self.bench.mover, str(before))
+        self.bench.config_file.write_text(before.read_text())
+        return [finding.text for finding in found if finding.subject == "elector"]
 
     def start(self) -> ElectorService:
         def make(*arguments: object) -> ByHand:
@@ -329,3 +361,66 @@ def test_in_a_plain_network_a_node_whose_elector_is_silent_lets_go_when_another_
             until(lambda: not net.has(old))
         assert net.has(new)
         net.silence()
+
+
+@pytest.mark.parametrize(
+    ("leads", "path", "expected"),
+    [
+        (True, "/primary?fresh", "its answer is 'not this node' at the new URL"),
+        (False, "/health", "answers 200 here, although"),
+        (False, None, "its answer is 'silent' at the new URL"),
+        (True, "/health", None),
+        (None, None, None),
+    ],
+)
+def test_a_new_url_has_to_name_the_same_leader(scene: Scene, leads: bool | None, path: str, expected: str) -> None:
+    scene.elector.leads = leads
+    url = scene.elector.url.replace("/primary", path) if path else scene.elector.url.replace("127.0.0.1", "127.0.0.2")
+
+    assert [expected in text for text in scene.refusals(url)] == ([True] if expected else [])
+
+
+@pytest.fixture
+def tls(scene: Scene, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
+    """The settings for an elector that has a certificate for the name db1, and asks for one of its client."""
+    for name in ("db1", "client", "other"):
+        request = f"req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -keyout {name}.key -out {name}.pem"
+        names = f"-subj /CN={name} -addext subjectAltName=DNS:{name}"
+        subprocess.run(["openssl", *request.split(), *names.split()], cwd=tmp_path, check=True, capture_output=True)
+    context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=tmp_path / "client.pem")
+    context.verify_mode = ssl.CERT_REQUIRED
+    context.load_cert_chain(tmp_path / "db1.pem", tmp_path / "db1.key")
+    scene.elector.tls = context
+    scene.elector.url = scene.elector.url.replace("http:", "https:")
+    monkeypatch.setattr("cloudvip.engines.external.engine.stopped_units", lambda _: {})
+    monkeypatch.chdir(tmp_path)
+    return {"cafile": "db1.pem", "certfile": "client.pem", "keyfile": "client.key", "server_name": "db1"}
+
+
+def test_the_groups_follow_an_elector_that_wants_a_client_certificate(scene: Scene, tls: dict[str, str]) -> None:
+    scene.name(scene.elector.url, **tls)
+
+    assert [scene.hear(answer) for answer in (True, False)] == [True, False]
+
+
+@pytest.mark.parametrize(
+    ("wrong", "expected"),
+    [
+        ({"cafile": "other.pem"}, "CERTIFICATE_VERIFY_FAILED"),
+        ({"server_name": "db2"}, "not valid for 'db2'"),
+        ({"keyfile": "other.key"}, "client.pem and other.key cannot be read"),
+        ({"certfile": "", "keyfile": ""}, "certificate required"),
+    ],
+)
+def test_a_mistake_in_tls_is_named_and_not_switched_to(
+    scene: Scene, tls: dict[str, str], wrong: dict[str, str], expected: str
+) -> None:
+    scene.name(scene.elector.url, **tls)
+    assert scene.hear(True)
+
+    (refusal,) = scene.refusals(scene.elector.url, **{**tls, **wrong})
+    scene.name(scene.elector.url, **{**tls, **wrong})
+
+    assert scene.hear(True)
+    (obstacle,) = engine_status(scene.bench.mover, scene.bench.mover.config()).obstacles
+    assert (expected in refusal, expected in obstacle.text) == (True, True)

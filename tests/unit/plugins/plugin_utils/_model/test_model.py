@@ -585,7 +585,7 @@ def test_a_group_cannot_prefer_two_nodes() -> None:
         ),
         (
             {"engine": "external", "elector": "127.0.0.1:8008"},
-            "cloudvip_elector = '127.0.0.1:8008': expected a URL that begins with http://",
+            "cloudvip_elector = '127.0.0.1:8008': expected a URL that begins with http:// or https://",
         ),
         (
             {"engine": "external", "checks": [{"name": "web", "type": "tcp", "port": 80}]},

@@ -92,6 +92,14 @@ def parse(data: bytes, ended: bool) -> Optional[Response]:
     return None if body is None else Response(status, headers, body)
 
 
+class Client(NamedTuple):
+    """How to introduce oneself to a server: the files of a certificate, and the name that the server's has to have."""
+
+    certfile: Optional[str] = None
+    keyfile: Optional[str] = None
+    server_name: Optional[str] = None
+
+
 class Endpoint:
     """A server that is reached by its URL. Each call has a connection of its own; calls from many threads are fine.
 
@@ -99,7 +107,9 @@ class Endpoint:
     server that is reached without one.
     """
 
-    def __init__(self, url: str, ca_bundle: Optional[str] = None, state: Optional[State] = None) -> None:
+    def __init__(
+        self, url: str, ca_bundle: Optional[str] = None, state: Optional[State] = None, client: Optional[Client] = None
+    ) -> None:
         match = _URL.match(url)
         scheme, netloc, host, port, path = match.groups() if match else ("", "", "", None, "")
         self.netloc: str = netloc
@@ -108,6 +118,7 @@ class Endpoint:
         self._host = host.strip("[]")
         self._port = int(port or (443 if self._tls else 80))
         self._ca_bundle = ca_bundle
+        self._client = client or Client()
         self._state = state
         self._memory = "endpoint-" + self._host
         self._context: Optional[ssl.SSLContext] = None
@@ -181,7 +192,7 @@ class Endpoint:
             return raw
         try:
             raw.settimeout(min(_CONNECT_TIMEOUT, _left(end)))
-            return self._tls_context().wrap_socket(raw, server_hostname=self._host)
+            return self._tls_context().wrap_socket(raw, server_hostname=self._client.server_name or self._host)
         except (OSError, ValueError, CloudError):
             raw.close()
             raise
@@ -233,9 +244,10 @@ class Endpoint:
                 # Where the system's bundle lies beside the same certificates one by one, under their hashes, only the
                 # one that is needed is loaded.
                 if not self._ca_bundle and folder and os.path.exists(folder + "/ca-certificates.crt"):
-                    self._context = ssl.create_default_context(capath=folder)
+                    context = ssl.create_default_context(capath=folder)
                 else:
-                    self._context = _trusting(self._ca_bundle)
+                    context = _trusting(self._ca_bundle)
+                self._context = _showing(context, self._client)
             return self._context
 
 
@@ -245,6 +257,18 @@ def _trusting(ca_bundle: Optional[str]) -> ssl.SSLContext:
         return ssl.create_default_context(cafile=ca_bundle)
     except OSError as error:
         raise CloudError(ErrorKind.FATAL, f"the certificates in {ca_bundle} cannot be read: {error}") from error
+
+
+def _showing(context: ssl.SSLContext, client: Client) -> ssl.SSLContext:
+    """Raises CloudError."""
+    if client.certfile:
+        try:
+            # Without a password, OpenSSL would ask the terminal for that of an encrypted key.
+            context.load_cert_chain(client.certfile, client.keyfile, password="")
+        except OSError as error:
+            files = " and ".join(filter(None, (client.certfile, client.keyfile)))
+            raise CloudError(ErrorKind.FATAL, f"the certificate and key in {files} cannot be read: {error}") from error
+    return context
 
 
 def _is_untrusted(error: Exception) -> bool:

@@ -13,9 +13,10 @@ from cloudvip.core.mover import Mover
 
 # Kinds of obstacles. A person has asked for the first two.
 STANDBY, MAINTENANCE, NO_QUORUM, NO_MEMBER, SETUP = "standby", "maintenance", "no quorum", "no member", "setup"
-SILENT = "silent"
 # Those that do not go away by themselves.
 LASTING = (STANDBY, MAINTENANCE, SETUP)
+# What an elector says. The last is a kind of obstacle too.
+CHOSEN, NOT_CHOSEN, SILENT = "this node", "not this node", "silent"
 _SECONDS = 5.0
 NO_SPARE = "if one more node is lost, all VIPs stop"
 
@@ -101,6 +102,11 @@ class Engine(abc.ABC):
     def examine(self, node: NodeView) -> Iterator[Finding]:
         """What `cloudvip doctor` examines for this engine only, once it knows who has the VIPs."""
         del node
+        return iter(())
+
+    def examine_change(self, node: NodeView, before: Config) -> Iterator[Finding]:
+        """What `cloudvip trial` examines for this engine only. before: the configuration in force."""
+        del node, before
         return iter(())
 
     def examine_fencing(self) -> Iterator[Finding]:

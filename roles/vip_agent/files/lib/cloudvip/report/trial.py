@@ -15,13 +15,15 @@ from typing import Iterator, List
 
 from cloudvip.base import process
 from cloudvip.base.clock import Deadline
-from cloudvip.base.config import ConfigError, read
+from cloudvip.base.config import CONFIG_FILE, ConfigError, read
 from cloudvip.base.findings import Finding, Level, failure
 from cloudvip.base.model import Presence
 from cloudvip.base.netdev import NetdevError, find
 from cloudvip.base.state import State
 from cloudvip.core import checks
+from cloudvip.core.config_file import load
 from cloudvip.core.mover import Mover
+from cloudvip.engines.registry import ENGINES
 from cloudvip.report.doctor.node import Node
 
 _SECONDS = 60.0
@@ -38,12 +40,13 @@ def trial(directory: str) -> List[Finding]:
     return broken or configuration(mover)
 
 
-def configuration(mover: Mover) -> List[Finding]:
-    """What would make a claim with the mover's configuration fail."""
+def configuration(mover: Mover, in_force: str = CONFIG_FILE) -> List[Finding]:
+    """What would make a claim with the mover's configuration fail, or make the holder let go."""
     try:
         node = Node(mover, mover.config(), Deadline(mover.clock, _SECONDS))
         node.interfaces = mover.netdev.read()
         findings = [*_checks(mover.checks_file), *_interfaces(node), *node.driver.examine(node), *_objects(node)]
+        findings += _engines(node, in_force)
     except (ConfigError, NetdevError) as error:
         return [failure("configuration", str(error), "correct the inventory")]
     return [finding for finding in findings if finding.level is Level.FAILURE]
@@ -94,6 +97,16 @@ def _interfaces(node: Node) -> Iterator[Finding]:
         if find(node.interfaces, vip) is None:
             text = f"this node has no interface {vip.interface} with the address {vip.primary or vip.mac}"
             yield failure(vip.address, text, "attach it, or correct the inventory")
+
+
+def _engines(node: Node, in_force: str) -> Iterator[Finding]:
+    try:
+        before = load(in_force)
+    except ConfigError:
+        # The run is about to repair it.
+        return
+    for engine in ENGINES.values():
+        yield from engine.examine_change(node, before)
 
 
 def _objects(node: Node) -> Iterator[Finding]:

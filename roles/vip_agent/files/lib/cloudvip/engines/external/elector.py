@@ -6,24 +6,20 @@ may have chosen another node. So this one lets go as soon as another one has the
 unless the election was paused.
 """
 
-import contextlib
 import math
 import threading
-from typing import Callable, Dict, NamedTuple, Optional
+from typing import Callable, Dict, Optional
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
-from cloudvip.base.errors import CloudError
-from cloudvip.base.transport import Endpoint
 from cloudvip.core.mover import Mover
-from cloudvip.engines.engine import SILENT
-from cloudvip.engines.external.engine import CHOSEN, ELECTOR, NOT_CHOSEN
+from cloudvip.engines.engine import CHOSEN, NOT_CHOSEN, SILENT
+from cloudvip.engines.external.engine import ELECTOR
+from cloudvip.engines.external.question import Answer, ask
 from cloudvip.engines.worker import GroupWorker
 
 # Seconds between two steps, and for how long a step waits for the answer.
 _EVERY = _WAIT = 0.5
-# Seconds until a question counts as unanswered. Patroni first asks PostgreSQL, and gives an overloaded one 5 s.
-_ANSWER = 8.0
 # Seconds until this node releases while the elector is silent. Patroni's leader loses its lock after 30 s by default.
 _SILENCE_LIMIT = 30.0
 # A Patroni that starts says no until it has the lock again. That takes one cycle, of 10 s by default.
@@ -33,30 +29,6 @@ _STARTING = 15.0
 _CLOUD_EVERY, _CLOUD_ANSWER = 10.0, 3.0
 
 
-class Answer(NamedTuple):
-    """result: CHOSEN, NOT_CHOSEN or SILENT. paused: this node is chosen, and no other one will be without a person."""
-
-    result: str
-    paused: bool = False
-
-
-def ask(url: str) -> Answer:
-    """What the elector says."""
-    endpoint = Endpoint(url)
-    target = url.split(endpoint.netloc, 1)[1] or "/"
-    try:
-        response = endpoint.call("GET", target, {"host": endpoint.netloc}, b"", _ANSWER)
-    except CloudError:
-        return Answer(SILENT)
-    if response.status != 200:
-        return Answer(NOT_CHOSEN)
-    body = None
-    # Only Patroni is known to answer with JSON.
-    with contextlib.suppress(CloudError):
-        body = response.json()
-    return Answer(CHOSEN, isinstance(body, dict) and body.get("pause") is True)
-
-
 class _Asker:
     """Asks one question at a time in a thread, so that a slow elector does not hold up the service."""
 
@@ -64,11 +36,11 @@ class _Asker:
         self._thread: Optional[threading.Thread] = None
         self._answer = Answer(SILENT)
 
-    def poll(self, url: str) -> Optional[Answer]:
+    def poll(self, config: Config) -> Optional[Answer]:
         """The next answer; None while it has not come."""
         if self._thread is None:
             self._answer = Answer(SILENT)
-            self._thread = threading.Thread(target=self._ask, args=(url,), daemon=True)
+            self._thread = threading.Thread(target=self._ask, args=(config,), daemon=True)
             self._thread.start()
         self._thread.join(_WAIT)
         if self._thread.is_alive():
@@ -76,8 +48,8 @@ class _Asker:
         self._thread = None
         return self._answer
 
-    def _ask(self, url: str) -> None:
-        self._answer = ask(url)
+    def _ask(self, config: Config) -> None:
+        self._answer = ask(config)
 
 
 class ElectorService:
@@ -88,7 +60,7 @@ class ElectorService:
         self._asker = _Asker()
         self._make_worker = make_worker
         self._workers: Dict[str, GroupWorker] = {}
-        self._result = ""
+        self._result = self._refusal = ""
         before = mover.state.read(ELECTOR) or {}
         # Until the elector has said anything since the boot, it cannot have chosen another node.
         self._heard = bool(before.get("heard"))
@@ -110,7 +82,7 @@ class ElectorService:
         if not config.elector:
             return False
         before = self._result
-        answer = self._asker.poll(config.elector)
+        answer = self._asker.poll(config)
         if answer:
             self._record(config.elector, Answer(SILENT) if self._is_starting(answer) else answer)
         if self._result:
@@ -133,13 +105,17 @@ class ElectorService:
 
     def _record(self, url: str, answer: Answer) -> None:
         paused = self._paused if answer.result == SILENT else answer.paused
-        if (answer.result, paused) == (self._result, self._paused):
+        # A server that refuses a client's certificate sometimes only closes the connection. So the last reason stays.
+        refusal = (answer.refusal or self._refusal) if answer.result == SILENT else ""
+        if (answer.result, paused, refusal) == (self._result, self._paused, self._refusal):
             return
-        self._result, self._paused = answer.result, paused
+        if not (refusal and self._refusal):
+            # The query may have a secret.
+            self._mover.log.decision("elector", url.partition("?")[0], answer.result, note=refusal or "paused" * paused)
+        self._result, self._paused, self._refusal = answer.result, paused, refusal
         self._heard = self._heard or answer.result != SILENT
-        # The query may have a secret.
-        self._mover.log.decision("elector", url.partition("?")[0], self._result, note="paused" if paused else "")
-        self._mover.state.write(ELECTOR, {"word": self._result, "heard": self._heard, "paused": paused})
+        said = {"word": self._result, "heard": self._heard, "paused": paused}
+        self._mover.state.write(ELECTOR, dict(said, refusal=refusal) if refusal else said)
 
     def _follow(self, name: str, configured: bool, changed: bool) -> None:
         worker = self._worker(name)

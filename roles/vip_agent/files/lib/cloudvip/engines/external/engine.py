@@ -4,17 +4,17 @@
 from typing import Iterator
 
 from cloudvip.base.config import Config
-from cloudvip.base.findings import Finding, warning
+from cloudvip.base.findings import Finding, failure, warning
 from cloudvip.base.model import Presence
 from cloudvip.base.state import State
 from cloudvip.clouds.driver import Location, NodeView
 from cloudvip.core.mover import Mover
-from cloudvip.engines.engine import SILENT, Engine, EngineStatus, Obstacle, is_active, stopped_units
+from cloudvip.engines.engine import CHOSEN, NOT_CHOSEN, SILENT, Engine, EngineStatus, Obstacle, is_active, stopped_units
 
 _UNIT = "cloudvip-elector.service"
-# The state file with the elector's last answer, which is one of these two or SILENT.
+# The state file with the elector's last answer.
 ELECTOR = "elector"
-CHOSEN, NOT_CHOSEN = "this node", "not this node"
+_TLS = "correct cloudvip_elector_tls, or the files that it names"
 _MANAGED = "cloudvip: an external election decides where group {0} is, and undoes this within seconds.\n"
 
 
@@ -35,6 +35,9 @@ class External(Engine):
         if stopped:
             return EngineStatus(self.name, tuple(stopped.values()))
         answer = _last_answer(mover.state)
+        refusal = (mover.state.read(ELECTOR) or {}).get("refusal")
+        if refusal:
+            return EngineStatus(self.name, (Obstacle(f"TLS with the elector fails: {refusal}", _TLS),))
         if answer == SILENT:
             # The query may have a secret.
             text = f"the elector does not answer at {config.elector.partition('?')[0]}"
@@ -58,6 +61,26 @@ class External(Engine):
             )
             remedy = "ask the elector why (patronictl list); in a Patroni standby cluster, ask /leader, not /primary"
             yield warning("elector", text, remedy)
+
+    def examine_change(self, node: NodeView, before: Config) -> Iterator[Finding]:
+        """Ask the elector in the old way and in the new one: the holder would let go if the answers differ."""
+        keys = ("elector", "elector_tls")
+        is_same = all(before.file.values().get(key) == node.config.file.values().get(key) for key in keys)
+        if is_same or not node.config.elector:
+            return
+        # Imported here: `cloudvip claim` loads this module, and needs no TLS in a plain network.
+        from cloudvip.engines.external.question import ask
+
+        old, new = ask(before).result if before.elector else SILENT, ask(node.config)
+        others = [place.owner for place in node.held.values() if not _no_other_node_has(place) and place.owner]
+        if new.refusal:
+            yield failure("elector", f"TLS fails: {new.refusal}", _TLS)
+        elif (old != SILENT and new.result == SILENT) or (old == CHOSEN and new.result != CHOSEN):
+            text = f"its answer is '{new.result}' at the new URL, but '{old}' at the one in force"
+            yield failure("elector", text, "correct cloudvip_elector or cloudvip_elector_tls")
+        elif others and (old, new.result) == (NOT_CHOSEN, CHOSEN):
+            text = f"the new URL answers 200 here, although {node.config.holder(others[0])} leads"
+            yield failure("elector", text, "use a URL that answers 200 on the leader alone, such as /primary")
 
 
 def _last_answer(state: State) -> str:

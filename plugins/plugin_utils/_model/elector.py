@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Check how each node asks an external election whether it leads."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from .._engines import engine_named
+from .._problems import Problems, check_keys
+from .._settings import Settings
+from .._values import structure, text
+from .checks import HOST, http_url
+
+# The service that asks has a /tmp of its own.
+_PATH = re.compile(r"(?!/tmp/|/var/tmp/)/.+"), "an absolute path on the nodes, outside of /tmp and /var/tmp"
+_TLS = {"cafile": _PATH, "certfile": _PATH, "keyfile": _PATH, "server_name": (HOST, "a host name or an IP address")}
+
+
+def parse_elector(
+    settings: Settings, checks: Sequence[object], services: Sequence[object], problems: Problems
+) -> dict[str, Any]:
+    """Return what the model says about the elector, and refuse what nobody would do if somebody else elects."""
+    if not engine_named(settings.engine).has_elector:
+        return {}
+    urls = {node: url or "" for node, url in settings.of_nodes("elector").items()}
+    tls = {}
+    for node, given in settings.of_nodes("elector_tls").items():
+        if any(urls.values()) and not http_url(urls[node], ("http", "https")):
+            expected = (
+                "a URL that begins with http:// or https:// and answers 200 on the node that is to serve the VIPs"
+            )
+            example = "http://127.0.0.1:8008/primary, or /leader in a Patroni standby cluster"
+            problems.add(settings.label("elector", node), urls[node], f"{expected}, such as {example}")
+        elif given:
+            tls[node] = _tls(given, settings.label("elector_tls", node), urls[node], problems)
+    if checks:
+        problems.say("cloudvip_checks: expected none, as cloudvip_engine is external: whoever elects has to check")
+    if services and not any(urls.values()):
+        problems.say("cloudvip_services: expected none, as cloudvip_elector is empty: nobody would start them")
+    return {
+        "elector": next(iter(urls.values()), ""),
+        **({"electors": urls} if "elector" in settings.differing else {}),
+        **({"elector_tls": tls} if tls else {}),
+    }
+
+
+def _tls(given: object, label: str, url: str, problems: Problems) -> dict[str, str]:
+    entry = structure(given)
+    if not isinstance(entry, Mapping):
+        problems.add(label, entry, "a mapping, such as {cafile: /etc/patroni/ca.pem}")
+        return {}
+    if not url.lower().startswith("https://"):
+        problems.say(f"{label}: expected nothing, as cloudvip_elector does not begin with https://")
+    check_keys(entry, label, list(_TLS), {}, problems)
+    found = {key: text(entry[key]) or "" for key in _TLS if entry.get(key) is not None}
+    for key, value in found.items():
+        if not _TLS[key][0].fullmatch(value):
+            problems.add(f"{label}.{key}", entry[key], _TLS[key][1])
+    if "keyfile" in found and "certfile" not in found:
+        problems.add(f"{label}.certfile", None, "the client certificate that belongs to keyfile")
+    return found
+
+
+def of_node(model: Mapping[str, Any], node: str) -> dict[str, Any]:
+    """Return what a node's configuration says about its elector."""
+    if "elector" not in model:
+        return {}
+    tls = model.get("elector_tls", {}).get(node)
+    return {"elector": model.get("electors", {}).get(node, model["elector"]), **({"elector_tls": tls} if tls else {})}

@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An elector on each node's own address, and one with TLS."""
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.inputs import settings_of
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.elector import of_node
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import review
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._settings import TABLE
+
+HTTPS = "https://localhost:8008/primary"
+
+
+def reviewed(n1, n2, **shared):
+    """The model and the problems of a cluster whose two nodes have these settings."""
+    hosts = {"n1": {"cloud": "none", **shared, **n1}, "n2": {"cloud": "none", **shared, **n2}}
+    hostvars = {node: {f"cloudvip_{name}": value for name, value in own.items()} for node, own in hosts.items()}
+    inputs = {f"node_{name}": hosts["n1"].get(name, row.default) for name, row in TABLE.items()}
+    return review([{"name": "db", "address": "10.0.0.50/24"}], settings_of(inputs.get, "db", list(hosts), hostvars))
+
+
+def test_each_node_gets_its_own_url_and_certificates():
+    own = {"elector": "https://10.0.0.12:8008/primary", "elector_tls": {"cafile": "/etc/ca.pem", "server_name": "n2"}}
+
+    model = reviewed({}, own, engine="external")["model"]
+
+    assert of_node(model, "n1") == {"elector": "http://127.0.0.1:8008/primary"}
+    assert of_node(model, "n2") == own
+
+
+@pytest.mark.parametrize(
+    ("second", "expected"),
+    [
+        ({"elector": ""}, "cloudvip_elector of n2 = '': expected a URL"),
+        ({"elector_tls": {"cafile": "/etc/ca.pem"}}, "does not begin with https://"),
+        ({"elector": HTTPS, "elector_tls": {"ca_file": "/etc/ca.pem"}}, "did you mean 'cafile'?"),
+        ({"elector": HTTPS, "elector_tls": {"cafile": "/tmp/ca.pem"}}, "outside of /tmp"),
+        ({"elector": HTTPS, "elector_tls": {"keyfile": "/etc/own.key"}}, "certfile is not set"),
+        ({"elector": HTTPS, "elector_tls": True}, "expected a mapping"),
+    ],
+)
+def test_what_cannot_work_is_refused(second, expected):
+    (problem,) = reviewed({}, second, engine="external")["problems"]
+
+    assert expected in problem
+
+
+def test_a_key_that_was_pasted_in_place_of_its_path_is_not_shown():
+    tls = {"certfile": "/etc/own.pem", "keyfile": "-----BEGIN PRIVATE KEY-----\ncanary"}
+
+    (problem,) = reviewed({}, {}, engine="external", elector=HTTPS, elector_tls=tls)["problems"]
+
+    assert "canary" not in problem
