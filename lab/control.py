@@ -137,6 +137,10 @@ class Control:
     def status(self) -> Status:
         return parse_status(self.raw_status())
 
+    def power(self, node: str) -> str:
+        """The state of a node, without the time that it takes to find the addresses."""
+        return str(self._call("GET", f"/power/{node}"))
+
     def events(self, since: int) -> list[dict[str, Any]]:
         """What happened from `since` on (monotonic ns), oldest first."""
         events: list[dict[str, Any]] = self._call("GET", "/events", params={"since": since})

@@ -4,12 +4,13 @@
 from __future__ import annotations
 
 import asyncio
+import sys
 from collections.abc import Mapping
 from ipaddress import IPv4Address, IPv4Interface
 from pathlib import Path
 from typing import Any
 
-from lab import answers, paths, resolver
+from lab import answers, bmc, paths, resolver
 from lab.cloud.faults import Fault, Faults
 from lab.fabric import lan, links
 from lab.fabric.plan import port_name
@@ -55,9 +56,24 @@ class Lan:
                 await asyncio.to_thread(links.configure, port, netns, subnet.cidr.prefixlen, subnet.gateway)
 
     async def services(self) -> list[Service]:
+        return [*await self.name_servers(), await self._controllers()]
+
+    async def name_servers(self) -> list[Service]:
         gateways = [str(s.gateway) for s in self._shape.subnets]
         identify = {str(address): name for address, name in self._own.items()}.get
         return await resolver.serve(self._shape, self._faults, identify, gateways, {})
+
+    async def _controllers(self) -> Service:
+        nodes = [node.name for node in self._shape.nodes]
+        await self.fabric.serve_at(bmc.addresses(nodes).values())
+        command = (sys.executable, "-m", bmc.__name__, *nodes)
+        process = await asyncio.create_subprocess_exec("ip", "netns", "exec", paths.VCN_NETNS, *command)
+
+        def end() -> None:
+            if process.returncode is None:
+                process.kill()
+
+        return Service("the management controllers", process.wait(), end)
 
     def ports(self, instance: str) -> list[Port]:
         return [_port(vnic) for vnic in self._shape.instance(instance).vnics]

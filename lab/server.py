@@ -194,6 +194,9 @@ def control_app(lab: Lab) -> Starlette:
     async def status(_: Request) -> Response:
         return JSONResponse(await lab.status())
 
+    async def power(request: Request) -> Response:
+        return JSONResponse(lab.machines[request.path_params["node"]].state)
+
     async def events(request: Request) -> Response:
         since = int(request.query_params.get("since", "0"))
         return JSONResponse([e for e in lab.events if e["t"] >= since])
@@ -229,6 +232,7 @@ def control_app(lab: Lab) -> Starlette:
     return Starlette(
         routes=[
             Route("/status", status),
+            Route("/power/{node}", power),
             Route("/events", events),
             Route("/nemesis/{act}", nemesis, methods=["POST"]),
             Route("/faults", faults, methods=["GET", "POST", "DELETE"]),

@@ -53,7 +53,7 @@ class Tenancy(Lan):
             create_compute(self._compute, self._plane.gate.admit, self._faults, self._host.event, self._servers)
         )
         return [
-            *await super().services(),
+            *await self.name_servers(),
             web("the metadata service", metadata, topology.METADATA_ADDRESS, 80),
             served("the compute API", compute, self._plane.compute),
             *(Service(n, podman.gone(p.process.pid), p.stop) for n, p in self._plane.processes.items()),

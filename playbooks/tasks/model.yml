@@ -42,6 +42,16 @@
       become: true
   when: (cloudvip_model.checks | default([]) or cloudvip_model.services | default([]) | selectattr('check', 'defined') | list) is truthy
 
+# After the other refusals, because it may have to install the agents.
+- name: Try the fence devices
+  ansible.builtin.include_role:
+    name: cloudvip.ha.pacemaker
+    tasks_from: devices
+    rolespec_validate: false
+    apply:
+      become: true
+  when: cloudvip_model.fence_agents is defined
+
 # Last, because it changes the cloud. Until here, the model predicts these interfaces.
 - name: Give new PODs their interfaces
   ansible.builtin.include_tasks: pods.yml

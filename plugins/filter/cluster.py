@@ -14,6 +14,7 @@ from ..plugin_utils._agent.config import notify_hooks, vip_revisions
 from ..plugin_utils._clouds import cloud_name, cloud_named
 from ..plugin_utils._engines import engine_name, engine_named
 from ..plugin_utils._inventory import clusters, files
+from ..plugin_utils._model.devices import fence_devices
 from ..plugin_utils._problems import RefusalError
 from ..plugin_utils._reports.nodes import doctor_report
 from ..plugin_utils._reports.removal import without_vips
@@ -80,6 +81,7 @@ class FilterModule:
             cluster_of,
             doctor_report,
             engine_record,
+            fence_devices,
             for_platform,
             notify_hooks,
             vip_interfaces,

@@ -18,8 +18,9 @@ HIDDEN = "…"
 _SECRET_NAME = re.compile(
     r"pass(w|_?phrase)|secret|credential|authoriz|api_?key|key_content|(?<!pacemaker_)token", re.I
 )
-# The settings whose values are URLs and command lines.
-_GUARDED = ("notify", "checks", "elector")
+# The setting of which only the agent is harmless, and with it those whose values are URLs and command lines.
+_DEVICE = "fence_device"
+_GUARDED = (_DEVICE, "notify", "checks", "elector")
 # The keys of a check that take no secret, and none at all.
 _PLAIN_KEYS = ("", "name", "type", "host", "port", "url", "status", "process", "interval", "timeout", "fall", "rise")
 # What stands before the path of a URL, and the rest. A password may contain every character.
@@ -45,12 +46,16 @@ def masked(variable: str, value: object) -> object:
         # A command that is written as a list has its arguments there.
         hides = _setting(variable) and _key(variable) == "command"
         return [HIDDEN if hides and index else masked(variable, part) for index, part in enumerate(value)]
+    if _setting(variable) == _DEVICE:
+        return value if _key(variable) == "agent" and _PROGRAM.fullmatch(str(value)) else HIDDEN
     return _text(variable, value) if isinstance(value, str) else value
 
 
 def masked_key(variable: str, key: object) -> str:
     """Return a key of a variable for a message. Without a space after its colon, YAML takes a value for a key."""
     text = str(key)
+    if _setting(variable) == _DEVICE:
+        return re.sub(r"(?s)([^\w-]).+", rf"\1{HIDDEN}", text)
     if _URL.search(text):
         return _url(text, with_path=False)
     # It may be a URL whose scheme is missing or misspelt.

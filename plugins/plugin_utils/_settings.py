@@ -82,8 +82,16 @@ class Settings:
         "none",
         "How the cluster switches off a node that does not answer. V(none) is for clusters that serve only VIPs. "
         "With V(oci), the other nodes stop the instance in Oracle Cloud; with V(openstack), the server in "
-        "OpenStack.",
+        "OpenStack. With V(devices), they run a fence agent of the distribution, see O(node_fence_device).",
         has_parser=True,
+    )
+    fence_device: object = setting(
+        {},
+        "What switches this node off, with C(cloudvip_fencing=devices). C(agent) is a fence agent, such as "
+        "C(fence_ipmilan), and C(options) are its parameters. Set C(cloudvip_fence_device) in the inventory, so that "
+        "each node has its own.",
+        has_parser=True,
+        per_node=True,
     )
     fencing_cloud: object = setting(
         "",

@@ -23,8 +23,9 @@ _AROUND = re.compile(rf"\A{_INVISIBLE}|{_INVISIBLE}\Z")
 
 def tidy(value: object) -> Any:
     """Return the value without spaces and invisible characters around its texts, at any depth."""
-    if isinstance(value, str):
-        return _AROUND.sub("", value)
+    # Before ansible-core 2.19, a value from a vault is no text yet.
+    if isinstance(value, str) or getattr(value, "__ENCRYPTED__", False):
+        return _AROUND.sub("", str(value))
     if isinstance(value, Mapping):
         return {tidy(key): tidy(part) for key, part in value.items()}
     if isinstance(value, (list, tuple)):

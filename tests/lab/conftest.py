@@ -34,7 +34,8 @@ _ORDER = [
     "lifecycle", "cloud_semantics", "adoption", "playbook", "permissions", "pods", "failover", "failures", "outages",
     "campaign", "sdk_and_cli", "engine_switch", "keepalived", "network_managers", "upgrade", "openstack",
     "fencing_openstack", "pair", "l2", "release", "collection", "checks", "drill", "fencing", "fence_agent",
-    "pair_failures", "services", "share", "keepalived_pair", "external", "hosts", "life", "quorum_device", "update",
+    "pair_failures", "services", "share", "fence_devices", "keepalived_pair", "external", "hosts", "ordinary_hosts",
+    "life", "quorum_device", "update",
     "other_engines", "service_checks", "extending", "sabotage", "canary",
 ]  # fmt: skip
 # What the playbook is told beyond the lab's inventories, which are for Pacemaker.

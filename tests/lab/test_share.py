@@ -27,10 +27,14 @@ def share(lab: Lab) -> Iterator[Lab]:
         # The disk is in use until then.
         lab.down()
     finally:
-        loops = subprocess.run(["losetup", "--associated", DISK], capture_output=True, text=True, check=True).stdout
-        for line in loops.splitlines():
-            subprocess.run(["losetup", "--detach", line.partition(":")[0]], check=True)
-        DISK.unlink(missing_ok=True)
+        remove_disk()
+
+
+def remove_disk() -> None:
+    loops = subprocess.run(["losetup", "--associated", DISK], capture_output=True, text=True, check=True).stdout
+    for line in loops.splitlines():
+        subprocess.run(["losetup", "--detach", line.partition(":")[0]], check=True)
+    DISK.unlink(missing_ok=True)
 
 
 def holder(lab: Lab) -> str:
@@ -39,9 +43,9 @@ def holder(lab: Lab) -> str:
     return node
 
 
-def smb(command: str) -> str:
+def smb(command: str, vip: str = "10.10.1.50") -> str:
     """How to run a command on the share, which answers at the VIP."""
-    return f"smbclient --no-pass //10.10.1.50/files --command '{command}'"
+    return f"smbclient --no-pass //{vip}/files --command '{command}'"
 
 
 @pytest.mark.parametrize(

@@ -76,7 +76,7 @@ MARKS = {
     },
 }
 # JSON has no comments. These are ours on a node that has the program.
-_SETTINGS = ("config.json", "checks.json", "notify.json", "fencing.json", "fencing-ca.pem")
+_SETTINGS = ("config.json", "checks.json", "notify.json", "fencing.json", "fencing-ca.pem", "fence-devices.json")
 _PROGRAM_TREES = (
     "/usr/lib/cloudvip", "/var/lib/cloudvip", "/var/lib/cloudvip-notify", "/run/cloudvip", "/run/crm/cloudvip",
     "/run/cloudvip-notify",

@@ -62,6 +62,7 @@ def agent_config(
         "groups": groups,
         **({"services": services} if (services := _services(model)) else {}),
         **elector.of_node(model, node),
+        **({"fence_agents": model["fence_agents"]} if "fence_agents" in model else {}),
         "site": site(model, node),
         # Write it for both engines: a node gets this file before the previous engine has stopped.
         "vrrp": {group["name"]: group["virtual_router_id"] for group in model["groups"]},

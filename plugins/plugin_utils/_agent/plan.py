@@ -11,6 +11,7 @@ from typing import Any
 from .._clouds import cloud_name, cloud_of
 from .._clouds.record import Inputs
 from .._engines import engine_of
+from .._model.devices import DEVICES
 from .._units import of_services
 from .check_trial import SERVICE_CHECK, new_checks
 
@@ -28,8 +29,9 @@ def features(model: Mapping[str, Any], vnic: Mapping[str, Any], inputs: Inputs) 
         topic = {cloud_name(model.get("cloud")): {**cloud.node_settings(inputs, vnic), **cloud.topic_settings(inputs)}}
     return {
         "cloud_units": list(cloud.units),
-        "can_fence": cloud.fences,
-        "has_credential": cloud.fencing_credential and model.get("fencing", "none") != "none",
+        "can_fence": cloud.fences or "fence_agents" in model,
+        "has_credential": cloud.fencing_credential and model.get("fencing", "none") not in ("none", DEVICES),
+        "has_devices": "fence_agents" in model,
         "has_elector": bool(model.get("elector")),
         "checks": {"user": engine_of(model).check_user, "checks": list(model.get("checks", []))},
         "has_checks": bool(model.get("checks")),

@@ -18,7 +18,7 @@ from .absence import memory
 from .addresses import Network
 from .checks import parse_checks
 from .elector import parse_elector
-from .fencing import check_fencing, fencing
+from .fencing import parse_fencing
 from .notify import parse_hooks
 from .ports import Port, bind, check_capacity, check_ipv6, is_routed, is_unattached, read_ports
 from .quorum import check_quorum_device
@@ -52,7 +52,7 @@ def build(raw: object, settings: Settings) -> dict[str, Any]:
     vips = parse_vips(raw, settings, problems)
     all_read = len(problems.messages) == before
     check_duplicates(vips, problems)
-    check_fencing(settings, vips, problems)
+    fencing = parse_fencing(settings, vips, problems)
     preferred = preferred_nodes(vips, settings.nodes, problems)
     checks = parse_checks(settings.checks, problems)
     hooks = parse_hooks(settings.notify, settings.cloud, problems)
@@ -81,7 +81,7 @@ def build(raw: object, settings: Settings) -> dict[str, Any]:
         "cloud": settings.cloud,
         "exclusive": bool(cloud and cloud.exclusive),
         **plain_settings(settings),
-        **fencing(settings),
+        **fencing,
         **({"quorum_device": settings.quorum_device} if settings.quorum_device else {}),
         **elector,
         "router": any(vip.routes for vip in present)

@@ -12,26 +12,29 @@ from .._clouds import CLOUDS
 from .._engines import engine_named
 from .._problems import Problems
 from .._settings import Settings
+from .devices import DEVICES, parse_devices
 from .vips import Vip
 
 
-def check_fencing(settings: Settings, vips: Sequence[Vip], problems: Problems) -> None:
-    """Report a fencing that the cluster cannot have."""
+def parse_fencing(settings: Settings, vips: Sequence[Vip], problems: Problems) -> dict[str, Any]:
+    """Return what the model says about fencing, and report one that the cluster cannot have.
+
+    That is the agent of each node's device, or else each node's instance and the tag that they all have.
+    """
     wanted = settings.fencing
-    if wanted in CLOUDS and CLOUDS[wanted].fences:
-        if settings.cloud != wanted:
-            expected = f"none, as the cluster is not in {CLOUDS[wanted].title} (cloudvip_cloud = {settings.cloud!r})"
-            problems.add("cloudvip_fencing", wanted, expected)
-        if not engine_named(settings.engine).fences:
-            problems.add("cloudvip_fencing", wanted, "none, as only Pacemaker fences; or cloudvip_engine: pacemaker")
+    by_cloud = wanted in CLOUDS and CLOUDS[wanted].fences
+    if by_cloud and settings.cloud != wanted:
+        where = f"{CLOUDS[wanted].title} (cloudvip_cloud = {settings.cloud!r})"
+        problems.add("cloudvip_fencing", wanted, f"none, as the cluster is not in {where}; or {DEVICES}")
+    if (by_cloud or wanted == DEVICES) and not engine_named(settings.engine).fences:
+        problems.add("cloudvip_fencing", wanted, "none, as only Pacemaker fences; or cloudvip_engine: pacemaker")
     tags = {vip.name: vip.tags for vip in vips if vip.state == "present"}
     for cloud in CLOUDS.values():
         cloud.check(settings, tags, problems)
-
-
-def fencing(settings: Settings) -> dict[str, Any]:
-    """Return what the model says about fencing: the instance of each node, and the tag that they all have."""
-    if settings.fencing == "none":
+    devices = parse_devices(settings, problems)
+    if wanted == DEVICES:
+        return {"fencing": wanted, "fence_agents": {node: device["agent"] for node, device in devices.items()}}
+    if not by_cloud:
         return {"fencing": "none"}
     facts: Mapping[str, Any] = settings.vnics or {}
     instances = {node: (facts.get(node) or {}).get("instance_id", "") for node in settings.nodes}

@@ -14,6 +14,7 @@ from .._engines import engine_named
 from .._problems import Problems, given_values, read_entries, read_name, suggest
 from .._values import shown, switch, text
 from .checks import as_service_check, parse_service_check
+from .devices import DEVICES
 
 UNIT = re.compile(r"[A-Za-z0-9:_.\\-]+(@[A-Za-z0-9:_.\\-]+)?")
 AGENT = re.compile(r"ocf:[A-Za-z0-9_-]+:[A-Za-z0-9_.-]+")
@@ -106,11 +107,7 @@ def _agent(label: str, value: object, engine: str, fencing: str, cloud: str, pro
             "good, which destroys data",
         )
     elif fencing == "none":
-        choice = (
-            f"cloudvip_fencing: {cloud} beside it, or a unit"
-            if cloud_named(cloud).fences
-            else f"a unit, as nothing can fence in {cloud_named(cloud).title}"
-        )
+        choice = f"cloudvip_fencing: {cloud if cloud_named(cloud).fences else DEVICES} beside it, or a unit"
         problems.add(
             f"{label}.agent",
             value,

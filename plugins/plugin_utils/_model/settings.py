@@ -18,11 +18,12 @@ from .._engines import ENGINES
 from .._problems import Problems, read_choice
 from .._settings import TABLE, Settings
 from .._values import shown, switch, text, whole
+from .devices import DEVICES
 
 CHOICES = {
     "engine": tuple(ENGINES),
     "cloud": tuple(CLOUDS),
-    "fencing": ("none", *(name for name, cloud in CLOUDS.items() if cloud.fences)),
+    "fencing": ("none", *(name for name, cloud in CLOUDS.items() if cloud.fences), DEVICES),
     **{name: row.choices for name, row in TABLE.items() if row.choices},
 }
 

@@ -47,9 +47,16 @@ argument_specs:
         node_fencing:
           description: >-
             How the cluster switches off a node that does not answer. V(none) is for clusters that serve only VIPs. With V(oci), the other
-            nodes stop the instance in Oracle Cloud; with V(openstack), the server in OpenStack.
+            nodes stop the instance in Oracle Cloud; with V(openstack), the server in OpenStack. With V(devices), they run a fence agent of
+            the distribution, see O(node_fence_device).
           type: str
           default: "none"
+        node_fence_device:
+          description: >-
+            What switches this node off, with C(cloudvip_fencing=devices). C(agent) is a fence agent, such as C(fence_ipmilan), and C(options)
+            are its parameters. Set C(cloudvip_fence_device) in the inventory, so that each node has its own.
+          type: raw
+          default: {}
         node_fencing_cloud:
           description: >-
             The cloud in C(clouds.yaml) with the application credential that the nodes get to switch each other off. Only with

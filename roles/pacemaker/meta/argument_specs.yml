@@ -91,7 +91,7 @@ argument_specs:
             - How the cluster switches off a node that does not answer. V(none) is for clusters that serve only VIPs. The model has the default.
             - With V(oci) and V(openstack), the model names the instances.
           type: str
-          choices: [none, oci, openstack]
+          choices: [none, oci, openstack, devices]
         pacemaker_dc_deadtime:
           description: How many seconds a starting node looks for an existing coordinator before it takes part in an election. From 1 to 900.
           type: int
@@ -114,6 +114,16 @@ argument_specs:
     author: The cloudvip authors
     version_added: "0.2.0"
     options: *vips
+  devices:
+    short_description: Prove that each node can read the power of the others through their fence devices
+    description:
+      - For C(cloudvip_fencing=devices). Run it before anything else is changed. It tries devices that are new or have changed.
+      - Installs the distribution's fence agents on a node that lacks one, and changes nothing else.
+    author: The cloudvip authors
+    version_added: "0.2.0"
+    options:
+      pacemaker_model: *model
+      pacemaker_absent_nodes: *absent_nodes
   retire:
     short_description: Stop Pacemaker without moving a VIP
     description:

@@ -29,6 +29,12 @@ __pacemaker_agent_packages_of:
   default: [resource-agents]
   Ubuntu: [resource-agents-base, resource-agents-extra]
 
+# The packages with the fence agents. A node gets them if it lacks the agent of another node's device.
+__pacemaker_fence_packages_of:
+  default: [fence-agents, ipmitool]
+  # Each agent has a package of its own, which dnf finds by the program.
+  RedHat: "{{ __pacemaker_devices.missing | default([]) }}"
+
 __pacemaker_shells_of:
   default: [pcs, crmsh]
   RedHat: [pcs]

@@ -44,8 +44,9 @@ __vip_agent_config_files:
   # Everybody may read the checks, because keepalived does not run them as root.
   - {src: checks.json.j2, dest: /etc/cloudvip/checks.json, wanted: "{{ __vip_agent_plan.has_checks }}"}
 
-# The credential with which the nodes switch each other off, and the certificates of a private authority.
+# The credential with which the nodes switch each other off, and the certificates of a private authority; or their fence devices.
 __vip_agent_fencing_files:
+  - {src: fence-devices.json.j2, dest: /etc/cloudvip/fence-devices.json, mode: "0600", wanted: "{{ __vip_agent_plan.has_devices }}"}
   - {src: fencing.json.j2, dest: /etc/cloudvip/fencing.json, mode: "0600", wanted: "{{ __vip_agent_plan.has_credential }}"}
   - src: fencing-ca.pem.j2
     dest: /etc/cloudvip/fencing-ca.pem

@@ -28,17 +28,20 @@ def device(model: Mapping[str, Any]) -> dict[str, Any]:
     """Return the options of ``pacemaker_cib`` for the fence device. Without fencing, it removes an earlier one."""
     if not is_on(model):
         return {"state": "absent"}
+    instances = model.get("instances") or {node: node for node in model["nodes"]}
+    # Without a VIP group that runs, neither node would wait. A cloud then still knows which request came first.
+    worth = {"priority": "1"} if "fence_agents" in model else {}
     return {
         "state": "present",
         "agent": AGENT,
         "params": {
-            "pcmk_host_map": ";".join(f"{node}:{instance}" for node, instance in model["instances"].items()),
+            "pcmk_host_map": ";".join(f"{node}:{instance}" for node, instance in instances.items()),
             "pcmk_reboot_timeout": TIMEOUT,
             "pcmk_off_timeout": TIMEOUT,
         },
         # The cloud may have failed on all nodes, and the cluster would not look again by itself.
         # The device need not move whenever a node comes back.
-        "meta": {"failure-timeout": "60s", "resource-stickiness": "100"},
+        "meta": {"failure-timeout": "60s", "resource-stickiness": "100", **worth},
         "operations": [_operation("start", "0s"), _operation("monitor", "600s")],
     }
 

@@ -43,6 +43,8 @@ VARIABLES: dict[str, Any] = {
     "fencing_tag": "operations.cluster=web",
     "quorum_device": "qd1",
     "elector": "http://127.0.0.1:8008/primary",
+    "elector_tls": {},
+    "fence_device": {},
 }
 LISTS = ("vips", "pods", "checks", "services", "notify", "virtual_router_ids")
 # YAML has dates, keys of every type, and texts that are read as YAML once more.
@@ -96,6 +98,16 @@ def test_any_list_gives_a_model_or_problems(name: str, data: st.DataObject) -> N
 @given(st.dictionaries(st.sampled_from(list(VARIABLES)), VALUES, min_size=1, max_size=4))
 def test_any_settings_give_a_model_or_problems(changes: dict[str, Any]) -> None:
     review(**changes)
+
+
+@given(st.data())
+def test_any_fence_device_or_tls_gives_a_model_or_problems(data: st.DataObject) -> None:
+    device = {"agent": "fence_pve", "options": {"plug": 101, "ssl": True}}
+    differing = {"fence_device": {NODES[0]: {**device, "options": {}}, NODES[1]: data.draw(mutated(device, VALUES))}}
+    tls = data.draw(mutated({"cafile": "/etc/ca.pem", "server_name": "db"}, VALUES))
+
+    review(fencing="devices", fencing_tag="", differing=differing)
+    review(engine="external", elector="https://localhost/primary", elector_tls=tls)
 
 
 GOOD_VIPS = st.lists(

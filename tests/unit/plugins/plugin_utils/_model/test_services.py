@@ -51,7 +51,7 @@ def test_services_keep_their_order_and_get_their_defaults() -> None:
         ({"name": "web", "agent": "systemd:nginx"}, {}, "write unit: nginx"),
         ({**DISK, "options": {"password": "x"}}, {}, "expected no secret"),
         (DISK, {"fencing": "none"}, "expected cloudvip_fencing: oci beside it, or a unit"),
-        (DISK, {"fencing": "none", "cloud": "none"}, "expected a unit, as nothing can fence in a plain network"),
+        (DISK, {"fencing": "none", "cloud": "none"}, "expected cloudvip_fencing: devices beside it"),
         (DISK, {"fencing": "none", "cloud": "openstack"}, "expected cloudvip_fencing: openstack beside it"),
         (DISK, {"engine": "keepalived"}, "both nodes run a service while it moves"),
         (WEB, {"checks": [PROCESS]}, "no node without the VIPs could pass it"),

@@ -112,6 +112,11 @@ class Config(NamedTuple):
         url = self.file.values().get("elector")
         return url if isinstance(url, str) else None
 
+    @property
+    def fence_agents(self) -> Dict[str, str]:
+        """The agent of each node's fence device; empty if the cloud fences, or nobody."""
+        return dict(self.file.values().get("fence_agents") or {})
+
     def holder(self, owner: Optional[str]) -> str:
         """What to call the node that has this interface."""
         return self.nodes.get(owner, owner) if owner else "nobody"

@@ -47,6 +47,17 @@ def run(
     return output
 
 
+def attempt(argv: Sequence[str], data: bytes, timeout: float) -> Tuple[int, str]:
+    """Run a program whose exit status is an answer, and return that and all that it says. Raises ProcessError."""
+    try:
+        status, output, errors = _run_with_subprocess(argv, data, timeout, (), True, {})
+    except OSError as error:
+        raise ProcessError(f"{argv[0]} cannot be run: {error.strerror}") from error
+    if status is None:
+        raise ProcessError(f"{argv[0]} did not finish within {timeout:.0f} s")
+    return status, (output + errors).decode("utf-8", "replace")
+
+
 # Both return the exit status (negative for a signal, None if the time was over), the output and the errors. A program
 # whose time is over is not waited for: `ip` may hang in the kernel, where a signal does not reach it.
 

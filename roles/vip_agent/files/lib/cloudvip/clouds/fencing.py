@@ -7,7 +7,7 @@ from typing import Dict, Iterator, Optional
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError
 from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
-from cloudvip.clouds.power import Instances
+from cloudvip.clouds.power import Instances, Power
 
 # Seconds for the cloud to answer a question.
 ANSWER_SECONDS = 30.0
@@ -32,10 +32,15 @@ class TieBreaker(abc.ABC):
 class FenceDriver(abc.ABC):
     """The instances that this one can switch off. Its methods raise CloudError.
 
-    own: what the cloud calls this instance. nodes: what it calls each node of the cluster, by name.
+    own: what the cloud calls this instance; empty if its power cannot be read from here. nodes: what it calls each node
+    of the cluster, by name.
     """
 
-    def __init__(self, power: Instances, own: str, nodes: Dict[str, str]) -> None:
+    # The cluster waits for the end of the agent before it starts anything that ran on the node. So a node that cannot
+    # be started within so many seconds stays off.
+    start_seconds = 10.0
+
+    def __init__(self, power: Power, own: str, nodes: Dict[str, str]) -> None:
         self.power = power
         self.own = own
         self.nodes = nodes
@@ -51,6 +56,14 @@ class FenceDriver(abc.ABC):
     def prepare(self) -> None:
         """Renew ahead of need what a fencing depends on."""
         return
+
+    def monitor(self, deadline: Deadline) -> None:
+        """Ask for the state of every node."""
+        for name, instance_id in self.nodes.items():
+            try:
+                self.power.state(instance_id, deadline)
+            except CloudError as error:
+                raise CloudError(error.kind, f"{name}: {error}") from error
 
 
 def examine_fencing(instances: Instances, nodes: Dict[str, str], deadline: Deadline) -> Iterator[Finding]:

@@ -29,10 +29,11 @@ class Goal(NamedTuple):
     gentle: Tuple[str, ...] = ()
 
 
-class Instances(abc.ABC):
-    """How one cloud tells and changes the power of its instances.
+class Power(abc.ABC):
+    """How a cloud or a fence device tells and changes the power of instances.
 
     off, on: what proves that an instance is. booting: what is enough for whoever need not wait for the boot.
+    asked, answered: for time slots, the uptime of the last look at a state, and the time of day of its answer.
     """
 
     def __init__(self, clock: Clock, off: Goal, on: Goal, booting: str) -> None:
@@ -40,6 +41,7 @@ class Instances(abc.ABC):
         self.off = off
         self.on = on
         self.started = on._replace(done=(*on.done, booting))
+        self.asked = self.answered = 0.0
 
     @abc.abstractmethod
     def state(self, instance_id: str, deadline: Deadline) -> str:
@@ -51,17 +53,10 @@ class Instances(abc.ABC):
     ) -> str:
         """Begin a power action, and return the state in which the instance is then. Raises CloudError."""
 
-    @abc.abstractmethod
-    def ask_to_stop(self, instance_id: str, deadline: Deadline) -> None:
-        """Raise CloudError if this node may not stop an instance that runs. Does not stop it."""
-
-    @abc.abstractmethod
-    def refused(self, subject: str, error: CloudError) -> Optional[Finding]:
-        """What to do about an error of these methods; None if the cloud has only not answered."""
-
-    @abc.abstractmethod
     def advice(self, instance_id: str, state: str) -> str:
         """What a person can do about an instance that stays in this state when it should stop; empty for most."""
+        del instance_id, state
+        return ""
 
     def reach(
         self,
@@ -110,3 +105,15 @@ class Instances(abc.ABC):
                 break
             self.clock.sleep(max(0.0, min(pause, deadline.remaining())))
         raise problem
+
+
+class Instances(Power):
+    """The power of a cloud's instances, where a permission can be tried without using it."""
+
+    @abc.abstractmethod
+    def ask_to_stop(self, instance_id: str, deadline: Deadline) -> None:
+        """Raise CloudError if this node may not stop an instance that runs. Does not stop it."""
+
+    @abc.abstractmethod
+    def refused(self, subject: str, error: CloudError) -> Optional[Finding]:
+        """What to do about an error of these methods; None if the cloud has only not answered."""

@@ -7,14 +7,12 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.errors import CloudError
 from cloudvip.clouds import CLOUDS
+from cloudvip.clouds.devices import DeviceFenceDriver
 from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver, TieBreaker
 from cloudvip.core.mover import LET_GO, Mover
 
 # Seconds for one action. Less than the timeout in the cluster's configuration, so that the reason is reported.
 _POWER_SECONDS = 150.0
-# The cluster waits for the end of the agent before it starts anything that ran on the node. So a node that cannot be
-# started at once stays off.
-_START_SECONDS = 10.0
 _END_SECONDS = 3.0
 _CLAIM_SECONDS = 10.0
 # Seconds for which the neighbours are told where the VIPs are, once the node is off that has told them otherwise.
@@ -38,14 +36,9 @@ class Fencing:
         return self._driver.instances()
 
     def examine(self) -> None:
-        """Ask for the state of every node."""
+        """Find out whether fencing is ready."""
         self._driver.prepare()
-        deadline = self.within(ANSWER_SECONDS)
-        for name, instance_id in self._driver.nodes.items():
-            try:
-                self._power.state(instance_id, deadline)
-            except CloudError as error:
-                raise CloudError(error.kind, f"{name}: {error}") from error
+        self._driver.monitor(self.within(ANSWER_SECONDS))
 
     def is_off(self, instance_id: str) -> bool:
         """Whether the instance is known to be off. Any state in which it may still run counts as on."""
@@ -78,7 +71,7 @@ class Fencing:
         log.info(f"fencing {name}: it is off")
         if start:
             try:
-                power.reach(instance_id, power.started, self.within(_START_SECONDS))
+                power.reach(instance_id, power.started, self.within(self._driver.start_seconds))
             except CloudError as error:
                 log.warning(f"fencing {name}: it is off and stays off, start it yourself: {error}")
         if turn:
@@ -118,6 +111,8 @@ class Fencing:
         """
         if turn:
             turn.take(deadline)
+        if not self._driver.own:
+            return ""
         state = self._power.state(self._driver.own, deadline)
         is_leaving = state in self._power.off.done + self._power.off.under_way
         return f"this node is {state} itself, so it switches off no other" if is_leaving else ""
@@ -138,12 +133,14 @@ def configured(mover: Mover) -> Optional[Config]:
 
 
 def connect() -> Fencing:
-    """The fencing of this node's cloud, or else of the cloud that needs no configuration for it.
+    """The fencing of this node's devices or of its cloud, or else of the cloud that needs no configuration for it.
 
     Raises ConfigError and CloudError.
     """
     mover = Mover()
     config = configured(mover)
+    if config and config.fence_agents:
+        return Fencing(mover, config, DeviceFenceDriver(config, mover.state, mover.clock))
     make = CLOUDS[config.cloud].fence_driver if config else None
     if make is None:
         config = None

@@ -35,6 +35,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], Verdict]:
     warnings = [f for f in verdict.findings if f.level is Level.WARNING and not f.subject.startswith(_SAID)]
     data = {
         **mover.cloud(config).facts(),
+        **({"fencing": config.fence_agents} if config.fence_agents else {}),
         "failing_checks": node.failing,
         "engine": engine.name,
         "would_take_over": verdict.would_take_over,

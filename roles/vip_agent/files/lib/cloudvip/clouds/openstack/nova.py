@@ -47,7 +47,6 @@ class Nova(Instances):
         self._nova = Endpoint(settings.text("endpoint", _is_url, "a URL"), ca_bundle, state)
         self._credential = {key: settings.text(key, bool, "a text") for key in ("id", "secret")}
         self._token = ""
-        self.asked = self.answered = 0.0
 
     def state(self, server_id: str, deadline: Deadline) -> str:
         """Show the server."""

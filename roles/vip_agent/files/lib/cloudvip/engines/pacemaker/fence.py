@@ -26,7 +26,7 @@ _TRUE = (b"true", b"on", b"yes", b"y", b"1")
 _USAGE = """usage: fence_cloudvip -o ACTION [-n ID]
   on, off, reboot, status  the power of an instance; status returns 0 for on, 2 for off, and 1 if it is not known
   list                     the instances that can be fenced
-  monitor, validate-all    whether the cloud answers this node
+  monitor, validate-all    whether the cloud answers this node, or it has the agents of the devices
   metadata                 the description for the cluster
 """
 
@@ -64,7 +64,10 @@ def main(
 
     name = options.get("nodename", plug)
     try:
-        return _run(connect(), action, plug, name, output)
+        fencing = connect()
+        if action in ("off", "reboot"):
+            _refuse_in_maintenance(name, by_cluster="nodename" in options)
+        return _run(fencing, action, plug, name, output)
     except (CloudError, ConfigError, OSError) as error:
         errors.write(f"fence_cloudvip: {action} {name}: {error}\n")
         return FAILED
@@ -80,7 +83,6 @@ def _run(fencing: "Fencing", action: str, plug: str, name: str, output: TextIO) 
     elif action == "on":
         fencing.switch_on(plug)
     elif action in _POWER:
-        _refuse_in_maintenance(plug, name)
         fencing.switch_off(plug, name, start=action == "reboot")
     else:
         fencing.examine()
@@ -103,12 +105,12 @@ def _in_maintenance(name: str = "") -> bool:
     return False
 
 
-def _refuse_in_maintenance(instance_id: str, name: str) -> None:
+def _refuse_in_maintenance(name: str, by_cluster: bool) -> None:
     """Raise CloudError if maintenance forbids switching an instance off. name: that of its node."""
     if _in_maintenance(name):
         raise CloudError(ErrorKind.FATAL, "it is in maintenance, so the cluster is to leave it alone")
-    # It would switch off the node that serves, and then serve nothing. A person, who names no node, may do it.
-    if name != instance_id and _in_maintenance():
+    # It would switch off the node that serves, and then serve nothing. A person may do it.
+    if by_cluster and _in_maintenance():
         raise CloudError(ErrorKind.FATAL, "this node is in maintenance, so it switches off no other")
 
 

@@ -71,7 +71,8 @@ FENCE = """<?xml version="1.0"?>
 <resource-agent name="fence_cloudvip" shortdesc="Fence agent for instances in Oracle Cloud (OCI) and OpenStack">
   <longdesc>
 Switches off instances, and reports success only when the cloud says that they are off. In Oracle Cloud, it signs its
-requests as the instance on which it runs, which needs the permissions INSTANCE_READ and INSTANCE_POWER_ACTIONS.
+requests as the instance on which it runs, which needs the permissions INSTANCE_READ and INSTANCE_POWER_ACTIONS. With
+cloudvip_fencing: devices, it runs the fence agents that /etc/cloudvip/fence-devices.json names.
   </longdesc>
   <vendor-url>https://docs.oracle.com/iaas/Content/Compute/Tasks/restartinginstance.htm</vendor-url>
   <parameters>

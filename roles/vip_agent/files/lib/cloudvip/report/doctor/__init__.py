@@ -16,7 +16,7 @@ from cloudvip.core.mover import Mover
 from cloudvip.core.services import states
 from cloudvip.engines.engine import LASTING
 from cloudvip.engines.registry import ENGINES, engine_status, quorum
-from cloudvip.report.doctor import cloud_cache, forwarding, hooks, prerequisites, routing
+from cloudvip.report.doctor import cloud_cache, devices, forwarding, hooks, prerequisites, routing
 from cloudvip.report.doctor.node import Node
 from cloudvip.report.verdict import CHECK, ENGINE, NO_ENGINE, UNKNOWN, WOULD_NOT, Verdict
 
@@ -153,7 +153,9 @@ def _election(node: Node) -> Iterator[Finding]:
 
 
 def _fencing(node: Node) -> Iterator[Finding]:
-    if node.engine_status.name and "fencing" in node.driver.facts():
+    if node.config.fence_agents:
+        yield from devices.examine(node)
+    if node.engine_status.name and (node.config.fence_agents or "fencing" in node.driver.facts()):
         yield from ENGINES[node.engine_status.name].examine_fencing()
 
 

@@ -1,0 +1,128 @@
+#!/usr/bin/python
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Module fence_device_info; see DOCUMENTATION."""
+
+DOCUMENTATION = r"""
+module: fence_device_info
+short_description: Ask fence devices for the power of their nodes (internal)
+version_added: "0.2.0"
+author: The cloudvip authors
+description:
+  - This module is internal to the collection, and may change in any release.
+  - Runs each agent with the action C(status), and gives it the options on its standard input.
+  - Asks nothing if the node has these devices and their agents already. C(cloudvip doctor) watches those, and a device
+    that has broken since must not block every other change.
+extends_documentation_fragment: cloudvip.ha.attributes.info
+options:
+  devices:
+    description: The result of P(cloudvip.ha.fence_devices#filter), as JSON.
+    type: str
+    required: true
+  nodes:
+    description: The nodes whose devices to ask.
+    type: list
+    elements: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Ask for the power of the other node
+  cloudvip.ha.fence_device_info:
+    devices: "{{ cloudvip_nodes | cloudvip.ha.fence_devices(hostvars) | to_json }}"
+    nodes: [n2]
+"""
+
+RETURN = r"""
+answers:
+  description:
+    - For each node, its C(power) is V(on), V(off), V(unknown), or empty if the device was not asked.
+    - C(missing) is the agent if the node lacks it. C(options) are those of the agent, and C(unknown) those of the
+      device that are not among them. C(said) is the agent's output without secrets.
+  returned: success
+  type: dict
+"""
+
+import json
+import os
+import re
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any, Dict, Mapping, Optional, Tuple
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils._record.disk import content, local
+
+IN_FORCE = "/etc/cloudvip/fence-devices.json"
+_SECONDS = 30
+# As when Pacemaker runs the agent: without a proxy, for example.
+_ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C"}
+
+
+def run(agent: str, options: Mapping[str, str]) -> Tuple[Optional[int], str]:
+    """Return the exit status of an agent and what it says."""
+    lines = "".join(f"{name}={value}\n" for name, value in options.items())
+    try:
+        done = subprocess.run(
+            [agent], input=lines, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env=_ENVIRONMENT, check=False,
+            timeout=_SECONDS, encoding="utf-8", errors="replace",
+        )  # fmt: skip
+    except subprocess.TimeoutExpired:
+        return None, f"nothing within {_SECONDS} s"
+    return done.returncode, done.stdout
+
+
+def program(device: Mapping[str, Any]) -> str:
+    """Return the agent of a device. Pacemaker looks for agents only in this directory."""
+    return str(local(f"/usr/sbin/{device['agent']}"))
+
+
+def ask(device: Mapping[str, Any]) -> Dict[str, Any]:
+    """Return what is found out about one device."""
+    agent = program(device)
+    answer: Dict[str, Any] = {"missing": "", "options": [], "unknown": [], "power": "", "said": ""}
+    if not os.access(agent, os.X_OK):
+        return {**answer, "missing": agent}
+    names = re.findall(r'<parameter name="([^"]+)"', run(agent, {"action": "metadata"})[1].replace("-", "_"))
+    # An agent ignores an option that it does not know, and logs its value.
+    unknown = [name for name in device["options"] if names and name.replace("-", "_") not in names]
+    if unknown:
+        return {**answer, "options": names, "unknown": unknown}
+    status, said = run(agent, {**device["options"], "action": "status"})
+    power = "on" if status == 0 else "off" if status == 2 and "status: off" in said.lower() else "unknown"
+    for secret in device["secrets"]:
+        said = said.replace(secret, "…")
+    return {**answer, "power": power, "said": " ".join(said.split())[-500:]}
+
+
+def is_in_force(devices: Mapping[str, Any]) -> bool:
+    """Tell whether the node has these devices."""
+    try:
+        return bool(json.loads(content(local(IN_FORCE)).decode()) == devices)
+    except ValueError:
+        return False
+
+
+def main() -> None:
+    """Run the module."""
+    module = AnsibleModule(
+        argument_spec={
+            "devices": {"type": "str", "required": True, "no_log": True},
+            "nodes": {"type": "list", "elements": "str", "required": True},
+        },
+        supports_check_mode=True,
+    )
+    devices, nodes = json.loads(module.params["devices"]), module.params["nodes"]
+    try:
+        if is_in_force(devices):
+            nodes = [node for node in nodes if not os.access(program(devices[node]), os.X_OK)]
+        with ThreadPoolExecutor(max_workers=16) as pool:
+            answers = dict(zip(nodes, pool.map(ask, (devices[node] for node in nodes))))
+    except OSError as error:
+        module.fail_json(msg=f"{error.filename}: {error.strerror}")
+    module.exit_json(changed=False, answers=answers)
+
+
+if __name__ == "__main__":
+    main()

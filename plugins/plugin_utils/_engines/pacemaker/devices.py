@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Judge what the fence devices have answered to a node."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ..._problems import suggest
+
+
+def problems(node: str, agents: Mapping[str, str], answers: Mapping[str, Mapping[str, Any]]) -> Iterator[str]:
+    """Say why a node could not fence the others, which all run.
+
+    :param answers: what the module `fence_device_info` has found, by the node that a device switches
+    """
+    for other, answer in answers.items():
+        agent, label = agents[other], f"cloudvip_fence_device of {other}"
+        if answer["missing"]:
+            yield f"{label}: {node} has no {answer['missing']}. Install its package there, or correct the name"
+        for name in answer["unknown"]:
+            known = suggest(name, answer["options"]) or f"; see man {agent}"
+            yield f"{label}: {agent} has no option '{name}'{known}"
+        if answer["power"] == "off":
+            yield f"{label}: the device says that its machine is off, but {other} runs. Is it another machine's?"
+        elif answer["power"] == "unknown":
+            yield f"{label}: {node} cannot read its power. {agent} says: {answer['said']}"

@@ -1,0 +1,109 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Fence through management controllers, hypervisors and power switches, with the distribution's fence agents.
+
+An agent gets its options from a file that only root can read, on its standard input. So the cluster's configuration and
+the agent's command line have no password.
+"""
+
+import os
+from typing import Callable, Dict, NamedTuple, Optional, Tuple
+
+from cloudvip.base import process
+from cloudvip.base.clock import Clock, Deadline
+from cloudvip.base.config import Config, Reader, read
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.state import State
+from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver
+from cloudvip.clouds.power import Goal, Power
+from cloudvip.clouds.slots import TimedTieBreaker
+
+FILE = "/etc/cloudvip/fence-devices.json"
+DIRECTORY = "/usr/sbin"
+ON, OFF = "on", "off"
+# What an agent returns for the status of a machine that is off, but also for a wrong option.
+_IS_OFF = 2
+# A management controller takes seconds to answer. This is still less than the other node waits.
+_AT_ONCE = 8.0
+
+
+class Device(NamedTuple):
+    """What switches one node. secrets: the values of its options that no message may show."""
+
+    agent: str
+    options: Dict[str, str]
+    secrets: Tuple[str, ...]
+
+
+class Devices(Power):
+    """The power of the nodes, each by its name. Raises ConfigError."""
+
+    def __init__(self, clock: Clock, file: str = FILE) -> None:
+        super().__init__(clock, Goal(OFF, (OFF,), ()), Goal(ON, (ON,), ()), ON)
+        top = Reader(read(file), file)
+        self.devices = {
+            node: Device(
+                os.path.join(DIRECTORY, reader.text("agent", bool, "the name of a fence agent")),
+                reader.object("options").values(),
+                reader.texts("secrets", bool, "a list of texts"),
+            )
+            for node, reader in ((node, top.object(node)) for node in top.names())
+        }
+
+    def state(self, instance_id: str, deadline: Deadline) -> str:
+        """ON or OFF."""
+        status, said = self._run(instance_id, "status", min(ANSWER_SECONDS, deadline.remaining()))
+        if status != 0 and not (status == _IS_OFF and "status: off" in said.lower()):
+            raise CloudError(ErrorKind.RETRYABLE, said)
+        self.asked, self.answered = self.clock.uptime(), self.clock.now()
+        return OFF if status else ON
+
+    def act(
+        self, instance_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
+    ) -> str:
+        """An agent returns when the machine is so."""
+        refusal = may_send() if may_send else ""
+        if refusal:
+            raise CloudError(ErrorKind.FATAL, refusal)
+        status, said = self._run(instance_id, action, deadline.remaining())
+        if status != 0:
+            raise CloudError(ErrorKind.RETRYABLE, said)
+        return action
+
+    def _run(self, node: str, action: str, seconds: float) -> Tuple[int, str]:
+        if node not in self.devices:
+            raise CloudError(ErrorKind.FATAL, f"there is no fence device for {node}")
+        device = self.devices[node]
+        lines = "".join(f"{name}={value}\n" for name, value in dict(device.options, action=action).items())
+        try:
+            status, said = process.attempt([device.agent], lines.encode("utf-8"), max(1.0, seconds))
+        except process.ProcessError as error:
+            raise CloudError(ErrorKind.RETRYABLE, str(error)) from error
+        for secret in device.secrets:
+            said = said.replace(secret, "...")
+        words = " ".join(said.split())[-500:] or f"it ended with status {status}"
+        return status, f"{os.path.basename(device.agent)}: {words}"
+
+
+class DeviceFenceDriver(FenceDriver):
+    """The devices of the cluster's nodes. A server often cannot reach its own management controller."""
+
+    start_seconds = 30.0
+
+    def __init__(self, config: Config, state: State, clock: Clock, file: str = FILE) -> None:
+        self._node = config.node
+        self._state = state
+        self._devices = Devices(clock, file)
+        super().__init__(self._devices, "", {node: node for node in self._devices.devices})
+
+    def tie_breaker(self) -> Optional[TimedTieBreaker]:
+        """Of more than two nodes, only the majority stops any."""
+        if len(self.nodes) != 2:
+            return None
+        return TimedTieBreaker(self._devices, self._state, sorted(self.nodes).index(self._node), _AT_ONCE)
+
+    def monitor(self, deadline: Deadline) -> None:
+        """Look only for the agents. One broken device must not stop the resource that stands for all of them."""
+        del deadline
+        for node, device in self._devices.devices.items():
+            if node != self._node and not os.access(device.agent, os.X_OK):
+                raise CloudError(ErrorKind.FATAL, f"{node}: there is no {device.agent}")

@@ -1,0 +1,36 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether this node can read the power of the others through their fence devices."""
+
+from typing import Iterator
+
+from cloudvip.base.clock import Deadline
+from cloudvip.base.errors import CloudError
+from cloudvip.base.findings import Finding, Level, ok, warning
+from cloudvip.clouds.devices import FILE, ON, Devices
+from cloudvip.clouds.fencing import ANSWER_SECONDS
+from cloudvip.report.doctor.node import Node
+from cloudvip.report.verdict import ENGINE, WOULD_NOT
+
+_REMEDY = "repair the device, or correct cloudvip_fence_device; fence_cloudvip -o status -n {} tries it"
+
+
+def examine(node: Node, file: str = FILE) -> Iterator[Finding]:
+    """Switches nothing. Raises ConfigError."""
+    clock, engine = node.mover.clock, node.engine_status
+    devices = Devices(clock, file)
+    for name in (name for name in node.config.fence_agents if name != node.config.node):
+        subject, is_member = "fencing of " + name, name not in engine.unheard
+        try:
+            state = devices.state(name, Deadline(clock, node.at_most(ANSWER_SECONDS)))
+        except CloudError as error:
+            text, remedy = f"its power cannot be read: {error}", _REMEDY.format(name)
+            # Only groups with an agent wait for fencing, and a node that has lost its power has often lost its device.
+            if engine.agents and is_member:
+                yield Finding(Level.FAILURE, ENGINE, f"{WOULD_NOT}it could not fence {name}: {text}", remedy)
+            else:
+                yield warning(subject, text, remedy)
+            continue
+        if state == ON:
+            yield ok(subject, f"{node.config.fence_agents[name]} says that it is on")
+        else:
+            yield warning(subject, "its device says that it is off", "start it; if it runs, the device is another's")

@@ -1,0 +1,180 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Fencing through the distribution's agents, and the module that tries them before they count."""
+
+import io
+import json
+import sys
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.modules import fence_device_info
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.devices import problems
+from cloudvip.base.clock import Deadline
+from cloudvip.base.findings import Level
+from cloudvip.base.state import State
+from cloudvip.clouds.devices import DeviceFenceDriver
+from cloudvip.core.fencing import Fencing
+from cloudvip.core.mover import Mover
+from cloudvip.engines.engine import Agent, EngineStatus
+from cloudvip.engines.pacemaker import fence
+from cloudvip.report.doctor import devices
+from cloudvip.report.doctor.node import Node
+
+from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog
+
+PASSWORD = "canary = 7"
+# Its machines are files beside it. It is as careless with its options as some real agents are.
+AGENT = """#!{python} -IS
+import pathlib, sys
+given = dict(line.rstrip("\\n").split("=", 1) for line in sys.stdin)
+if given["action"] == "metadata":
+    sys.exit(print('<parameter name="plug"/><parameter name="password"/><parameter name="ssl-insecure"/>'))
+machine = pathlib.Path(sys.argv[0]).with_name(given["plug"])
+with machine.with_name("calls").open("a") as calls:
+    print(given["action"], given["plug"], *sys.argv[1:], file=calls)
+if given["password"] != {password!r} or not machine.exists():
+    print("cannot log in with", given["password"], file=sys.stderr)
+    sys.exit(2)
+if given["action"] != "status":
+    machine.write_text(given["action"])
+elif machine.read_text() == "off":
+    print("Status: OFF")
+    sys.exit(2)
+"""
+
+
+class Time(FakeClock):
+    def uptime(self):
+        return self.monotonic()
+
+    def now(self):
+        return self.monotonic()
+
+
+class Rack:
+    """Two nodes with their devices, as n1 sees them."""
+
+    def __init__(self, directory):
+        self.directory, self.sbin, self.clock = directory, directory / "usr/sbin", Time()
+        self.sbin.mkdir(parents=True)
+        (self.sbin / "fence_toy").write_text(AGENT.format(python=sys.executable, password=PASSWORD))
+        (self.sbin / "fence_toy").chmod(0o755)
+        self.file = directory / "devices.json"
+        self.configure()
+        for node in ("n1", "n2"):
+            (self.sbin / node).write_text("on")
+        config = {"version": 1, "cloud": "none", "node": "n1", "groups": {}}
+        (directory / "config.json").write_text(json.dumps({**config, "fence_agents": self.agents}))
+        self.mover = Mover(
+            str(directory / "config.json"), State(str(directory / "run")), log=FakeLog(), clock=self.clock
+        )
+
+    def configure(self, agent="fence_toy", password=PASSWORD, **more):
+        self.agents = dict.fromkeys(("n1", "n2"), agent)
+        self.devices = {
+            node: {"agent": agent, "options": {"plug": node, "password": password, **more}, "secrets": [password]}
+            for node in self.agents
+        }
+        self.file.write_text(json.dumps(self.devices))
+
+    def connect(self):
+        config = self.mover.config()
+        return Fencing(self.mover, config, DeviceFenceDriver(config, self.mover.state, self.clock, str(self.file)))
+
+    def run(self, action):
+        errors, given = io.StringIO(), io.StringIO(f"action={action}\nnodename=n2\nplug=n2\n")
+        return fence.main(["fence_cloudvip"], given, io.StringIO(), errors, self.connect), errors.getvalue()
+
+    def calls(self):
+        file = self.sbin / "calls"
+        return file.read_text().splitlines() if file.exists() else []
+
+
+@pytest.fixture
+def rack(tmp_path, monkeypatch):
+    monkeypatch.setattr("cloudvip.clouds.devices.DIRECTORY", str(tmp_path / "usr/sbin"))
+    monkeypatch.setattr("cloudvip.core.fencing._POWER_SECONDS", 60.0)
+    monkeypatch.setattr(fence, "_in_maintenance", lambda _name="": False)
+    monkeypatch.setenv("CLOUDVIP_ROOT", str(tmp_path))
+    return Rack(tmp_path)
+
+
+def test_a_node_is_seen_off_before_it_is_started_and_the_own_device_is_not_needed(rack):
+    (rack.sbin / "n1").unlink()
+
+    assert rack.run("reboot") == (0, "")
+
+    assert rack.calls() == [f"{action} n2" for action in ("status", "off", "status", "status", "on", "status")]
+
+
+def test_a_failure_with_the_exit_status_of_off_proves_nothing_and_shows_no_password(rack):
+    rack.configure(password="canary-wrong")
+
+    code, said = rack.run("off")
+
+    assert (code, set(rack.calls())) == (1, {"status n2"})
+    assert "not known to be off: fence_toy: cannot log in with ..." in said
+    assert "canary" not in said
+
+
+def test_after_a_failed_attempt_a_node_waits_for_its_own_seconds(rack):
+    (rack.sbin / "n2").unlink()
+    assert rack.run("off")[0] == 1
+    (rack.sbin / "n2").write_text("on")
+    # The seconds of n2 begin.
+    rack.clock.sleep((20 - rack.clock.now()) % 40)
+    began = rack.clock.now()
+
+    assert rack.run("off")[0] == 0
+
+    assert rack.clock.now() - began >= 20
+
+
+@pytest.mark.parametrize("resting", ["n2", ""])
+def test_maintenance_protects_as_in_a_cloud(rack, monkeypatch, resting):
+    monkeypatch.setattr(fence, "_in_maintenance", lambda name="": name == resting)
+
+    assert (rack.run("reboot")[0], rack.calls()) == (1, [])
+
+
+def test_a_broken_device_does_not_fail_the_monitor_but_a_missing_agent_does(rack):
+    (rack.sbin / "n2").unlink()
+    assert rack.run("monitor")[0] == 0
+
+    rack.configure(agent="fence_none")
+    assert rack.run("monitor")[0] == 1
+
+
+@pytest.mark.parametrize(
+    ("has_disk", "unheard", "level"),
+    [(True, (), Level.FAILURE), (False, (), Level.WARNING), (True, ("n2",), Level.WARNING)],
+)
+def test_a_broken_device_counts_against_a_takeover_that_would_wait_for_it(rack, has_disk, unheard, level):
+    node = Node(rack.mover, rack.mover.config(), Deadline(rack.clock, 60))
+    agents = (Agent("disk", "ocf:heartbeat:Filesystem", "n2", "Started"),) if has_disk else ()
+    node.engine_status = EngineStatus("pacemaker", unheard=unheard, agents=agents)
+    assert [finding.level for finding in devices.examine(node, str(rack.file))] == [Level.OK]
+
+    (rack.sbin / "n2").unlink()
+
+    assert [finding.level for finding in devices.examine(node, str(rack.file))] == [level]
+
+
+@pytest.mark.parametrize(
+    ("change", "power", "expected"),
+    [
+        ({"ssl_insecure": "1"}, "on", None),
+        ({"password": "canary-wrong"}, "on", "n1 cannot read its power. fence_toy says: cannot log in with …"),
+        ({"pasword": "canary"}, "on", "fence_toy has no option 'pasword' (did you mean 'password'?)"),
+        ({"agent": "fence_tyo"}, "on", "usr/sbin/fence_tyo. Install its package"),
+        ({}, "off", "says that its machine is off, but n2 runs"),
+    ],
+)
+def test_the_proof_names_what_is_wrong_and_switches_nothing(rack, change, power, expected):
+    rack.configure(**change)
+    (rack.sbin / "n2").write_text(power)
+
+    found = list(problems("n1", rack.agents, {"n2": fence_device_info.ask(rack.devices["n2"])}))
+
+    assert [expected in text for text in found] == ([True] if expected else [])
+    assert "canary" not in "".join(found)
+    assert set(rack.calls()) <= {"status n2"}
