@@ -115,9 +115,11 @@ def bind(
     bindings: dict[str, Port] = {}
     # Report the same problem on several nodes only once.
     nodes_of: dict[tuple[str, str], list[str]] = {}
+    # If only some nodes are in its subnet, the others are on another link, where nobody looks for it.
+    is_outside = not has_ports and not any(port.network_of(vip.address) for own in ports.values() for port in own)
     for node, own in ports.items():
         candidates = [port for port in own if port.network_of(vip.address)]
-        if not candidates and vip.interface is not None and not has_ports:
+        if is_outside and vip.interface is not None:
             named = [port for port in own if str(port.interface).lower() == vip.interface.lower()]
             if named:
                 bindings[node] = named[0]
@@ -147,7 +149,7 @@ def bind(
         expectation = expectation.format(", ".join(nodes))
         if key == "address" and bindings:
             expectation += f"; only {', '.join(bindings)} can serve this one"
-        if key == "address" and not has_ports:
+        if key == "address" and is_outside:
             expectation += ". If your network routes this address to the nodes, name its interface, as in interface: "
             expectation += str(ports[nodes[0]][0].interface)
         if key == "address" and vip.subnet_id is not None and vip.address.version == 6:

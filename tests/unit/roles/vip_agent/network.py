@@ -113,6 +113,12 @@ class Network:
             data["groups"]["main"]["vips"].append({**vip, "primary": f"10.0.3.{node[1:]}"})
             file.write_text(json.dumps(data))
 
+    def plug(self, machine: str, name: str, address: str) -> None:
+        """Give a machine one more interface in the same network."""
+        lines = f"link add more type veth peer name {name} netns {machine}\nlink set more master br0 up\n"
+        subprocess.run([*self._enter, "ip", "-batch", "-"], input=lines, text=True, check=True)
+        self.run(machine, "sh", "-c", f"ip link set {name} up; ip address add {address} dev {name}")
+
     def argv(self, machine: str, *argv: str) -> list[str]:
         """What runs a program on a machine."""
         return [*self._enter, "ip", "netns", "exec", machine, *argv]

@@ -72,10 +72,13 @@ def test_the_monitor_fails_when_the_vlan_has_gone_and_its_vip_lands_nowhere_else
 def test_a_holder_whose_mac_address_changes_keeps_its_vips_and_is_still_known_to_the_others(net: Network) -> None:
     assert net.agent("n1", "start") == RUNNING
     net.silence()
+    net.mistake("n1")
 
     net.run("n1", "ip", "link", "set", "eth0", "address", "02:00:00:00:00:99")
 
-    assert (net.agent("n1", "monitor"), net.audit("n1")) == (RUNNING, RUNNING)
+    assert net.agent("n1", "monitor") == RUNNING
+    assert "02:00:00:00:00:99" in net.run("n3", "ip", "neighbour", "show", VIP).stdout
+    assert net.audit("n1") == RUNNING
     vips = json.loads(net.cloudvip("n2", "status", "--json").stdout)["groups"]["main"]["vips"]
     assert {(vip["cloud_node"], vip["rival"]) for vip in vips} == {("n1", None)}
 
@@ -201,3 +204,13 @@ def test_the_answers_of_a_vip_in_a_vlan_are_not_routed_through_its_parent() -> N
 
     assert "route replace default via 10.0.3.254 dev vlan3 table 7000 protocol kernel" in lines
     assert not [line for line in lines if line.startswith("route") and "eth0" in line]
+
+
+def test_a_holder_that_also_answers_through_a_second_interface_in_the_subnet_is_one_node(net: Network) -> None:
+    """By default, Linux answers ARP for all of its addresses on every interface."""
+    net.plug("n1", "eth1", "10.0.0.101/24")
+    assert net.agent("n1", "start") == RUNNING
+
+    for node in ("n1", "n2"):
+        vips = json.loads(net.cloudvip(node, "status", "--json").stdout)["groups"]["main"]["vips"]
+        assert {(vip["cloud_node"], vip["rival"]) for vip in vips} == {("n1", None)}

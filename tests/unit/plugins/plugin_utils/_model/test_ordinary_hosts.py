@@ -80,3 +80,12 @@ def test_a_vlan_with_a_router_of_its_own_answers_through_it():
         "10.0.3.254": ["10.0.3.50"],
     }
     assert config(*vips)["shared_interfaces"] == []
+
+
+def test_a_node_on_another_link_cannot_serve_a_vip_by_naming_an_interface():
+    given = inputs()
+    del given["vnics"]["n2"]["vnics"][0]["other_addresses"]
+
+    (problem,) = vip_problems([{**SECOND, "interface": "eth0"}], **given)
+
+    assert problem.endswith("only n1 can serve this one")

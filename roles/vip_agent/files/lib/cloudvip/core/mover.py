@@ -19,7 +19,7 @@ from cloudvip.base.model import (
     Vip,
     decide,
 )
-from cloudvip.base.netdev import Interface, Netdev, NetdevError, observe
+from cloudvip.base.netdev import Interface, Netdev, NetdevError, find, observe
 from cloudvip.base.state import TROUBLE, BusyError, Lock, State
 from cloudvip.clouds import connect
 from cloudvip.clouds.driver import Assigned, Driver
@@ -31,6 +31,8 @@ AUDITED = "audit-"
 CLAIMS = "claims-"
 LET_GO = "yielded-"
 APPLY_LATER = "due-"
+# That of the MAC addresses which the neighbours were last told.
+_MACS = "macs-"
 # Seconds: for how long a claim tells the neighbours where the addresses are now, and how long those may take to answer.
 _ANNOUNCED = 5.0
 _ANSWER = 10.0
@@ -199,13 +201,16 @@ class Mover:
         repair: put an address back that is missing although its interface is well.
         """
         began = self.clock.monotonic()
-        decision = self._decide_monitor(name, repair)
+        claim, interfaces = self.state.claim(name), self.interfaces()
+        decision = self._decide_monitor(name, claim, interfaces, repair)
         result = Result(decision.outcome, decision.reason)
+        if repair and claim and interfaces and decision == Decision(Outcome.SUCCESS):
+            self._announce_new_macs(claim, interfaces)
         if decision.add:
             try:
                 with self.state.lock(name) as lock:
                     # Whoever had the lock may have changed everything.
-                    decision = self._decide_monitor(name, repair, ask=True)
+                    decision = self._decide_monitor(name, self.state.claim(name), self.interfaces(), repair, ask=True)
                     self.netdev.change(self.interfaces() or [], decision.add)
                     result = self.unless_released(name, lock, Result(decision.outcome, decision.reason))
                     if decision.add:
@@ -441,12 +446,23 @@ class Mover:
                 del problems[result.vip.address]
         return problems
 
-    def _decide_monitor(self, name: str, repair: bool, ask: bool = False) -> Decision:
+    def _announce_new_macs(self, claim: Claim, interfaces: Sequence[Interface]) -> None:
+        """Tell the neighbours when a bond or a bridge has another MAC address. They would use the old one for long."""
+        vips = [vip for vip in claim.vips if vip.primary]
+        macs = sorted({link.mac for link in (find(interfaces, vip) for vip in vips) if link})
+        told = (self.state.read(_MACS + claim.group) if vips else None) or {"macs": sorted({vip.mac for vip in vips})}
+        if macs != told.get("macs"):
+            self.announce(claim.group)
+            with contextlib.suppress(OSError):
+                self.state.write(_MACS + claim.group, {"macs": macs})
+
+    def _decide_monitor(
+        self, name: str, claim: Optional[Claim], interfaces: Optional[List[Interface]], repair: bool, ask: bool = False
+    ) -> Decision:
         """What a monitor has to do. ask: before an address is put back, ask whether another node has it by now."""
-        claim = self.state.claim(name)
         # A claim that stands says all there is to compare: the configuration may be a step ahead of it.
         group = None if claim and claim.complete else self._group(name)
-        seen = observations(group, claim, self.interfaces())
+        seen = observations(group, claim, interfaces)
         interrupted = claim is not None and not claim.complete
         decision = decide(Operation.MONITOR, seen, interrupted=interrupted, repair=repair)
         config = self._non_exclusive_config() if ask and decision.add else None
