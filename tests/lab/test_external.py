@@ -11,9 +11,10 @@ from collections.abc import Callable
 import pytest
 
 from lab.fabric.plan import port_name
-from lab.probe import NS_PER_S
+from lab.probe import NS_PER_S, Probe, plan_targets
 from lab.timing import parse_journal
 from tests.lab.conftest import Lab, example, wait_until
+from tests.lab.inventories import extra
 
 pytestmark = pytest.mark.thorough
 NODES = ("n1", "n2")
@@ -21,6 +22,18 @@ PATRONI = "patroni@15-app"
 SWITCHOVER = "patronictl -c /etc/patroni/15-app.yml switchover --force"
 # Seconds from a promotion until the cloud delivers the VIP to the new leader, and until a retry after an outage has it.
 LONGEST, RETRIED = 2.0, 10.0
+PATRONICTL = "patronictl -c /etc/patroni/15-app.yml"
+# One certificate, for the name db, is the authority's, the server's and the client's.
+CERTIFICATE = "openssl req -x509 -nodes -newkey rsa:2048 -subj /CN=db -addext subjectAltName=DNS:db -keyout /dev/stdout"
+PEM = "/etc/patroni/db.pem"
+WITH_TLS = f"""
+import yaml
+config = yaml.safe_load(open("/etc/patroni/15-app.yml"))
+files = dict(cafile="{PEM}", certfile="{PEM}", keyfile="{PEM}")
+config["restapi"].update(files, listen=config["restapi"]["connect_address"], verify_client="required")
+config["ctl"] = dict(files, insecure=True)
+yaml.safe_dump(config, open("/etc/patroni/15-app.yml", "w"))
+"""
 
 
 @pytest.fixture(scope="module")
@@ -103,3 +116,31 @@ def test_the_vip_follows_when_the_leader_loses_its_power(databases: Lab, tell: C
     assert seconds <= LONGEST
     wait_until(f"{old} to follow", lambda: leader(databases) == new, 120)
     assert holder(databases) == new
+
+
+def test_a_patroni_on_its_own_address_with_tls_is_followed_and_is_changed_to_it_while_paused(databases: Lab) -> None:
+    lab = databases
+    old = str(wait_until("a leader", functools.partial(leader, lab), 90))
+    (new,) = set(NODES) - {old}
+    pem = lab.sh(old, f"{CERTIFICATE} | cat")
+    tls = {"cafile": PEM, "certfile": PEM, "server_name": "db"}
+    settings = {"cloudvip_engine": "external", "cloudvip_elector": "https://{{ ansible_host }}:8008/leader"}
+    lab.sh(old, f"{PATRONICTL} pause --wait")
+    paused = "grep '\"paused\": true' /run/cloudvip/elector.json"
+    wait_until("the leader to know of the pause", lambda: lab.sh(old, paused, check=False))
+
+    with Probe(targets := plan_targets(lab.control.status())) as probe:
+        for node in NODES:
+            lab.sh(node, f"umask 077; echo '{pem}' >{PEM}; chown postgres {PEM}; python3 -c '{WITH_TLS}'")
+            lab.sh(node, f"systemctl restart {PATRONI}")
+        anonymous = {"cafile": PEM, "server_name": "db"}
+        refused = lab.play("inventory/lab-pair", *extra(**settings, cloudvip_elector_tls=anonymous))
+        done = lab.converge("inventory/lab-pair", *extra(**settings, cloudvip_elector_tls=tls))
+
+    assert (refused.returncode != 0, "TLS fails" in refused.output) == (True, True), refused.story
+    assert "All is well" in done.output
+    assert [probe.measure(target).lost for target in targets] == [0]
+    lab.sh(old, f"{PATRONICTL} resume --wait")
+    since = time.monotonic_ns()
+    lab.sh(old, f"{SWITCHOVER} --candidate {new}")
+    assert follow(lab, new, since) <= LONGEST

@@ -36,14 +36,16 @@ ip address add 10.20.9.1{number}/24 dev eth0
 apt-get install --yes --no-install-recommends ufw
 ufw allow 22/tcp; ufw allow 7/udp; ufw --force enable
 """
+# By hand, because without udev, as in the lab, systemd-networkd configures no new interface.
 BRIDGE = """
 set -e
-cd /etc/systemd/network
-sed s/=eth0/=br0/ eth0.network >br0.network
-printf '[NetDev]\\nName=br0\\nKind=bridge\\n' >br0.netdev
-printf '[Match]\\nName=eth0\\n[Network]\\nBridge=br0\\n' >eth0.network
+systemctl stop systemd-networkd.socket systemd-networkd
+ip link add br0 up address 02:00:00:00:08:0{number} type bridge
 ip address flush dev eth0
-networkctl reload
+ip link set eth0 master br0
+ip address add 10.20.1.1{number}/24 dev br0
+ip address add 10.20.9.1{number}/24 dev br0
+ip route add default via 10.20.1.1
 """
 
 
@@ -105,7 +107,7 @@ def test_all_vips_are_served_and_the_run_says_that_nobody_watches_the_service(cl
 
 
 def test_new_mac_addresses_move_nothing_with_or_without_a_run_and_a_check_watches_the_service(cluster):
-    lab, holder = cluster.lab, cluster.serving()
+    lab, holder = cluster.lab, wait_until("a holder", cluster.serving)
     for number, node in enumerate(NODES):
         lab.sh(node, f"ip link set eth0 address 02:00:00:00:09:0{number}; ping -c 1 10.20.1.1")
     # Less than a client needs to find out by itself.
@@ -119,12 +121,15 @@ def test_new_mac_addresses_move_nothing_with_or_without_a_run_and_a_check_watche
     assert "systemd cannot watch" not in " ".join(run.output.split())
     assert cluster.serving() == holder
     assert json.loads(lab.sh(other(holder), "cloudvip history --json")) == []
+    # Until it has passed once, a check has its start period.
+    passed = "grep '\"passed\": true' /run/cloudvip/health-stack.service.json"
+    wait_until("the check to pass", lambda: lab.sh(holder, passed, check=False))
     lab.sh(holder, "rm /run/stack")
     wait_until("the service to be back", cluster.serving, 60)
 
 
 def test_everything_follows_a_power_cut_and_the_node_comes_back_with_its_old_mac_address(cluster):
-    lab, old = cluster.lab, cluster.serving()
+    lab, old = cluster.lab, wait_until("a holder", cluster.serving)
     cluster.wait_until_well()
 
     lab.control.nemesis("kill", old)
@@ -169,7 +174,7 @@ def test_the_vips_follow_the_node_s_address_to_a_bridge(cluster):
     """As when Proxmox or libvirt is set up."""
     lab = cluster.lab
     for node in (other(cluster.serving()), cluster.serving()):
-        lab.sh(node, BRIDGE)
+        lab.sh(node, BRIDGE.format(number=node[-1]))
         cluster.wait_until_well()
     cluster.variables["cloudvip_vips"] = [*VIPS[:2], {**VIPS[2], "interface": "br0"}]
     holder = cluster.serving()

@@ -78,21 +78,22 @@ def objects(lab: Lab) -> set[str]:
     return set(re.findall(r"ocid1\.[\w.-]+", str(listed)))
 
 
-def take_over(lab: Lab, inventory: str) -> None:
+def take_over(lab: Lab, inventory: str, in_cloud: bool = True) -> None:
     """Run today's version twice, and insist that no VIP moves or loses a packet."""
-    before, holders, since = objects(lab), lab.holders(), time.monotonic_ns()
+    holders, since = lab.holders(), time.monotonic_ns()
+    before = objects(lab) if in_cloud else set()
     targets = plan_targets(lab.control.status())
 
     with Probe(targets) as probe:
         lab.converge(inventory)
     measured = {target.name: probe.measure(target) for target in targets}
 
-    assert len(holders) == len(targets) == 5
+    assert len(holders) == 5 <= len(targets)
     assert all(m.sent > 500 for m in measured.values())
     assert {name: m.lost for name, m in measured.items() if m.lost} == {}
     assert [event for event in lab.control.events(since) if event["kind"] == "moved"] == []
     assert lab.holders() == holders
-    assert before - objects(lab) == set()
+    assert not in_cloud or before - objects(lab) == set()
 
     again = lab.converge(inventory)
     assert set(again.changed.values()) == {0}, again.output
@@ -111,6 +112,20 @@ def test_the_clusters_of_the_first_release_are_taken_over(lab: Lab, tmp_path: Pa
     lab.converge(inventory, checkout=tmp_path)
 
     take_over(lab, inventory)
+
+
+@pytest.mark.thorough
+def test_so_are_those_in_a_plain_network_whose_claims_know_interfaces_by_their_mac_address(
+    lab: Lab, tmp_path: Path
+) -> None:
+    inventory = released("766c948", tmp_path)
+    plain = re.sub(r", public_ip: true[^}]*}*", "}", CLUSTERS).replace("tolerant", "tolerant\n    cloudvip_cloud: none")
+    (Path(inventory) / "hosts.yml").write_text(plain)
+    lab.down()
+    lab.run("up", "--cloud", "none", "--topology", TOPOLOGY)
+    lab.converge(inventory, checkout=tmp_path)
+
+    take_over(lab, inventory, in_cloud=False)
 
 
 @pytest.mark.life
