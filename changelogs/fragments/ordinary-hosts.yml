@@ -10,3 +10,6 @@ minor_changes:
 bugfixes:
   - In a plain network, a bond or a bridge that changes its MAC address keeps its VIPs, and the other nodes still recognise it.
   - In a plain network, the answers of a VIP follow the static routes of its interface also on a node with several interfaces.
+  - >-
+    After an interface was made anew, keepalived could stay a backup that heard nothing and never took over, while ``cloudvip doctor``
+    was content. The node now reloads it.

@@ -161,8 +161,11 @@ def test_one_node_serves_and_the_other_would_take_over_after(cluster, incident, 
         lab.sh(holder, INCIDENTS[incident].format(own=f"10.20.1.1{holder[-1]}"))
     else:
         lab.control.nemesis("partition", holder)
-        wait_until("a second holder", lambda: WEB in lab.sh(other(holder), "ip address"))
-        lab.control.nemesis("heal", holder)
+        try:
+            # This also shows that the node of the incident before really takes over.
+            wait_until("a second holder", lambda: WEB in lab.sh(other(holder), "ip address"))
+        finally:
+            lab.control.nemesis("heal", holder)
 
     began = time.monotonic()
     wait_until("a holder", cluster.serving, 20)

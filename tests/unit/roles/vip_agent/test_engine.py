@@ -179,6 +179,7 @@ def adverts(bench: Bench, systemd: dict[str, str], tmp_path: Path, monkeypatch: 
     bench.config_file.write_text(json.dumps({**config, "vrrp": {"main": 77}, "node": "n2", "site": site}))
     found = Adverts({77: "10.0.0.1"}, {77: "10.0.0.1"})
     monkeypatch.setattr(keepalived, "listen", lambda *_: found)
+    monkeypatch.setattr(keepalived, "has_socket", lambda: True)
     monkeypatch.setattr("cloudvip.engines.peers._UFW", str(tmp_path / "ufw.conf"))
     return found
 
@@ -210,6 +211,16 @@ def test_a_firewall_that_drops_the_adverts_is_named_as_the_one_cause(
     assert obstacle.text == "it does not hear n1: the firewall of this node drops the VRRP adverts"
     assert obstacle.remedy.endswith("ufw allow from 10.0.0.1")
     assert obstacle.kind in LASTING
+
+
+@pytest.mark.usefixtures("adverts")
+def test_a_backup_without_a_socket_would_not_take_over_although_the_node_hears_the_master(
+    bench: Bench, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    bench.state.write("vrrp-main", {"word": "BACKUP"})
+    monkeypatch.setattr(keepalived, "has_socket", lambda: False)
+
+    assert texts(bench) == ["keepalived has lost its socket, so it neither hears nor sends adverts"]
 
 
 def test_adverts_that_do_not_arrive_matter_only_to_a_backup(bench: Bench, adverts: Adverts) -> None:

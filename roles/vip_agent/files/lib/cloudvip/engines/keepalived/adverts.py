@@ -40,6 +40,16 @@ def listen(routers: Collection[int], seconds: float) -> Adverts:
     return found
 
 
+def has_socket(table: str = "/proc/net/raw") -> bool:
+    """Whether keepalived could send or hear an advert. It may lose its socket for good when an interface is made anew.
+
+    Raises OSError.
+    """
+    with open(table, encoding="ascii") as stream:
+        # The kernel lists the protocol in the place of a port.
+        return any(line.split()[1].endswith(f":{_VRRP:04X}") for line in stream)
+
+
 def _wire() -> socket.socket:
     channel = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(_IPV4))
     program = array.array("B", b"".join(struct.pack("HBBI", *step) for step in _ONLY_VRRP))

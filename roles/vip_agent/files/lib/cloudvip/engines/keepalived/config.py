@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What the consumer reads in keepalived's configuration, and the names of interfaces that it adds."""
 
+import contextlib
 import re
 
 from cloudvip.base.netdev import find
@@ -17,10 +18,10 @@ _LATE = 1.0
 _DEFINITION = re.compile(r"^\$(address|mac)_(\w+)=(.+)$", re.MULTILINE)
 
 
-def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = INTERFACES) -> None:
+def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = INTERFACES) -> bool:
     """Tell keepalived what the kernel calls its interfaces now, where that is not what its configuration says.
 
-    Raises OSError, NetdevError and ConfigError.
+    Returns whether that is news. Raises OSError, NetdevError and ConfigError.
     """
     with open(keepalived, encoding="utf-8", errors="replace") as stream:
         definitions = _DEFINITION.findall(stream.read())
@@ -37,8 +38,13 @@ def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = IN
             found = next((i for i in interfaces if value.replace("_", ".").replace("x", ":") in i.addresses), None)
         if found and found.name != before:
             lines.append(f"${kind}_{value}={found.name}\n")
+    text = "".join(lines) or "# All are called as the configuration says.\n"
+    with contextlib.suppress(OSError), open(target, encoding="utf-8") as stream:
+        if stream.read() == text:
+            return False
     with open(target, "w", encoding="utf-8") as stream:
-        stream.write("".join(lines) or "# All are called as the configuration says.\n")
+        stream.write(text)
+    return True
 
 
 def election_seconds(path: str = KEEPALIVED) -> float:

@@ -19,6 +19,7 @@ from typing import Callable, Dict, List, NamedTuple, NoReturn, Optional, Tuple
 from cloudvip.base.model import HOLD_DOWN
 from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived.config import KEEPALIVED, election_seconds
+from cloudvip.engines.keepalived.repair import repair
 from cloudvip.engines.keepalived.worker import NEUTRAL, WEIGHT, VrrpWorker, held_until
 
 FIFO = "/run/cloudvip/vrrp.fifo"
@@ -33,6 +34,7 @@ _GRACE = 0.3
 # A keepalived that was killed leaves its markers behind; a new one has removed them when it has been there so long.
 _FRESH = 3.0
 _WATCHDOG_EVERY = 1.0
+_REPAIR_EVERY = 5.0
 _STALL_LIMIT = 0.45
 _ABSENT_PAUSE = 0.1
 
@@ -85,6 +87,7 @@ class Consumer:
         self._fresh: Optional[float] = None
         # When keepalived has started; unknown if it was there first.
         self._began = -HOLD_DOWN
+        self._next_repair = 0.0
 
     def run(self) -> NoReturn:
         """Go on until the process ends. Raises OSError, NetdevError and ConfigError."""
@@ -101,7 +104,16 @@ class Consumer:
             else:
                 self._mover.clock.sleep(_ABSENT_PAUSE)
             self.step()
+            self._repair_if_due()
             _notify("WATCHDOG=1")
+
+    def _repair_if_due(self) -> None:
+        now = self._mover.clock.monotonic()
+        if self._present and now >= self._next_repair:
+            self._next_repair = now + _REPAIR_EVERY
+            # A keepalived that is starting may have no socket yet.
+            if now >= self._began + self._election_seconds():
+                repair(self._mover)
 
     def open(self) -> None:
         """Open the FIFO and look who is master. What was written before says less than the markers, and is dropped."""

@@ -19,7 +19,7 @@ from cloudvip.engines.engine import (
     stopped_units,
     unit_property,
 )
-from cloudvip.engines.keepalived.adverts import Adverts, listen
+from cloudvip.engines.keepalived.adverts import Adverts, has_socket, listen
 from cloudvip.engines.keepalived.config import KEEPALIVED
 from cloudvip.engines.keepalived.worker import WEIGHT
 from cloudvip.engines.peers import firewall_remedy, peers
@@ -71,11 +71,14 @@ def _instances(mover: Mover, config: Config) -> EngineStatus:
     instances = re.findall(r"^vrrp_instance (\S+)", text, re.MULTILINE)
     interval = max(map(float, re.findall(r"^\s*advert_int (\d*\.?\d+)", text, re.MULTILINE)), default=1.0)
 
+    found = []
+    if any(last_state(mover.state, group) in ("BACKUP", "MASTER") for group in config.vrrp) and not has_socket():
+        text = "keepalived has lost its socket, so it neither hears nor sends adverts"
+        found.append(Obstacle(text, "the consumer reloads it within seconds; if not: systemctl restart keepalived"))
     # A master hears nobody if all is well, so it only listens for the one advert of a second master.
     backups = [config.vrrp[group] for group in config.vrrp if last_state(mover.state, group) != "MASTER"]
     adverts = listen(backups or list(config.vrrp.values()), 1 + 2 * interval if backups else 1.1 * interval)
     remedy = firewall_remedy(config, _VRRP_TRAFFIC)
-    found = []
     for group in config.vrrp:
         if group in instances:
             found += _instance(mover, config, group, last_state(mover.state, group), adverts)

@@ -1,0 +1,32 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Have keepalived look for its interfaces again when they were replaced under it.
+
+A restart of the network makes VLANs and bonds anew, and a hypervisor moves the node's address to a bridge. keepalived
+then stays in FAULT, or calls itself a backup although it hears nothing and would never take over.
+"""
+
+from cloudvip.base.config import ConfigError
+from cloudvip.base.netdev import NetdevError
+from cloudvip.base.process import ProcessError
+from cloudvip.base.systemd import Systemctl, systemctl
+from cloudvip.core.mover import Mover
+from cloudvip.engines.keepalived.adverts import has_socket
+from cloudvip.engines.keepalived.config import name_interfaces
+from cloudvip.engines.keepalived.engine import last_state
+
+# Seconds for systemd to answer. The consumer's watchdog allows ten.
+_ANSWER = 3.0
+
+
+def repair(mover: Mover, run: Systemctl = systemctl) -> None:
+    """Reload keepalived if that helps. A reload moves no group that is served."""
+    try:
+        states = {last_state(mover.state, group) for group in mover.config().vrrp}
+        is_deaf = not states.isdisjoint(("BACKUP", "MASTER")) and not has_socket()
+        is_renamed = (is_deaf or "FAULT" in states) and name_interfaces(mover)
+        if is_deaf or is_renamed:
+            why = "its interface has another name" if is_renamed else "it has lost its socket"
+            mover.log.warning(f"vrrp: reloading keepalived, because {why}")
+            run(["reload", "--no-block", "keepalived.service"], _ANSWER)
+    except (ConfigError, NetdevError, OSError, ProcessError) as error:
+        mover.log.warning(f"vrrp: keepalived's interfaces cannot be looked at: {error}")
