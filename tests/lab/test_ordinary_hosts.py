@@ -67,11 +67,15 @@ class Cluster:
 
     def wait_until_well(self):
         def is_well():
-            said = [self.lab.sh(node, "cloudvip doctor", check=False) for node in NODES]
+            said = [self.lab.sh(node, "cloudvip doctor >/dev/null && echo well", check=False) for node in NODES]
             has = [node for node in NODES if f" {WEB}/" in self.lab.sh(node, "ip address")]
-            return all("a takeover would work" in text for text in said) and has == [self.serving()]
+            return all(said) and has == [self.serving()]
 
-        wait_until("one holder and a standby", is_well, 90)
+        try:
+            wait_until("one holder and a standby", is_well, 90)
+        except pytest.fail.Exception:
+            story = "cloudvip doctor; journalctl --lines=25 --identifier=cloudvip --identifier=Keepalived_vrrp"
+            pytest.fail("\n".join(self.lab.sh(node, story, check=False) for node in NODES))
 
     def ufw(self):
         return [self.lab.sh(node, "cat /etc/ufw/*.rules; iptables --list-rules") for node in NODES]

@@ -14,7 +14,7 @@ TABLE = "  sl  local_address rem_address   st\n   1: 00000000:0001 00000000:0000
     [
         ("BACKUP", False, False, True),
         ("FAULT", True, True, True),
-        ("MASTER", True, True, False),
+        ("MASTER", True, False, False),
         ("FAULT", False, False, False),
         ("", False, False, False),
     ],

@@ -23,7 +23,7 @@ def repair(mover: Mover, run: Systemctl = systemctl) -> None:
     try:
         states = {last_state(mover.state, group) for group in mover.config().vrrp}
         is_deaf = not states.isdisjoint(("BACKUP", "MASTER")) and not has_socket()
-        is_renamed = (is_deaf or "FAULT" in states) and name_interfaces(mover)
+        is_renamed = name_interfaces(mover)
         if is_deaf or is_renamed:
             why = "its interface has another name" if is_renamed else "it has lost its socket"
             mover.log.warning(f"vrrp: reloading keepalived, because {why}")
