@@ -48,7 +48,7 @@ def http_url(value: object, schemes: Collection[str] = ("http",)) -> str | None:
         return None
     try:
         parts = urlsplit(value)
-        usable = value.partition("://")[0] in schemes and parts.hostname and parts.username is None and parts.port != 0
+        usable = parts.scheme in schemes and parts.hostname and parts.username is None and parts.port != 0
     except ValueError:
         return None
     return value if usable else None

@@ -26,7 +26,7 @@ def parse_elector(
     """Return what the model says about the elector, and refuse what nobody would do if somebody else elects."""
     if not engine_named(settings.engine).has_elector:
         return {}
-    urls = {node: url or "" for node, url in settings.of_nodes("elector").items()}
+    urls = {node: _with_small_scheme(url or "") for node, url in settings.of_nodes("elector").items()}
     tls = {}
     for node, given in settings.of_nodes("elector_tls").items():
         if any(urls.values()) and not http_url(urls[node], ("http", "https")):
@@ -48,12 +48,16 @@ def parse_elector(
     }
 
 
+def _with_small_scheme(url: Any) -> Any:
+    return re.sub(r"^\w+://", lambda scheme: scheme[0].lower(), url) if isinstance(url, str) else url
+
+
 def _tls(given: object, label: str, url: str, problems: Problems) -> dict[str, str]:
     entry = structure(given)
     if not isinstance(entry, Mapping):
         problems.add(label, entry, "a mapping, such as {cafile: /etc/patroni/ca.pem}")
         return {}
-    if not url.lower().startswith("https://"):
+    if not url.startswith("https://"):
         problems.say(f"{label}: expected nothing, as cloudvip_elector does not begin with https://")
     check_keys(entry, label, list(_TLS), {}, problems)
     found = {key: text(entry[key]) or "" for key in _TLS if entry.get(key) is not None}

@@ -27,6 +27,10 @@ def test_each_node_gets_its_own_url_and_certificates():
     assert of_node(model, "n2") == own
 
 
+def test_the_scheme_may_be_in_capitals():
+    assert reviewed({}, {}, engine="external", elector="HTTPS://localhost:8008/primary")["model"]["elector"] == HTTPS
+
+
 @pytest.mark.parametrize(
     ("second", "expected"),
     [
