@@ -149,7 +149,9 @@ INCIDENTS = {
     "networkd restarts": "systemctl restart systemd-networkd",
     "down and up": "ip link set eth0 down; sleep 1; ip link set eth0 up",
     "addresses flushed": "ip address flush dev eth0; networkctl reconfigure eth0",
-    "another netmask": "ip address add {own}/23 dev eth0; ip address delete {own}/24 dev eth0; networkctl reconfigure eth0",
+    "another netmask": (
+        "ip address add {own}/23 dev eth0; ip address delete {own}/24 dev eth0; networkctl reconfigure eth0"
+    ),
     "made anew": (
         "ip netns add away; ip link set eth0 netns away; sleep 1; ip -n away link set eth0 netns 1; "
         "ip netns delete away; ip link set eth0 up; networkctl reconfigure eth0"

@@ -164,7 +164,7 @@ def test_a_broken_device_counts_against_a_takeover_that_would_wait_for_it(rack, 
     [
         ({"ssl_insecure": "1"}, "on", None),
         ({"password": "canary-wrong"}, "on", "n1 cannot read its power. fence_toy says: cannot log in with …"),
-        ({"pasword": "canary"}, "on", "fence_toy has no option 'pasword' (did you mean 'password'?)"),
+        ({"pass_word": "canary"}, "on", "fence_toy has no option 'pass_word' (did you mean 'password'?)"),
         ({"agent": "fence_tyo"}, "on", "usr/sbin/fence_tyo. Install its package"),
         ({}, "off", "says that its machine is off, but n2 runs"),
     ],
