@@ -45,7 +45,10 @@ class Removal:
             for unit, entry in self._of("units").items()
             if "file" in entry and os.path.exists(entry["file"]) and self._record.owns(Path(entry["file"]))
         ]
-        self._stop(units)
+        # These go first, or they could start a service again while it is being stopped.
+        triggers = [unit for unit in units if unit.endswith((".timer", ".path"))]
+        self._stop(triggers)
+        self._stop([unit for unit in units if unit not in triggers])
 
     def remove(self) -> None:
         """Undo everything. A removal that breaks off can be run again."""

@@ -20,7 +20,8 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived im
 from tests.unit.interpreter import ROOT
 from tests.unit.plugins.modules.test_files import run_module
 
-# A unit is enabled, active or failed if a file of its name is in that directory.
+# A unit is enabled, active or failed if a file of its name is in that directory. A unit that is called `due` starts
+# its service at the last moment before it is stopped.
 SYSTEMCTL = """#!/bin/sh
 cd "$CLOUDVIP_ROOT/../units" || exit
 action=$1; shift
@@ -28,6 +29,7 @@ for unit; do case $action:$unit in
   *:--*) ;;
   show:*) ! test -e "active/$unit" || echo ActiveState=active; ! test -e "enabled/$unit" || echo UnitFileState=enabled;;
   start:*) touch "active/$unit";; enable:*) touch "enabled/$unit";;
+  stop:due.timer|stop:due.path) touch active/due.service; rm -f "active/$unit";;
   stop:*) rm -f "active/$unit";; disable:*) rm -f "enabled/$unit";; reset-failed:*) rm -f "failed/$unit";;
 esac; done
 """
@@ -110,6 +112,16 @@ def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Node:
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
     monkeypatch.setenv("CLOUDVIP_ROOT", str(tmp_path / "node"))
     return Node(tmp_path)
+
+
+@pytest.mark.parametrize("trigger", ["due.timer", "due.path"])
+def test_a_service_that_is_started_during_its_removal_does_not_stay(node: Node, trigger: str) -> None:
+    node.write("vip_agent", {f"/etc/systemd/system/{unit}": "ours" for unit in ("due.service", trigger)})
+    node.unit(trigger, "active", "enabled")
+
+    node.remove()
+
+    assert list((node.units / "active").iterdir()) == []
 
 
 def test_only_what_we_wrote_goes_and_what_we_replaced_comes_back(node: Node) -> None:
