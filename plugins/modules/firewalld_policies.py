@@ -127,12 +127,18 @@ class Firewalld:
 
     def is_as_saved(self, removed: List[str]) -> bool:
         """Tell whether a reload would change nothing but the removed policies."""
-        for question in ("--list-all-zones", "--list-all-policies"):
-            running, saved = (self.run("firewall-cmd", *kind, question) for kind in ((), ("--permanent",)))
+        zones = [self.run("firewall-cmd", *kind, "--list-all-zones") for kind in ((), ("--permanent",))]
+        policies = [self.run("firewall-cmd", "--list-all-policies"), self._saved_policies(removed)]
+        for running, saved in (zones, policies):
             if firewalld.lost(running, saved, removed) or firewalld.lost(saved, running, removed):
                 return False
         direct = {self.run("firewall-cmd", *kind, "--direct", "--get-all-rules") for kind in ((), ("--permanent",))}
         return len(direct) == 1 and not self.lost()
+
+    def _saved_policies(self, removed: List[str]) -> str:
+        # firewalld notices a deleted file seconds later, and --list-all-policies fails if that happens while it runs.
+        names = sorted(set(self.run("firewall-cmd", "--permanent", "--get-policies").split()) - set(removed))
+        return "\n".join(self.run("firewall-cmd", "--permanent", f"--info-policy={name}") for name in names)
 
 
 _REFUSAL = """firewalld has to be reloaded once, to learn how a router forwards. That would close or remove:
