@@ -41,6 +41,12 @@ if "--list-all-policies" in arguments:
     for policy in files.glob("*.xml") if "--permanent" in arguments else home.glob("cloudvip-*"):
         print(policy.stem, "(active)\\n  masquerade: no")
     sys.exit()
+if arguments == ["--permanent", "--get-policies"]:
+    print(*(policy.stem for policy in files.glob("*.xml")))
+    sys.exit()
+if arguments[-1].startswith("--info-policy="):
+    print(arguments[-1].partition("=")[2], "(active)\\n  masquerade: no")
+    sys.exit()
 if "--direct" in arguments:
     sys.exit()
 if arguments[0] == "--version":
