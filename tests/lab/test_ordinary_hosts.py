@@ -145,6 +145,7 @@ def test_everything_follows_a_power_cut_and_the_node_comes_back_with_its_old_mac
 
 
 # What people do to the interface of a host that serves, and what then went wrong for users of other programs.
+# Each sleep is the length of the outage.
 INCIDENTS = {
     "networkd restarts": "systemctl restart systemd-networkd",
     "down and up": "ip link set eth0 down; sleep 1; ip link set eth0 up",
