@@ -178,3 +178,10 @@ def test_the_proof_names_what_is_wrong_and_switches_nothing(rack, change, power,
     assert [expected in text for text in found] == ([True] if expected else [])
     assert "canary" not in "".join(found)
     assert set(rack.calls()) <= {"status n2"}
+
+
+def test_a_password_that_is_part_of_the_agents_answer_does_not_hide_that_a_node_is_off(rack):
+    (rack.sbin / "fence_toy").write_text(AGENT.format(python=sys.executable, password="a"))
+    rack.configure(password="a")
+
+    assert rack.run("off") == (0, "")

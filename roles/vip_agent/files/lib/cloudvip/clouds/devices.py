@@ -53,7 +53,7 @@ class Devices(Power):
         """ON or OFF."""
         status, said = self._run(instance_id, "status", min(ANSWER_SECONDS, deadline.remaining()))
         if status != 0 and not (status == _IS_OFF and "status: off" in said.lower()):
-            raise CloudError(ErrorKind.RETRYABLE, said)
+            raise self._failure(instance_id, status, said)
         self.asked, self.answered = self.clock.uptime(), self.clock.now()
         return OFF if status else ON
 
@@ -66,7 +66,7 @@ class Devices(Power):
             raise CloudError(ErrorKind.FATAL, refusal)
         status, said = self._run(instance_id, action, deadline.remaining())
         if status != 0:
-            raise CloudError(ErrorKind.RETRYABLE, said)
+            raise self._failure(instance_id, status, said)
         return action
 
     def _run(self, node: str, action: str, seconds: float) -> Tuple[int, str]:
@@ -75,13 +75,17 @@ class Devices(Power):
         device = self.devices[node]
         lines = "".join(f"{name}={value}\n" for name, value in dict(device.options, action=action).items())
         try:
-            status, said = process.attempt([device.agent], lines.encode("utf-8"), max(1.0, seconds))
+            return process.attempt([device.agent], lines.encode("utf-8"), max(1.0, seconds))
         except process.ProcessError as error:
             raise CloudError(ErrorKind.RETRYABLE, str(error)) from error
+
+    def _failure(self, node: str, status: int, said: str) -> CloudError:
+        """What an agent has said, without the secrets."""
+        device = self.devices[node]
         for secret in device.secrets:
             said = said.replace(secret, "...")
         words = " ".join(said.split())[-500:] or f"it ended with status {status}"
-        return status, f"{os.path.basename(device.agent)}: {words}"
+        return CloudError(ErrorKind.RETRYABLE, f"{os.path.basename(device.agent)}: {words}")
 
 
 class DeviceFenceDriver(FenceDriver):
