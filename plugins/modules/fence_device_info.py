@@ -57,7 +57,8 @@ from ..module_utils._record.disk import content, local
 IN_FORCE = "/etc/cloudvip/fence-devices.json"
 _SECONDS = 30
 # As when Pacemaker runs the agent: without a proxy, for example.
-_ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C"}
+# Most agents are Python programs, whose warnings would come before what they have to say.
+_ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C", "PYTHONWARNINGS": "ignore"}
 
 
 def run(agent: str, options: Mapping[str, str]) -> Tuple[Optional[int], str]:

@@ -26,4 +26,5 @@ def problems(node: str, agents: Mapping[str, str], answers: Mapping[str, Mapping
         if answer["power"] == "off":
             yield f"{label}: the device says that its machine is off, but {other} runs. Is it another machine's?"
         elif answer["power"] == "unknown":
-            yield f"{label}: {node} cannot read its power. {agent} says: {answer['said']}"
+            advice = "Check the address, the user and the password: agents often report all of them alike"
+            yield f"{label}: {node} cannot read its power. {agent} says: {answer['said']}. {advice}"
