@@ -245,7 +245,7 @@ def add(
     jitter: Annotated[str, typer.Option(help="Up to this much longer.")] = "0s",
     shift: Annotated[int | None, typer.Option(help="clock: the services are ahead by so many seconds.")] = None,
     lag: Annotated[int | None, typer.Option(help="iam_lag: changes of IAM are in force after so many seconds.")] = None,
-    delay: Annotated[int | None, typer.Option(help="slow_power: power actions take so many seconds.")] = None,
+    delay: Annotated[float | None, typer.Option(help="slow_power, slow_turn: for so many seconds.")] = None,
     count: Annotated[int | None, typer.Option(help="Only so many times (default: until cleared).")] = None,
     probability: Annotated[float, typer.Option(help="From 0 to 1.")] = 1.0,
 ) -> None:

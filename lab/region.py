@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import asyncio
+import time
 from pathlib import Path
 from typing import Any
 
@@ -15,6 +17,7 @@ from lab.cloud.http import server
 from lab.cloud.imds import create_imds
 from lab.cloud.state import Cloud
 from lab.fabric.kernel import Fabric
+from lab.fabric.turns import Turns
 from lab.fabric.view import Port, View
 from lab.listeners import web
 from lab.nodes import podman
@@ -29,6 +32,9 @@ class Region:
         self.fabric = Fabric(self._moved)
         self._pki = pki.ensure(paths.STATE, shape)
         self.cloud = Cloud(shape, self, on_event=host.event)
+        self._view = self.cloud.view()
+        self._turns = Turns()
+        self._turning: set[asyncio.Task[None]] = set()
 
     def _moved(self, private_ip_id: str, port: str, at: int) -> None:
         self._host.event({"kind": "moved", "private_ip_id": private_ip_id, "port": port, "t": at})
@@ -36,8 +42,19 @@ class Region:
     # -- what the control plane makes happen (lab.cloud.state.Effects) -------------------------------------------------
 
     async def apply(self, view: View) -> None:
-        await self.fabric.apply(view)
+        delay, now = self._faults.turn_delay(), time.monotonic()
+        self._view = view
+        self._turns.note(view, now + delay)
+        await self.fabric.apply(self._turns.in_effect(view, now))
+        if delay:
+            task = asyncio.create_task(self._turn(now + delay))
+            self._turning.add(task)
+            task.add_done_callback(self._turning.discard)
         await self._host.follow()
+
+    async def _turn(self, at: float) -> None:
+        await asyncio.sleep(at - time.monotonic())
+        await self.fabric.apply(self._turns.in_effect(self._view, max(at, time.monotonic())))
 
     async def power(self, instance: str, action: PowerAction) -> None:
         await self._host.power(instance, action)

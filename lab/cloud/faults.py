@@ -30,6 +30,10 @@ nothing, and a policy cannot name a group that is that new.
 
 is none either: a power action of that instance, or of all, is accepted at once, but for so long it stays STOPPING or
 STARTING and goes on as before. The longest delay stands for an action that never ends; clearing the fault ends it.
+
+    {"effect": "slow_turn", "delay_s": 0.5}
+
+is none either: the API says at once that a private IP has moved, but for so long its packets go where they went.
 """
 
 from __future__ import annotations
@@ -50,14 +54,19 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 from lab.cloud.http import CALLER, HANG_UP
 from lab.cloud.iam import MAX_LAG
 
-Effect = Literal["latency", "status", "drop", "hang", "apply_then_fail", "clock", "iam_lag", "slow_power"]
+Effect = Literal["latency", "status", "drop", "hang", "apply_then_fail", "clock", "iam_lag", "slow_power", "slow_turn"]
 Service = Literal["api", "imds", "federation", "dns"]
 
 SHIFT = "lab.shift"
 """In the scope's state: the seconds by which the services' clock is ahead for this caller."""
 _MAX_SHIFT = 10 * 365 * 86400.0
 # The effects that last instead of hitting a request, and the keys that each takes.
-_LASTING = {"clock": ("shift_s", "node"), "iam_lag": ("lag_s",), "slow_power": ("delay_s", "node")}
+_LASTING = {
+    "clock": ("shift_s", "node"),
+    "iam_lag": ("lag_s",),
+    "slow_power": ("delay_s", "node"),
+    "slow_turn": ("delay_s",),
+}
 _CODES = {
     400: "InvalidParameter",
     401: "NotAuthenticated",
@@ -127,7 +136,7 @@ class Fault:
         if own and not given <= {"effect", *own}:
             raise ValueError(f"fault: the effect {fault.effect!r} takes only {' and '.join(own)}: {dict(data)}")
         for effect, (key, *_) in _LASTING.items():
-            if fault.effect != effect and key in given:
+            if not own and key in given:
                 raise ValueError(f"fault: {key} is for the effect {effect!r} alone: {dict(data)}")
         return fault
 
@@ -188,7 +197,13 @@ class Faults:
 
     def power_delay(self, instance: str) -> float:
         """For how many seconds a power action of this instance is only accepted."""
-        return max((f.delay_s for f in self.items() if f.node in (None, instance)), default=0.0)
+        return max(
+            (f.delay_s for f in self.items() if f.effect == "slow_power" and f.node in (None, instance)), default=0.0
+        )
+
+    def turn_delay(self) -> float:
+        """For how many seconds after a move the packets of a private IP go where they went."""
+        return max((f.delay_s for f in self.items() if f.effect == "slow_turn"), default=0.0)
 
     def take(self, service: str, method: str, path: str, caller: str) -> tuple[float, Fault | None]:
         """What happens to this request: seconds to wait, and the fault that decides its answer.
