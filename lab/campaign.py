@@ -149,7 +149,7 @@ def problems(sight: Sight, ids: Mapping[str, str]) -> list[str]:
       which only shows at the next failure. No constraint is left that says where something must or must not run.
     - keepalived: it runs on every node, every instance is MASTER on exactly one of them, and none is in state FAULT
     - every address is delivered, under its OCID of old, to a node that serves by the engine's word
-    - the address is configured on that node and on no other
+    - the address is configured on that node and on no other, not on its loopback interface either
     - every packet of the last second was answered, by that node alone
     """
     return [*_cluster(sight), *_addresses(sight, ids), *_reachability(sight)]
@@ -198,13 +198,23 @@ def _reachability(sight: Sight) -> Iterator[str]:
 
 
 class Observer:
-    """Looks at the cluster until all is well. `ids`: the OCIDs that the addresses must have."""
+    """Looks at the cluster until all is well.
+
+    ids: the OCIDs that the addresses must have. lingering: whether an old holder may still have them on lo.
+    """
 
     def __init__(
-        self, control: Controller, ids: Mapping[str, str], exec_on: Exec = exec_in, clock: Clock | None = None
+        self,
+        control: Controller,
+        ids: Mapping[str, str],
+        exec_on: Exec = exec_in,
+        clock: Clock | None = None,
+        *,
+        lingering: bool = False,
     ) -> None:
         self._control = control
         self._ids = ids
+        self._ignored = ["lo"] if lingering else []
         self._exec = exec_on
         self._clock = clock or SystemClock()
 
@@ -232,7 +242,10 @@ class Observer:
 
     def _addresses(self, node: str) -> frozenset[str] | None:
         text = attempt(self._exec, node, ["ip", "-json", "address"])
-        return None if text is None else frozenset(a["local"] for i in json.loads(text) for a in i["addr_info"])
+        if text is None:
+            return None
+        links = (link for link in json.loads(text) if link.get("ifname") not in self._ignored)
+        return frozenset(address["local"] for link in links for address in link["addr_info"])
 
 
 # -- the campaign ------------------------------------------------------------------------------------------------------

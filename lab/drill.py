@@ -256,7 +256,9 @@ class _Drill:
         for node in status.nodes:
             text = attempt(self._exec, node.name, ["ip", "-json", "-4", "address"])
             if text is not None:
-                configured[node.name] = frozenset(a["local"] for link in json.loads(text) for a in link["addr_info"])
+                # An old holder may have an address on lo for a while. It draws no packets there.
+                links = (link for link in json.loads(text) if link.get("ifname") != "lo")
+                configured[node.name] = frozenset(a["local"] for link in links for a in link["addr_info"])
         return configured
 
 

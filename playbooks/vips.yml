@@ -51,6 +51,12 @@
           cloudvip_model.router != vips_site.router
           or cloudvip_model | cloudvip.ha.vip_interfaces(node=inventory_hostname) != vips_site.interfaces
 
+    - name: Set ARP up on the interfaces whose VIPs linger now
+      ansible.builtin.include_role:
+        name: cloudvip.ha.node
+        tasks_from: forwarding
+      when: cloudvip_model.strict_arp[inventory_hostname] != ansible_facts['cloudvip_vnic'].site.strict_arp
+
     - name: Configure the program that moves VIPs
       ansible.builtin.import_role:
         name: cloudvip.ha.vip_agent

@@ -47,6 +47,9 @@ def gather(host: Host, run: Run = run_program, has_ports: bool = False) -> Dict[
         else:
             own = (ipv4 or _alone(link, host)) + ipv6
             found += [_port(link, own, gateways, host)] if own else []
+    for port in found:
+        if _answers_for_others(port["interface"], links, host):
+            port["answers_for_others"] = True
     # List the interface with the default route first: the node reaches the other nodes through it too.
     found.sort(key=lambda port: (":" in port["private_ip"], not port["way_out"]))
     if not found or ":" in found[0]["private_ip"]:
@@ -131,6 +134,21 @@ def _port(
         "table": host.tables_by_address.get(str(address.ip)),
         "way_out": host.way_out in (None, name),
     }
+
+
+def _answers_for_others(name: str, links: Sequence[Mapping[str, Any]], host: Host) -> bool:
+    """Tell whether neighbours may ask an interface for an address that is on another one, as Linux lets them.
+
+    That is likely for one on a loopback or dummy interface, and for one in the interface's own subnets.
+    """
+    subnets = [own.network for link in links if link["ifname"] == name for own in _own(link, "inet")]
+    for link in (link for link in links if link["ifname"] != name):
+        flags = link.get("flags", ())
+        is_virtual = "LOOPBACK" in flags or ("NOARP" in flags and "POINTOPOINT" not in flags)
+        addresses = [own.ip for own in _global(link, "inet") if str(own.ip) not in host.vips]
+        if any(is_virtual or any(address in subnet for subnet in subnets) for address in addresses):
+            return True
+    return False
 
 
 def _global(link: Mapping[str, Any], family: str) -> List[Any]:

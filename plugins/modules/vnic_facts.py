@@ -123,6 +123,11 @@ ansible_facts:
             ipv6_subnet_cidr:
               description: The IPv6 network of the subnet, null where it has none.
               type: str
+            answers_for_others:
+              description: Neighbours may ask this interface for an address that is on another one, such as C(lo).
+              returned: in a plain network, if that is so
+              type: bool
+              version_added: "0.2.0"
             other_addresses:
               description: The interface's own addresses in further subnets.
               returned: in a plain network, if there are any

@@ -72,6 +72,11 @@ class Settings:
         "How quickly the other nodes replace a silent one.",
         choices=("fast", "balanced", "tolerant"),
     )
+    linger: bool = setting(
+        True,
+        "Whether the old holder of a VIP group without services goes on answering for 30 seconds after a planned "
+        "stop, so that a planned move has no gap.",
+    )
     pods: object = setting(
         [],
         "VIPs for which the playbook attaches VNICs. The same as O(node_vips), and each also has C(subnet_id), the "

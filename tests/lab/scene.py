@@ -13,6 +13,7 @@ from typing import Any, NamedTuple, Self
 
 import pytest
 from pyroute2 import IPRoute
+from pyroute2.netlink.rtnl.ifaddrmsg import IFA_F_PERMANENT
 
 from lab import engines
 from lab.campaign import Observer
@@ -49,7 +50,7 @@ class Scene:
         self.vips = {ip.address: ip.id for ip in status.floating}
         self.since = 0
         self._targets = plan_targets(status)
-        self._observer = Observer(self.control, self.vips)
+        self._observer = Observer(self.control, self.vips, lingering=True)
         self._probe = Probe(self._targets, interval_ms=interval_ms)
         self._heal: list[tuple[Act, str, str | None]] = []
         self._moved = False
@@ -184,8 +185,9 @@ class Scene:
         return str(wait_until(f"all addresses away from {old}", new, seconds))
 
     def configured(self, node: str) -> set[str]:
-        """The addresses on a node's interfaces."""
-        return {a["local"] for i in json.loads(self.sh(node, "ip -json address")) for a in i["addr_info"]}
+        """The addresses on a node's interfaces, without what lingers on lo."""
+        links = json.loads(self.sh(node, "ip -json address"))
+        return {a["local"] for link in links if link["ifname"] != "lo" for a in link["addr_info"]}
 
     def lost(self) -> dict[str, int]:
         """Target to the number of packets that were not answered, of those that lost any."""
@@ -332,5 +334,7 @@ class Watch:
 
 
 def _addresses(netns: Path) -> set[str]:
+    """Without those that linger: keepalived's markers are on lo too, but have no lifetime."""
     with ns.enter(netns), IPRoute() as inside:
-        return {message.get_attr("IFA_LOCAL") for message in inside.get_addr(family=socket.AF_INET)}
+        found = inside.get_addr(family=socket.AF_INET)
+        return {each.get_attr("IFA_LOCAL") for each in found if each["index"] != 1 or each["flags"] & IFA_F_PERMANENT}

@@ -61,6 +61,7 @@ def agent_config(
         **configured_interfaces(model, node, vnics),
         "groups": groups,
         **({"services": services} if (services := _services(model)) else {}),
+        "lingering": [name for name in model.get("lingering", ()) if name in groups],
         **elector.of_node(model, node),
         **({"fence_agents": model["fence_agents"]} if "fence_agents" in model else {}),
         "site": site(model, node),

@@ -19,6 +19,7 @@ from .addresses import Network
 from .checks import parse_checks
 from .elector import parse_elector
 from .fencing import parse_fencing
+from .linger import linger_of
 from .notify import parse_hooks
 from .ports import Port, bind, check_capacity, check_ipv6, is_routed, is_unattached, read_ports
 from .quorum import check_quorum_device
@@ -106,6 +107,7 @@ def build(raw: object, settings: Settings) -> dict[str, Any]:
         ],
         "absent": [_as_data(vip, bindings[vip.name]) for vip in vips if vip.state == "absent"],
     }
+    model |= linger_of(model, settings)
     # In clouds where VIPs are objects, the cloud's role completes the model.
     return model if cloud and cloud.on_node else complete(model, {})
 

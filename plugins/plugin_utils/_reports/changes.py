@@ -36,6 +36,8 @@ def _settings(model: Data, facts: Data) -> Iterator[str]:
     for key in ("engine", "profile"):
         if site.get(key, model[key]) != model[key]:
             yield f"{key} changed from {site[key]} to {model[key]}"
+    if site.get("linger", model.get("linger")) != model.get("linger"):
+        yield f"lingering switched {'on' if model['linger'] else 'off'}"
     yield from _vips(model, facts)
     units = [service["unit"] for service in model.get("services", ()) if service["unit"]]
     yield from _listed("service", site.get("units", ()), units)

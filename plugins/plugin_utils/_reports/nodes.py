@@ -52,6 +52,18 @@ def vip_unsettled(status: Mapping[str, Any], model: Mapping[str, Any], node: str
         for entry in group["vips"]
         if entry["local"] == "here"
     ]
+    may_linger = {
+        (group["name"], vip["address"])
+        for group in model["groups"]
+        for vip in group["vips"]
+        if group["name"] in model.get("lingering", ())
+    }
+    problems += [
+        f"{node}: {address} still lingers"
+        for name, group in status["groups"].items()
+        for address in (group.get("lingering") or {}).get("addresses", ())
+        if (name, address) not in may_linger
+    ]
     for group in model["groups"]:
         seen_group = status["groups"].get(group["name"])
         if seen_group is None:

@@ -11,6 +11,7 @@ node_vips: "{{ cloudvip_vips | default([] if cloudvip_pods is defined else none)
 node_engine: "{{ cloudvip_engine | default('pacemaker') }}"
 node_cloud: "{{ cloudvip_cloud | default('oci') }}"
 node_profile: "{{ cloudvip_profile | default('balanced') }}"
+node_linger: "{{ cloudvip_linger | default(true) }}"
 node_pods: "{{ cloudvip_pods | default([]) }}"
 node_fencing: "{{ cloudvip_fencing | default('none') }}"
 node_fence_device: "{{ cloudvip_fence_device | default({}) }}"

@@ -39,6 +39,12 @@ argument_specs:
             How quickly the other nodes replace a silent one. One of V(fast), V(balanced), V(tolerant).
           type: str
           default: "balanced"
+        node_linger:
+          description: >-
+            Whether the old holder of a VIP group without services goes on answering for 30 seconds after a planned stop, so that a planned
+            move has no gap.
+          type: bool
+          default: true
         node_pods:
           description: >-
             VIPs for which the playbook attaches VNICs. The same as O(node_vips), and each also has C(subnet_id), the OCID of its subnet.

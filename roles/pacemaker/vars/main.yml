@@ -18,6 +18,7 @@ __pacemaker_corosync_conf: {src: corosync.conf.j2, dest: /etc/corosync/corosync.
 __pacemaker_files:
   # If the node has no address yet, the distributions' unit fails for good, and so does Pacemaker. With this file, systemd tries again.
   - {src: corosync.service.conf.j2, dest: /etc/systemd/system/corosync.service.d/cloudvip.conf}
+  - {src: pacemaker.service.conf.j2, dest: /etc/systemd/system/pacemaker.service.d/cloudvip.conf}
 
 # systemd starts corosync first, because Pacemaker's unit requires it.
 __pacemaker_units: [pacemaker.service]

@@ -11,7 +11,7 @@
   register: vip_agent_guard_removed
 
 # Otherwise one of them would claim the VIPs again.
-- name: Remove | Stop the services
+- name: Remove | Stop the units of cloudvip
   cloudvip.ha.record:
     role: vip_agent
     state: stopped
@@ -25,9 +25,9 @@
     - name: Remove | Take the VIPs off the interfaces
       ansible.builtin.shell:
         cmd: |
-          for claim in /run/cloudvip/claimed-*.json; do
-            test -e "$claim" || continue
-            group=${claim##*/claimed-}
+          for file in /run/cloudvip/claimed-*.json /run/cloudvip/lingering-*.json; do
+            test -e "$file" || continue
+            group=${file#/run/cloudvip/*-}
             cloudvip release "${group%.json}" || exit
             echo "${group%.json}"
           done
@@ -42,7 +42,7 @@
         private_ips: "{{ vip_agent_private_ips }}"
       register: __vip_agent_plan
 
-    - name: Remove | Write it
+    - name: Remove | Write the configuration without VIPs
       cloudvip.ha.templates:
         record: vip_agent
         files: "{{ __vip_agent_config_files }}"

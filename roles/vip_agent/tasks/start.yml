@@ -5,7 +5,7 @@
     files: ["{{ vip_agent_metrics_directory }}/cloudvip.prom"]
   when: vip_agent_metrics | bool
 
-- name: Start | Start the units that keep a history, renew the cloud's token, and write metrics
+- name: Start | Start the units that keep a history, hand over at shutdown, renew the cloud's token, and write metrics
   ansible.builtin.systemd_service:
     name: "{{ __vip_agent_unit }}"
     enabled: true

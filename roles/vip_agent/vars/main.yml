@@ -28,6 +28,7 @@ __vip_agent_system_files:
   - {src: cloudvip-interfaces.timer.j2, dest: /etc/systemd/system/cloudvip-interfaces.timer}
   - {src: cloudvip-notify.path.j2, dest: /etc/systemd/system/cloudvip-notify.path}
   - {src: cloudvip-notify.service.j2, dest: /etc/systemd/system/cloudvip-notify.service}
+  - {src: cloudvip-shutdown.service.j2, dest: /etc/systemd/system/cloudvip-shutdown.service}
   - {src: cloudvip-token.service.j2, dest: /etc/systemd/system/cloudvip-token.service}
   - {src: cloudvip-token.timer.j2, dest: /etc/systemd/system/cloudvip-token.timer}
   - {src: cloudvip-metrics.service.j2, dest: /etc/systemd/system/cloudvip-metrics.service, wanted: "{{ vip_agent_metrics | bool }}"}
@@ -73,7 +74,8 @@ __vip_agent_network_files:
 __vip_agent_users: "{{ ['cloudvip-notify'] if __vip_agent_plan.has_hooks else [] }}"
 
 # The units that run, such as the timer that renews the token of Oracle Cloud.
-__vip_agent_units: "{{ ['cloudvip-history.path'] + __vip_agent_plan.cloud_units + (['cloudvip-metrics.timer'] if vip_agent_metrics | bool else []) }}"
+__vip_agent_units: >-
+  {{ ['cloudvip-history.path', 'cloudvip-shutdown.service'] + __vip_agent_plan.cloud_units + (['cloudvip-metrics.timer'] if vip_agent_metrics | bool else []) }}
 # It runs only on nodes with interfaces that cloudvip configures.
 __vip_agent_interfaces_timer: cloudvip-interfaces.timer
 

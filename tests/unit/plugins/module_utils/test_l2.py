@@ -102,3 +102,19 @@ def test_a_routed_address_is_asked_for_on_its_interface() -> None:
 def test_output_of_another_form_is_an_error() -> None:
     with pytest.raises(_host.NodeError, match="the output of ip is not understood"):
         gather(link("eth0", "02:aa:00:00:00:01", address("10.0.0", 24)))
+
+
+@pytest.mark.parametrize(
+    ("other", "answers"),
+    [
+        ({**link("lo", "", address("203.0.113.7", 32), kind="loopback"), "flags": ["LOOPBACK"]}, True),
+        ({**link("dummy0", "02:aa:00:00:00:09", address("203.0.113.7", 32)), "flags": ["NOARP"]}, True),
+        (link("eth2", "02:aa:00:00:00:09", address("10.0.0.12", 24)), True),
+        ({**link("wg0", "", address("10.9.0.1", 24), kind="none"), "flags": ["NOARP", "POINTOPOINT"]}, False),
+        ({**link("lo", "", address("10.0.0.50", 32), kind="loopback"), "flags": ["LOOPBACK"]}, False),
+        (ETH1, False),
+    ],
+    ids=["lo", "dummy", "same subnet", "tunnel", "our VIP", "another subnet"],
+)
+def test_it_tells_whether_an_interface_may_have_to_answer_arp_for_another(other, answers):
+    assert gather(ETH0, other)["vnics"][0].get("answers_for_others", False) is answers

@@ -195,7 +195,8 @@ class FakeIp:
         assert match, line
         verb, address, prefix, interface = match[1], match[2], int(match[3]), match[4]
         v6, v4 = (128, " nodad preferred_lft 0 noprefixroute"), (32, " noprefixroute")
-        assert verb == "delete" or (prefix, match[5]) == (v6 if ":" in address else v4), line
+        lingers = interface == "lo" and re.match(r" valid_lft \d+ preferred_lft 0 ", match[5] or "")
+        assert verb == "delete" or lingers or (prefix, match[5]) == (v6 if ":" in address else v4), line
         here = self.addresses[interface]
         if verb == "replace":
             if address in self.stuck:

@@ -203,7 +203,7 @@ def test_a_group_that_the_cluster_manages(
     assert code == 0
     assert "the cluster manages group main as resource cloudvip-main" in errors
     assert consequence in errors
-    assert "crm_resource --move --resource cloudvip-main --node NODE" in errors
+    assert "cloudvip move main --to NODE" in errors
     assert len(pacemaker) == 1
 
 

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import signal
 import time
@@ -184,3 +185,16 @@ def test_a_node_that_may_not_speak_to_its_neighbours_says_so(net: Network) -> No
 
     assert "its neighbours cannot be told: [Errno 1] Operation not permitted" in net.log("n1")
     assert "the neighbours cannot be asked: [Errno 1] Operation not permitted" in net.log("n1")
+
+
+def test_a_standby_sees_who_has_each_of_a_thousand_vips(net: Network) -> None:
+    for node in NODES:
+        file = net.directory / node / "config.json"
+        config = json.loads(file.read_text())
+        vips = config["groups"]["main"]["vips"]
+        vips[:] = [{**vips[0], "name": f"v{n}", "address": f"10.0.{8 + n // 250}.{1 + n % 250}"} for n in range(1000)]
+        file.write_text(json.dumps(config))
+    assert net.agent("n1", "start") == RUNNING
+    net.silence()
+
+    assert net.cloudvip("n2", "status").stdout.count("held by n1") == 1000

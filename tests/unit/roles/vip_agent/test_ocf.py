@@ -44,8 +44,8 @@ class FakeMover(Mover):
         self.split = split
         return self._answer("claim", name, seconds)
 
-    def release(self, name: str) -> Result:
-        return self._answer("release", name)
+    def release(self, name: str, planned: bool) -> Result:
+        return self._answer("release", name, planned)
 
     def monitor(self, name: str, repair: bool) -> Result:
         return self._answer("monitor", name, repair)
@@ -76,7 +76,7 @@ def run(action: str, mover: Mover, **environment: str) -> tuple[int, str]:
     ("action", "asked"),
     [
         ("start", ("claim", "main", 56.0)),
-        ("stop", ("release", "main")),
+        ("stop", ("release", "main", True)),
         ("monitor", ("monitor", "main", False)),
         ("reload", ("apply", "main", 56.0)),
         ("reload-agent", ("apply", "main", 56.0)),
@@ -180,7 +180,7 @@ def test_a_deleted_resource_that_was_found_running_is_stopped_without_its_parame
     mover = FakeMover(Result(Outcome.SUCCESS))
 
     assert run("stop", mover, OCF_RESKEY_group="", OCF_RESOURCE_INSTANCE="cloudvip-pod-1") == (0, "")
-    assert mover.asked == [("release", "pod-1")]
+    assert mover.asked == [("release", "pod-1", True)]
     assert run("start", mover, OCF_RESKEY_group="", OCF_RESOURCE_INSTANCE="cloudvip-pod-1")[0] == 2
 
 

@@ -644,3 +644,22 @@ def test_keepalived_is_told_what_the_kernel_calls_its_interfaces_since_the_last_
     conf.write_text(f"$mac_{mac}=ens5\n")
     name_interfaces(bench.mover, str(conf), str(target))
     assert target.read_text().startswith("#")
+
+
+@pytest.mark.parametrize(
+    ("words", "weight", "lingers"),
+    [(["STOP"], 0, True), (["FAULT"], -254, True), (["FAULT"], 0, False), (["BACKUP", "FAULT"], 0, False)],
+    ids=["a stop", "a planned move", "a failed check", "a check that fails later"],
+)
+def test_only_a_node_that_is_well_lingers(rig, words, weight, lingers):
+    config = json.loads(rig.bench.config_file.read_text())
+    rig.bench.config_file.write_text(json.dumps({**config, "lingering": ["main"]}))
+    rig.open()
+    rig.settle()
+    rig.bench.state.write("weight-main", weight)
+
+    for word in words:
+        rig.hear(f'INSTANCE "main" {word} 240\n'.encode())
+
+    assert not rig.held()
+    assert (POD1["address"] in rig.bench.ip.addresses["lo"]) is lingers

@@ -117,6 +117,11 @@ class Config(NamedTuple):
         """The agent of each node's fence device; empty if the cloud fences, or nobody."""
         return dict(self.file.values().get("fence_agents") or {})
 
+    @property
+    def lingering(self) -> List[str]:
+        """The groups that linger after a planned stop."""
+        return list(self.file.values().get("lingering") or ())
+
     def holder(self, owner: Optional[str]) -> str:
         """What to call the node that has this interface."""
         return self.nodes.get(owner, owner) if owner else "nobody"

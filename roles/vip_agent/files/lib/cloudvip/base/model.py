@@ -8,6 +8,9 @@ from typing import Any, Container, Dict, Iterable, Mapping, NamedTuple, Optional
 # Seconds for which nodes that both believe in their claims leave things as they are: long enough not to flap,
 # short enough in case the other one has died unnoticed.
 HOLD_DOWN = 600.0
+# Seconds for which the old holder goes on answering after a planned stop. A claim usually takes a second or two, and
+# ten on a node that has just booted. Meanwhile, programs on the old holder that call a VIP reach their own node.
+LINGER = 30
 # How often an address of a held group that the cloud delivers elsewhere is taken back.
 _RECLAIMS = 3
 

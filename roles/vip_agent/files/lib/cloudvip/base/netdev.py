@@ -2,6 +2,7 @@
 """This node's network interfaces, through iproute2: one process to look, one to change."""
 
 import json
+import math
 from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base import process
@@ -9,6 +10,7 @@ from cloudvip.base.model import Link, Presence, Vip
 
 # Called with the arguments and the input of a program, returns its output, raises process.ProcessError.
 Run = Callable[[Sequence[str], bytes], bytes]
+LOOPBACK = "lo"
 _IPV4 = "/proc/sys/net/ipv4/"
 
 
@@ -160,17 +162,35 @@ class Netdev(Ip):
             interface = find(interfaces, vip)
             if interface is None:
                 raise NetdevError(vip.missing)
-            lines += self._removals([i for i in interfaces if i is not interface], [vip])
             # With the longest prefix it is an address and nothing else: no route to the subnet, never chosen as a
             # source, and never the primary one whose removal takes the others of its subnet along. IPv6 needs more for
             # that: "deprecated" (preferred for 0 s) so that it is no source. And no detection of duplicates by the
             # kernel, which would not use the address if the node that had it before still answers.
             options = "/128 dev {} nodad preferred_lft 0" if vip.ipv6 else "/32 dev {}"
             lines.append(f"address replace {vip.address}{options.format(interface.name)} noprefixroute")
+            # Only now, so that the node has the address all the time.
+            lines += self._removals([i for i in interfaces if i is not interface], [vip])
         if not lines:
             return
         # An address that went away by itself is no failure, so what counts is how it is now.
-        self._verify(add, remove, self.batch(lines))
+        problem = self.batch(lines)
+        self._verify(self.read(), add, remove, problem)
+
+    def linger(self, interfaces: Sequence[Interface], vips: Sequence[Vip], seconds: float) -> None:
+        """Put VIPs on the loopback interface for so long, and then take them off all others.
+
+        Raises NetdevError if one is left on another interface. One that cannot linger is only taken off.
+        """
+        lifetime = f"dev {LOOPBACK} valid_lft {math.ceil(seconds)} preferred_lft 0"
+        # Neither is ever chosen as a source.
+        ipv4, ipv6 = f"/32 {lifetime} scope host", f"/128 {lifetime} nodad"
+        lines = [f"address replace {vip.address}{ipv6 if vip.ipv6 else ipv4}" for vip in vips]
+        problem = self.batch(lines + self._removals(_besides_loopback(interfaces), vips))
+        self._verify(_besides_loopback(self.read()), (), vips, problem)
+
+    def end_linger(self, vips: Sequence[Vip]) -> None:
+        """Take VIPs off the loopback interface. If that fails, the kernel does it soon."""
+        self.batch([f"address delete {vip.address}/{128 if vip.ipv6 else 32} dev {LOOPBACK}" for vip in vips])
 
     @staticmethod
     def _removals(interfaces: Sequence[Interface], vips: Sequence[Vip]) -> List[str]:
@@ -181,12 +201,15 @@ class Netdev(Ip):
             for prefix in interface.addresses.get(vip.address, ())
         ]
 
-    def _verify(self, add: Sequence[Vip], remove: Sequence[Vip], problem: str) -> None:
-        now = self.read()
+    def _verify(self, now: Sequence[Interface], add: Sequence[Vip], remove: Sequence[Vip], problem: str) -> None:
         wrong = [f"{v.address} is not on {v.interface}" for v in add if observe(now, v)[0] is not Presence.HERE]
         wrong += [line.replace("address delete", "still there:") for line in self._removals(now, remove)]
         if wrong:
             raise NetdevError("; ".join(wrong) + problem)
+
+
+def _besides_loopback(interfaces: Sequence[Interface]) -> List[Interface]:
+    return [interface for interface in interfaces if interface.name != LOOPBACK]
 
 
 def sysctl(name: str) -> str:

@@ -34,6 +34,11 @@ def systemctl(arguments: Sequence[str], seconds: float) -> bytes:
     return process.run(["systemctl", *arguments], timeout=seconds)
 
 
+def is_shutting_down(run: Systemctl = systemctl, seconds: float = 10.0) -> bool:
+    """Whether the node is. Raises ProcessError."""
+    return run(["show", "--property=SystemState", "--value"], seconds).strip() == b"stopping"
+
+
 class Unit:
     """One service, and the time that there is for it."""
 
@@ -66,10 +71,7 @@ class Unit:
 
     def _mode(self, verb: str) -> Sequence[str]:
         """While the node shuts down, systemd is to stop the unit after the cluster, which waits for it to stop."""
-        if verb != "stop":
-            return ()
-        state = self._run(["show", "--property=SystemState", "--value"], self.left()).decode("utf-8", "replace")
-        return ["--job-mode=ignore-dependencies"] if state.strip() == "stopping" else ()
+        return ["--job-mode=ignore-dependencies"] if verb == "stop" and is_shutting_down(self._run, self.left()) else ()
 
     def active_state(self) -> str:
         """What systemd calls its state now. Raises ProcessError."""

@@ -47,6 +47,12 @@ def _flag(name: str, text: str) -> _Argument:
     return _argument(name, action="store_true", help=text)
 
 
+def _run_move(call: handlers.Call) -> int:
+    from cloudvip.cli import move
+
+    return move.run(call)
+
+
 _JSON = _flag("--json", "print JSON")
 _GROUP = _argument("group", metavar="GROUP")
 _ANY_GROUP = _argument("group", metavar="GROUP", nargs="?")
@@ -87,7 +93,24 @@ COMMANDS = (
         "whether the interfaces and the cloud agree with what this node has claimed; repairs nothing",
         [_ANY_GROUP],
     ),
-    Command("claim", handlers.run_claim, "move a group here", [_GROUP]),
+    Command(
+        "move",
+        _run_move,
+        "have the cluster move a group to another node, and wait for it; by default all that this node holds",
+        [
+            _ANY_GROUP,
+            _argument("--to", default="", metavar="NODE", help="by default any node that would take over"),
+            _argument(
+                "--wait",
+                type=_seconds,
+                metavar="SECONDS",
+                help="end with status 3 after that long, and let the move go on in the background",
+            ),
+            _flag("--stand-aside", "only keep this node from getting the group in its next move; move.yml does this"),
+            _flag("--at-shutdown", "only if the node shuts down, and wait for the last packets; a service does this"),
+        ],
+    ),
+    Command("claim", handlers.run_claim, "take a group here without telling the cluster", [_GROUP]),
     Command(
         "release",
         handlers.run_release,

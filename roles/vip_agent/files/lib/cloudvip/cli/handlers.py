@@ -9,6 +9,7 @@ from typing import NamedTuple, TextIO
 from cloudvip.base.clock import duration
 from cloudvip.base.config import is_group_name
 from cloudvip.base.model import Outcome
+from cloudvip.core.linger import permitted
 from cloudvip.core.mover import Mover, Result
 
 _CLAIM_SECONDS = 60.0
@@ -61,7 +62,7 @@ def _begin_manual_move(call: Call) -> str:
     """Check the group's name and return it, and note for the history who moves it. Raises ConfigError."""
     group: str = call.options.group
     # What was claimed can be released without a configuration, but a mistyped name must not look like a success.
-    if not is_group_name(group) or not call.mover.state.claim(group):
+    if not is_group_name(group) or not (call.mover.state.claim(group) or call.mover.lingering.was_noted(group)):
         call.mover.config().group(group)
     call.mover.reason = f"a person ran cloudvip {call.options.command}"
     return group
@@ -87,6 +88,10 @@ def run_apply(call: Call) -> int:
     if options.group:
         config.group(options.group)
     codes = [0]
+    for name in [options.group] if options.group else mover.lingering.groups():
+        found = mover.lingering.of(name)
+        if found and mover.lingering.end(name, permitted(config, name, found.vips)):
+            output.write(f"{name}: lingers no more\n")
     for name in [options.group] if options.group else sorted(config.groups):
         claim = mover.state.claim(name)
         if claim and claim.complete and (claim.pending or claim.revision != config.groups[name].revision):

@@ -21,17 +21,27 @@ TEST = "test"
 
 
 def note(
-    state: State, clock: Clock, kind: str, group: str, vips: int, reason: str = "", seconds: Optional[float] = None
+    state: State,
+    clock: Clock,
+    kind: str,
+    group: str,
+    vips: int,
+    reason: str = "",
+    seconds: Optional[float] = None,
+    linger: int = 0,
 ) -> None:
     """Write one event down. What cannot be written fails nothing.
 
     seconds: how long the claim took. Clients have also waited until the failure was noticed and services had started.
+    linger: for how many seconds a released group lingers.
     """
     now = clock.now()
     event: Dict[str, Any] = {"event": kind, "at": round(now, 3), "group": group, "vips": vips, "reason": reason}
     if seconds is not None:
         # Hooks that people have written read the second name.
         event["claim_seconds"] = event["outage_seconds"] = round(seconds, 3)
+    if linger:
+        event["linger_seconds"] = linger
     with contextlib.suppress(OSError):
         state.put(BOX, f"{now * 1000:.0f}-{kind}-{group}", event)
 

@@ -20,9 +20,10 @@ from cloudvip.base.model import (
     decide,
 )
 from cloudvip.base.netdev import Interface, Netdev, NetdevError, find, observe
-from cloudvip.base.state import TROUBLE, BusyError, Lock, State
+from cloudvip.base.state import FAILURES, TROUBLE, BusyError, Lock, State
 from cloudvip.clouds import connect
 from cloudvip.clouds.driver import Assigned, Driver
+from cloudvip.core import linger
 from cloudvip.core.config_file import load
 from cloudvip.core.events import MOVED, RELEASED, note, record_failure
 
@@ -33,6 +34,8 @@ LET_GO = "yielded-"
 APPLY_LATER = "due-"
 # That of the MAC addresses which the neighbours were last told.
 _MACS = "macs-"
+# The lock that `cloudvip move` has.
+MOVING = "move."
 # Seconds: for how long a claim tells the neighbours where the addresses are now, and how long those may take to answer.
 _ANNOUNCED = 5.0
 _ANSWER = 10.0
@@ -75,6 +78,7 @@ class Mover:
         self.netdev = netdev or Netdev()
         self.log = log or Log()
         self.clock = clock or Clock()
+        self.lingering = linger.Lingering(self.state, self.clock, self.netdev)
         self._connect = connect
         # Seconds for which this node may freeze and still go on: see StallGuard.
         self.stall_limit = 1.0
@@ -173,27 +177,48 @@ class Mover:
         except OSError as error:
             self.log.warning(f"{name} is served, but its neighbours cannot be told: {error}")
 
-    def release(self, name: str) -> Result:
+    def release(self, name: str, planned: bool = False) -> Result:
         """Take the group's addresses off this node's interfaces. Needs neither network nor configuration.
 
         It waits for nobody: a claim that is under way finds the mark and takes off what it has put on since. The second
         mark is for one that began in between.
+        planned: another node is to take over from this one, so the addresses may linger. Otherwise that ends too.
         """
         began = self.clock.monotonic()
         fields: Dict[str, Any] = {}
         claim = self.state.claim(name)
         trouble = self.state.read(TROUBLE + name) or {}
         self._mark(name)
+        self._decide_linger(name, claim, planned and not trouble and not self.state.read(FAILURES + name))
         try:
             fields["vips"] = self.remove_addresses(name)
             result = Result(Outcome.SUCCESS)
         except (NetdevError, OSError) as error:
             result = Result(Outcome.FAILED, str(error))
         self._mark(name)
-        self.finish(Operation.RELEASE, name, result, began, fields)
+        lingering = self.lingering.of(name)
+        seconds = round(lingering.seconds) if lingering else 0
+        self.finish(Operation.RELEASE, name, result, began, dict(fields, linger_s=seconds or ""))
         if claim and claim.complete and result.outcome is Outcome.SUCCESS:
-            note(self.state, self.clock, RELEASED, name, len(claim.vips), self.reason or trouble.get("reason", ""))
+            reason = self.reason or trouble.get("reason", "") or self._moved_by_command(name)
+            note(self.state, self.clock, RELEASED, name, len(claim.vips), reason, linger=seconds)
         return result
+
+    def _decide_linger(self, name: str, claim: Optional[Claim], may: bool) -> None:
+        """Write down what is to linger of a group that is being released. Nothing here keeps a release from working."""
+        with contextlib.suppress(ConfigError, NetdevError, OSError):
+            if not may:
+                self.lingering.end(name)
+            elif claim and claim.complete:
+                # Without a claim, as after a failed one, what lingers goes on as it is.
+                self.lingering.note(name, linger.of_claim(self.config(), claim, self.netdev.read()))
+
+    def _moved_by_command(self, name: str) -> str:
+        """The reason of a release for the history, if that is a planned move."""
+        with contextlib.suppress(OSError):
+            if self.state.is_locked(MOVING + name):
+                return "a planned move"
+        return ""
 
     def monitor(self, name: str, repair: bool) -> Result:
         """Whether this node's interfaces carry what it has claimed. Looks at nothing else.
@@ -281,7 +306,10 @@ class Mover:
             self.state.mark_released(name)
 
     def remove_addresses(self, name: str) -> int:
-        """Take every address of a group off and forget its claim; how many there were. Raises NetdevError, OSError."""
+        """Take every address of a group off and forget its claim; how many there were. Raises NetdevError, OSError.
+
+        Those that are to linger go to the loopback interface.
+        """
         vips = self._own(
             name, decide(Operation.RELEASE, observations(self._group(name), self.state.claim(name), None)).remove
         )
@@ -294,7 +322,11 @@ class Mover:
                 raise
             # Nothing was claimed since the boot: a node without a working `ip` cannot start the group, but can stop it.
             return 0
-        self.netdev.change(interfaces, remove=vips)
+        lingering = self.lingering.of(name)
+        staying = {vip.address for vip in lingering.vips} if lingering else set()
+        if lingering:
+            self.netdev.linger(interfaces, [vip for vip in vips if vip.address in staying], lingering.seconds)
+        self.netdev.change(interfaces, remove=[vip for vip in vips if vip.address not in staying])
         self.state.remove_claim(name)
         return sum(any(vip.address in i.addresses for i in interfaces) for vip in vips)
 
@@ -315,6 +347,7 @@ class Mover:
         return [vip for vip in vips if not vip.is_same(taken.get(vip.address))]
 
     def _claim(self, name: str, deadline: Deadline, may_send: Callable[[], str], fields: Dict[str, Any]) -> Result:
+        began = self.clock.monotonic()
         config = self.config()
         group = config.group(name)
         fields["vips"] = len(group.vips)
@@ -338,6 +371,7 @@ class Mover:
                     self.netdev.change(self.netdev.read(), remove=self._own(name, decision.remove))
                 since = dict.fromkeys([vip.address for vip in group.vips], self.clock.now())
                 self.state.write_claim(Claim(name, group.revision, True, group.vips, {}, since))
+                self.lingering.note(name, None)
                 if not config.exclusive:
                     self.announce(name, _ANNOUNCED)
                 return Result(Outcome.SUCCESS)
@@ -345,6 +379,8 @@ class Mover:
             problems = [str(error)]
         try:
             if held is None:
+                # What lingered gets back the time that it had: the cloud may still deliver it here.
+                self.lingering.note(name, self.lingering.of(name, began))
                 self.remove_addresses(name)
             else:
                 # What was held before stays: it is in use.

@@ -2,7 +2,7 @@
 """What the reports ask of every engine: above all, whether it would have this node take a group over."""
 
 import abc
-from typing import Dict, Iterator, List, NamedTuple, Optional, Tuple
+from typing import Callable, Dict, Iterator, List, NamedTuple, Optional, Tuple
 
 from cloudvip.base import process
 from cloudvip.base.config import Config
@@ -10,6 +10,7 @@ from cloudvip.base.findings import Finding
 from cloudvip.base.process import ProcessError
 from cloudvip.clouds.driver import NodeView
 from cloudvip.core.mover import Mover
+from cloudvip.engines.steering import MoveError, Steering
 
 # Kinds of obstacles. A person has asked for the first two.
 STANDBY, MAINTENANCE, NO_QUORUM, NO_MEMBER, SETUP = "standby", "maintenance", "no quorum", "no member", "setup"
@@ -93,6 +94,19 @@ class Engine(abc.ABC):
 
         consequence: what a cluster does that does not learn of it.
         """
+
+    def steering(self, mover: Mover, config: Config, group: str, target: str) -> Steering:
+        """How to move a group to a node, or to any other one. Raises MoveError and ProcessError."""
+        del mover, config, target
+        raise MoveError(f"another program decides where group {group} is: have it choose another node")
+
+    def stand_aside(self, mover: Mover, config: Config, group: str, ready: Callable[[], None]) -> None:
+        """Keep this node from taking a group over during its next move, for an engine that cannot be told where to.
+
+        ready: called as soon as that is so. Raises MoveError.
+        """
+        del mover, config, group, ready
+        raise MoveError(f"with {self.name}, no node has to stand aside")
 
     def votes(self, config: Config) -> Votes:
         """What the loss of one more node would mean; nothing for an engine without quorum."""

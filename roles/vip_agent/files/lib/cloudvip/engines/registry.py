@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The engines, and which of them decides on this node."""
 
-from typing import Dict
+from typing import Dict, List
 
 from cloudvip.base.config import Config
 from cloudvip.base.process import ProcessError
@@ -10,14 +10,27 @@ from cloudvip.engines.engine import Engine, EngineStatus, Votes
 from cloudvip.engines.external.engine import External
 from cloudvip.engines.keepalived.engine import Keepalived
 from cloudvip.engines.pacemaker.engine import Pacemaker
+from cloudvip.engines.steering import MoveError
 
 # A node that changes its engine has two for a while. The later one in this list decides then.
 ENGINES: Dict[str, Engine] = {engine.name: engine for engine in (Pacemaker(), Keepalived(), External())}
 
 
+def _set_up(config: Config) -> List[Engine]:
+    return [engine for engine in ENGINES.values() if engine.is_set_up(config)]
+
+
+def deciding(config: Config) -> Engine:
+    """The engine of this node. Raises MoveError without one."""
+    found = _set_up(config)
+    if not found:
+        raise MoveError("this node has no engine yet; the playbook sets it up")
+    return found[-1]
+
+
 def engine_status(mover: Mover, config: Config) -> EngineStatus:
     """What the engine of this node says."""
-    found = [engine for engine in ENGINES.values() if engine.is_set_up(config)]
+    found = _set_up(config)
     if not found:
         return EngineStatus("")
     try:

@@ -60,14 +60,18 @@ class GroupWorker:
             self.schedule.contest(self._now())
             self._changed.notify()
 
-    def demote(self, spare: float = 0.0) -> None:
-        """This node is not master: release, unless somebody else takes over within `spare` seconds."""
+    def demote(self, spare: float = 0.0, planned: bool = False) -> None:
+        """This node is not master: release, unless somebody else takes over within `spare` seconds.
+
+        planned: see Mover.release().
+        """
         with self._changed:
             at_once = self.schedule.demote(self._now(), spare)
             generation = self.schedule.generation
             self._changed.notify()
-        if at_once and self._mover.state.has_claim(self._name):
-            success = self._mover.release(self._name).outcome is Outcome.SUCCESS
+        ends_linger = not planned and self._mover.lingering.of(self._name)
+        if at_once and (self._mover.state.has_claim(self._name) or ends_linger):
+            success = self._mover.release(self._name, planned).outcome is Outcome.SUCCESS
             with self._changed:
                 if self.schedule.generation == generation:
                     self.schedule.released(self._now(), success)

@@ -13,7 +13,7 @@ from cloudvip.base.state import BusyError, State
 from cloudvip.core.events import BOX, FENCED, LEFT, LET_GO, LOST, MOVED, RELEASED, RETURNED, TEST
 from cloudvip.core.mover import Mover
 from cloudvip.core.services import states
-from cloudvip.engines.keepalived.engine import last_state
+from cloudvip.engines.keepalived.worker import last_state
 from cloudvip.engines.pacemaker import alerts
 from cloudvip.engines.pacemaker.alerts import Members
 
@@ -166,6 +166,8 @@ def sentence(event: Dict[str, Any]) -> str:
         text += f": {event['reason']}"
     if "outage_seconds" in event:
         text += f" (the claim alone took {event['outage_seconds']:.1f} s)"
+    if "linger_seconds" in event:
+        text += f" (it lingers there for {event['linger_seconds']} s)"
     return text
 
 

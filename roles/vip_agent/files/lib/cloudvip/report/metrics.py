@@ -110,6 +110,9 @@ def _groups(mover: Mover, config: Config) -> Iterator[Family]:
     interfaces = mover.interfaces()
     text = "Whether this node holds the VIP group."
     yield Family("cloudvip_group_held", "gauge", text, [Sample(int(n in held), {"group": n}) for n in names])
+    text = "Whether this node has handed the VIP group over, and still answers what arrives here."
+    lingering = [Sample(int(bool(mover.lingering.of(n))), {"group": n}) for n in names]
+    yield Family("cloudvip_group_lingering", "gauge", text, lingering)
     text = "When this node claimed the newest VIP of a group that it holds."
     since = [Sample(max(c.since.values()), {"group": n}) for n, c in held.items() if c.since]
     yield Family("cloudvip_group_claimed_timestamp_seconds", "gauge", text, since)

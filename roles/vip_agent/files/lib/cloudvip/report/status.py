@@ -63,7 +63,7 @@ def places(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[str, Loca
         interfaces = mover.netdev.read()
     except NetdevError as error:
         interfaces, problem = None, str(error)
-    names = sorted({*config.groups, *mover.state.claimed_groups()})
+    names = sorted({*config.groups, *mover.state.claimed_groups(), *mover.lingering.groups()})
     claims = {name: mover.state.claim(name) for name in names}
     seen = {name: observations(config.groups.get(name), claims[name], interfaces) for name in names}
     held = mover.cloud(config).holders([s.vip for group in seen.values() for s in group], _SECONDS)
@@ -71,6 +71,7 @@ def places(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[str, Loca
     groups = {
         name: {
             **_group(config.groups.get(name), claims[name]),
+            "lingering": _lingering(mover, name),
             "audit": _audit(mover, name, now),
             "services": states(config.file, name),
             "vips": [_vip(s, claims[name], held[s.vip.address], now, config) for s in group],
@@ -87,6 +88,11 @@ def _group(group: Optional[Group], claim: Optional[Claim]) -> Dict[str, Any]:
         "revision": group.revision if group else None,
         "claimed_revision": claim.revision if claim and held else None,
     }
+
+
+def _lingering(mover: Mover, name: str) -> Optional[Dict[str, Any]]:
+    found = mover.lingering.of(name)
+    return {"addresses": [vip.address for vip in found.vips], "seconds_left": round(found.seconds)} if found else None
 
 
 def _audit(mover: Mover, name: str, now: float) -> Optional[Dict[str, Any]]:

@@ -71,6 +71,9 @@ def table(data: Dict[str, Any], verdict: Verdict) -> str:
             lines.append(f"audit of {name}: {age} ago: {problem}")
         elif group["claimed"]:
             lines.append(f"audit of {name}: none since it was claimed")
+        if group["lingering"]:
+            left = duration(group["lingering"]["seconds_left"])
+            lines.append(f"{name} lingers for another {left}: this node answers what still arrives here")
         # They are not to run anywhere else.
         shown = [(unit, state) for unit, state in group["services"].items() if group["claimed"] or state != "inactive"]
         lines += [f"service {unit} of {name}: {state}" for unit, state in shown]

@@ -27,7 +27,7 @@ from typing import (
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.model import Presence, Vip
-from cloudvip.base.netdev import Interface, Netdev, NetdevError, find
+from cloudvip.base.netdev import LOOPBACK, Interface, Netdev, NetdevError, find
 from cloudvip.base.state import State
 from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView
 from cloudvip.clouds.l2.neighbours import Heard, Question, announce, ask
@@ -124,7 +124,7 @@ class L2(Driver):
             answering, announcing = ({known_as.get(mac, mac) for mac in macs} for macs in found)
             nodes = {self._nodes[mac]: mac for mac in answering - own if mac in self._nodes}
             seen[address] = _Seen(
-                any(address in interface.addresses for interface in interfaces),
+                any(address in interface.addresses for interface in interfaces if interface.name != LOOPBACK),
                 nodes,
                 {self._nodes[mac] for mac in announcing - own if mac in self._nodes},
                 sorted(answering - own - set(self._nodes)),
@@ -174,7 +174,7 @@ class L2(Driver):
         from cloudvip.clouds.l2.examine import examine
 
         node.held = self.holders(node.vips, _ANSWER)
-        yield from examine(node, self.own)
+        yield from examine(node, self.own, self._clock.now())
 
     def announce(self, vips: Sequence[Vip], held: Callable[[], Collection[str]], seconds: float) -> None:
         """Tell the neighbours that this node has the VIPs, at once and again for so many seconds."""
@@ -195,9 +195,13 @@ class L2(Driver):
         return [vip._replace(interface=link.name, mac=link.mac) for vip, link in links if link]
 
     def _announce_once(self, vips: Sequence[Vip]) -> None:
+        links: Dict[Tuple[str, str, str], List[str]] = {}
         for vip in vips:
+            # An IPv6 address is sent from, so it alone may fail.
+            links.setdefault((vip.interface, vip.mac, vip.address * vip.ipv6), []).append(vip.address)
+        for (interface, mac, _), addresses in links.items():
             try:
-                announce(vip.interface, vip.mac, vip.address, self._router)
+                announce(interface, mac, addresses, self._router)
             except PermissionError:
                 raise
             except OSError:

@@ -6,21 +6,26 @@ import json
 from typing import Callable, Dict, Iterator, List
 
 from cloudvip.base.findings import Finding, failure
-from cloudvip.base.model import Presence
+from cloudvip.base.model import LINGER, Presence
 from cloudvip.base.netdev import Interface, Ip, NetdevError, find
 from cloudvip.clouds.driver import NodeView
 from cloudvip.clouds.l2.neighbours import answered
 
 _SECONDS = 1.0
+# For so many seconds after a claim, `cloudvip move` may still have prolonged the linger.
+_LATE = 5.0
 
 
-def examine(node: NodeView, own_address: Callable[[Interface], str]) -> Iterator[Finding]:
+def examine(node: NodeView, own_address: Callable[[Interface], str], now: float) -> Iterator[Finding]:
     """What the neighbours do not answer to. VIPs that are elsewhere are left out: asking would take them over."""
     held: Dict[str, List[str]] = {}
+    # An old holder does not answer to an address that still lingers there.
+    claims = filter(None, map(node.state.claim, node.config.lingering))
+    fresh = {address for claim in claims for address, at in claim.since.items() if now < at + LINGER + _LATE}
     for vip in node.vips:
         interface, holder = find(node.interfaces, vip), node.held[vip.address]
         alone = holder.presence is Presence.HERE and not holder.rival
-        if alone and not vip.ipv6 and interface and vip.address in interface.addresses:
+        if alone and vip.address not in fresh and not vip.ipv6 and interface and vip.address in interface.addresses:
             held.setdefault(interface.name, []).append(vip.address)
     for interface in node.interfaces:
         for address in _dropped(own_address(interface), node, interface, held.get(interface.name, [])):

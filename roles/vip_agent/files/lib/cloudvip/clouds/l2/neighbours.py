@@ -23,6 +23,8 @@ _ONLY_ADVERTISEMENTS = struct.pack("=8I", *(0xFFFFFFFF & ~(1 << _ADVERTISEMENT >
 _SOLICITED = 0x40000000
 # Seconds after which to repeat a request, because a neighbour may miss one.
 _AGAIN = 0.2
+# After so many requests, the answers are read for so many seconds. A socket keeps about 250, and drops the rest.
+_BURST, _BREATH = 32, 0.005
 
 
 class Question(NamedTuple):
@@ -59,19 +61,24 @@ def _arp(operation: int, mac: bytes, sender: bytes, target_mac: bytes, target: b
     return (head + mac + sender + target_mac + target).ljust(_SHORTEST, b"\0")
 
 
-def announce(interface: str, mac: str, address: str, router: bool) -> None:
-    """Tell all devices of a network that this node has an address now. Raises OSError."""
+def announce(interface: str, mac: str, addresses: Sequence[str], router: bool) -> None:
+    """Tell all devices of a network that this node has these addresses now. Raises OSError."""
     own = _packed(mac)
-    if ":" in address:
-        _advertise(interface, own, address, router)
-        return
-    ip = socket.inet_aton(address)
-    with socket.socket(socket.AF_PACKET, socket.SOCK_RAW) as link:
-        link.bind((interface, 0))
-        # Announce the address by a request and by a reply, because some devices accept only one of them. Linux accepts
-        # a reply whose sender and target are equal.
-        link.send(_arp(_REQUEST, own, ip, _NOBODY, ip))
-        link.send(_arp(_REPLY, own, ip, own, ip))
+    ipv4 = [socket.inet_aton(address) for address in addresses if ":" not in address]
+    if ipv4:
+        # One socket for all: the kernel takes milliseconds to close one.
+        with socket.socket(socket.AF_PACKET, socket.SOCK_RAW) as link:
+            link.bind((interface, 0))
+            for number, ip in enumerate(ipv4, 1):
+                # By a request and by a reply, because some devices accept only one of them. Linux accepts a reply whose
+                # sender and target are equal.
+                link.send(_arp(_REQUEST, own, ip, _NOBODY, ip))
+                link.send(_arp(_REPLY, own, ip, own, ip))
+                if not number % _BURST:
+                    time.sleep(_BREATH)
+    for address in addresses:
+        if ":" in address:
+            _advertise(interface, own, address, router)
 
 
 def _icmpv6(interface: str) -> socket.socket:
@@ -107,14 +114,16 @@ def ask(questions: Sequence[Question], seconds: float) -> Dict[str, Heard]:
                 raise
             except OSError:
                 continue
-        began = time.monotonic()
-        for until in (_AGAIN, seconds):
-            for question in questions:
+        listening = list(channels.values())
+        for pause in (_AGAIN, seconds - _AGAIN):
+            for number, question in enumerate(questions, 1):
                 channel = channels.get((question.interface, ":" in question.address))
                 if channel:
                     with contextlib.suppress(OSError):
                         _send(channel, question)
-            _listen(list(channels.values()), began + until, heard)
+                if not number % _BURST:
+                    _listen(listening, time.monotonic() + _BREATH, heard)
+            _listen(listening, time.monotonic() + pause, heard)
     return heard
 
 

@@ -17,7 +17,7 @@ from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import find, sysctl
 from cloudvip.base.transport import Response
 from cloudvip.clouds.driver import Location, NodeView
-from cloudvip.clouds.oci.client import Client, Kind, ids, kind_of
+from cloudvip.clouds.oci.client import Client, Kind, ids, kind_of, quote
 from cloudvip.clouds.oci.lookup import holders, refresh_token, within
 from cloudvip.clouds.oci.metadata import Metadata
 from cloudvip.clouds.oci.permissions import MOVE, NEEDED, refused
@@ -90,6 +90,8 @@ def examine(client: Client, node: NodeView) -> Iterator[Finding]:
         yield from examine_fencing(OciInstances(client), client.instances, deadline)
         yield from turn.examine(client, node.vips, deadline)
     yield _clock(client.skew)
+    if node.state.claimed_groups():
+        yield from _reboot(client, deadline)
     # A server may forward for its containers, which the cloud does not see.
     if node.config.router and sysctl("ip_forward") == "1":
         for vip in node.by_interface.values():
@@ -235,6 +237,18 @@ def _allowed(client: Client, vip: Vip, holder: Location, deadline: Deadline) -> 
         elif alone.kind is ErrorKind.PERMISSION:
             part = ("IPV6_UPDATE",)
     yield _failed(client, writing, address, write, part, compartment_id)
+
+
+def _reboot(client: Client, deadline: Deadline) -> Iterator[Finding]:
+    """Whether Oracle has scheduled a reboot of this instance. Without INSTANCE_READ, a node does not learn of it."""
+    try:
+        answer = client.send("GetInstance", "GET", "instances/" + quote(client.settings.instance_id), deadline, None)
+        due = answer.json().get("timeMaintenanceRebootDue")
+    except (CloudError, AttributeError):
+        return
+    if due:
+        text = f"Oracle reboots this instance at {due}, and it holds VIPs"
+        yield warning("maintenance", text, "cloudvip move, and then reboot it in the console at a time of your choice")
 
 
 def _clock(skew: float) -> Finding:

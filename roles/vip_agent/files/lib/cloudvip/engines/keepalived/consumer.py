@@ -17,18 +17,19 @@ import stat
 from typing import Callable, Dict, List, NamedTuple, NoReturn, Optional, Tuple
 
 from cloudvip.base.model import HOLD_DOWN
+from cloudvip.base.netdev import LOOPBACK
 from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived.config import KEEPALIVED, election_seconds
 from cloudvip.engines.keepalived.repair import repair
-from cloudvip.engines.keepalived.worker import NEUTRAL, WEIGHT, VrrpWorker, held_until
+from cloudvip.engines.keepalived.worker import NEUTRAL, WEIGHT, VrrpWorker, has_stepped_down, held_until
 
 FIFO = "/run/cloudvip/vrrp.fifo"
 PROGRAM = "/usr/sbin/cloudvip"
-_LOOPBACK = "lo"
 _MARKER = "192.0.2.{}"
 _LINE = re.compile(rb'INSTANCE "([^"]+)" ([A-Z_]+) -?\d+\Z')
 _MASTER, _CONTESTED = "MASTER", "MASTER_RX_LOWER_PRI"
-_NOT_MASTER = ("BACKUP", "FAULT", "STOP", "DELETED")
+_FAULT = "FAULT"
+_NOT_MASTER = ("BACKUP", _FAULT, "STOP", "DELETED")
 # Seconds. A reload closes the FIFO for milliseconds; whoever takes over from a dead keepalived needs half a second.
 _GRACE = 0.3
 # A keepalived that was killed leaves its markers behind; a new one has removed them when it has been there so long.
@@ -180,7 +181,8 @@ class Consumer:
                 alone=self._mover.clock.monotonic() < self._began + self._election_seconds()
             )
         elif event.vrrp_state:
-            self._demote(event.instance)
+            # Any other FAULT means that a health check fails or an interface is down.
+            self._demote(event.instance, event.vrrp_state != _FAULT or has_stepped_down(self._mover, event.instance))
         if event.vrrp_state:
             # For `cloudvip status`: whether keepalived would have this node take over.
             with contextlib.suppress(OSError):
@@ -197,8 +199,11 @@ class Consumer:
     def _resume(self) -> None:
         """Follow the markers: at the start, and when keepalived is back without having reported a state."""
         interfaces = self._mover.netdev.read()
-        own = {address for i in interfaces if i.name == _LOOPBACK for address in i.addresses}
-        routers = self._mover.config().vrrp
+        own = {address for i in interfaces if i.name == LOOPBACK for address in i.addresses}
+        config = self._mover.config()
+        # A VIP that lingers may look like a marker.
+        own -= {vip.address for group in config.groups.values() for vip in group.vips}
+        routers = config.vrrp
         known = {_MARKER.format(number) for number in routers.values()}
         # keepalived has a master that the configuration does not know: it is yet to be told of the new one. What it
         # calls the groups is not known until then, and nothing is let go.
@@ -213,8 +218,8 @@ class Consumer:
             elif self._mover.state.has_claim(name) and not ahead and not (master and name in routers):
                 self._demote(name)
 
-    def _demote(self, name: str) -> None:
-        self.worker(name).demote(held_until(self._mover) - self._mover.clock.uptime())
+    def _demote(self, name: str, is_well: bool = True) -> None:
+        self.worker(name).demote(held_until(self._mover) - self._mover.clock.uptime(), planned=is_well)
 
     def worker(self, name: str) -> VrrpWorker:
         """The worker of a group."""

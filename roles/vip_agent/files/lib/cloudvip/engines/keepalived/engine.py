@@ -3,11 +3,10 @@
 
 import os
 import re
-from typing import List
+from typing import Callable, List
 
 from cloudvip.base.config import Config
 from cloudvip.base.findings import PLAYBOOK
-from cloudvip.base.state import State
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import (
     SETUP,
@@ -21,14 +20,16 @@ from cloudvip.engines.engine import (
 )
 from cloudvip.engines.keepalived.adverts import Adverts, has_socket, listen
 from cloudvip.engines.keepalived.config import KEEPALIVED
-from cloudvip.engines.keepalived.worker import WEIGHT
+from cloudvip.engines.keepalived.steering import VrrpSteering, stand_aside
+from cloudvip.engines.keepalived.worker import has_stepped_down, last_state
 from cloudvip.engines.peers import firewall_remedy, peers
+from cloudvip.engines.steering import Steering
 
 _KEEPALIVED_UNIT, _CONSUMER_UNIT = UNITS = ("keepalived.service", "cloudvip-vrrp.service")
 _MARK = "/etc/systemd/system/" + _CONSUMER_UNIT
 _VRRP_TRAFFIC = "VRRP (IP protocol 112)"
 _MANAGED = """cloudvip: keepalived decides where group {0} is, and the master takes it back within half a minute.
-  To move the group: systemctl restart keepalived, on the master. On a backup, run cloudvip release {0}.
+  To move the group: cloudvip move {0}, on the master. On a backup, run cloudvip release {0}.
 """
 
 
@@ -58,10 +59,13 @@ class Keepalived(Engine):
         del consequence
         return _MANAGED.format(group) if is_active(_CONSUMER_UNIT) else ""
 
+    def steering(self, mover: Mover, config: Config, group: str, target: str) -> Steering:
+        """By the weight of the group's instance."""
+        return VrrpSteering(mover, config, group, target)
 
-def last_state(state: State, group: str) -> str:
-    """The state that keepalived last reported for a group, such as MASTER. The consumer writes it down."""
-    return str((state.read("vrrp-" + group) or {}).get("word", ""))
+    def stand_aside(self, mover: Mover, config: Config, group: str, ready: Callable[[], None]) -> None:
+        """In the same way."""
+        stand_aside(mover, config, group, ready)
 
 
 def _instances(mover: Mover, config: Config) -> EngineStatus:
@@ -96,7 +100,7 @@ def _instance(mover: Mover, config: Config, group: str, vrrp_state: str, adverts
         text = f"it does not hear {others.get(sender, sender)}: the firewall of this node drops the VRRP adverts"
         return [Obstacle(text, remedy, SETUP)]
     fault, journal = f"keepalived is in FAULT for group {group}: ", "journalctl -u keepalived -u cloudvip-vrrp"
-    if vrrp_state == "FAULT" and not _has_stepped_down(mover, group):
+    if vrrp_state == "FAULT" and not has_stepped_down(mover, group):
         return [Obstacle(fault + "a health check fails, or an interface is down", journal)]
     if vrrp_state != "MASTER" and others and not heard:
         text = f"it does not hear {' or '.join(others.values())}: no VRRP advert of group {group} arrives at this node"
@@ -104,12 +108,3 @@ def _instance(mover: Mover, config: Config, group: str, vrrp_state: str, adverts
     if vrrp_state == "FAULT":
         return [Obstacle(fault + "this node has stepped back, because its claim or a service has failed", journal)]
     return []
-
-
-def _has_stepped_down(mover: Mover, group: str) -> bool:
-    """Whether the consumer has put keepalived into FAULT, which it does with a weight below 0."""
-    try:
-        with open(mover.state.path(WEIGHT + group), encoding="ascii") as stream:
-            return stream.read().startswith("-")
-    except OSError:
-        return False

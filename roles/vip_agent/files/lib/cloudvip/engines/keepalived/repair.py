@@ -12,7 +12,7 @@ from cloudvip.base.systemd import Systemctl, systemctl
 from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived.adverts import has_socket
 from cloudvip.engines.keepalived.config import name_interfaces
-from cloudvip.engines.keepalived.engine import last_state
+from cloudvip.engines.keepalived.worker import last_state
 
 # Seconds for systemd to answer. The consumer's watchdog allows ten.
 _ANSWER = 3.0

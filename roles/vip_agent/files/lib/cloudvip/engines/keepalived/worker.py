@@ -5,6 +5,7 @@ from typing import Dict
 
 from cloudvip.base.config import ConfigError
 from cloudvip.base.model import Presence
+from cloudvip.base.state import State
 from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived import adverts
 from cloudvip.engines.peers import peers
@@ -19,7 +20,7 @@ _LISTEN = 1.1
 # keepalived adds the number in this file to the priority of a group's instance; the lowest means FAULT. That lasts
 # long enough for another node to become master, and no longer, because this one may be the only one.
 WEIGHT = "weight-"
-_FAULT, NEUTRAL = -254, 0
+FAULT, NEUTRAL = -254, 0
 _FAULT_SECONDS = 2.0
 # Until this node is master again if it is the only one, with all profiles but the slowest.
 _ALONE_SECONDS = 5.0
@@ -40,7 +41,7 @@ class VrrpWorker(GroupWorker):
         others = mover.taken_by(name)
         if not others:
             return False
-        mover.state.write(WEIGHT + name, _FAULT)
+        mover.state.write(WEIGHT + name, FAULT)
         # A holder that stops is silent soon, and this node is the next one.
         if all(mover.taken_by(name) for _ in range(_RELEASE_PROBES)):
             mover.log.warning(
@@ -70,7 +71,7 @@ class VrrpWorker(GroupWorker):
         again and again, only to fail. A release that is still to be done does not wait for that.
         """
         state, clock = self._mover.state, self._mover.clock
-        state.write(WEIGHT + self._name, _FAULT)
+        state.write(WEIGHT + self._name, FAULT)
         clock.sleep(_FAULT_SECONDS)
         while not state.has_claim(self._name) and self._presences() <= {Presence.UNKNOWN}:
             clock.sleep(_FAULT_SECONDS)
@@ -81,6 +82,20 @@ class VrrpWorker(GroupWorker):
             # The addresses themselves are well, and stay until another node has them.
             handover(self._mover, _ALONE_SECONDS)
         self._step_down()
+
+
+def last_state(state: State, group: str) -> str:
+    """The state that keepalived last reported for a group, such as MASTER. The consumer writes it down."""
+    return str((state.read("vrrp-" + group) or {}).get("word", ""))
+
+
+def has_stepped_down(mover: Mover, group: str) -> bool:
+    """Whether this program has put keepalived into FAULT, which it does with a weight below 0."""
+    try:
+        with open(mover.state.path(WEIGHT + group), encoding="ascii") as stream:
+            return stream.read().startswith("-")
+    except OSError:
+        return False
 
 
 def handover(mover: Mover, seconds: float) -> None:

@@ -14,6 +14,7 @@ from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import Engine, EngineStatus, Obstacle, Votes, stopped_units
 from cloudvip.engines.pacemaker.quorum import quorum
 from cloudvip.engines.peers import firewall_remedy
+from cloudvip.engines.steering import Steering
 
 UNITS = ("corosync.service", "pacemaker.service")
 _MARK = "/etc/corosync/corosync.conf"
@@ -21,7 +22,7 @@ _AGENT_FILE = "/usr/lib/ocf/resource.d/cloudvip/vips"
 _SECONDS = 5.0
 _MANAGED = """cloudvip: the cluster manages group {0} as resource {1} and does not learn of this.
   {2}
-  To move the group for good: crm_resource --move --resource {1} --node NODE (--clear undoes the constraint).
+  To move the group for good: cloudvip move {0} --to NODE
 """
 
 
@@ -70,6 +71,13 @@ class Pacemaker(Engine):
         except ProcessError:
             return ""
         return _MANAGED.format(group, found.group(1).decode("utf-8", "replace"), consequence) if found else ""
+
+    def steering(self, mover: Mover, config: Config, group: str, target: str) -> Steering:
+        """By a constraint."""
+        from cloudvip.engines.pacemaker.steering import PacemakerSteering
+
+        del mover, config
+        return PacemakerSteering(group, target)
 
     def votes(self, config: Config) -> Votes:
         """Those of corosync."""

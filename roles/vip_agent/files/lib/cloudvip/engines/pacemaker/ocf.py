@@ -52,7 +52,7 @@ def main(
         return OCF_SUCCESS
     handlers: Dict[str, Callable[[Mover, str, Mapping[str, str]], Result]] = {
         "start": _start,
-        "stop": lambda mover, group, _: mover.release(group),
+        "stop": lambda mover, group, _: mover.release(group, planned=True),
         "monitor": _monitor,
         "reload": lambda mover, group, env: mover.apply(group, _seconds(env, 60)),
         "reload-agent": lambda mover, group, env: mover.apply(group, _seconds(env, 60)),
@@ -87,8 +87,10 @@ def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
         except ConfigError as error:
             problem = str(error)
         if problem:
-            # Nothing has been touched: the cluster tries the next node at once.
+            # Nothing has been claimed: the cluster tries the next node at once.
             mover.log.decision(Operation.CLAIM.value, group, Outcome.FAILED.name.lower(), problem=problem)
+            if mover.lingering.of(group):
+                mover.release(group)
             return Result(Outcome.FAILED, problem)
         seconds -= mover.clock.monotonic() - began
     return mover.claim(group, seconds, _split)

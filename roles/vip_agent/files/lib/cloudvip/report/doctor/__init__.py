@@ -8,10 +8,11 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.findings import PLAYBOOK, Finding, Level, failure, ok, warning
 from cloudvip.base.model import Presence, Vip
-from cloudvip.base.netdev import NetdevError, find, sysctl
+from cloudvip.base.netdev import LOOPBACK, NetdevError, find, sysctl
 from cloudvip.base.systemd import RUNNING
 from cloudvip.clouds.driver import Location
 from cloudvip.core import checks
+from cloudvip.core.linger import permitted, would_answer_arp
 from cloudvip.core.mover import Mover
 from cloudvip.core.services import states
 from cloudvip.engines.engine import LASTING
@@ -250,9 +251,25 @@ def _holders(node: Node) -> Iterator[Finding]:
             elif mine:
                 text = f"{node.config.holder(holder.owner)}, although this node has claimed it"
                 yield warning(subject, text, f"cloudvip audit {name}; what does the cluster say?")
+            elif node.mover.lingering.of(name):
+                yield ok(subject, "this node, where it lingers until another one has claimed it")
             else:
                 text = "this node, which has not claimed it and does not serve it"
                 yield warning(subject, text, f"what does the cluster say? by hand: cloudvip claim {name}")
+
+
+def _lingering(node: Node) -> Iterator[Finding]:
+    """What lingers here, and what keeps a VIP from it."""
+    for name in node.mover.lingering.groups():
+        yield ok("group " + name, "lingers after a planned move")
+    vips = (vip for name, group in node.config.groups.items() for vip in permitted(node.config, name, group.vips))
+    for name in sorted({vip.interface for vip in vips if would_answer_arp(node.config, vip, node.interfaces)}):
+        text = (
+            "answers ARP for the addresses of other interfaces, so its VIPs cannot linger and a planned move has a gap"
+        )
+        key = f"net.ipv4.conf.{name.replace('.', '/')}"
+        remedy = f"set {key}.arp_ignore=1 and {key}.arp_announce=2 if nothing needs that, or cloudvip_linger: false"
+        yield warning(name, text, remedy)
 
 
 def _stale(node: Node) -> Iterator[Finding]:
@@ -264,6 +281,8 @@ def _stale(node: Node) -> Iterator[Finding]:
             text = "is claimed by this node, but no longer configured"
             yield warning("group " + claim.group, text, f"{PLAYBOOK}; by hand: cloudvip release {claim.group}")
     covered = {vip.address for claim in claims for vip in claim.vips}
+    lingering = (node.mover.lingering.of(name) for name in node.mover.lingering.groups())
+    on_loopback = {vip.address for linger in lingering if linger for vip in linger.vips}
     configured = {vip.address: name for name, group in config.groups.items() for vip in group.vips}
     # The mover puts every address on as a /32. In a cloud nothing else on the interfaces of VIPs does.
     vips = node.by_interface.values() if config.exclusive else ()
@@ -272,7 +291,8 @@ def _stale(node: Node) -> Iterator[Finding]:
     for interface in interfaces:
         for address, prefixes in interface.addresses.items():
             foreign = 32 in prefixes and interface.name in ours and address not in node.primary
-            if address not in covered and (address in configured or foreign):
+            lingers = interface.name == LOOPBACK and address in on_loopback
+            if address not in covered and not lingers and (address in configured or foreign):
                 group = configured.get(address)
                 remedy = f"cloudvip release {group}" if group else f"ip address delete {address}/{prefixes[0]} dev "
                 text = f"is on {interface.name}, but no claim of this node covers it"
@@ -295,6 +315,7 @@ _STEPS: Tuple[Callable[[Node], Iterator[Finding]], ...] = (
     _services,
     _cloud,
     _election,
+    _lingering,
     _stale,
     hooks.examine,
 )

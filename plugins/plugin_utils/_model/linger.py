@@ -1,0 +1,32 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Decide which VIP groups linger on their old holder after a planned move, and what the nodes need for that."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from .._engines import engine_named
+from .._settings import Settings
+
+
+def linger_of(model: Mapping[str, Any], settings: Settings) -> dict[str, Any]:
+    """Return the model's `lingering`, the groups, and `strict_arp`, for each node the interfaces that need it.
+
+    A stopped service would refuse the clients that silence makes try again. And only an engine that can be told to
+    move a group knows a planned stop from a lost election.
+    """
+    busy = {service["group"] for service in model["services"]}
+    can = settings.linger and engine_named(settings.engine).control
+    lingering = [group for group in model["groups"] if can and group["name"] not in busy]
+    vips = [vip for group in lingering for vip in group["vips"] if not model["exclusive"] and ":" not in vip["address"]]
+    strict_arp = {node: _interfaces(vips, node, (settings.vnics or {}).get(node) or {}) for node in settings.nodes}
+    return {"lingering": [group["name"] for group in lingering], "strict_arp": strict_arp}
+
+
+def _interfaces(vips: Sequence[Mapping[str, Any]], node: str, fact: Mapping[str, Any]) -> list[str]:
+    """Return the node's interfaces with these VIPs, but none that may have to answer ARP for something else."""
+    needed = {vip["bindings"][node]["interface"] for vip in vips if node in vip["bindings"]}
+    return sorted(needed - {vnic["interface"] for vnic in fact.get("vnics", ()) if vnic.get("answers_for_others")})

@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Do a command's work in a process of its own, which goes on if the command is interrupted or its SSH session ends."""
+
+import contextlib
+import json
+import os
+import select
+import signal
+import sys
+import time
+from typing import Callable, Optional, TextIO
+
+GOES_ON = 3
+
+
+class Person:
+    """Whoever has run the command, and may not be listening any more."""
+
+    def __init__(self, descriptor: int) -> None:
+        self._descriptor = descriptor
+
+    def tell(self, text: str, is_failure: bool) -> None:
+        """Have the command print a line."""
+        self._send([text, is_failure])
+
+    def dismiss(self, status: int) -> None:
+        """Have the command end with this exit status."""
+        self._send(status)
+
+    def _send(self, message: object) -> None:
+        with contextlib.suppress(OSError):
+            os.write(self._descriptor, json.dumps(message).encode("ascii") + b"\n")
+
+
+def run(work: Callable[[Person], int], seconds: Optional[float], output: TextIO, errors: TextIO) -> Optional[int]:
+    """Return the exit status of `work`: GOES_ON if it has not ended after so many seconds, None if it was killed."""
+    reader, writer = os.pipe()
+    if not os.fork():
+        try:
+            os.close(reader)
+            _work(work, Person(writer))
+        finally:
+            os._exit(0)
+    os.close(writer)
+    end, rest = None if seconds is None else time.monotonic() + seconds, b""
+    try:
+        while select.select([reader], [], [], None if end is None else max(0.0, end - time.monotonic()))[0]:
+            part = os.read(reader, 65536)
+            if not part:
+                return None
+            *lines, rest = (rest + part).split(b"\n")
+            for said in map(json.loads, lines):
+                if isinstance(said, int):
+                    return said
+                text, is_failure = said
+                (errors if is_failure else output).write(("cloudvip: " if is_failure else "") + text + "\n")
+                output.flush()
+    except KeyboardInterrupt:
+        pass
+    finally:
+        os.close(reader)
+    errors.write("cloudvip: it goes on in the background; cloudvip status shows how far it is\n")
+    return GOES_ON
+
+
+def _work(work: Callable[[Person], int], person: Person) -> None:
+    os.setsid()
+    # So that `work` clears up.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+    null = os.open(os.devnull, os.O_RDWR)
+    for stream in range(3):
+        os.dup2(null, stream)
+    try:
+        person.dismiss(work(person))
+    except Exception as error:
+        person.tell(str(error) or repr(error), True)
+        person.dismiss(1)

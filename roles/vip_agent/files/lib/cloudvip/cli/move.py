@@ -1,0 +1,113 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`cloudvip move`: which groups go where, and what refuses that."""
+
+import contextlib
+from typing import Dict, List, Sequence
+
+from cloudvip.base.config import Config
+from cloudvip.base.process import ProcessError
+from cloudvip.base.state import BusyError
+from cloudvip.base.systemd import is_shutting_down
+from cloudvip.cli import background
+from cloudvip.cli.handlers import Call
+from cloudvip.core.mover import MOVING, Mover
+from cloudvip.engines.move import Move, delivered_to, move, wait_for_packets
+from cloudvip.engines.peers import peers
+from cloudvip.engines.registry import deciding
+from cloudvip.engines.steering import MoveError, Steering
+from cloudvip.report.doctor import doctor
+from cloudvip.report.verdict import Verdict
+
+_REFUSED = 4
+
+
+def run(call: Call) -> int:
+    """Return the exit status. Raises ConfigError."""
+    mover, options = call.mover, call.options
+    if options.at_shutdown and not is_shutting_down():
+        return 0
+    config = mover.config()
+    groups = _groups(mover, config, options.group, options.to)
+    try:
+        if options.stand_aside:
+            return _stand_aside(call, config, groups)
+        with contextlib.ExitStack() as locks:
+            for group in groups:
+                locks.enter_context(mover.state.lock(MOVING + group))
+            return _move(call, config, _plan(call, config, groups))
+    except BusyError:
+        call.errors.write("cloudvip: another move of the group is under way. Nothing was moved.\n")
+    except (MoveError, ProcessError) as error:
+        call.errors.write(f"cloudvip: {error}. Nothing was moved.\n")
+    finally:
+        if options.at_shutdown:
+            wait_for_packets(mover, config, [group for group in mover.lingering.groups() if group in config.groups])
+    return _REFUSED
+
+
+def _groups(mover: Mover, config: Config, group: str, target: str) -> List[str]:
+    """The group that is named. Else those that this node holds, or all if it holds none and a target is named."""
+    if group:
+        return [config.group(group).name]
+    held = [name for name in mover.state.claimed_groups() if name in config.groups]
+    return held if not target or (held and target != config.node) else sorted(config.groups)
+
+
+def _plan(call: Call, config: Config, groups: Sequence[str]) -> Dict[str, Steering]:
+    """How to move each group that is not where it is to be. Raises MoveError and ProcessError."""
+    mover, target = call.mover, call.options.to
+    nodes = sorted({config.node, *peers(config).values()})
+    if target and target not in nodes:
+        raise MoveError(f"--to {target!r}: expected a node of the cluster: {', '.join(nodes)}")
+    if not groups:
+        call.output.write("this node holds no group\n")
+    steerings = {}
+    for group in groups:
+        steering = deciding(config).steering(mover, config, group, target)
+        if steering.source == target:
+            call.output.write(f"{group} is on {target} already\n")
+        else:
+            delivered_to(mover, config, group)
+            steerings[group] = steering
+    # Of another node, this one knows only what the engine says.
+    if any(steering.target == config.node for steering in steerings.values()):
+        reasons = Verdict(doctor(mover)).reasons()
+        if reasons:
+            raise MoveError("this node would not take over: " + "; ".join(reason["text"] for reason in reasons))
+    return steerings
+
+
+def _move(call: Call, config: Config, steerings: Dict[str, Steering]) -> int:
+    def work(person: background.Person) -> int:
+        failures = []
+
+        def ended(each: Move) -> None:
+            failures.append(each.failure)
+            text = each.result or f"a move has failed: {each.failure}"
+            (call.mover.log.warning if each.failure else call.mover.log.info)("move: " + text)
+            person.tell(text, bool(each.failure))
+
+        move(call.mover, config, steerings, ended, call.options.at_shutdown)
+        return int(any(failures))
+
+    if not steerings:
+        return 0
+    status = background.run(work, call.options.wait, call.output, call.errors)
+    if status is None:
+        for steering in steerings.values():
+            steering.end()
+        call.errors.write("cloudvip: the move was cut short; cloudvip status shows where the groups are\n")
+    return 1 if status is None else status
+
+
+def _stand_aside(call: Call, config: Config, groups: Sequence[str]) -> int:
+    """Return as soon as the node stands aside, which it goes on doing in the background."""
+    if not call.options.group:
+        raise MoveError("--stand-aside needs a group")
+
+    def work(person: background.Person) -> int:
+        deciding(config).stand_aside(call.mover, config, groups[0], lambda: person.dismiss(0))
+        return 0
+
+    status = background.run(work, None, call.output, call.errors)
+    return 1 if status is None else status

@@ -1,0 +1,95 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A planned move with keepalived: the group's instance is in FAULT on the holder until another node is master."""
+
+from typing import Callable
+
+from cloudvip.base.clock import Deadline
+from cloudvip.base.config import Config
+from cloudvip.core.mover import Mover
+from cloudvip.engines.keepalived.adverts import listen
+from cloudvip.engines.keepalived.worker import FAULT, NEUTRAL, WEIGHT, last_state
+from cloudvip.engines.peers import peers
+from cloudvip.engines.steering import MoveError, Progress, Steering
+
+# Seconds. A master that gives way says so, and the next one waits for less than an advert's interval then.
+_ELECTION = 4.0
+# One look. With every profile, a master sends an advert within that time.
+_LISTEN = 1.1
+# For so long at most a node stands aside.
+_ASIDE = 60.0
+_PLAYBOOK = "playbooks/move.yml"
+
+
+class VrrpSteering(Steering):
+    """Works on the holder only, which cannot know whether a backup is there: those are silent. Raises MoveError."""
+
+    def __init__(self, mover: Mover, config: Config, group: str, target: str) -> None:
+        self._mover, self._group, self._router = mover, group, config.vrrp[group]
+        self._peers = peers(config)
+        claim = mover.state.claim(group)
+        if last_state(mover.state, group) == "MASTER" and claim and claim.complete:
+            self.source = config.node
+        else:
+            self.source = self._master()
+            if not self.source or self.source != target:
+                where = f"on its holder, {self.source}" if self.source else "on its holder"
+                raise MoveError(f"keepalived moves group {group} only {where}: run this there, or run {_PLAYBOOK}")
+        if len(self._peers) > 1 and target not in ("", self.source):
+            raise MoveError(f"keepalived chooses among the other nodes by itself: leave --to out, or run {_PLAYBOOK}")
+        self.target = target
+        self._began = 0.0
+        self._elected = ""
+
+    def begin(self) -> None:
+        """Put the instance into FAULT."""
+        self._began = self._mover.clock.monotonic()
+        self._mover.state.write(WEIGHT + self._group, FAULT)
+
+    def progress(self) -> Progress:
+        """By the adverts. Whether the new master has claimed the group, only the cloud or the network can tell."""
+        state, group = self._mover.state, self._group
+        master, claim = self._master(), state.claim(group)
+        if not self._elected:
+            # The consumer has to see the weight when it hears of the FAULT, or the group would not linger.
+            if master and claim is None:
+                self._elected = master
+                # From now on this node takes the group back if the new master cannot claim it.
+                self.end()
+            elif self._mover.clock.monotonic() > self._began + _ELECTION and not master:
+                self._elected = self.source
+            else:
+                return Progress()
+        if self._elected == self.source:
+            failure = "no other node has become master: does keepalived run there, and do its checks pass?"
+        elif last_state(state, group) == "MASTER":
+            failure = f"{self._elected} has become master and given up; journalctl -t cloudvip says there why"
+        else:
+            return Progress(master)
+        return Progress(self.source if claim and claim.complete else master, failure)
+
+    def end(self) -> None:
+        """Let the instance leave FAULT."""
+        self._mover.state.write(WEIGHT + self._group, NEUTRAL)
+
+    def _master(self) -> str:
+        """The other node whose adverts this one hears."""
+        return self._peers.get(listen([self._router], _LISTEN).heard.get(self._router, ""), "")
+
+
+def stand_aside(mover: Mover, config: Config, group: str, ready: Callable[[], None]) -> None:
+    """Keep a backup in FAULT until the group has another master. ready: called when it is. Raises MoveError."""
+    router = config.vrrp[group]
+    master = listen([router], _LISTEN).heard.get(router)
+    if master is None:
+        raise MoveError(f"this node hears no other one that is master of group {group}")
+    deadline = Deadline(mover.clock, _ASIDE)
+    try:
+        mover.state.write(WEIGHT + group, FAULT)
+        while last_state(mover.state, group) != "FAULT" and deadline.remaining() > _ASIDE - _ELECTION:
+            mover.clock.sleep(0.05)
+        ready()
+        # Not for longer than the master is heard: this node may be needed.
+        while deadline.remaining() > 0 and listen([router], _LISTEN + 1.0).heard.get(router) == master:
+            mover.clock.sleep(0.1)
+    finally:
+        mover.state.write(WEIGHT + group, NEUTRAL)

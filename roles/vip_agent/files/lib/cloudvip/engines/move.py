@@ -1,0 +1,117 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Planned moves, with any engine: tell it, wait until the packets go to the new holder, and leave nothing behind."""
+
+import contextlib
+from typing import Callable, Dict, List, Sequence, Set
+
+from cloudvip.base.clock import Deadline
+from cloudvip.base.config import Config
+from cloudvip.base.model import LINGER, Presence
+from cloudvip.base.netdev import NetdevError
+from cloudvip.base.state import BusyError
+from cloudvip.core.mover import Mover
+from cloudvip.engines.steering import MoveError, Steering
+
+# Seconds: between two looks, for the cloud's answer, and for how long a move may get nowhere while nothing is at work.
+_PAUSE, _ANSWER, _PATIENCE = 0.2, 10.0, 60.0
+# For how long the packets may still come here after the cloud has said otherwise.
+_SETTLE = 3.0
+
+
+def delivered_to(mover: Mover, config: Config, group: str) -> Set[str]:
+    """The nodes that get the packets of a group's VIPs. Raises MoveError if the cloud does not say."""
+    places = mover.cloud(config).holders(config.groups[group].vips, _ANSWER).values()
+    unknown = [place.detail for place in places if place.presence is Presence.UNKNOWN]
+    if unknown:
+        raise MoveError(f"the cloud does not say where group {group} is, so no node could claim it: {unknown[0]}")
+    return {config.node if place.presence is Presence.HERE else config.holder(place.owner) for place in places}
+
+
+def _is_served_by(mover: Mover, config: Config, group: str, node: str) -> bool:
+    try:
+        return delivered_to(mover, config, group) == {node}
+    except MoveError:
+        return False
+
+
+class Move:
+    """The move of one group. result: how it has ended, in words; empty until then."""
+
+    def __init__(self, mover: Mover, config: Config, group: str, steering: Steering) -> None:
+        self._mover, self._config, self._group, self._steering = mover, config, group, steering
+        self._began = mover.clock.monotonic()
+        self._patience = Deadline(mover.clock, _PATIENCE)
+        self.result = self.failure = ""
+
+    def step(self) -> None:
+        """Look how far it has come. After a failure, it goes on until a node serves the group again."""
+        group, steering, clock = self._group, self._steering, self._mover.clock
+        progress = steering.progress()
+        if progress.busy:
+            self._patience = Deadline(clock, _PATIENCE)
+        overdue = self._patience.remaining() < 0
+        if not self.failure and (progress.failure or overdue):
+            self.failure = progress.failure or f"it has not arrived within {clock.monotonic() - self._began:.0f} s"
+            steering.end()
+            self._patience, overdue = Deadline(clock, _PATIENCE), False
+        holder = progress.holder
+        is_wanted = holder != steering.source and steering.target in ("", holder)
+        if holder and (is_wanted or self.failure) and _is_served_by(self._mover, self._config, group, holder):
+            took = clock.monotonic() - self._began
+            if is_wanted:
+                self.failure, self.result = "", f"{group} has moved from {steering.source} to {holder} in {took:.1f} s"
+            else:
+                self.result = f"the move of {group} has failed, and {holder} serves it: {self.failure}"
+        elif overdue:
+            self.result = f"the move of {group} has failed, and no node is known to serve it: {self.failure}"
+        else:
+            self._go_on_lingering()
+
+    def _go_on_lingering(self) -> None:
+        """The packets may still come here, however long a claim takes to fail."""
+        mover, group = self._mover, self._group
+        found = mover.lingering.of(group)
+        if found and found.seconds < LINGER - _ANSWER:
+            with contextlib.suppress(BusyError, NetdevError, OSError), mover.state.lock(group) as lock:
+                if not mover.state.has_claim(group):
+                    mover.lingering.prolong(group)
+                if lock.released():
+                    mover.remove_addresses(group)
+
+
+def move(
+    mover: Mover, config: Config, steerings: Dict[str, Steering], ended: Callable[[Move], None], is_last: bool = False
+) -> None:
+    """Move groups side by side. Raises ProcessError and OSError.
+
+    ended: called for each as it ends. is_last: this node is going down, and does not wait to get anything back.
+    """
+    moves: List[Move] = []
+    with contextlib.ExitStack() as stack:
+        for group, steering in steerings.items():
+            stack.callback(steering.end)
+            steering.begin()
+            moves.append(Move(mover, config, group, steering))
+        while moves:
+            mover.clock.sleep(_PAUSE)
+            for each in list(moves):
+                each.step()
+                if each.result or (is_last and each.failure):
+                    moves.remove(each)
+                    ended(each)
+
+
+def wait_for_packets(mover: Mover, config: Config, groups: Sequence[str]) -> None:
+    """Wait until the packets of lingering groups go to other nodes, at most for as long as these linger."""
+
+    def comes_here(group: str) -> bool:
+        try:
+            return bool(delivered_to(mover, config, group) & {config.node, config.holder(None)})
+        except MoveError:
+            return True
+
+    for group in groups:
+        while mover.lingering.of(group) and comes_here(group):
+            mover.clock.sleep(_PAUSE)
+    if any(map(mover.lingering.of, groups)):
+        mover.clock.sleep(_SETTLE)

@@ -1,0 +1,105 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A planned move with Pacemaker: a constraint of our own, for as long as the move takes."""
+
+import time
+from typing import Dict, List, Set, Tuple
+from xml.etree import ElementTree
+
+from cloudvip.base import process
+from cloudvip.base.process import ProcessError
+from cloudvip.engines.pacemaker import crm_mon
+from cloudvip.engines.steering import MoveError, Progress, Steering
+
+_SECONDS = 10.0
+# Seconds after which the constraint does not count any more, in case this node dies in the middle.
+_LIFETIME = 600
+_ALWAYS = ("INFINITY", "+INFINITY", "1000000")
+
+
+def _cibadmin(*arguments: str) -> bytes:
+    return process.run(["cibadmin", *arguments, "--scope", "constraints"], timeout=_SECONDS)
+
+
+class PacemakerSteering(Steering):
+    """Works on any node of the cluster. Raises MoveError."""
+
+    def __init__(self, group: str, target: str) -> None:
+        self._resource = "cloudvip-" + group
+        self._constraint = "cloudvip.move." + group
+        seen = crm_mon.ask()
+        self.source = _node_of(seen, self._resource)
+        if not self.source:
+            raise MoveError(f"no node holds group {group} at present; cloudvip status says why")
+        services = seen.findall(f"resources/group[@id='cloudvip.services.{group}']/resource")
+        self._moving = [self._resource, *(s.get("id", "") for s in services if _node_of(seen, s.get("id", "")))]
+        self._failed_before = set(_failures(seen))
+        self.target = target if target == self.source else self._choose(seen, target)
+
+    def _choose(self, seen: ElementTree.Element, wanted: str) -> str:
+        """The node that is wanted, or else the best one. Raises MoveError unless the cluster would start it there."""
+        locations = ElementTree.fromstring(_cibadmin("--query")).findall(f"rsc_location[@rsc='{self._resource}']")
+        preferred = {c.get("node") for c in locations if c.get("id") == self._resource + "-prefers"}
+        others = [name for name in (n.get("name", "") for n in seen.findall("nodes/node")) if name != self.source]
+        reasons: List[str] = []
+        for node in [wanted] if wanted else sorted(others, key=lambda name: name not in preferred):
+            found = [f"{o.text.replace('this node', node)} ({o.remedy})" for o in crm_mon.read(seen, node)]
+            if seen.find(f"nodes/node[@name='{node}'][@shutdown='true']") is not None:
+                found.append(f"{node} is shutting down")
+            found += [
+                f"the constraint {c.get('id')} keeps {self._resource} on {c.get('node')}"
+                for c in locations
+                if c.get("score") in _ALWAYS and c.get("node") not in (None, node)
+            ]
+            if not found:
+                return node
+            reasons += found
+        raise MoveError(f"{wanted or 'no other node'} would {'not ' * bool(wanted)}take over: " + _listed(reasons))
+
+    def begin(self) -> None:
+        """Unlike `crm_resource --move` and `--clear`, this touches no constraint that a person has made."""
+        name, end = self._constraint, time.strftime("%Y-%m-%d %H:%M:%SZ", time.gmtime(time.time() + _LIFETIME))
+        location = ElementTree.Element("rsc_location", id=name, rsc=self._resource)
+        rule = ElementTree.SubElement(location, "rule", id=name + ".rule", score="INFINITY")
+        ElementTree.SubElement(
+            rule, "expression", id=name + ".node", attribute="#uname", operation="eq", value=self.target
+        )
+        ElementTree.SubElement(rule, "date_expression", id=name + ".end", operation="lt", end=end)
+        _cibadmin("--modify", "--allow-create", "--xml-text", ElementTree.tostring(location, "unicode"))
+
+    def progress(self) -> Progress:
+        """By crm_mon."""
+        try:
+            seen = crm_mon.ask()
+        except ProcessError:
+            return Progress()
+        places = {_node_of(seen, name) for name in self._moving}
+        failures = [
+            f"{failure.get('op_key', '').rpartition('_start_')[0] or failure.get('op_key')} has failed on "
+            f"{self.target}: {failure.get('exitreason') or failure.get('exitstatus')}"
+            for key, failure in _failures(seen).items()
+            if key not in self._failed_before and key[0] == self.target and key[1].rsplit("_", 2)[0] in self._moving
+        ]
+        busy = any(resource.get("pending") for resource in seen.iter("resource"))
+        return Progress(places.pop() if len(places) == 1 else "", _listed(failures), busy)
+
+    def end(self) -> None:
+        """The stickiness keeps the group where it is then."""
+        _cibadmin("--delete", "--xml-text", f'<rsc_location id="{self._constraint}"/>')
+
+
+def _listed(texts: List[str]) -> str:
+    return "; ".join(dict.fromkeys(texts))
+
+
+def _node_of(seen: ElementTree.Element, name: str) -> str:
+    """The one node on which a resource runs and is neither starting nor stopping; empty if there is none."""
+    resource = seen.find(f"resources//resource[@id='{name}']")
+    if resource is None or resource.get("role") != "Started" or resource.get("failed") == "true":
+        return ""
+    nodes: Set[str] = {node.get("name", "") for node in resource.findall("node")}
+    return nodes.pop() if len(nodes) == 1 else ""
+
+
+def _failures(seen: ElementTree.Element) -> Dict[Tuple[str, str, str], ElementTree.Element]:
+    """The failed operations, by their node, their name and their number."""
+    return {(f.get("node", ""), f.get("op_key", ""), f.get("call", "")): f for f in seen.findall("failures/failure")}

@@ -1,0 +1,150 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A planned move, with an engine that a test scripts: when it ends, what lingers meanwhile, and what is left behind."""
+
+import io
+import json
+import os
+import signal
+
+import pytest
+from cloudvip.base.model import Outcome
+from cloudvip.cli import background
+from cloudvip.engines.move import delivered_to, move
+from cloudvip.engines.steering import MoveError, Progress, Steering
+from cloudvip.report.doctor import doctor
+
+from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT
+from tests.unit.roles.vip_agent.tapped import Fault
+
+
+@pytest.fixture
+def holder(bench):
+    config = json.loads(bench.config_file.read_text())
+    bench.config_file.write_text(
+        json.dumps({**config, "node": "vr1", "nodes": {OTHER_VNIC: "vr2"}, "lingering": ["main"]})
+    )
+    bench.ip.addresses["lo"] = {}
+    assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
+    return bench
+
+
+class Scripted(Steering):
+    """An engine that stops the group, and then says what `script` makes of the seconds since."""
+
+    source, target = "vr1", "vr2"
+
+    def __init__(self, bench, script):
+        self.bench, self.script, self.is_told, self.began = bench, script, False, 0.0
+
+    def begin(self):
+        self.is_told, self.began = True, self.bench.clock.monotonic()
+        self.bench.mover.release("main", planned=True)
+
+    def progress(self):
+        self.bench.clock.sleep(2)
+        return self.script(self.bench.clock.monotonic() - self.began)
+
+    def end(self):
+        self.is_told = False
+
+
+def moved(bench, script):
+    steering, ended = Scripted(bench, script), []
+    move(bench.mover, bench.mover.config(), {"main": steering}, ended.append)
+    assert not steering.is_told
+    return ended[0]
+
+
+def test_it_ends_only_when_the_cloud_delivers_every_vip_to_the_target(holder):
+    def script(seconds):
+        holder.lose(TRANSIT, *[POD1] * (seconds > 8))
+        return Progress("vr2")
+
+    ended = moved(holder, script)
+
+    assert (ended.failure, ended.result) == ("", "main has moved from vr1 to vr2 in 8.8 s")
+
+
+def test_the_group_lingers_for_as_long_as_a_claim_takes_to_fail_and_then_comes_back(holder):
+    def script(seconds):
+        assert holder.mover.lingering.of("main")
+        if seconds < 100:
+            return Progress(busy=True)
+        holder.mover.claim("main", 50)
+        return Progress("vr1", "503")
+
+    assert moved(holder, script).result == "the move of main has failed, and vr1 serves it: 503"
+
+
+def test_a_move_that_gets_nowhere_is_given_up(holder):
+    ended = moved(holder, lambda _: Progress())
+
+    assert "no node is known to serve it: it has not arrived within 62 s" in ended.result
+
+
+def test_a_cloud_that_does_not_answer_refuses_a_move(holder):
+    holder.cloud.down = True
+
+    with pytest.raises(MoveError, match="the cloud does not say where group main is"):
+        delivered_to(holder.mover, holder.mover.config(), "main")
+
+
+def test_a_failed_claim_and_the_stop_after_it_give_the_linger_back_with_the_time_that_it_had(holder):
+    holder.mover.release("main", planned=True)
+    holder.clock.sleep(10)
+    holder.cloud.faults.append(Fault("PUT", "privateIps", 503, count=1000))
+
+    assert holder.mover.claim("main", 50).outcome is Outcome.FAILED
+    holder.mover.release("main", planned=True)
+
+    assert set(holder.ip.addresses["lo"]) == {TRANSIT["address"], POD1["address"]}
+    assert holder.mover.lingering.of("main").seconds == pytest.approx(20)
+    assert all("valid_lft 2" in line for line in holder.ip.batches[-1])
+
+
+def test_a_release_works_although_nothing_can_linger(holder):
+    def refuse_lo(line, apply=holder.ip._apply):  # noqa: SLF001
+        return " dev lo " not in line and apply(line)
+
+    holder.ip._apply = refuse_lo  # noqa: SLF001
+
+    assert holder.mover.release("main", planned=True).outcome is Outcome.SUCCESS
+    assert not holder.has(POD1["address"])
+
+
+def in_background(work, seconds=None):
+    output, errors = io.StringIO(), io.StringIO()
+    return background.run(work, seconds, output, errors), output.getvalue(), errors.getvalue()
+
+
+def test_the_command_says_what_its_background_process_says():
+    def work(person):
+        person.tell("one has moved", False)
+        person.tell("one has not", True)
+        return 1
+
+    assert in_background(work) == (1, "one has moved\n", "cloudvip: one has not\n")
+
+
+def test_the_command_learns_that_its_background_process_was_killed():
+    assert in_background(lambda _: os.kill(os.getpid(), signal.SIGKILL))[0] is None
+
+
+def test_the_work_goes_on_after_the_command_has_stopped_waiting():
+    (go, let_go), (done, say_done) = os.pipe(), os.pipe()
+
+    status, _, errors = in_background(lambda _: os.write(say_done, os.read(go, 1)), 0)
+    os.write(let_go, b"x")
+
+    assert (status, os.read(done, 1)) == (3, b"x")
+    assert "goes on in the background" in errors
+
+
+def test_doctor_warns_the_holder_of_a_reboot_that_oracle_has_scheduled(holder):
+    def warnings():
+        return [finding.text for finding in doctor(holder.mover) if finding.subject == "maintenance"]
+
+    assert warnings() == []
+    holder.cloud.faults.append(Fault("GET", "instances/", 200, {"timeMaintenanceRebootDue": "2030-01-02T03:00:00Z"}))
+
+    assert warnings() == ["Oracle reboots this instance at 2030-01-02T03:00:00Z, and it holds VIPs"]
