@@ -73,8 +73,12 @@
         - update_planned.previous | length > 0
         - hostvars[update_planned.previous].update_done is undefined
 
+    - name: Find out whether there is anything to do
+      ansible.builtin.import_tasks: tasks/update_needed.yml
+
     - name: Update the node
-      ansible.builtin.import_tasks: tasks/update_node.yml
+      ansible.builtin.include_tasks: tasks/update_node.yml
+      when: update_apt is changed or update_dnf is changed or update_reboot.stdout | default('') | length > 0
 
     - name: Let the next node have its turn
       ansible.builtin.set_fact:

@@ -9,13 +9,32 @@
 - name: Hand over what the node serves
   when: not ansible_check_mode
   block:
-    - name: Move its groups to a node that is up to date
+    - name: Move its groups away
       ansible.builtin.command:
-        argv: "{{ handover_command }}"
-      changed_when: true
-      loop: "{{ handover_planned.steer }}"
-      loop_control:
-        loop_var: handover_command
+        argv: "{{ handover_planned.move }}"
+      register: handover_moved
+      changed_when: handover_moved.rc != 4
+      # 3: the move goes on; 4: it was refused
+      failed_when: handover_moved.rc not in [0, 3, 4]
+      when: handover_planned.move | length > 0
+
+    # The cause may be this node's own, or a constraint that only counts while the node is in service.
+    - name: Go on after a refused move only if another node would take over
+      when: handover_moved.rc | default(0) == 4
+      block:
+        - name: Ask the other nodes
+          cloudvip.ha.node_status:
+            wait: 1
+          register: handover_asked
+          delegate_to: "{{ handover_node }}"
+          loop: "{{ handover_planned.nodes | difference([inventory_hostname]) }}"
+          loop_control:
+            loop_var: handover_node
+
+        - name: Fail if none would
+          ansible.builtin.fail:
+            msg: "{{ handover_moved.stderr }}"
+          when: handover_asked.results | rejectattr('obstacle') | list | length == 0
 
     - name: Take the node out of service
       ansible.builtin.command:
@@ -53,13 +72,8 @@
     - name: Say that the node may serve again
       ansible.builtin.fail:
         msg: >-
-          {{ ansible_failed_result.msg | default('The node could not be taken out of service') }}. {{ inventory_hostname }} may serve again, and was
-          not changed. playbooks/status.yml shows where the VIPs are now.
-  always:
-    - name: Let the cluster place the groups again
-      ansible.builtin.command:
-        argv: "{{ handover_command }}"
-      changed_when: true
-      loop: "{{ handover_planned.unpin }}"
-      loop_control:
-        loop_var: handover_command
+          {{ handover_cause | trim('.') }}. {{ inventory_hostname }} may serve again, and was not changed.
+          playbooks/status.yml shows where the VIPs are now.
+      vars:
+        handover_cause: >-
+          {{ ansible_failed_result.stderr | default('') or ansible_failed_result.msg | default('The node could not be taken out of service') }}

@@ -40,16 +40,11 @@ has_cib:
   description: The option of M(cloudvip.ha.handover_info) for this engine.
   returned: success
   type: bool
-steer:
-  description: The commands that move the node's groups to a node whose turn is over.
+move:
+  description: The command that moves the node's groups away, if possible to a node whose turn is over. It may be empty.
   returned: success
   type: list
-  elements: list
-unpin:
-  description: The commands that let the cluster place these groups again.
-  returned: success
-  type: list
-  elements: list
+  elements: str
 leave:
   description: The command that takes the node out of service.
   returned: success

@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 
 from ._engines import engine_of
 from ._engines.record import Control, filled
+from ._move import PROGRAM, can_move
 from ._problems import RefusalError
 from ._rounds import pause, rounds
 from ._units import ENDLESS, seconds
@@ -22,6 +23,8 @@ PATIENCE = 60
 # Seconds after which it ends in any case: enough for a stop and a start of units that have no time limit.
 LONGEST = 3 * ENDLESS
 _SHORTEST_PAUSE = 1
+# For so long the run waits for `cloudvip move`. After that, its rounds say which service takes so long.
+_MOVE_SECONDS = 15
 ROUNDS = rounds(LONGEST, _SHORTEST_PAUSE)
 _VERBS = {"start": "starting", "stop": "stopping", "promote": "being promoted", "demote": "being demoted"}
 _RUNNING = ("active", "reloading")
@@ -59,15 +62,16 @@ def plan(node: str, order: Sequence[str], status: Mapping[str, Any], units: Mapp
     control = control_of(node, status)
     held = [name for name, group in status["groups"].items() if group["claimed"]]
     # The cluster might choose a node whose turn is still to come, and the group would have to move again.
-    steered = held if control.steer and node not in (order[0], order[-1]) else []
+    target = ["--to", order[0]] if control.steers and node not in (order[0], order[-1]) else []
+    # The program of an earlier version has no such command. The engine then moves the groups when the node leaves.
+    move = [PROGRAM, "move", *target, "--wait", str(_MOVE_SECONDS)] if held and can_move(status) else []
     resume, enabled = filled(control.resume, node=node), list(units["started"])
     by_hand = [["systemctl", "enable", "--now", *enabled], resume] if enabled else [resume]
     return {
         "nodes": list(order),
         "groups": status["groups"],
         "has_cib": control.has_cib,
-        "steer": [filled(control.steer, group=group, node=order[0]) for group in steered],
-        "unpin": [filled(control.unpin, group=group) for group in steered],
+        "move": move,
         "leave": filled(control.leave, node=node),
         "resume": resume,
         "running": [unit for unit, state in units["states"].items() if state == "active"],

@@ -28,9 +28,9 @@ class Control:
     :param resume: puts it back into service
     :param daemons: the units that may still run on a node that is out of service
     :param drilled: the units that a drill stops or freezes
-    :param move: moves the group off the node on which it runs
-    :param steer: moves the group to the node; empty if the engine cannot be told where to
-    :param unpin: lets the engine place the group again after `move` or `steer`; empty if they leave nothing behind
+    :param move: moves the group off a node whose program is too old for `cloudvip move`
+    :param unpin: lets the engine place the group again after that; empty if it leaves nothing behind
+    :param steers: whether `cloudvip move` can tell it to which of several nodes a group is to go
     :param has_cib: whether the CIB says what is starting or stopping and how long it may take; otherwise systemd does
     """
 
@@ -39,8 +39,8 @@ class Control:
     daemons: tuple[str, ...]
     drilled: tuple[str, ...]
     move: tuple[str, ...]
-    steer: tuple[str, ...] = ()
     unpin: tuple[str, ...] = ()
+    steers: bool = False
     has_cib: bool = False
 
 

@@ -14,6 +14,7 @@ from typing import Any
 from .._clouds import CLOUDS, cloud_named
 from .._engines import engine_of
 from .._engines.record import Control, filled
+from .._move import PROGRAM, can_move
 from . import page as pages
 from .status import problems_of
 
@@ -27,6 +28,7 @@ _WHAT = {
     "reboot": "{holder} rebooted",
     "assumptions": "group {group} moved off {holder}",
 }
+_MOVES = ("move", "assumptions")
 # Seconds until a node mends by itself what was done to it. The most tolerant profile notices a silent node after 22.
 _MOVED, _BROKEN = 10, 30
 
@@ -84,8 +86,8 @@ def drill_plan(
             **{vip["address"]: vip["name"] for vip in statuses[holder]["groups"][group]["vips"] if vip["claimed"]},
             **dict.fromkeys(flows, f"{prober} →"),
         },
-        "command": _command(kind, control, group),
-        "seconds": _MOVED if kind in ("move", "assumptions") else _BROKEN,
+        "command": _command(kind, control, group, can_move(statuses[holder])),
+        "seconds": _BROKEN if kind not in _MOVES else 0 if can_move(statuses[holder]) else _MOVED,
     }
 
 
@@ -103,7 +105,7 @@ def _statuses(hosts: Sequence[str], hostvars: Answers, answers: str) -> dict[str
     return {host: json.loads(answer["stdout"]) for host, answer in found.items() if answer.get("rc") == 0}
 
 
-def _command(kind: str, control: Control, group: str) -> str:
+def _command(kind: str, control: Control, group: str, has_move: bool) -> str:
     """Return the shell command that says the time and disturbs the holder.
 
     What mends it is left to the node beforehand, because nobody may be able to reach the node afterwards.
@@ -121,6 +123,8 @@ def _command(kind: str, control: Control, group: str) -> str:
     if kind == "reboot":
         # The answer has to get out first.
         return f"{later(1, 'systemctl reboot')} && {now} --date='1 second'"
+    if has_move:
+        return f"{now} && {PROGRAM} move {group}"
     move, unpin = (" ".join(filled(command, group=group)) for command in (control.move, control.unpin))
     return f"{later(_MOVED, unpin)} && {now} && {move}" if unpin else f"{now} && {move}"
 
@@ -156,7 +160,7 @@ def drill_result(
     statuses = _statuses(hosts, hostvars, answers)
     problems = [f"{host} does not answer" for host in hosts if host not in statuses]
     problems += [f"{host}: {text}" for host, said in statuses.items() for text in problems_of(said)]
-    if plan["kind"] in ("move", "assumptions") and holders[-1][1] == plan["holder"]:
+    if plan["kind"] in _MOVES and holders[-1][1] == plan["holder"]:
         problems.append(f"group {group} is on {plan['holder']}, where it was")
     failover = pages.Failover(
         what=plan["what"],

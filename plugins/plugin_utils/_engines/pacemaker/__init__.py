@@ -7,7 +7,6 @@ from ....module_utils._peers import COROSYNC
 from ..record import Control, Engine, Range
 
 _RESOURCE = ("crm_resource", "--resource", "cloudvip-{group}")
-_MOVE = (*_RESOURCE, "--move", "--lifetime=PT10M")
 
 ENGINE = Engine(
     units=("corosync.service", "pacemaker.service"),
@@ -24,9 +23,9 @@ ENGINE = Engine(
         resume=("crm_standby", "--node", "{node}", "--delete"),
         daemons=("pacemaker.service", "corosync-qdevice.service", "corosync.service"),
         drilled=("corosync", "pacemaker"),
-        move=_MOVE,
-        steer=(*_MOVE, "--node", "{node}"),
+        move=(*_RESOURCE, "--move", "--lifetime=PT10M"),
         unpin=(*_RESOURCE, "--clear"),
+        steers=True,
         has_cib=True,
     ),
     fences=True,

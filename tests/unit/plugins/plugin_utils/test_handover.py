@@ -75,18 +75,22 @@ def test_the_rounds_do_not_run_out_while_one_thing_stops_after_the_other():
     assert last.overdue
 
 
-def planned(name, engine="pacemaker", started=()):
-    status = {"engine": engine, "groups": {"main": {"claimed": True}, "db": {"claimed": False}}}
+def planned(name, engine="pacemaker", started=(), keys=None):
+    keys = {"lingering": None} if keys is None else keys
+    status = {"engine": engine, "groups": {"main": {"claimed": True, **keys}, "db": {"claimed": False, **keys}}}
     units = {"states": {"a.service": "active", "b.service": "inactive"}, "started": started}
     return plan(name, ["n1", "n2", "n3"], status, units)
 
 
 def test_groups_are_steered_only_if_the_cluster_could_choose_a_node_that_is_still_to_leave():
-    (steer,), (unpin,) = planned("n2")["steer"], planned("n2")["unpin"]
+    anywhere = ["/usr/sbin/cloudvip", "move", "--wait", "15"]
 
-    assert " ".join(steer) == "crm_resource --resource cloudvip-main --move --lifetime=PT10M --node n1"
-    assert " ".join(unpin) == "crm_resource --resource cloudvip-main --clear"
-    assert planned("n1")["steer"] == planned("n3")["steer"] == planned("n2", "keepalived")["steer"] == []
+    assert " ".join(planned("n2")["move"]) == "/usr/sbin/cloudvip move --to n1 --wait 15"
+    assert planned("n1")["move"] == planned("n3")["move"] == planned("n2", "keepalived")["move"] == anywhere
+
+
+def test_a_node_with_an_earlier_program_only_leaves():
+    assert planned("n2", keys={})["move"] == []
 
 
 def test_a_node_gets_back_only_the_daemons_that_it_had():

@@ -49,6 +49,14 @@ def test_the_group_is_moved_by_default() -> None:
     assert "crm_resource --resource cloudvip-main --move" in planned["command"]
 
 
+def test_a_node_that_has_the_command_for_it_moves_the_group_itself() -> None:
+    groups = {"main": {"claimed": True, "lingering": None, "vips": []}}
+
+    planned = plan({"a": node(groups=groups), "b": node()})
+
+    assert planned["command"].endswith("&& /usr/sbin/cloudvip move main")
+
+
 def test_hosts_behind_the_cluster_are_pinged_too() -> None:
     for flows in ("10.0.0.44, 2001:db8::44", ["10.0.0.44", "2001:db8::44"]):
         assert plan(PAIR, group="main", prober="office", flows=flows)["pinged"] == {

@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Plan which VIP groups move where, and with which commands."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ._engines import engine_of
+from ._problems import RefusalError
+from ._reports.status import obstacle, status_of
+
+Answers = Mapping[str, Mapping[str, Any]]
+PROGRAM = "/usr/sbin/cloudvip"
+
+
+def can_move(status: Mapping[str, Any]) -> bool:
+    """Tell whether a node's program has the command `move`, by a key of its status that came with it."""
+    return all("lingering" in group for group in status["groups"].values())
+
+
+def plan(answers: Answers, group: str, target: str) -> dict[str, Any]:
+    """Return the `moves`, their `targets`, and a `summary`. Raises RefusalError.
+
+    :param answers: node -> the result of ``cloudvip status --json``, for all nodes of a cluster
+    :param group: empty for the only group or, with a target, for all
+    :param target: empty for any node that would take over
+    """
+    if target and target not in answers:
+        raise RefusalError(f"move_to = {target!r}: expected a node of the cluster: {', '.join(answers)}")
+    statuses = {node: status_of(node, answer) for node, answer in answers.items() if answer.get("rc") == 0}
+    names = sorted({name for status in statuses.values() for name in status["groups"]})
+    if not names:
+        raise RefusalError("No node says what it serves; see playbooks/status.yml")
+    if (group and group not in names) or (not group and not target and len(names) > 1):
+        raise RefusalError(f"move_group = {group!r}: expected a group of the cluster: {', '.join(names)}")
+    moves, summary = [], []
+    for name in [group] if group else names:
+        holder = _holder(statuses, name)
+        if holder == target:
+            summary.append(f"{name} is on {target} already")
+        else:
+            moves.append(_move(statuses, name, holder, _target(answers, holder, target)))
+            summary.append(f"{name} moves from {holder} to {moves[-1]['target']}")
+    return {"moves": moves, "targets": sorted({move["target"] for move in moves}), "summary": summary}
+
+
+def _holder(statuses: Answers, group: str) -> str:
+    holders = [node for node, status in statuses.items() if status["groups"].get(group, {}).get("claimed")]
+    if len(holders) != 1:
+        found = " and ".join(holders) or "no node that answers"
+        raise RefusalError(f"Group {group} is held by {found}: expected one holder; see playbooks/status.yml")
+    return holders[0]
+
+
+def _target(answers: Answers, holder: str, wanted: str) -> str:
+    obstacles = {node: obstacle(answers[node]) for node in ([wanted] if wanted else answers) if node != holder}
+    ready = [node for node, why in obstacles.items() if not why]
+    if not ready:
+        raise RefusalError("; ".join(f"{node} would not take over: {why}" for node, why in obstacles.items()))
+    return ready[0]
+
+
+def _move(statuses: Answers, group: str, holder: str, target: str) -> dict[str, Any]:
+    """Return the commands of one move, each with the node on which it runs."""
+    control = engine_of(statuses[holder]).control
+    if control is None:
+        raise RefusalError("Another program decides where the VIPs are: have it choose another node")
+    if old := [node for node, status in statuses.items() if not can_move(status)]:
+        raise RefusalError(f"{', '.join(old)}: expected the program of this version; run site.yml first")
+    move = [PROGRAM, "move", group]
+    if control.steers:
+        return {"target": target, "commands": [{"node": holder, "argv": [*move, "--to", target]}]}
+    others = [node for node in statuses if node not in (holder, target) and statuses[node]["engine"]]
+    aside = [{"node": node, "argv": [*move, "--stand-aside"]} for node in others]
+    return {"target": target, "commands": [*aside, {"node": holder, "argv": move}]}
