@@ -21,6 +21,7 @@ from tests.lab import bystanders
 from tests.lab.canary import traces
 from tests.lab.conftest import ENGINES, ROOT, Lab, Play, wait_until
 from tests.lab.inventories import extra
+from tests.lab.moves import slow_cloud, without_a_gap
 from tests.lab.web import SECRET, WANTED, install_service, listening, pid
 
 pytestmark = pytest.mark.life
@@ -121,6 +122,15 @@ def life(lab: Lab, request: pytest.FixtureRequest, tmp_path_factory: pytest.Temp
     life.run()
     yield life
     lab.down()
+
+
+def test_a_planned_move_in_a_slow_cloud_loses_no_packet(life: Life) -> None:
+    # The last one is not the one that keepalived would choose.
+    target = [node for node in life.hosts if node != life.holder()][-1]
+
+    with slow_cloud(life.lab), without_a_gap(life.lab) as clients:
+        life.run(*extra(move_to=target), playbook="playbooks/move.yml")
+        clients.wait_for(target)
 
 
 def test_a_service_is_taken_over_as_it_runs_and_a_run_with_every_gate_open_changes_nothing(life: Life) -> None:
