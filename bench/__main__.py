@@ -15,7 +15,7 @@ from typing import Annotated, TypeVar
 import typer
 from rich.console import Console
 
-from bench import answers, certainty, clusters, decision, failover, measures, plain, provisioning, report
+from bench import answers, certainty, clusters, decision, failover, measures, moves, plain, provisioning, report
 from bench.rig import CACHE, ROOT, BenchError, Rig, host
 from bench.stats import Measure
 from lab.control import LabError
@@ -35,6 +35,7 @@ def _step(title: str, work: Callable[[], T]) -> T:
 class Part(enum.StrEnum):
     MOVER = "mover"
     FAILOVER = "failover"
+    MOVES = "moves"
     PLAIN = "plain"
     CERTAINTY = "certainty"
     PROVISIONING = "provisioning"
@@ -49,6 +50,7 @@ class Results:
     curve: list[measures.Claims] = field(default_factory=list)
     beyond: list[str] = field(default_factory=list)
     failovers: list[failover.Failovers] = field(default_factory=list)
+    moves: list[Measure] = field(default_factory=list)
     plain: list[Measure] = field(default_factory=list)
     certainty: list[Measure] = field(default_factory=list)
     provisioning: list[Measure] = field(default_factory=list)
@@ -125,7 +127,7 @@ def _measure_clusters(results: Results, number: int) -> None:
 def main(
     repetitions: Annotated[int, typer.Option(min=2, help="Runs of each contender; fewer than 10 prove little.")] = 10,
     failovers: Annotated[int, typer.Option(min=2, help="Failovers of each contender with 1, 3 and 10 VIPs.")] = 2,
-    runs: Annotated[int, typer.Option(min=2, help="Runs of each playbook.")] = 4,
+    runs: Annotated[int, typer.Option(min=2, help="Runs of each playbook, and planned moves of each contender.")] = 4,
     many: Annotated[
         int, typer.Option("--clusters", min=3, max=answers.LARGEST, help="How many clusters the part `clusters` has.")
     ] = 20,
@@ -142,6 +144,8 @@ def main(
             _measure_mover(results, repetitions)
         if only in (None, Part.FAILOVER):
             _measure_failovers(results, failovers)
+        if only in (None, Part.MOVES):
+            results.moves = _step("planned moves", lambda: moves.moves(runs))
         if only in (None, Part.PLAIN):
             _measure_plain(results, repetitions, failovers)
         if only in (None, Part.CERTAINTY):
@@ -154,7 +158,7 @@ def main(
         _progress.print(f"[red]bench:[/red] {error}", markup=True)
         raise typer.Exit(1) from error
     outages = failover.measures(results.failovers) if results.failovers else []
-    found = [*results.mover, *outages, *results.plain, *results.certainty]
+    found = [*results.mover, *outages, *results.moves, *results.plain, *results.certainty]
     found += [*results.provisioning, *results.decision, *results.clusters]
     data = report.to_json(found, results.curve, results.failovers, repetitions, results.versions)
     output.write_text(json.dumps(data, indent=2) + "\n", encoding="utf-8")
@@ -168,6 +172,8 @@ def main(
     if outages:
         out.print(report.measures_table(outages, failovers))
         out.print(report.failovers_table(results.failovers))
+    if results.moves:
+        out.print(report.measures_table(results.moves, runs))
     if results.plain:
         out.print(report.measures_table(results.plain, repetitions))
     if results.certainty:

@@ -171,10 +171,14 @@ class Pair(Bed):
     def build(self) -> None:
         """A fresh lab, and keepalived as the playbook sets it up with each of the timers. Raises BenchError."""
         self.fresh()
-        self.nodes = {name: Node(name) for name in (HOLDER, SUCCESSOR)}
         for name, options in TIMERS.items():
             self.play("inventory_failover", "--extra-vars", json.dumps(options))
-            self.keepalived[name] = {n: node.sh(f"cat {_KEEPALIVED}") for n, node in self.nodes.items()}
+            self.keepalived[name] = {n: Node(n).sh(f"cat {_KEEPALIVED}") for n in (HOLDER, SUCCESSOR)}
+        self.look()
+
+    def look(self) -> None:
+        """Learn the nodes and the VIPs of the cluster that stands."""
+        self.nodes = {name: Node(name) for name in (HOLDER, SUCCESSOR)}
         self.configurations = {n: node.sh(f"cat {CONFIG}") for n, node in self.nodes.items()}
         status = self.control.status()
         self.machines = {name: status.node(name) for name in self.nodes}

@@ -14,6 +14,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from importlib.metadata import version
 from pathlib import Path
+from typing import Any
 
 import oci
 
@@ -151,9 +152,10 @@ class Node:
         return files
 
 
-def _administrator() -> oci.core.VirtualNetworkClient:
+def administrator(service: Any) -> Any:
+    """A client of Oracle's SDK, of the given class, that may do everything in the lab."""
     config = oci.config.from_file(str(paths.STATE / "oci" / "config"))
-    client = oci.core.VirtualNetworkClient(config, service_endpoint=f"https://{API_ADDRESS}")
+    client = service(config, service_endpoint=f"https://{API_ADDRESS}")
     client.base_client.session.trust_env = False  # REQUESTS_CA_BUNDLE would win over what is set here
     client.base_client.session.verify = str(paths.STATE / "pki" / "ca.pem")
     return client
@@ -205,7 +207,7 @@ class Bed:
         if used:
             self.control.clear_faults()
             host("lab", "reset", "--fresh-cloud")
-        self._network = _administrator()
+        self._network = administrator(oci.core.VirtualNetworkClient)
 
     def _topology(self) -> str | None:
         try:
