@@ -19,7 +19,7 @@ LAB_TESTS = pytest --tb=short -ra --no-fold-skipped --durations 20 tests/lab
 COUNT ?= 200
 
 help:
-	@echo 'make demo      build a cluster on an emulated cloud, cut the power of its active node, watch the VIPs come back'
+	@echo 'make demo      build a cluster on an emulated cloud, move its VIPs without a gap, and cut the power of their holder'
 	@echo 'make test      lint, unit tests, and a cluster in the lab that survives a power cut'
 	@echo 'make test-more the life of a cluster with each engine, an upgrade, the other clouds; CI runs both'
 	@echo 'make molecule  the scenarios of the roles; SCENARIOS=--help for options'
@@ -35,7 +35,12 @@ setup:
 demo: setup
 	lab up
 	ansible-playbook site.yml -i inventory/lab
+	@echo 'From here on, each call of the API takes 0.5 s, and the packets turn 0.2 s after its answer.'
+	lab api add --service api --latency 500ms
+	lab api add --effect slow_turn --delay 0.2
+	lab drill move
 	lab drill kill
+	lab api clear
 	@echo
 	@echo 'Next: lab status | lab drill freeze | lab exec vr1 -- pcs status | ansible-playbook playbooks/status.yml -i inventory/lab'
 	@echo 'Add a VIP to inventory/lab/group_vars/vrouters.yml and run ansible-playbook again. make down removes the lab.'
