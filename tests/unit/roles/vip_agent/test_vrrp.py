@@ -355,7 +355,7 @@ def test_a_master_that_has_heard_nobody_keeps_off_while_others_serve(
     worker.step()
 
     assert not bench.has(POD1["address"])
-    assert weights[:12] == ["", *["-254"] * 11]
+    assert weights[:12] == ["", "", *["-254"] * 10]
     assert weight.read_text() == "0"
     assert "n2 has the group and sends no adverts to this node" in bench.log.lines[-1]
     work(bench, worker, 5)
@@ -400,6 +400,19 @@ def test_a_master_that_has_heard_nobody_serves_as_soon_as_the_holder_has_let_go(
     assert (bench.clock.sleeps, bench.log.lines[lines:]) == ([], [])
     work(bench, worker, 5)
     assert bench.has(POD1["address"])
+
+
+def test_a_node_that_has_just_started_takes_the_group_that_a_holder_moves_to_it(bench, monkeypatch):
+    bench.share()
+    answers = iter(["n2"])
+    monkeypatch.setattr(bench.mover, "taken_by", lambda _: next(answers, ""))
+    worker = VrrpWorker(bench.mover, "main")
+    worker.promote(alone=True)
+
+    worker.step()
+
+    assert bench.has(POD1["address"])
+    assert not (bench.run / "weight-main.json").exists()
 
 
 def test_the_first_master_of_all_claims_at_once(bench: Bench) -> None:

@@ -38,7 +38,8 @@ class VrrpWorker(GroupWorker):
         """
         self._alone = False
         mover, name = self._mover, self._name
-        others = mover.taken_by(name)
+        # A holder that has just given way may answer once more. It would take the group back from a node in FAULT.
+        others = mover.taken_by(name) and mover.taken_by(name)
         if not others:
             return False
         mover.state.write(WEIGHT + name, FAULT)
