@@ -13,6 +13,11 @@
       loop_control:
         loop_var: move_command
         label: "{{ move_command.node }}"
+
+    # With keepalived, a third node takes over from a target that cannot claim the group.
+    - name: Fail if another node has got it
+      ansible.builtin.fail:
+      when: move_one.target not in (move_done.results | last).stdout.split()
   rescue:
     # With keepalived, the holder does not learn why.
     - name: Read the last failed claim on the target
@@ -25,4 +30,6 @@
 
     - name: Say why the group has not moved
       ansible.builtin.fail:
-        msg: "{{ (move_done.results | map(attribute='stderr', default='') | list + [move_journal.stdout | default('')]) | select | join('\n') }}"
+        msg: "{{ [move_last.stdout | default(''), move_last.stderr | default(move_last.msg), move_journal.stdout | default('')] | select | join('\n') }}"
+      vars:
+        move_last: "{{ move_done.results | select('failed') | first | default(move_done.results | last) }}"

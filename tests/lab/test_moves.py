@@ -148,6 +148,23 @@ def test_a_move_whose_claim_is_refused_loses_nothing_and_says_why(pair):
 
 
 @only_in_the_cloud
+def test_the_playbook_says_why_the_target_could_not_claim_the_group(pair):
+    holder, standby = pair.roles()
+    # `cloudvip doctor` takes this answer to its trial write for a takeover in between.
+    conflict = {"effect": "status", "status": 412, "method": "PUT", "node": standby}
+
+    with slow_cloud(pair.lab), without_a_gap(pair.lab) as clients:
+        pair.lab.control.add_fault(conflict)
+        failed = pair.play("playbooks/move.yml")
+        clients.wait_for(holder)
+
+    assert failed.returncode == 2
+    said = " ".join(failed.output.rpartition("Say why the group has not moved")[2].split())
+    assert f"the move of main has failed, and {holder} serves it" in said
+    assert "412" in said
+
+
+@only_in_the_cloud
 def test_a_move_while_the_api_is_down_is_refused(pair):
     holder, _ = pair.roles()
 

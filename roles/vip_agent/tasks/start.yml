@@ -10,6 +10,8 @@
     name: "{{ __vip_agent_unit }}"
     enabled: true
     state: started
+    # It only starts when the boot is complete, which a hanging unit of somebody else may prevent.
+    no_block: "{{ __vip_agent_unit == 'cloudvip-shutdown.service' }}"
   loop: "{{ __vip_agent_units }}"
   loop_control:
     loop_var: __vip_agent_unit
