@@ -50,6 +50,6 @@ def name(host: Host) -> str:
 
 @pytest.fixture
 def addresses(host: Host) -> set[str]:
-    """The addresses on the node's interfaces."""
+    """The addresses on the node's interfaces, without what lingers on lo."""
     said = json.loads(host.check_output("ip -json address"))
-    return {address["local"] for interface in said for address in interface["addr_info"]}
+    return {address["local"] for link in said if link["ifname"] != "lo" for address in link["addr_info"]}

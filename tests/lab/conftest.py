@@ -128,6 +128,12 @@ def wait_until(what: str, probe: Callable[[], T], seconds: float = 30) -> T:
         time.sleep(0.1)
 
 
+def other(node: str | None) -> str:
+    """The other node of a pair."""
+    (found,) = {"n1", "n2"} - {node}
+    return found
+
+
 def example(page: str, name: str) -> None:
     """Do what the first commands of an example in the docs say, and insist that they succeed."""
     _, _, text = (ROOT / page).read_text().partition(f"\n## Example: {name}\n")
@@ -214,6 +220,11 @@ class Lab:
         if check and done.returncode != 0:
             pytest.fail(f"{node}: {command}: rc {done.returncode}\n{done.stdout}\n{done.stderr}")
         return done.stdout
+
+    def addresses(self, node: str) -> set[str]:
+        """The addresses on a node's interfaces, without what lingers on lo."""
+        links = json.loads(self.sh(node, "ip -json address"))
+        return {address["local"] for link in links if link["ifname"] != "lo" for address in link["addr_info"]}
 
     def drill(self, kind: str, *arguments: str) -> dict[str, Any]:
         report: dict[str, Any] = json.loads(self.run("drill", kind, "--json", *arguments).stdout)

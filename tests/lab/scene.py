@@ -186,8 +186,7 @@ class Scene:
 
     def configured(self, node: str) -> set[str]:
         """The addresses on a node's interfaces, without what lingers on lo."""
-        links = json.loads(self.sh(node, "ip -json address"))
-        return {a["local"] for link in links if link["ifname"] != "lo" for a in link["addr_info"]}
+        return self.lab.addresses(node)
 
     def lost(self) -> dict[str, int]:
         """Target to the number of packets that were not answered, of those that lost any."""

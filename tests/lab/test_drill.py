@@ -31,6 +31,9 @@ def drill(pair: Lab, report: Path, *options: str) -> Play:
 
 def test_it_measures_what_the_lab_does(pair: Lab, tmp_path: Path) -> None:
     report = tmp_path / "drill.html"
+    # So that there is an outage to measure.
+    pair.converge(INVENTORY, "-e", "cloudvip_linger=false")
+    pair.standing = ""
     with Scene(pair) as scene:
         holder, began = scene.holder, time.monotonic_ns()
         play = drill(pair, report)

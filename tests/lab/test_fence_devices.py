@@ -10,7 +10,7 @@ import pytest
 from lab import bmc
 from lab.probe import Probe, plan_targets
 from tests.lab.canary import traces
-from tests.lab.conftest import example, wait_until
+from tests.lab.conftest import example, other, wait_until
 from tests.lab.inventories import extra
 from tests.lab.test_share import remove_disk, smb
 
@@ -38,11 +38,6 @@ def share(lab):
 
 def holder(lab):
     return wait_until("a holder", lambda: lab.holders().get(VIP))
-
-
-def other(node):
-    (found,) = set(NODES) - {node}
-    return found
 
 
 def ended(lab, since):

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.lab.conftest import Asker, Lab, wait_until
+from tests.lab.conftest import Asker, Lab, other, wait_until
 
 pytestmark = pytest.mark.thorough
 NODES = ("n1", "n2")
@@ -54,7 +54,7 @@ class Hosts:
         return answers.pop() if len(answers) == 1 else None
 
     def has(self, node: str, address: str) -> bool:
-        return f" {address}/" in self.lab.sh(node, "ip address")
+        return address in self.lab.addresses(node)
 
     def answer(self, node: str, answer: str) -> None:
         """Have the elector of a node run, and give this answer."""
@@ -77,11 +77,6 @@ def hosts(lab: Lab) -> Iterator[Hosts]:
         for node in NODES:
             hosts.share_mac(node)
         yield hosts
-
-
-def other(node: str | None) -> str:
-    (found,) = set(NODES) - {node}
-    return found
 
 
 def test_an_elector_on_another_node_is_refused(hosts: Hosts) -> None:

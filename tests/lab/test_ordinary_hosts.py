@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from lab import paths
-from tests.lab.conftest import ENGINES, Asker, wait_until
+from tests.lab.conftest import ENGINES, Asker, other, wait_until
 from tests.lab.inventories import extra
 
 pytestmark = pytest.mark.thorough
@@ -68,7 +68,7 @@ class Cluster:
     def wait_until_well(self):
         def is_well():
             said = [self.lab.sh(node, "cloudvip doctor >/dev/null && echo well", check=False) for node in NODES]
-            has = [node for node in NODES if f" {WEB}/" in self.lab.sh(node, "ip address")]
+            has = [node for node in NODES if WEB in self.lab.addresses(node)]
             return all(said) and has == [self.serving()]
 
         try:
@@ -92,11 +92,6 @@ def cluster(lab, request):
     with contextlib.closing(Asker("neighbour")) as client:
         yield Cluster(lab, request.param, client)
     lab.down()
-
-
-def other(node):
-    (found,) = set(NODES) - {node}
-    return found
 
 
 def test_all_vips_are_served_and_the_run_says_that_nobody_watches_the_service(cluster):
@@ -170,7 +165,7 @@ def test_one_node_serves_and_the_other_would_take_over_after(cluster, incident, 
         lab.control.nemesis("partition", holder)
         try:
             # This also shows that the node of the incident before really takes over.
-            wait_until("a second holder", lambda: WEB in lab.sh(other(holder), "ip address"))
+            wait_until("a second holder", lambda: WEB in lab.addresses(other(holder)))
         finally:
             lab.control.nemesis("heal", holder)
 

@@ -33,7 +33,7 @@ def ids(lab: Lab) -> dict[str, str]:
 
 def interfaces_with(lab: Lab, address: str) -> list[str]:
     """The nodes that have the address on an interface."""
-    return [n for n in ("vr1", "vr2", "vr3") if f"inet {address}/" in lab.sh(n, "ip -o -4 address")]
+    return [n for n in ("vr1", "vr2", "vr3") if address in lab.addresses(n)]
 
 
 @pytest.mark.thorough
