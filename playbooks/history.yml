@@ -1,4 +1,5 @@
 ---
+# Show which VIP groups have moved, when and why. Changes nothing.
 - name: Show what has moved, when and why
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
   gather_facts: false

@@ -19,6 +19,9 @@ cloudvip_cloud: oci
 #   tolerant  in about 22 s (keepalived: 20 s): survives maintenance between availability domains
 cloudvip_profile: balanced
 
+# After a planned move, the old holder goes on answering for 30 s, so that clients see no gap.
+# cloudvip_linger: true
+
 # How the cluster makes sure that a silent node is off. `none` is sound for a cluster that only
 # serves VIPs, not for one that writes to a shared disk: that needs `oci` (docs/fencing.md).
 cloudvip_fencing: none

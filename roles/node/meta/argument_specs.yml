@@ -20,7 +20,7 @@ argument_specs:
         elements: str
         version_added: "0.2.0"
       node_vips: &vips
-        description: The VIPs as the user wrote them; checked by the filter P(cloudvip.ha.vip_model#filter).
+        description: The VIPs, each with a C(name), an C(address) and a C(prefix). The manual's page on the inventory has all keys.
         type: raw
       <<: &settings
         # begin of what `make reference` writes from plugins/plugin_utils/_settings.py
