@@ -10,6 +10,7 @@ from cloudvip import VERSION
 from cloudvip.base.config import ConfigError
 from cloudvip.base.errors import CloudError
 from cloudvip.base.netdev import NetdevError
+from cloudvip.base.process import ProcessError
 from cloudvip.cli import handlers
 from cloudvip.cli.usage import CHECK, EXIT, NO_CONFIG, check_options
 from cloudvip.core.mover import Mover
@@ -223,6 +224,6 @@ def run(arguments: Sequence[str], output: TextIO, errors: TextIO, make_mover: Op
         return command.run(handlers.Call((make_mover or Mover)(), options, output, errors))
     except ConfigError as error:
         errors.write(f"cloudvip: {error}\n{NO_CONFIG}")
-    except (CloudError, NetdevError, OSError) as error:
+    except (CloudError, NetdevError, ProcessError, OSError) as error:
         errors.write(f"cloudvip: {error}\n")
     return 1

@@ -216,7 +216,7 @@ class Consumer:
                     self.worker(name).promote(resumed=True)
             # A master whose marker somebody has taken away stays master; keepalived says when it is not any more.
             elif self._mover.state.has_claim(name) and not ahead and not (master and name in routers):
-                self._demote(name)
+                self._demote(name, is_well=False)
 
     def _demote(self, name: str, is_well: bool = True) -> None:
         self.worker(name).demote(held_until(self._mover) - self._mover.clock.uptime(), planned=is_well)
