@@ -22,7 +22,7 @@ module = re.search(r"modules[.](\\w+)['\\"]", source)[1]
 arguments = json.loads(ast.literal_eval(re.search("'{{.ANSIBLE_MODULE_ARGS.*}}'", source)[0]))["ANSIBLE_MODULE_ARGS"]
 call, calls = " ".join(arguments.get("argv") or [module]), me.with_name("calls")
 holder = "a" if calls.read_text().count("a: handover_info") > 0 else "b"
-groups = {{"main": {{"claimed": me.name == holder}}}}
+groups = {{"main": {{"claimed": me.name == holder, "lingering": None}}}}
 output = {{"status": {{"engine": "pacemaker", "groups": groups, "would_take_over": True}}, "doctor": []}}
 with calls.open("a") as file:
     print(f"{{me.name}}: {{call}}", file=file)
@@ -55,10 +55,9 @@ def test_no_engine_runs_or_starts_from_the_handover_until_the_node_has_proved_it
     assert (tmp_path / "calls").read_text().replace("b: ", "").splitlines() == [
         "/usr/sbin/cloudvip status --json",
         "node_info",
-        "crm_resource --resource cloudvip-main --move --lifetime=PT10M --node a",
+        "/usr/sbin/cloudvip move --to a --wait 15",
         "crm_standby --node b --update on",
         *["a: handover_info", "handover_info", "c: handover_info"] * 2,
-        "crm_resource --resource cloudvip-main --clear",
         "systemctl disable corosync.service",
         "systemctl stop corosync.service",
         "apt",

@@ -11,6 +11,7 @@ import pytest
 import yaml
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.role_inputs import role_input_problems
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.settings import SWITCHES
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._settings import TABLE
 
 from tests.unit.interpreter import ROOT
 from tests.unit.playing import play
@@ -101,7 +102,8 @@ def test_every_switch_for_all_roles_is_checked_as_one() -> None:
             if shared and options[name]["type"] == "bool":
                 switches.add(shared[1])
 
-    assert set(SWITCHES) == switches
+    # The model checks those of the table.
+    assert set(SWITCHES) == switches - set(TABLE)
 
 
 @pytest.mark.parametrize(
