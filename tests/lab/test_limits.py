@@ -21,7 +21,8 @@ UNITS = [f"job{number}" for number in range(64)]
 VARIABLES = {
     "cloudvip_vips": [{"name": f"vip{n}", "address": f"{address}/22"} for n, address in enumerate(ADDRESSES)],
     "cloudvip_services": [{"name": unit, "unit": unit} for unit in UNITS],
-    "cloudvip_checks": [{"name": f"ssh{number}", "type": "tcp", "port": 22} for number in range(32)],
+    # With keepalived, each check starts Python. At the default interval, that would take more than a core.
+    "cloudvip_checks": [{"name": f"ssh{number}", "type": "tcp", "port": 22, "interval": 10} for number in range(32)],
 }
 FURNISH = """
 set -e

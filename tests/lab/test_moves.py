@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Planned moves of a pair, with each engine, in a slow cloud and in a plain network. Each test leaves it well."""
+"""Planned moves of a pair, with each engine, in a slow cloud and in other networks. Each test leaves it well."""
 
 import subprocess
 
@@ -12,7 +12,11 @@ from tests.lab.moves import slow_cloud, without_a_gap
 
 pytestmark = pytest.mark.thorough
 NODES = ("n1", "n2")
-SITES = {"oci": ("inventory/lab-pair", "--topology", "pair"), "none": ("inventory/lab-l2", "--cloud", "none")}
+SITES = {
+    "oci": ("inventory/lab-pair", "--topology", "pair"),
+    "none": ("inventory/lab-l2", "--cloud", "none"),
+    "openstack": ("inventory/lab-openstack", "--cloud", "openstack"),
+}
 ALL = [(cloud, engine) for cloud in SITES for engine in ENGINES]
 # What a move has told either engine.
 LEFT_BEHIND = "cibadmin --query --scope constraints | grep -e move -e cli-; grep -e - /run/cloudvip/weight-main.json"
@@ -51,7 +55,7 @@ class Pair:
         assert [self.lab.sh(node, LEFT_BEHIND, check=False) for node in NODES] == ["", ""]
 
 
-@pytest.fixture(scope="module", params=ALL, ids="-".join)
+@pytest.fixture(scope="module", params=ALL[:4], ids="-".join)
 def built(lab, request):
     pair = Pair(lab, *request.param)
     lab.down()
@@ -71,6 +75,7 @@ def pair(built):
 only_in_the_cloud = pytest.mark.parametrize("built", ALL[:2], ids="-".join, indirect=True)
 
 
+@pytest.mark.parametrize("built", ALL, ids="-".join, indirect=True)
 def test_twenty_moves_in_a_row_lose_no_packet(pair, tell):
     holder, standby = pair.roles()
 
