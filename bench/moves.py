@@ -81,7 +81,8 @@ def _tutorial(pair: Pair, count: int) -> Series:
 def _ocivip(pair: Pair, count: int) -> Series:
     """The agent deletes the private IP when it stops, and makes a new one when it starts."""
     identity = administrator(oci.identity.IdentityClient)
-    statement = f"allow any-user to manage virtual-network-family in compartment id {COMPARTMENT_ID}"
+    statement = "allow dynamic-group cloudvip-failover to manage virtual-network-family"
+    statement += f" in compartment id {COMPARTMENT_ID}"
     names = {"compartment_id": COMPARTMENT_ID, "name": "bench", "description": "bench"}
     identity.create_policy(oci.identity.models.CreatePolicyDetails(statements=[statement], **names))
     settings = "".join(f"{name}={shlex.quote(value)}\n" for name, value in CLI_ENVIRONMENT.items())
