@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import functools
+import itertools
 import json
 import os
 import select
@@ -64,7 +65,8 @@ def choose(
     name: Annotated[str, typer.Option("--name", envvar="LAB", help="Which of several labs, such as b.")] = "",
 ) -> None:
     """Have the command run where the lab of that name is."""
-    if not name or "--help" in sys.argv:
+    # What follows `--` is another program's.
+    if not name or "--help" in itertools.takewhile(lambda word: word != "--", sys.argv):
         return
     network.check_name(name)
     # Whoever has set LAB in a network of their own has it already.
