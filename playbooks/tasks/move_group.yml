@@ -3,21 +3,24 @@
   run_once: true
   become: true
   block:
-    - name: Have the cluster move it, and wait until it has arrived
+    # Each of them ends that by itself.
+    - name: Have the nodes stand aside that keepalived might choose instead
       ansible.builtin.command:
-        argv: "{{ move_command.argv }}"
-      register: move_done
-      changed_when: true
-      delegate_to: "{{ move_command.node }}"
-      loop: "{{ move_one.commands }}"
+        argv: [/usr/sbin/cloudvip, move, "{{ move_one.group }}", --stand-aside]
+      changed_when: false
+      delegate_to: "{{ move_node }}"
+      loop: "{{ move_one.aside }}"
       loop_control:
-        loop_var: move_command
-        label: "{{ move_command.node }}"
+        loop_var: move_node
 
-    # With keepalived, a third node takes over from a target that cannot claim the group.
-    - name: Fail if another node has got it
-      ansible.builtin.fail:
-      when: move_one.target not in (move_done.results | last).stdout.split()
+    - name: Move the group away
+      ansible.builtin.command:
+        argv: "{{ move_one.argv }}"
+      register: move_done
+      changed_when: move_done.rc != 4
+      # With keepalived, a third node takes over from a target that cannot claim the group.
+      failed_when: move_done.rc != 0 or move_one.target not in move_done.stdout.split()
+      delegate_to: "{{ move_one.holder }}"
   rescue:
     # With keepalived, the holder does not learn why.
     - name: Read the last failed claim on the target
@@ -30,6 +33,6 @@
 
     - name: Say why the group has not moved
       ansible.builtin.fail:
-        msg: "{{ [move_last.stdout | default(''), move_last.stderr | default(move_last.msg), move_journal.stdout | default('')] | select | join('\n') }}"
+        msg: "{{ [move_failed.stdout | default(''), move_failed.stderr | default(''), move_journal.stdout | default('')] | select | join('\n') }}"
       vars:
-        move_last: "{{ move_done.results | select('failed') | first | default(move_done.results | last) }}"
+        move_failed: "{{ ansible_failed_result.results | default([]) | select('failed') | first | default(ansible_failed_result) }}"

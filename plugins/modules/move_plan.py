@@ -42,7 +42,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 moves:
-  description: For each group that has to move, its C(target), and the C(commands), each with C(node) and C(argv).
+  description: Each has C(group), C(holder), C(target), the command C(argv), and the nodes that stand C(aside).
   returned: success
   type: list
   elements: dict

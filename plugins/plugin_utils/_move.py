@@ -21,7 +21,7 @@ def can_move(status: Mapping[str, Any]) -> bool:
     return all("lingering" in group for group in status["groups"].values())
 
 
-def plan(answers: Answers, group: str, target: str) -> dict[str, Any]:
+def plan(answers: Answers, group: str, target: str, check_mode: bool = False) -> dict[str, Any]:
     """Return the `moves`, their `targets`, and a `summary`. Raises RefusalError.
 
     :param answers: node -> the result of ``cloudvip status --json``, for all nodes of a cluster
@@ -34,7 +34,9 @@ def plan(answers: Answers, group: str, target: str) -> dict[str, Any]:
     names = sorted({name for status in statuses.values() for name in status["groups"]})
     if not names:
         raise RefusalError("No node says what it serves; see playbooks/status.yml")
-    if (group and group not in names) or (not group and not target and len(names) > 1):
+    if not group and not target and len(names) > 1:
+        raise RefusalError(f"The cluster has the groups {', '.join(names)}: set move_group, move_to or both")
+    if group and group not in names:
         raise RefusalError(f"move_group = {group!r}: expected a group of the cluster: {', '.join(names)}")
     moves, summary = [], []
     for name in [group] if group else names:
@@ -43,7 +45,7 @@ def plan(answers: Answers, group: str, target: str) -> dict[str, Any]:
             summary.append(f"{name} is on {target} already")
         else:
             moves.append(_move(statuses, name, holder, _target(answers, holder, target)))
-            summary.append(f"{name} moves from {holder} to {moves[-1]['target']}")
+            summary.append(f"{name} {'would move' if check_mode else 'moves'} from {holder} to {moves[-1]['target']}")
     return {"moves": moves, "targets": sorted({move["target"] for move in moves}), "summary": summary}
 
 
@@ -64,15 +66,17 @@ def _target(answers: Answers, holder: str, wanted: str) -> str:
 
 
 def _move(statuses: Answers, group: str, holder: str, target: str) -> dict[str, Any]:
-    """Return the commands of one move, each with the node on which it runs."""
+    """Return one move, with its command and the nodes that have to stand aside."""
     control = engine_of(statuses[holder]).control
     if control is None:
         raise RefusalError("Another program decides where the VIPs are: have it choose another node")
     if old := [node for node, status in statuses.items() if not can_move(status)]:
         raise RefusalError(f"{', '.join(old)}: expected the program of this version; run site.yml first")
-    move = [PROGRAM, "move", group]
-    if control.steers:
-        return {"target": target, "commands": [{"node": holder, "argv": [*move, "--to", target]}]}
     others = [node for node in statuses if node not in (holder, target) and statuses[node]["engine"]]
-    aside = [{"node": node, "argv": [*move, "--stand-aside"]} for node in others]
-    return {"target": target, "commands": [*aside, {"node": holder, "argv": move}]}
+    return {
+        "group": group,
+        "holder": holder,
+        "target": target,
+        "aside": [] if control.steers else others,
+        "argv": [PROGRAM, "move", group, *(["--to", target] if control.steers else [])],
+    }

@@ -231,3 +231,16 @@ def test_the_setting_switches_lingering_off(pair):
 
     assert (pair.roles(), pair.lingering(holder)) == ([standby, holder], set())
     pair.run("site.yml")
+
+
+def test_teardown_ends_a_linger(built):
+    holder, _ = built.roles()
+    vips = set(built.lab.holders())
+    built.lab.sh(holder, "cloudvip move")
+    # Teardown takes longer than a linger lasts.
+    for vip in vips:
+        built.lab.sh(holder, f"ip address change {vip}/32 dev lo scope host valid_lft 600 preferred_lft 0")
+
+    built.run("playbooks/teardown.yml", cloudvip_teardown={"oci": "pair", "none": "lan"}[built.cloud])
+
+    assert [node for node in NODES if any(f" {vip}/" in built.lab.sh(node, "ip address") for vip in vips)] == []

@@ -18,32 +18,32 @@ def node(*holds, engine="pacemaker", obstacle="", new=True):
 
 def commands(answers, group="", target=""):
     moves = plan(answers, group, target)["moves"]
-    return [f"{each['node']}: {' '.join(each['argv'][1:])}" for move in moves for each in move["commands"]]
+    return [(move["aside"], f"{move['holder']}: {' '.join(move['argv'][1:])}") for move in moves]
 
 
 def test_the_first_node_that_would_take_over_gets_the_group():
     answers = {"a": DEAD, "b": node("x"), "c": node(obstacle="in standby"), "d": node("y")}
 
-    assert commands(answers, "x") == ["b: move x --to d"]
+    assert commands(answers, "x") == [([], "b: move x --to d")]
 
 
 def test_a_target_gets_all_groups_that_it_does_not_have():
     answers = {"a": node("x"), "b": node("y")}
 
-    assert commands(answers, target="b") == ["a: move x --to b"]
+    assert commands(answers, target="b") == [([], "a: move x --to b")]
     assert plan(answers, "", "b")["summary"] == ["x moves from a to b", "y is on b already"]
 
 
 def test_with_keepalived_the_other_nodes_stand_aside_first():
     answers = {name: node(*holds, engine="keepalived") for name, holds in (("a", "xy"), ("b", ""), ("c", ""))}
 
-    assert commands(answers, "x", "c") == ["b: move x --stand-aside", "a: move x"]
+    assert commands(answers, "x", "c") == [(["b"], "a: move x")]
 
 
 @pytest.mark.parametrize(
     ("other", "group", "target", "said"),
     [
-        (node(), "", "", "move_group = '': expected a group of the cluster: x, y"),
+        (node(), "", "", "has the groups x, y: set move_group, move_to or both"),
         (node(), "z", "", "move_group = 'z'"),
         (node(), "x", "c", "move_to = 'c': expected a node of the cluster: a, b"),
         (node(obstacle="in standby"), "x", "b", "b would not take over: .*in standby"),

@@ -148,3 +148,10 @@ def test_doctor_warns_the_holder_of_a_reboot_that_oracle_has_scheduled(holder):
     holder.cloud.faults.append(Fault("GET", "instances/", 200, {"timeMaintenanceRebootDue": "2030-01-02T03:00:00Z"}))
 
     assert warnings() == ["Oracle reboots this instance at 2030-01-02T03:00:00Z, and it holds VIPs"]
+
+
+def test_an_address_that_the_kernel_is_about_to_take_off_is_not_stale(holder):
+    holder.mover.release("main", planned=True)
+    holder.clock.sleep(31)
+
+    assert [finding for finding in doctor(holder.mover) if finding.subject.startswith("stale")] == []

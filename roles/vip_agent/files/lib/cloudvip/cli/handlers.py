@@ -54,7 +54,10 @@ def run_claim(call: Call) -> int:
 def run_release(call: Call) -> int:
     """`cloudvip release`."""
     group = _begin_manual_move(call)
-    _warn(call, _AFTER_RELEASE)
+    if call.mover.lingering.of(group):
+        call.output.write(f"{group}: lingers no more\n")
+    else:
+        _warn(call, _AFTER_RELEASE)
     return _finish(call.mover.release(group), call.errors)
 
 

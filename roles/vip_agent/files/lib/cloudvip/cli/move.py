@@ -27,8 +27,8 @@ def run(call: Call) -> int:
     if options.at_shutdown and not is_shutting_down():
         return 0
     config = mover.config()
-    groups = _groups(mover, config, options.group, options.to)
     try:
+        groups = _groups(mover, config, options.group, options.to)
         if options.stand_aside:
             return _stand_aside(call, config, groups)
         with contextlib.ExitStack() as locks:
@@ -47,8 +47,10 @@ def run(call: Call) -> int:
 
 def _groups(mover: Mover, config: Config, group: str, target: str) -> List[str]:
     """The group that is named. Else those that this node holds, or all if it holds none and a target is named."""
+    if group and group not in config.groups:
+        raise MoveError(f"{group!r}: expected a group of the cluster: {', '.join(sorted(config.groups))}")
     if group:
-        return [config.group(group).name]
+        return [group]
     held = [name for name in mover.state.claimed_groups() if name in config.groups]
     return held if not target or (held and target != config.node) else sorted(config.groups)
 

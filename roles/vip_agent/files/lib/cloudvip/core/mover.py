@@ -563,6 +563,6 @@ def _union(group: Optional[Group], claim: Optional[Claim]) -> Tuple[Vip, ...]:
 
 
 def _explain(result: Assigned) -> str:
-    return (
-        f"{result.vip.address} not claimed after {result.attempts} attempts in {result.seconds:.1f} s: {result.error}"
-    )
+    # A call that is still under way at the deadline has not told its attempts.
+    effort = f" after {result.attempts} attempts in {result.seconds:.1f} s" if result.attempts else ""
+    return f"{result.vip.address} not claimed{effort}: {result.error}"

@@ -28,6 +28,8 @@ _CACHED_SECONDS = 40.0
 # Between two rounds.
 _PAUSE = 3.0
 _HOLDER = "holder of "
+# The kernel may take so many seconds longer to end a linger, and doctor has read the interfaces a while ago.
+_KERNEL_LATE = 5.0 + _CACHED_SECONDS
 
 
 def doctor(mover: Mover, wait: float = 0.0) -> List[Finding]:
@@ -281,7 +283,8 @@ def _stale(node: Node) -> Iterator[Finding]:
             text = "is claimed by this node, but no longer configured"
             yield warning("group " + claim.group, text, f"{PLAYBOOK}; by hand: cloudvip release {claim.group}")
     covered = {vip.address for claim in claims for vip in claim.vips}
-    lingering = (node.mover.lingering.of(name) for name in node.mover.lingering.groups())
+    lately = node.mover.clock.monotonic() - _KERNEL_LATE
+    lingering = (node.mover.lingering.of(name, lately) for name in config.groups)
     on_loopback = {vip.address for linger in lingering if linger for vip in linger.vips}
     configured = {vip.address: name for name, group in config.groups.items() for vip in group.vips}
     # The mover puts every address on as a /32. In a cloud nothing else on the interfaces of VIPs does.
