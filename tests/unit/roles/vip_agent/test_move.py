@@ -5,8 +5,10 @@ import io
 import json
 import os
 import signal
+from types import SimpleNamespace
 
 import pytest
+from cloudvip import cli
 from cloudvip.base.model import Outcome
 from cloudvip.cli import background
 from cloudvip.engines.move import delivered_to, move
@@ -155,3 +157,16 @@ def test_an_address_that_the_kernel_is_about_to_take_off_is_not_stale(holder):
     holder.clock.sleep(31)
 
     assert [finding for finding in doctor(holder.mover) if finding.subject.startswith("stale")] == []
+
+
+def test_the_command_starts_no_thread_before_it_forks(holder, monkeypatch):
+    forks = []
+    monkeypatch.setattr("os.geteuid", lambda: 0)
+    monkeypatch.setattr("threading.Thread.start", lambda _: pytest.fail("a thread"))
+    monkeypatch.setattr(
+        "cloudvip.cli.move.deciding", lambda _: SimpleNamespace(steering=lambda *_: Scripted(holder, None))
+    )
+    monkeypatch.setattr(background, "run", lambda *_: forks.append(1) or 0)
+
+    assert cli.main(["cloudvip", "move"], io.StringIO(), io.StringIO(), lambda: holder.mover) == 0
+    assert forks == [1]

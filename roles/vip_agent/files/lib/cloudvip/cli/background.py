@@ -33,7 +33,11 @@ class Person:
 
 
 def run(work: Callable[[Person], int], seconds: Optional[float], output: TextIO, errors: TextIO) -> Optional[int]:
-    """Return the exit status of `work`: GOES_ON if it has not ended after so many seconds, None if it was killed."""
+    """Return the exit status of `work`: GOES_ON if it has not ended after so many seconds, None if it was killed.
+
+    The caller must not have started a thread yet. One that ends may be loading a library at the moment of the fork,
+    and glibc would then end the new process when that loads one too.
+    """
     reader, writer = os.pipe()
     if not os.fork():
         try:

@@ -69,18 +69,28 @@ def _plan(call: Call, config: Config, groups: Sequence[str]) -> Dict[str, Steeri
         if steering.source == target:
             call.output.write(f"{group} is on {target} already\n")
         else:
-            delivered_to(mover, config, group)
             steerings[group] = steering
+    return steerings
+
+
+def _examine(mover: Mover, config: Config, steerings: Dict[str, Steering]) -> None:
+    """Raise MoveError if a claim is known to fail. This asks the cloud, in threads."""
+    for group in steerings:
+        delivered_to(mover, config, group)
     # Of another node, this one knows only what the engine says.
     if any(steering.target == config.node for steering in steerings.values()):
         reasons = Verdict(doctor(mover)).reasons()
         if reasons:
             raise MoveError("this node would not take over: " + "; ".join(reason["text"] for reason in reasons))
-    return steerings
 
 
 def _move(call: Call, config: Config, steerings: Dict[str, Steering]) -> int:
     def work(person: background.Person) -> int:
+        try:
+            _examine(call.mover, config, steerings)
+        except MoveError as error:
+            person.tell(f"{error}. Nothing was moved.", True)
+            return _REFUSED
         failures = []
 
         def ended(each: Move) -> None:
