@@ -23,7 +23,9 @@ def delivered_to(mover: Mover, config: Config, group: str) -> Set[str]:
     places = mover.cloud(config).holders(config.groups[group].vips, _ANSWER).values()
     unknown = [place.detail for place in places if place.presence is Presence.UNKNOWN]
     if unknown:
-        raise MoveError(f"the cloud does not say where group {group} is, so no node could claim it: {unknown[0]}")
+        raise MoveError(
+            f"the cloud does not say where group {group} is, so no node could claim it: {unknown[0].rstrip('.')}"
+        )
     return {config.node if place.presence is Presence.HERE else config.holder(place.owner) for place in places}
 
 
