@@ -45,7 +45,8 @@ def events(lab: Lab, node: str) -> list[dict[str, Any]]:
 
 
 def has_told_all(lab: Lab, node: str) -> bool:
-    return not lab.sh(node, f"ls {SPOOL}")
+    # A node that never had anything to tell has no such directory.
+    return not lab.sh(node, f"test ! -d {SPOOL} || ls {SPOOL}")
 
 
 def history(lab: Lab, node: str) -> list[str]:
