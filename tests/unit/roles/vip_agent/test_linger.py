@@ -3,6 +3,7 @@
 
 import json
 import sys
+from operator import methodcaller
 
 import pytest
 
@@ -26,7 +27,7 @@ def net(tmp_path):
     """n1 holds the group."""
     with network(tmp_path) as machines:
         for node in NODES:
-            configure(machines, node, lambda config: config.update(lingering=["main"], node=node))  # noqa: B023
+            configure(machines, node, methodcaller("update", lingering=["main"], node=node))
             assert machines.run(node, "sh", "-ec", STRICT_ARP).returncode == 0
         assert machines.agent("n1", "start") == RUNNING
         yield machines

@@ -10,7 +10,9 @@ from types import SimpleNamespace
 import pytest
 from cloudvip import cli
 from cloudvip.base.model import Outcome
+from cloudvip.base.netdev import Netdev
 from cloudvip.cli import background
+from cloudvip.core.mover import Mover
 from cloudvip.engines.move import delivered_to, move
 from cloudvip.engines.steering import MoveError, Progress, Steering
 from cloudvip.report.doctor import doctor
@@ -105,12 +107,12 @@ def test_a_failed_claim_and_the_stop_after_it_give_the_linger_back_with_the_time
 
 
 def test_a_release_works_although_nothing_can_linger(holder):
-    def refuse_lo(line, apply=holder.ip._apply):  # noqa: SLF001
-        return " dev lo " not in line and apply(line)
+    def without_lo(argv, data):
+        return holder.ip(argv, b"\n".join(line for line in data.splitlines() if b" dev lo " not in line))
 
-    holder.ip._apply = refuse_lo  # noqa: SLF001
+    mover = Mover(str(holder.config_file), holder.state, Netdev(without_lo), holder.log, holder.clock)
 
-    assert holder.mover.release("main", planned=True).outcome is Outcome.SUCCESS
+    assert mover.release("main", planned=True).outcome is Outcome.SUCCESS
     assert not holder.has(POD1["address"])
 
 

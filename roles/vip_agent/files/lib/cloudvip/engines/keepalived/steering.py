@@ -53,7 +53,7 @@ class VrrpSteering(Steering):
             # The consumer has to see the weight when it hears of the FAULT, or the group would not linger.
             if master and claim is None:
                 self._elected = master
-                # From now on this node takes the group back if the new master cannot claim it.
+                # Leave FAULT, so that this node takes the group back if the new master cannot claim it.
                 self.end()
             elif self._mover.clock.monotonic() > self._began + _ELECTION and not master:
                 self._elected = self.source

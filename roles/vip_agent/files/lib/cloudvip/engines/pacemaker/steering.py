@@ -11,7 +11,7 @@ from cloudvip.engines.pacemaker import crm_mon
 from cloudvip.engines.steering import MoveError, Progress, Steering
 
 _SECONDS = 10.0
-# Seconds after which the constraint does not count any more, in case this node dies in the middle.
+# Seconds after which Pacemaker ignores the constraint, in case this node dies in the middle.
 _LIFETIME = 600
 _ALWAYS = ("INFINITY", "+INFINITY", "1000000")
 
