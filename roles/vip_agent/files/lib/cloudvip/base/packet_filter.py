@@ -17,6 +17,8 @@ from cloudvip.base import process
 _ACCEPT, _DROP, _RETURN = "accept", "drop", "return"
 _VERDICTS = {"ACCEPT": _ACCEPT, "DROP": _DROP, "REJECT": _DROP, "RETURN": _RETURN, "QUEUE": _ACCEPT, "NFQUEUE": _ACCEPT}
 _JSON = 1 << 4
+# What it drops, the inventory has asked for.
+OWN_TABLE = "inet cloudvip"
 
 
 class Packet(NamedTuple):
@@ -184,7 +186,7 @@ def _nftables(ruleset: Sequence[Any], packet: Packet) -> Iterator[Filter]:
         tables[f"{rule['family']} {rule['table']}"][rule["chain"]] += _nftables_rules(rule["expr"], packet)
     for chain in made:
         table = f"{chain['family']} {chain['table']}"
-        if chain.get("hook") == "forward" and chain["family"] in ("ip", "inet"):
+        if chain.get("hook") == "forward" and chain["family"] in ("ip", "inet") and table != OWN_TABLE:
             yield Filter("nft", table, chain["name"], chain.get("policy", _ACCEPT), tables[table])
 
 

@@ -39,6 +39,17 @@ def is_shutting_down(run: Systemctl = systemctl, seconds: float = 10.0) -> bool:
     return run(["show", "--property=SystemState", "--value"], seconds).strip() == b"stopping"
 
 
+def notify(state: str) -> None:
+    """Tell systemd, if it has asked to be told. Raises OSError."""
+    # Imported here: the monitor of a service does without it.
+    import socket
+
+    address = os.environ.get("NOTIFY_SOCKET", "")
+    if address:
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as channel:
+            channel.sendto(state.encode("ascii"), "\0" + address[1:] if address.startswith("@") else address)
+
+
 class Unit:
     """One service, and the time that there is for it."""
 

@@ -54,6 +54,12 @@ def _run_move(call: handlers.Call) -> int:
     return move.run(call)
 
 
+def _run_router(call: handlers.Call) -> int:
+    from cloudvip.cli import router
+
+    return router.run(call)
+
+
 _JSON = _flag("--json", "print JSON")
 _GROUP = _argument("group", metavar="GROUP")
 _ANY_GROUP = _argument("group", metavar="GROUP", nargs="?")
@@ -152,6 +158,17 @@ COMMANDS = (
                 choices=("apply",),
                 help="make them so; touches only what differs, and no VIP",
             )
+        ],
+    ),
+    Command(
+        "router",
+        _run_router,
+        "the routes to customers, SNAT, isolation, and the connections that the nodes share",
+        subcommands=[
+            ("apply", "set the routes and the table of nftables; touches only what differs", []),
+            ("remove", "delete both; the playbook does this", []),
+            ("watch", "set them again whenever something changes them; a service does this", []),
+            ("sync", "take the connections over together with the VIPs; a service does this", []),
         ],
     ),
     Command("apply", handlers.run_apply, "apply a changed configuration to what this node holds", [_ANY_GROUP]),

@@ -15,6 +15,7 @@ from cloudvip.core import checks
 from cloudvip.core.mover import AUDITED, CLAIMS, Mover, observations
 from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, EngineStatus
 from cloudvip.engines.registry import ENGINES, quorum
+from cloudvip.report.connections import connections
 from cloudvip.report.doctor import cached_node, examine
 
 FILE = "cloudvip.prom"
@@ -87,6 +88,7 @@ def collect(mover: Mover, config: Config) -> Iterator[Family]:
     results = [Sample(int(check.name not in failing), {"check": check.name}) for check in known]
     yield Family("cloudvip_check_success", "gauge", "Whether a health check passes on this node.", results)
     yield from _groups(mover, config)
+    yield from _connections(mover, config)
     yield from _token(mover, config)
 
 
@@ -156,6 +158,18 @@ def _durations(mover: Mover, group: str) -> Iterator[Sample]:
         labels = {"group": group, "outcome": outcome}
         yield Sample(seconds, labels, "_sum")
         yield Sample(number, labels, "_count")
+
+
+def _connections(mover: Mover, config: Config) -> Iterator[Family]:
+    found = connections(mover, config)
+    if found is None:
+        return
+    text = "Whether this node has the same connections as the holder."
+    yield Family("cloudvip_connections_synchronized", "gauge", text, [Sample(int(not found["problem"]))])
+    text = "How many of the connections through the holder this node knows."
+    yield Family(
+        "cloudvip_connections_known", "gauge", text, [] if found["known"] is None else [Sample(found["known"])]
+    )
 
 
 def _token(mover: Mover, config: Config) -> Iterator[Family]:

@@ -11,6 +11,7 @@ from cloudvip.clouds.driver import Location
 from cloudvip.core.mover import Mover, observations
 from cloudvip.core.services import states
 from cloudvip.engines.registry import quorum
+from cloudvip.report.connections import connections, in_words
 from cloudvip.report.doctor import cached_node, examine
 from cloudvip.report.verdict import CHECK, ENGINE, UNKNOWN, Verdict
 
@@ -33,6 +34,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], Verdict]:
     verdict = examine(node)
     engine, votes = node.engine_status, quorum(config)
     warnings = [f for f in verdict.findings if f.level is Level.WARNING and not f.subject.startswith(_SAID)]
+    shared = connections(mover, config)
     data = {
         **mover.cloud(config).facts(),
         **({"fencing": config.fence_agents} if config.fence_agents else {}),
@@ -51,6 +53,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], Verdict]:
         "quorum_problem": votes.text if votes.remedy else "",
         "quorum_survives_loss": votes.survives_loss,
         "agents": {a.name: {"agent": a.agent, "node": a.node or None, "state": a.state} for a in engine.agents},
+        **({"connections": dict(shared, text=in_words(shared, config.node))} if shared else {}),
         **where,
     }
     return data, verdict

@@ -81,6 +81,8 @@ def table(data: Dict[str, Any], verdict: Verdict) -> str:
         lines.append(
             f"service {name} ({agent['agent']}): {agent['state']}" + f" on {agent['node']}" * bool(agent["node"])
         )
+    if "connections" in data and not data["connections"]["problem"]:
+        lines.append(f"connections: {data['connections']['text']}")
     if "token_seconds_left" in data:
         age, left = data["token_age_seconds"], data["token_seconds_left"]
         lines.append("token: none" if left is None else f"token: {duration(age)} old, {duration(left)} left")

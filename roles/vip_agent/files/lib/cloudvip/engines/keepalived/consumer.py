@@ -12,10 +12,10 @@ import os
 import re
 import select
 import signal
-import socket
 import stat
 from typing import Callable, Dict, List, NamedTuple, NoReturn, Optional, Tuple
 
+from cloudvip.base import systemd
 from cloudvip.base.model import HOLD_DOWN
 from cloudvip.base.netdev import LOOPBACK
 from cloudvip.core.mover import Mover
@@ -95,7 +95,7 @@ class Consumer:
         self.open()
         # A new version of the program takes over in mid-work: what was begun is begun again.
         signal.signal(signal.SIGHUP, lambda *_: os.execv(PROGRAM, [PROGRAM, "vrrp"]))
-        _notify("READY=1")
+        systemd.notify("READY=1")
         poll = select.poll()
         poll.register(self._descriptor, select.POLLIN)
         while True:
@@ -106,7 +106,7 @@ class Consumer:
                 self._mover.clock.sleep(_ABSENT_PAUSE)
             self.step()
             self._repair_if_due()
-            _notify("WATCHDOG=1")
+            systemd.notify("WATCHDOG=1")
 
     def _repair_if_due(self) -> None:
         now = self._mover.clock.monotonic()
@@ -227,11 +227,3 @@ class Consumer:
             self._workers[name] = self._make_worker(self._mover, name)
             self._workers[name].start()
         return self._workers[name]
-
-
-def _notify(state: str) -> None:
-    """Tell systemd, if it has asked to be told. Raises OSError."""
-    address = os.environ.get("NOTIFY_SOCKET", "")
-    if address:
-        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as channel:
-            channel.sendto(state.encode("ascii"), "\0" + address[1:] if address.startswith("@") else address)

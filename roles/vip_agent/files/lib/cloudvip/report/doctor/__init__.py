@@ -17,7 +17,7 @@ from cloudvip.core.mover import Mover
 from cloudvip.core.services import states
 from cloudvip.engines.engine import LASTING
 from cloudvip.engines.registry import ENGINES, engine_status, quorum
-from cloudvip.report.doctor import cloud_cache, devices, forwarding, hooks, prerequisites, routing
+from cloudvip.report.doctor import cloud_cache, devices, forwarding, hooks, prerequisites, router, routing
 from cloudvip.report.doctor.node import Node
 from cloudvip.report.verdict import CHECK, ENGINE, NO_ENGINE, UNKNOWN, WOULD_NOT, Verdict
 
@@ -312,6 +312,7 @@ _STEPS: Tuple[Callable[[Node], Iterator[Finding]], ...] = (
     prerequisites.examine,
     routing.examine,
     forwarding.examine,
+    router.examine,
     _engine,
     _quorum,
     _checks,

@@ -1,0 +1,105 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The part `routing` of the node's configuration."""
+
+import ipaddress
+from typing import Callable, List, NamedTuple, Optional, Sequence, Tuple
+
+from cloudvip.base.config import Config, Reader, is_group_name
+from cloudvip.base.model import Vip
+from cloudvip.base.netdev import LOOPBACK, Interface, find
+
+
+class Network(NamedTuple):
+    """A network behind the subnet of a VIP. via: the router in that subnet."""
+
+    name: str
+    destination: str
+    via: str
+
+
+class Subnet(NamedTuple):
+    """What the inventory says of the subnet of a VIP."""
+
+    vip: Vip
+    snat: bool
+    isolated: bool
+    networks: Tuple[Network, ...]
+
+
+class Sync(NamedTuple):
+    """With whom the node shares its connections.
+
+    group: the VIP group that they follow. address: the node's own. peers: the name and the address of each other node.
+    port: that at which the nodes hear who the holder is. last_port: conntrackd has those after it, up to this one.
+    """
+
+    group: str
+    address: str
+    peers: Tuple[Tuple[str, str], ...]
+    port: int
+    last_port: int
+
+
+class Routing(NamedTuple):
+    """All of it. vips: those of all groups."""
+
+    subnets: Tuple[Subnet, ...] = ()
+    sync: Optional[Sync] = None
+    vips: Tuple[Vip, ...] = ()
+
+    def other_networks(self, interfaces: Sequence[Interface]) -> List[ipaddress.IPv4Network]:
+        """The networks of the interfaces that have no VIPs, such as those of containers. They stay with this node."""
+        ours = {interface.name for interface in (find(interfaces, vip) for vip in self.vips) if interface}
+        networks = (
+            ipaddress.IPv4Network((address, prefix), strict=False)
+            for interface in interfaces
+            for address, prefixes in interface.addresses.items()
+            for prefix in prefixes
+            if interface.name not in (*ours, LOOPBACK) and ":" not in address
+        )
+        return list(ipaddress.collapse_addresses(networks))
+
+
+def _is(kind: Callable[[str], object]) -> Callable[[str], bool]:
+    def check(text: str) -> bool:
+        try:
+            return str(kind(text)) == text
+        except ValueError:
+            return False
+
+    return check
+
+
+def _address(reader: Reader, key: str) -> str:
+    return reader.text(key, _is(ipaddress.IPv4Address), "an IPv4 address")
+
+
+def _network(reader: Reader) -> Network:
+    destination = reader.text("destination", _is(ipaddress.IPv4Network), "an IPv4 network")
+    return Network(reader.text("name", bool, "a name"), destination, _address(reader, "via"))
+
+
+def _sync(reader: Reader) -> Sync:
+    peers = tuple(
+        (peer.text("name", is_group_name, "a name"), _address(peer, "address")) for peer in reader.objects("peers")
+    )
+    ports = reader.number("port", 1, 65535), reader.number("last_port", 1, 65535)
+    return Sync(reader.text("group", is_group_name, "a group"), _address(reader, "address"), peers, *ports)
+
+
+def routing_of(config: Config) -> Routing:
+    """What the configuration says; nothing if it has no such part. Raises ConfigError."""
+    if "routing" not in config.file.names():
+        return Routing()
+    top = config.file.object("routing")
+    vips = {vip.address: vip for group in config.groups.values() for vip in group.vips}
+    subnets = tuple(
+        Subnet(
+            vips[reader.text("vip", vips.__contains__, "the address of a VIP")],
+            reader.values().get("snat") is True,
+            reader.values().get("isolated") is True,
+            tuple(map(_network, reader.objects("networks"))),
+        )
+        for reader in top.objects("subnets")
+    )
+    return Routing(subnets, _sync(top.object("sync")) if "sync" in top.names() else None, tuple(vips.values()))

@@ -1,0 +1,239 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The service that tells conntrackd what to do when the holder changes. It only watches the claim, which never waits.
+
+The holder also tells the standbys every two seconds that it is the holder, and how many connections it has. So they
+know whose connections to keep, and notice if they lack some.
+"""
+
+import contextlib
+import ctypes
+import ipaddress
+import json
+import os
+import select
+import socket
+from typing import Any, Callable, Dict, List, NamedTuple, NoReturn, Optional
+
+from cloudvip.base.model import LINGER
+from cloudvip.base.netdev import NetdevError
+from cloudvip.base.process import ProcessError
+from cloudvip.core.mover import Mover
+from cloudvip.core.router import kernel
+from cloudvip.core.router.conntrackd import Conntrackd, Counts
+from cloudvip.core.router.purge import purge
+from cloudvip.core.router.settings import Sync, routing_of
+from cloudvip.core.router.watch import repair
+
+# The state file that status, doctor and the metrics read.
+REPORT = "router-sync"
+# Seconds between two rounds, and after which a holder that has not been heard is none.
+ROUND, SILENCE = 2.0, 5.0
+# The old holder accepts connections until the packets turn, which may be after the cloud has answered. So the new one
+# looks for more at these times after its claim.
+_COMMITS = (0.0, 1.0, 2.0, 3.0)
+# For how long a standby's number of connections may differ from the holder's, and how soon it asks for all again.
+_PATIENCE, _AGAIN = 6.0, 30.0
+_IN_MOVED_TO, _IN_DELETE = 0x80, 0x200
+
+
+class Heard(NamedTuple):
+    """What a holder has said last, and when. settled: it has committed all connections, and sent them."""
+
+    at: float
+    connections: int
+    settled: bool
+
+
+def differs(known: int, connections: int) -> bool:
+    """Whether a standby's number is further from the holder's than the time between the two counts explains."""
+    return abs(known - connections) > max(10, connections // 10)
+
+
+class Synchronizer:
+    """What one node does. send: sends a message to an address."""
+
+    def __init__(
+        self, mover: Mover, sync: Sync, send: Callable[[bytes, str], None], daemon: Callable[[str], Conntrackd]
+    ) -> None:
+        self._mover = mover
+        self._sync = sync
+        self._send = send
+        self._daemons = {name: daemon(name) for name, _ in sync.peers}
+        self._heard: Dict[str, Heard] = {}
+        self._problems: Dict[str, str] = {}
+        # Of the takeover that is under way: what each cache was at its last commit, and when the next ones are due.
+        self._committed: Optional[Dict[str, int]] = None
+        self._due: Optional[List[float]] = None
+        self._commit_seconds: Optional[float] = (mover.state.read(REPORT) or {}).get("commit_seconds")
+        now = mover.clock.monotonic()
+        self._next_round = now
+        self._ask_at = now + _PATIENCE
+        self._purge_at: Optional[float] = now + 2 * LINGER
+
+    def hear(self, message: bytes, address: str) -> None:
+        """Note what a holder says."""
+        with contextlib.suppress(ValueError, KeyError, TypeError, OverflowError, RecursionError):
+            said, name = json.loads(message.decode("ascii")), {at: name for name, at in self._sync.peers}[address]
+            if name not in self._heard:
+                self._next_round = 0.0
+            self._heard[name] = Heard(self._mover.clock.monotonic(), int(said["connections"]), said["settled"] is True)
+
+    def step(self) -> float:
+        """Do what is due, and return the seconds until more is."""
+        mover, group = self._mover, self._sync.group
+        if not mover.state.has_claim(group):
+            self._committed = self._due = None
+        else:
+            self._purge_at = mover.clock.monotonic() + 2 * LINGER
+            if not kernel.is_settled(mover, group):
+                self._take_over()
+        if mover.clock.monotonic() >= self._next_round:
+            self._round()
+            self._next_round = mover.clock.monotonic() + ROUND
+        due: List[float] = [self._next_round, *(self._due or ())]
+        return max(0.0, min(due) - mover.clock.monotonic())
+
+    def _take_over(self) -> None:
+        mover = self._mover
+        if self._committed is None:
+            began, self._committed = mover.clock.monotonic(), {}
+            self._commit(self._committed)
+            self._commit_seconds = round(mover.clock.monotonic() - began, 3)
+        at, now = kernel.claimed_at(mover, self._sync.group), mover.clock.monotonic()
+        if at is None:
+            self._due = None
+            return
+        if self._due is None:
+            self._due, self._next_round = [now + pause for pause in _COMMITS], now
+        if now >= self._due[0]:
+            self._due = [due for due in self._due if due > now]
+            self._commit(self._committed)
+        if not self._due:
+            self._each(Conntrackd.forget)
+            self._each(Conntrackd.send_all)
+            mover.state.write(kernel.SETTLED, {"claimed_at": at})
+            self._committed, self._due, self._next_round = None, None, now
+            repair(mover)
+
+    def _commit(self, committed: Dict[str, int]) -> None:
+        """Commit each cache that has changed. The last holder's comes last, and so wins."""
+        counts = self._counts()
+        for name in sorted(counts, key=lambda peer: self._heard[peer].at if peer in self._heard else 0.0):
+            if counts[name].cached and committed.get(name) != counts[name].changes:
+                began, committed[name] = self._mover.clock.monotonic(), counts[name].changes
+                self._tell(name, Conntrackd.commit)
+                took = round((self._mover.clock.monotonic() - began) * 1000)
+                self._mover.log.info(f"router: committed {counts[name].cached} connections of {name} in {took} ms")
+
+    def _round(self) -> None:
+        mover, group = self._mover, self._sync.group
+        self._problems.clear()
+        counts, now = self._counts(), mover.clock.monotonic()
+        holders = {name: heard for name, heard in self._heard.items() if now - heard.at < SILENCE}
+        report: Dict[str, Any] = {"holder": None, "known": None, "of_holder": None}
+        if kernel.claimed_at(mover, group) is not None:
+            settled = kernel.is_settled(mover, group)
+            for name, address in self._sync.peers:
+                message = {
+                    "connections": counts[name].own if name in counts else 0,
+                    "settled": settled and name in counts,
+                }
+                self._send(json.dumps(message).encode("ascii"), address)
+            own = max((each.own for each in counts.values()), default=None)
+            report = {"holder": mover.config().node, "known": own, "of_holder": own}
+            if settled:
+                self._forget_others(counts, holders)
+        elif holders and not mover.state.has_claim(group):
+            holder = max(holders, key=lambda name: holders[name].at)
+            known = counts[holder].cached if holder in counts else None
+            report = {"holder": holder, "known": known, "of_holder": holders[holder].connections}
+            if holders[holder].settled:
+                self._forget_others(counts, holders)
+                self._catch_up(holder, known, holders[holder].connections)
+                self._purge()
+        report.update(at=mover.clock.monotonic(), problems=dict(self._problems), commit_seconds=self._commit_seconds)
+        mover.state.write(REPORT, report)
+
+    def _forget_others(self, counts: Dict[str, Counts], holders: Dict[str, Heard]) -> None:
+        """What a former holder has sent is out of date, and stays even if that node reboots."""
+        for name in counts:
+            if counts[name].cached and name not in holders:
+                self._tell(name, Conntrackd.forget)
+
+    def _catch_up(self, holder: str, known: Optional[int], connections: int) -> None:
+        """Ask for all connections again if some were missed, as when either daemon was restarted."""
+        now = self._mover.clock.monotonic()
+        if known is None or not differs(known, connections):
+            self._ask_at = now + _PATIENCE
+        elif now >= self._ask_at:
+            self._ask_at = now + _AGAIN
+            self._mover.log.info(f"router: knows {known} of the {connections} connections of {holder}; asking for all")
+            if known > connections:
+                self._tell(holder, Conntrackd.forget)
+            self._tell(holder, Conntrackd.ask_for_all)
+
+    def _purge(self) -> None:
+        mover = self._mover
+        if self._purge_at is None or mover.clock.monotonic() < self._purge_at:
+            return
+        self._purge_at = None
+        try:
+            interfaces = mover.netdev.read()
+            kept = [ipaddress.IPv4Network("127.0.0.0/8"), *routing_of(mover.config()).other_networks(interfaces)]
+            kept += [ipaddress.IPv4Network(own) for each in interfaces for own in each.addresses if ":" not in own]
+            count = purge(kept, lambda: mover.state.has_claim(self._sync.group))
+        except (NetdevError, OSError) as error:
+            mover.log.warning(f"router: the connections that this node has routed cannot be deleted: {error}")
+            return
+        if count:
+            mover.log.info(f"router: deleted {count} connections that this node no longer routes")
+
+    def _counts(self) -> Dict[str, Counts]:
+        counts = {}
+        for name, daemon in self._daemons.items():
+            try:
+                counts[name] = daemon.counts()
+            except ProcessError as error:
+                self._problems[name] = str(error)
+        return counts
+
+    def _each(self, command: Callable[[Conntrackd], None]) -> None:
+        for name in self._daemons:
+            self._tell(name, command)
+
+    def _tell(self, name: str, command: Callable[[Conntrackd], None]) -> None:
+        try:
+            command(self._daemons[name])
+        except ProcessError as error:
+            self._mover.log.warning(f"router: the connections of {name}: {error}")
+
+
+def serve(mover: Mover, sync: Sync) -> NoReturn:
+    """Run the service. Raises OSError and ConfigError; systemd then starts it again."""
+    channel = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+    channel.bind((sync.address, sync.port))
+    channel.setblocking(False)
+    changes = _changes_in(os.path.dirname(mover.state.path(REPORT)))
+
+    def send(message: bytes, address: str) -> None:
+        with contextlib.suppress(OSError):
+            channel.sendto(message, (address, sync.port))
+
+    synchronizer = Synchronizer(mover, sync, send, Conntrackd)
+    while True:
+        ready = select.select([channel.fileno(), changes], [], [], synchronizer.step())[0]
+        if changes in ready:
+            os.read(changes, 65536)
+        with contextlib.suppress(OSError):
+            while True:
+                message, (address, _) = channel.recvfrom(512)
+                synchronizer.hear(message, address)
+
+
+def _changes_in(directory: str) -> int:
+    """A descriptor that can be read when a file was replaced or deleted there. Raises OSError."""
+    libc = ctypes.CDLL(None, use_errno=True)
+    descriptor: int = libc.inotify_init1(os.O_CLOEXEC)
+    if descriptor < 0 or libc.inotify_add_watch(descriptor, os.fsencode(directory), _IN_MOVED_TO | _IN_DELETE) < 0:
+        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()), directory)
+    return descriptor

@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How many of the holder's connections this node knows, as the service cloudvip-sync has noted it."""
+
+from typing import Any, Dict, Optional
+
+from cloudvip.base.config import Config
+from cloudvip.core.mover import Mover
+from cloudvip.core.router.settings import routing_of
+from cloudvip.core.router.sync import REPORT, differs
+
+# Seconds. The service notes it every two, but not while it commits.
+_OLDEST = 30.0
+
+
+def connections(mover: Mover, config: Config) -> Optional[Dict[str, Any]]:
+    """The part `connections` of the status; None if the nodes share none. Raises ConfigError."""
+    sync = routing_of(config).sync
+    if sync is None:
+        return None
+    noted = mover.state.read(REPORT) or {}
+    is_fresh = 0 <= mover.clock.monotonic() - noted.get("at", -_OLDEST) < _OLDEST
+    found = {key: noted.get(key) if is_fresh else None for key in ("holder", "known", "of_holder", "commit_seconds")}
+    problem, remedy = "", "systemctl status cloudvip-sync 'cloudvip-conntrackd@*'"
+    if not is_fresh:
+        problem = "the service cloudvip-sync does not run"
+    elif noted.get("problems"):
+        problem = f"conntrackd for {' and '.join(sorted(noted['problems']))} does not answer"
+    elif found["holder"] is None:
+        problem = "this node hears no holder"
+    elif differs(found["known"] or 0, found["of_holder"] or 0):
+        problem = "this node does not have the same connections as the holder"
+    if is_fresh and problem and not noted.get("problems"):
+        remedy = f"look again in a minute; then on the holder: {remedy}; is UDP {sync.port}-{sync.last_port} open?"
+    return dict(found, problem=problem, remedy=problem and remedy)
+
+
+def in_words(found: Dict[str, Any], node: str) -> str:
+    """The numbers of connections(), if there are any."""
+    if found["known"] is None:
+        return "no connections are known"
+    if found["holder"] == node:
+        return f"this node routes {found['known']} connections"
+    return f"this node knows {found['known']} of the {found['of_holder']} connections of {found['holder']}"

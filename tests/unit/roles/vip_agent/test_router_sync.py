@@ -1,0 +1,205 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a node tells its conntrackds, one for each of the other nodes a and b."""
+
+import json
+
+import pytest
+from cloudvip.base.model import Claim
+from cloudvip.base.process import ProcessError
+from cloudvip.base.state import State
+from cloudvip.core.mover import Mover
+from cloudvip.core.router import kernel, sync
+from cloudvip.core.router.conntrackd import Conntrackd
+from cloudvip.core.router.settings import routing_of
+from cloudvip.report.connections import connections
+
+from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog
+
+PEERS = {"a": "10.0.0.1", "b": "10.0.0.2"}
+STATISTICS = """cache internal:
+current active connections:\t{own:12}
+connections created:\t\t{own:12}\tfailed:\t0
+connections updated:\t\t           0\tfailed:\t0
+connections destroyed:\t\t           0\tfailed:\t0
+
+cache external:
+current active connections:\t{cached:12}
+connections created:\t\t{cached:12}\tfailed:\t0
+connections updated:\t\t           7\tfailed:\t0
+"""
+
+
+class Node:
+    def __init__(self, directory, monkeypatch):
+        shared = {"group": "main", "address": "10.0.0.3", "port": 3780, "last_port": 3796}
+        shared["peers"] = [{"name": name, "address": address} for name, address in PEERS.items()]
+        config = {"version": 1, "cloud": "none", "node": "c", "groups": {}, "routing": {"subnets": [], "sync": shared}}
+        (directory / "config.json").write_text(json.dumps(config))
+        self.mover = Mover(
+            str(directory / "config.json"), State(str(directory / "run")), log=FakeLog(), clock=FakeClock()
+        )
+        self.cached, self.dead, self.told, self.sent, self.purges = dict.fromkeys(PEERS, 0), set(), [], [], []
+        monkeypatch.setattr("cloudvip.core.router.conntrackd.process.run", self._conntrackd)
+        monkeypatch.setattr(sync, "repair", lambda _: "")
+        monkeypatch.setattr(sync, "purge", lambda *_: self.purges.append(self.mover.clock.monotonic()))
+        monkeypatch.setattr(self.mover.netdev, "read", list)
+        self._sync = routing_of(self.mover.config()).sync
+        self.restart()
+
+    def restart(self):
+        self.service = sync.Synchronizer(self.mover, self._sync, lambda *message: self.sent.append(message), Conntrackd)
+
+    def _conntrackd(self, argv, **_):
+        peer, command = argv[2][-len("a.conf")], " ".join(argv[3:])
+        if peer in self.dead:
+            raise ProcessError("can't connect")
+        if command != "-s":
+            self.told.append((peer, command))
+        if command == "-f external":
+            self.cached[peer] = 0
+        return STATISTICS.format(own=500, cached=self.cached[peer]).encode()
+
+    def claim(self, complete):
+        self.mover.state.write_claim(Claim("main", "r1", complete, (), {}, {"vip": self.mover.clock.now()}))
+
+    def run(self, seconds, **holders):
+        """Let time pass, in which these nodes say that they are the holder, with so many connections."""
+        for _ in range(round(seconds * 2)):
+            for name, count in holders.items():
+                self.service.hear(json.dumps({"connections": abs(count), "settled": count >= 0}).encode(), PEERS[name])
+            self.service.step()
+            self.mover.clock.sleep(0.5)
+
+    def commands(self, *wanted):
+        return [told for told in self.told if told[1] in wanted]
+
+    @property
+    def status(self):
+        return connections(self.mover, self.mover.config())
+
+
+@pytest.fixture
+def node(tmp_path, monkeypatch):
+    return Node(tmp_path, monkeypatch)
+
+
+def test_it_commits_while_the_cloud_is_asked_and_again_what_the_old_holder_accepts_meanwhile(node):
+    node.cached["a"] = 100
+    node.claim(complete=False)
+    node.run(2)
+    assert node.told == [("a", "-c")]
+
+    node.claim(complete=True)
+    node.run(1)
+    node.cached["a"] = 101
+    node.run(1)
+    assert node.told == [("a", "-c")] * 2
+    assert not kernel.is_settled(node.mover, "main")
+
+    node.run(2)
+    assert node.commands("-f external", "-B") == [(peer, told) for told in ("-f external", "-B") for peer in PEERS]
+    assert kernel.is_settled(node.mover, "main")
+    assert json.loads(node.sent[-1][0]) == {"connections": 500, "settled": True}
+
+
+def test_a_claim_that_fails_forgets_nothing(node):
+    node.cached["a"] = 100
+    node.claim(complete=False)
+    node.run(5)
+    node.mover.state.remove_claim("main")
+    node.run(5)
+
+    assert node.cached["a"] == 100
+    assert node.sent == []
+
+
+def test_a_standby_keeps_what_the_old_holder_knew_until_the_new_one_has_sent_everything(node):
+    node.cached.update(a=100, b=3)
+    node.run(20, b=-100)
+    assert node.cached == {"a": 100, "b": 3}
+
+    node.cached["b"] = 100
+    node.run(3, b=100)
+
+    assert node.cached == {"a": 0, "b": 100}
+
+
+@pytest.mark.parametrize(("first", "last"), ["ab", "ba"])
+def test_if_the_new_holder_dies_at_once_its_connections_are_committed_last(node, first, last):
+    node.cached[first] = 100
+    node.run(3, **{first: 100})
+    node.cached[last] = 5
+    node.run(1, **{last: -100})
+    node.claim(complete=False)
+    node.run(1)
+
+    assert node.commands("-c") == [(first, "-c"), (last, "-c")]
+
+
+def test_in_a_split_brain_a_standby_keeps_what_both_holders_know(node):
+    node.cached.update(a=100, b=100)
+    node.run(20, a=100, b=100)
+
+    assert node.cached == {"a": 100, "b": 100}
+
+
+@pytest.mark.parametrize(("known", "told"), [(100, ["-n"]), (5000, ["-f external", "-n"]), (990, [])])
+def test_a_standby_whose_connections_differ_asks_for_all_of_them_once(node, known, told):
+    node.cached["a"] = known
+    node.run(20, a=1000)
+
+    assert [command for _, command in node.told] == told
+    assert bool(node.status["problem"]) is bool(told)
+
+
+def test_a_daemon_that_is_dead_keeps_nothing_else_from_being_done(node):
+    node.cached["b"], node.dead = 100, {"a"}
+    node.claim(complete=True)
+    node.run(5)
+
+    assert node.commands("-c", "-B") == [("b", "-c"), ("b", "-B")]
+    assert node.status["problem"] == "conntrackd for a does not answer"
+
+
+def test_a_restart_on_the_holder_commits_nothing_again(node):
+    node.claim(complete=True)
+    node.run(5)
+    node.cached["a"] = 7
+    node.restart()
+    node.run(5)
+
+    assert node.commands("-c") == []
+
+
+def test_a_former_holder_purges_once_when_it_has_stopped_lingering_and_only_if_another_node_holds(node):
+    node.claim(complete=True)
+    node.run(5)
+    node.mover.state.remove_claim("main")
+    node.run(45, a=0)
+    node.run(100)
+    assert node.purges == []
+
+    node.run(100, a=0)
+
+    assert len(node.purges) == 1
+
+
+@pytest.mark.parametrize(
+    "message", [b"", b"[]", b"{}", b"\xff", b'{"connections": 1e999, "settled": true}', b"[" * 500]
+)
+def test_nonsense_and_strangers_are_no_holders(node, message):
+    node.service.hear(message, PEERS["a"])
+    node.service.hear(b'{"connections": 1, "settled": true}', "10.9.9.9")
+    node.run(1)
+
+    assert node.status["problem"] == "this node hears no holder"
+
+
+def test_the_status_does_not_believe_a_service_that_has_stopped(node):
+    node.cached["a"] = 100
+    node.run(3, a=100)
+    assert (node.status["holder"], node.status["known"], node.status["problem"]) == ("a", 100, "")
+
+    node.mover.clock.sleep(60)
+
+    assert (node.status["known"], node.status["problem"]) == (None, "the service cloudvip-sync does not run")
