@@ -5,6 +5,7 @@
   gather_facts: false
   vars:
     drill_prober: localhost
+    drill_port: 7007
     drill_report: "{{ lookup('ansible.builtin.env', 'PWD') }}/drill.html"
     drill_advice: Nothing was moved. Name another host that may ping the VIPs with --extra-vars drill_prober=HOST
     drill_unseen: "{{ drill_planned.pinged | difference(drill_heard.seen) }}"
@@ -25,6 +26,8 @@
         group: "{{ drill_group | default('') }}"
         prober: "{{ drill_prober }}"
         flows: "{{ drill_flows | default([]) }}"
+        connections: "{{ drill_connections | default(0) }}"
+        server: "{{ drill_server | default('') }}"
       register: drill_planned
       run_once: true
 
@@ -119,6 +122,19 @@
               changed_when: false
               delegate_to: localhost
 
+            - name: Start the server of the TCP connections
+              ansible.builtin.include_tasks: tasks/drill_tcp_end.yml
+              vars:
+                tcp_host: "{{ drill_server }}"
+              when: drill_planned.connections is defined
+
+            - name: Open the TCP connections
+              ansible.builtin.include_tasks: tasks/drill_tcp_end.yml
+              vars:
+                tcp_host: "{{ drill_prober }}"
+                tcp_count: "{{ drill_planned.connections.count }}"
+              when: drill_planned.connections is defined
+
             - name: Disturb the holder
               ansible.builtin.command:
                 argv: [sh, -c, "{{ drill_planned.command }}"]
@@ -151,7 +167,37 @@
           failed_when: false
           delegate_to: "{{ drill_prober }}"
           run_once: true
+
+        - name: Count the TCP connections that have survived
+          when: drill_planned.connections is defined
+          delegate_to: "{{ drill_prober }}"
+          run_once: true
+          block:
+            - name: Tell the prober to count
+              ansible.builtin.file:
+                path: "{{ drill_ends[0].file }}"
+                state: absent
+              changed_when: false
+
+            - name: Collect its count
+              ansible.builtin.async_status:
+                jid: "{{ drill_ends[0].job }}"
+              register: drill_survival
+              until: drill_survival is finished
+              retries: 90
+              delay: 1
       always:
+        - name: End the TCP connections
+          ansible.builtin.file:
+            path: "{{ drill_end.file }}"
+            state: absent
+          changed_when: false
+          loop: "{{ drill_ends | default([]) }}"
+          loop_control:
+            loop_var: drill_end
+          delegate_to: "{{ drill_end.host | default(drill_prober) }}"
+          run_once: true
+
         - name: Stop the prober
           ansible.builtin.file:
             path: "{{ drill_file.path }}"
@@ -186,6 +232,7 @@
         journals: drill_journal
         plan: "{{ drill_planned }}"
         measured: "{{ drill_measured }}"
+        survival: "{{ drill_survival }}"
         began: "{{ drill_disturbed.stdout_lines | first }}"
         path: "{{ drill_report }}"
       register: drill_judged

@@ -61,10 +61,19 @@
     - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
 
+    - name: Remove routes, SNAT and isolation if the inventory has none any more
+      ansible.builtin.import_tasks: tasks/no_routing.yml
+
     - name: Install and configure it
       ansible.builtin.import_role:
         name: cloudvip.ha.vip_agent
         rolespec_validate: false
+
+    - name: Set up routes, SNAT, isolation and the sharing of connections
+      ansible.builtin.include_role:
+        name: cloudvip.ha.router
+        rolespec_validate: false
+      when: cloudvip_model.routing is defined
 
 # If a takeover could not work, the first claim would fail on every node. So look before the cluster starts.
 - name: Prove that a takeover would work

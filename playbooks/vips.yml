@@ -1,6 +1,6 @@
 ---
-# Apply changes of VIPs, PODs, services and notifications to clusters that run, without looking at anything else. If more has changed in
-# the inventory, the run says so and changes nothing.
+# Apply changes of VIPs, PODs, their networks, services and notifications to clusters that run, without looking at anything else. If more has
+# changed in the inventory, the run says so and changes nothing.
 
 - name: Validate the inventory and learn the nodes' interfaces
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
@@ -57,11 +57,20 @@
         tasks_from: forwarding
       when: cloudvip_model.strict_arp[inventory_hostname] != ansible_facts['cloudvip_vnic'].site.strict_arp
 
+    - name: Remove routes, SNAT and isolation if the inventory has none any more
+      ansible.builtin.import_tasks: tasks/no_routing.yml
+
     - name: Configure the program that moves VIPs
       ansible.builtin.import_role:
         name: cloudvip.ha.vip_agent
         tasks_from: vips
         rolespec_validate: false
+
+    - name: Set up routes, SNAT, isolation and the sharing of connections
+      ansible.builtin.include_role:
+        name: cloudvip.ha.router
+        rolespec_validate: false
+      when: cloudvip_model.routing is defined
 
     # With the old configuration, a holder would take a change of its group as done.
     - name: Skip clusters with a failed node

@@ -12,6 +12,13 @@
   # A mistake in the inventory stops the run for all clusters.
   any_errors_fatal: true
 
+- name: Refuse networks whose routes would cut a node off
+  ansible.builtin.include_role:
+    name: cloudvip.ha.vip_agent
+    tasks_from: networks
+    rolespec_validate: false
+  when: cloudvip_model.routing is defined
+
 - name: Refuse addresses that another device uses
   ansible.builtin.include_role:
     name: cloudvip.ha.node

@@ -18,6 +18,11 @@
     name: cloudvip.ha.firewall
     tasks_from: remove
 
+- name: Remove the routes, SNAT and isolation of a router
+  ansible.builtin.import_role:
+    name: cloudvip.ha.router
+    tasks_from: remove
+
 - name: Take the VIPs off the interfaces and remove the mover
   ansible.builtin.import_role:
     name: cloudvip.ha.vip_agent
@@ -37,5 +42,5 @@
 - name: Collect what stays on the node
   ansible.builtin.set_fact:
     strip_left: >-
-      {{ [pacemaker_removed, keepalived_removed, firewall_removed, firewall_unloaded, vip_agent_guard_removed, vip_agent_removed, node_removed,
-          strip_oci_cli] | map(attribute='left', default=[]) | flatten }}
+      {{ [pacemaker_removed, keepalived_removed, firewall_removed, firewall_unloaded, router_removed, vip_agent_guard_removed, vip_agent_removed,
+          node_removed, strip_oci_cli] | map(attribute='left', default=[]) | flatten }}

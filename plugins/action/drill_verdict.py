@@ -22,7 +22,7 @@ class ActionModule(Action):
             }
             for node in arguments["nodes"]
         }
-        measurement = (arguments["plan"], arguments["measured"], arguments["began"])
+        measurement = (arguments["plan"], arguments["measured"], arguments["began"], arguments["survival"])
         result = drill_result(arguments["nodes"], known, "answer", "journal", *measurement)
         summary = "\n- ".join([f"{result['verdict']} See {arguments['path']}", *result["problems"]])
         return {"well": result["well"], "summary": summary, "page": result["page"]}

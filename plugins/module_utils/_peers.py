@@ -23,7 +23,10 @@ class Traffic(NamedTuple):
 # Corosync uses one port per link, and has at most eight links.
 COROSYNC = Traffic("udp", "5405-5412", "Corosync")
 VRRP = Traffic("vrrp", None, "VRRP")
-_ALL = (COROSYNC, VRRP)
+# At the first port the standbys hear who the holder is. Each pair of at most 16 nodes has one of the others.
+CONNTRACKD_PORTS = range(3780, 3797)
+CONNTRACKD = Traffic("udp", f"{CONNTRACKD_PORTS[0]}-{CONNTRACKD_PORTS[-1]}", "conntrackd")
+_ALL = (COROSYNC, VRRP, CONNTRACKD)
 
 
 def peer_rules(traffic: Collection[Traffic]) -> list[dict[str, Any]]:
@@ -36,7 +39,7 @@ def peer_rules(traffic: Collection[Traffic]) -> list[dict[str, Any]]:
 
 
 def old_rules(traffic: Collection[Traffic], rules: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
-    """Return the rules that only another engine needs, as entries of the option `rules` that remove them.
+    """Return the rules that the cluster does not need any more, as entries of the option `rules` that remove them.
 
     :param rules: the rules of a group, as the cloud's module returns them
     """

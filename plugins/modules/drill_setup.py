@@ -37,6 +37,14 @@ options:
     description: More addresses to ping, as a list or as a text with commas.
     type: raw
     default: ""
+  connections:
+    description: How many TCP connections the prober holds open to the first of O(flows).
+    type: int
+    default: 0
+  server:
+    description: The host of the inventory that has this address.
+    type: str
+    default: ""
 """
 
 EXAMPLES = r"""

@@ -33,6 +33,10 @@ options:
     description: The result of M(cloudvip.ha.probe).
     type: dict
     required: true
+  survival:
+    description: The result of M(cloudvip.ha.tcp_probe), if the drill has held connections open.
+    type: dict
+    default: {}
   began:
     description: When the holder was disturbed, in seconds since 1970.
     type: float

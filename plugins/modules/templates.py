@@ -16,6 +16,7 @@ options:
     description:
       - The files. Each has C(src), a template of the role, C(dest), a path or a list of paths, and C(mode), 0644 by
         default.
+      - C(vars) are further variables for this file's template.
       - With C(wanted=false), the file is deleted if a role has written it, and C(src) is not rendered.
       - With C(when=false), the file is left as it is.
     type: list

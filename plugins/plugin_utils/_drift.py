@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from ._problems import RefusalError
 from ._values import switch
 
-_KEYS = ("src", "dest", "mode", "wanted", "when")
+_KEYS = ("src", "dest", "mode", "wanted", "when", "vars")
 
 
 class Files(NamedTuple):
@@ -23,7 +23,7 @@ class Files(NamedTuple):
     absent: list[str]
 
 
-def rendered(entries: Iterable[Mapping[str, Any]], render: Callable[[str], str]) -> Files:
+def rendered(entries: Iterable[Mapping[str, Any]], render: Callable[..., str]) -> Files:
     """Return the files of a role's list: see the action `templates`. Raises RefusalError."""
     found = Files([], [])
     for entry in entries:
@@ -37,7 +37,7 @@ def rendered(entries: Iterable[Mapping[str, Any]], render: Callable[[str], str])
         if not is_wanted:
             found.absent.extend(paths)
         elif paths:
-            content = render(entry["src"])
+            content = render(entry["src"], entry["vars"]) if "vars" in entry else render(entry["src"])
             found.files.extend({"path": path, "content": content, "mode": entry.get("mode", "0644")} for path in paths)
     return found
 

@@ -10,7 +10,7 @@ from typing import Any
 
 from ..module_utils import _firewalld
 from ._agent.bindings import vip_interfaces
-from ._engines import ENGINES
+from ._engines import ENGINES, traffic_of
 
 _PCS = {"protocol": "tcp", "ports": 2224}
 
@@ -27,10 +27,9 @@ def plan(model: Mapping[str, Any], node: str, states: Mapping[str, str], pcs: bo
         for name, engine in ENGINES.items()
         if name == model["engine"] or (engine.traffic and states.get(engine.units[0]) == "active")
     ]
+    traffic = dict.fromkeys([*(each for engine in engines for each in engine.traffic), *traffic_of(model)])
     services: list[dict[str, Any]] = [
-        {"protocol": protocol, **({"ports": ports} if ports else {})}
-        for engine in engines
-        for protocol, ports, _ in engine.traffic
+        {"protocol": protocol, **({"ports": ports} if ports else {})} for protocol, ports, _ in traffic
     ]
     return {
         "peers": [model["addresses"][other] for other in model["nodes"] if other != node],

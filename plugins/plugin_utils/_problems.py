@@ -26,6 +26,7 @@ MOST_ENTRIES = {
     "cloudvip_checks": 32,
     "cloudvip_notify": 32,
     "routes": 1000,
+    "networks": 2000,
 }
 
 # The name of each entry in messages, and the entry.

@@ -77,6 +77,11 @@ class Settings:
         "Whether the old holder of a VIP group without services goes on answering for 30 seconds after a planned "
         "stop, so that a planned move has no gap.",
     )
+    sync_connections: bool = setting(
+        False,
+        "Whether routers share their connections with conntrackd, so that those through SNAT or a stateful firewall "
+        "survive a failover.",
+    )
     pods: object = setting(
         [],
         "VIPs for which the playbook attaches VNICs. The same as O(node_vips), and each also has C(subnet_id), the "

@@ -166,7 +166,8 @@ class Record:
             disk.delete(path)
 
     def _own_unit(self, role: str, path: Path) -> None:
-        if path.parent == disk.local("/etc/systemd/system"):
+        # A template is no unit that could run.
+        if path.parent == disk.local("/etc/systemd/system") and not path.stem.endswith("@"):
             self.entries["units"].setdefault(path.name, {"role": role, "file": str(path)})
 
     def _note_parents(self, role: str, path: Path) -> None:

@@ -13,6 +13,7 @@ from .._clouds.oci.requests import oci_model
 from .._model import elector
 from .._model.notify import parse_hooks
 from .._problems import Problems, RefusalError
+from . import routing
 from .bindings import bound, configured_interfaces, neighbours
 from .site import site
 
@@ -60,6 +61,7 @@ def agent_config(
         **({cloud: settings} if (settings := {**(oci or {}), **_fencing(model)}) else {}),
         **configured_interfaces(model, node, vnics),
         "groups": groups,
+        **({"routing": routing.of_node(model, node, vnics)} if "routing" in model else {}),
         **({"services": services} if (services := _services(model)) else {}),
         "lingering": [name for name in model.get("lingering", ()) if name in groups],
         **elector.of_node(model, node),

@@ -19,7 +19,7 @@ from .bindings import vip_interfaces
 # playbook applies, so vips.yml refuses a change of a new setting until it is listed here.
 _NOT_OF_SITE = (
     # vips.yml applies these.
-    *("groups", "absent", "router", "services", "notify", "members", "lingering", "strict_arp"),
+    *("groups", "absent", "router", "routing", "services", "notify", "members", "lingering", "strict_arp"),
     # These are compared in a way of their own, or follow from others.
     *("nodes", "addresses", "checks", "exclusive"),
     # These are facts of the nodes, which they may change at a boot.
@@ -52,6 +52,7 @@ def site(model: Mapping[str, Any], node: str) -> dict[str, Any]:
         "program": program(),
         **_of_site(model),
         "router": model["router"],
+        "routing": "routing" in model,
         "addresses": dict(model.get("addresses", {})),
         "interfaces": vip_interfaces(model, node),
         "strict_arp": list(model.get("strict_arp", {}).get(node, ())),

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ...module_utils._peers import CONNTRACKD, Traffic
 from .._settings import TABLE
 from . import external, keepalived, pacemaker
 from .record import Engine
@@ -32,3 +33,9 @@ def engine_named(name: object) -> Engine:
 def engine_of(values: Mapping[str, Any]) -> Engine:
     """Return the record of the engine that a model or a node's status names."""
     return engine_named(values.get("engine"))
+
+
+def traffic_of(model: Mapping[str, Any], engine: object = None) -> tuple[Traffic, ...]:
+    """Return what the nodes of a cluster send to each other, with the engine of the model or with a given one."""
+    shared = [CONNTRACKD] if model.get("sync_connections") else []
+    return (*engine_named(engine or model.get("engine")).traffic, *shared)

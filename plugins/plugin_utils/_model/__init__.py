@@ -8,14 +8,12 @@ from __future__ import annotations
 import hashlib
 import json
 from collections.abc import Mapping, Sequence
-from ipaddress import ip_network
 from typing import Any
 
 from .._clouds import CLOUDS, cloud_named
 from .._problems import ModelError, Problems, check_placeholders
 from .._settings import Settings
 from .absence import memory
-from .addresses import Network
 from .checks import parse_checks
 from .elector import parse_elector
 from .fencing import parse_fencing
@@ -23,6 +21,7 @@ from .linger import linger_of
 from .notify import parse_hooks
 from .ports import Port, bind, check_capacity, check_ipv6, is_routed, is_unattached, read_ports
 from .quorum import check_quorum_device
+from .routing import routing_of
 from .services import parse_services
 from .settings import check_names, check_switches, plain_settings, read_settings
 from .vips import (
@@ -70,10 +69,11 @@ def build(raw: object, settings: Settings) -> dict[str, Any]:
     bindings = {vip.name: bind(vip, ports, settings.predicted, has_ports, problems) for vip in vips}
     check_capacity(vips, bindings, settings, problems)
     check_ipv6(vips, bindings, settings, problems)
+    present = [vip for vip in vips if vip.state == "present"]
+    routing = routing_of(present, bindings, ports, settings, all_read, problems)
     if problems.messages:
         raise ModelError(problems.messages)
 
-    present = [vip for vip in vips if vip.state == "present"]
     groups = list(dict.fromkeys(vip.group for vip in present))
     cloud = CLOUDS.get(settings.cloud)
     model = {
@@ -85,8 +85,7 @@ def build(raw: object, settings: Settings) -> dict[str, Any]:
         **fencing,
         **({"quorum_device": settings.quorum_device} if settings.quorum_device else {}),
         **elector,
-        "router": any(vip.routes for vip in present)
-        or any(len(_links([vip for vip in present if vip.group == group], bindings)) > 1 for group in groups),
+        **routing,
         "nodes": [str(node) for node in settings.nodes],
         "addresses": {node: str(own[0].address) for node, own in ports.items()},
         "interfaces": {node: own[0].interface for node, own in ports.items()},
@@ -219,14 +218,4 @@ def _as_data(vip: Vip, bindings: Mapping[str, Port]) -> dict[str, Any]:
             }
             for node, port in bindings.items()
         },
-    }
-
-
-def _links(vips: Sequence[Vip], bindings: Mapping[str, Mapping[str, Port]]) -> set[Network]:
-    """Return one network for each link on which there are IPv4 VIPs. Routes in a cloud cannot lead to IPv6."""
-    ports = {vip.name: next(iter(bindings[vip.name].values()), None) for vip in vips}
-    return {
-        port.subnet if (port := ports[vip.name]) else ip_network((vip.address, vip.prefix), strict=False)
-        for vip in vips
-        if vip.address.version == 4
     }

@@ -70,13 +70,13 @@ def _parse_route(entry: object, label: str, problems: Problems) -> Route | None:
         check_ocid(f"{label}.route_table_id", table, "routetable", ROUTE_KEYS["route_table_id"], problems)
     network = None
     if destination is not None:
-        network = _parse_destination(destination, f"{label}.destination", problems)
+        network = parse_destination(destination, f"{label}.destination", problems)
     if len(problems.messages) > before or network is None:
         return None
     return Route(str(table), network)
 
 
-def _parse_destination(value: object, variable: str, problems: Problems) -> IPv4Network | None:
+def parse_destination(value: object, variable: str, problems: Problems) -> IPv4Network | None:
     address, slash, _ = str(value).partition("/")
     try:
         network = IPv4Network(str(value), strict=False)

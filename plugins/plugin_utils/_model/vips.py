@@ -15,6 +15,7 @@ from .._settings import Settings
 from .._values import node as meant_node
 from .._values import switch
 from .addresses import Address, read_address
+from .networks import ROUTER_KEYS, Behind, parse_behind
 from .routes import Route, check_ocid, parse_routes, read_tags
 
 STATES = ("present", "absent")
@@ -30,6 +31,7 @@ VIP_KEYS = (
     "tags",
     "public_ip",
     "routes",
+    *ROUTER_KEYS,
 )
 REQUIRED_KEYS = {
     "name": "a name of its own, such as name: shop",
@@ -66,6 +68,7 @@ class Vip:
     tags: Mapping[str, str]
     public_ip: bool | None
     routes: tuple[Route, ...]
+    behind: Behind
     subnet_id: str | None
     written: Mapping[str, Any]
 
@@ -140,6 +143,7 @@ def parse_vip(
         expectation = f"one of the nodes {', '.join(settings.nodes)}{suggest(given['preferred_node'], settings.nodes)}"
         problems.add(f"{label}.preferred_node", given["preferred_node"], expectation)
     tags = read_tags(given.get("tags", {}), f"{label}.tags", problems)
+    behind = parse_behind(given, label, version, problems)
     if len(problems.messages) > before or address is None:
         return None
     return Vip(
@@ -155,6 +159,7 @@ def parse_vip(
         tags=tags,
         public_ip=public_ip,
         routes=routes,
+        behind=behind,
         subnet_id=given.get("subnet_id"),
         written=given,
     )

@@ -10,6 +10,13 @@ from typing import Any
 
 Data = Mapping[str, Any]
 
+_SWITCHES = {
+    "fencing": "fencing",
+    "notify": "notifications",
+    "router": "packet forwarding",
+    "sync_connections": "sharing of connections",
+}
+
 
 def changes(model: Data, nodes: Mapping[str, Data], program: str) -> list[str]:
     """Return a line for each difference.
@@ -45,7 +52,7 @@ def _settings(model: Data, facts: Data) -> Iterator[str]:
     yield from _listed("health check", had, wanted)
     yield from (f"health check {name} changed" for name in wanted if had.get(name, wanted[name]) != wanted[name])
     yield from _listed("quorum device", *(filter(None, [source.get("quorum_device")]) for source in (site, model)))
-    for key, name in (("fencing", "fencing"), ("notify", "notifications"), ("router", "packet forwarding")):
+    for key, name in _SWITCHES.items():
         before, after = (bool(source.get(key)) and source[key] != "none" for source in (site, model))
         if before != after:
             yield f"{name} switched {'on' if after else 'off'}"

@@ -31,6 +31,7 @@ _WHAT = {
 _MOVES = ("move", "assumptions")
 # Seconds until a node mends by itself what was done to it. The most tolerant profile notices a silent node after 22.
 _MOVED, _BROKEN = 10, 30
+_MOST_CONNECTIONS = 10_000
 
 
 def drill_plan(
@@ -41,6 +42,8 @@ def drill_plan(
     group: str = "",
     prober: str = "",
     flows: Sequence[str] | str = (),
+    connections: int = 0,
+    server: str = "",
 ) -> dict[str, Any]:
     """Return what a drill will do, or as ``problems`` why there will be none."""
     clusters = sorted({str(hostvars[host]["cloudvip_cluster"]) for host in hosts})
@@ -53,6 +56,7 @@ def drill_plan(
         problems.append(f"drill_prober = {prober!r}: expected a host outside the cluster, as clients are")
     flows = flows.replace(",", " ").split() if isinstance(flows, str) else list(flows)
     problems += [f"drill_flows = {flow!r}: expected an IP address" for flow in flows if not _is_address(flow)]
+    problems += _connection_problems(connections, server, flows, [*hosts, prober])
     statuses = _statuses(hosts, hostvars, answers)
     problems += [f"{host} does not answer; see playbooks/status.yml" for host in hosts if host not in statuses]
     held = {name: node for node, said in statuses.items() for name, of in said["groups"].items() if of["claimed"]}
@@ -86,9 +90,19 @@ def drill_plan(
             **{vip["address"]: vip["name"] for vip in statuses[holder]["groups"][group]["vips"] if vip["claimed"]},
             **dict.fromkeys(flows, f"{prober} →"),
         },
+        **({"connections": {"count": connections, "address": flows[0]}} if connections else {}),
         "command": _command(kind, control, group, can_move(statuses[holder])),
         "seconds": _BROKEN if kind not in _MOVES else 0 if can_move(statuses[holder]) else _MOVED,
     }
+
+
+def _connection_problems(count: int, server: str, flows: Sequence[str], others: Sequence[str]) -> Iterator[str]:
+    if not 0 <= count <= _MOST_CONNECTIONS:
+        yield f"drill_connections = {count}: expected at most {_MOST_CONNECTIONS}"
+    if count and (not server or server in others):
+        yield f"drill_server = {server!r}: expected the host of the inventory beyond the routers, for drill_connections"
+    if count and (not flows or ":" in flows[0]):
+        yield "drill_flows: expected the IPv4 address of drill_server as its first entry, for drill_connections"
 
 
 def _is_address(text: str) -> bool:
@@ -137,6 +151,7 @@ def drill_result(
     plan: Mapping[str, Any],
     measured: Mapping[str, Any],
     began: float,
+    survival: Mapping[str, Any] | None = None,
 ) -> dict[str, Any]:
     """Return the verdict of a drill, its problems, and its page."""
 
@@ -162,6 +177,10 @@ def drill_result(
     problems += [f"{host}: {text}" for host, said in statuses.items() for text in problems_of(said)]
     if plan["kind"] in _MOVES and holders[-1][1] == plan["holder"]:
         problems.append(f"group {group} is on {plan['holder']}, where it was")
+    counted = []
+    if survival and "opened" in survival:
+        counted = [f"{survival['survived']} of {survival['opened']} TCP connections survived"]
+        problems += [f"only {counted[0]}"] * (survival["survived"] < survival["opened"])
     failover = pages.Failover(
         what=plan["what"],
         at=began,
@@ -181,11 +200,11 @@ def drill_result(
         ),
         end=end,
         resolution=measured["resolution"] * 1000,
-        facts=(f"cluster {plan['cluster']}", plan["engine"]),
+        facts=(f"cluster {plan['cluster']}", plan["engine"], *counted),
         problems=tuple(problems),
     )
     return {
-        "verdict": pages.verdict(failover),
+        "verdict": " ".join([pages.verdict(failover), *(f"{text}." for text in counted)]),
         "well": not problems and pages.longest(failover) is not None,
         "problems": problems,
         "page": pages.page(f"Drill of cluster {plan['cluster']}", [failover]),

@@ -25,7 +25,8 @@ def without_vips(model: Mapping[str, Any], node: str = "") -> dict[str, Any]:
         return {**without_vips({**model, "groups": [], "absent": []}), "nodes": [node], "engine": "none"}
     vips = [{**vip, "state": "absent"} for group in model["groups"] for vip in group["vips"]]
     nothing: dict[str, Any] = {"checks": [], "services": [], "notify": [], "groups": [], "router": False}
-    return complete({**model, **nothing, "absent": [*model["absent"], *vips]}, {})
+    rest = {key: value for key, value in model.items() if key != "routing"}
+    return complete({**rest, **nothing, "absent": [*model["absent"], *vips]}, {})
 
 
 def belongings(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) -> str:

@@ -45,6 +45,11 @@ argument_specs:
             move has no gap.
           type: bool
           default: true
+        node_sync_connections:
+          description: >-
+            Whether routers share their connections with conntrackd, so that those through SNAT or a stateful firewall survive a failover.
+          type: bool
+          default: false
         node_pods:
           description: >-
             VIPs for which the playbook attaches VNICs. The same as O(node_vips), and each also has C(subnet_id), the OCID of its subnet.

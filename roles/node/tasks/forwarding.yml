@@ -1,4 +1,12 @@
 ---
+- name: Forwarding | Load the kernel's module for connection tracking on routers
+  ansible.builtin.command:
+    argv: [modprobe, nf_conntrack]
+    creates: /proc/sys/net/netfilter/nf_conntrack_tcp_be_liberal
+  # A kernel without it has no firewall that needs its settings.
+  failed_when: false
+  when: node_model.router
+
 - name: Forwarding | Note the kernel's present settings
   cloudvip.ha.record:
     role: node
@@ -7,7 +15,7 @@
 - name: Forwarding | Write the kernel settings
   cloudvip.ha.templates:
     record: node
-    files: "{{ [__node_kernel_file] }}"
+    files: "{{ [__node_kernel_file, __node_modules_file] }}"
 
 # An earlier run may have written the file and failed before loading it, so ask the kernel. sysctl skips interfaces that do not exist; these
 # get their settings when they appear.

@@ -9,7 +9,7 @@
     role: node
     packages: "{{ __node_packages }}"
     package_lists_age: "{{ __node_package_lists_age }}"
-    files: "{{ __node_files + [__node_kernel_file] }}"
+    files: "{{ __node_files + [__node_kernel_file, __node_modules_file] }}"
     units: "{{ __node_units }}"
     settings: "{{ __node_kernel_settings }}"
   register: __node_drift

@@ -15,7 +15,9 @@ __node_files:
 
 # The last file wins. Hardened nodes often have one that forbids forwarding, so this name sorts after it.
 __node_kernel_file: {src: zz-cloudvip.conf.j2, dest: /etc/sysctl.d/zz-cloudvip.conf}
-# The lines of that file, in the form in which sysctl prints settings.
+# The settings of connection tracking exist only once its module is loaded.
+__node_modules_file: {src: modules.conf.j2, dest: /etc/modules-load.d/cloudvip.conf, wanted: "{{ node_model.router }}"}
+# The lines of the first file, in the form in which sysctl prints settings.
 __node_kernel_settings: "{{ lookup('cloudvip.ha.template', __node_kernel_file.src).splitlines() | select('match', 'net[.]') | list }}"
 __node_kernel_names: "{{ __node_kernel_settings | map('split', ' = ') | map('first') | list }}"
 

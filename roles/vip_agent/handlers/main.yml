@@ -21,6 +21,13 @@
     cmd: "! systemctl is-active --quiet cloudvip-elector.service || systemctl restart cloudvip-elector.service"
     removes: /etc/systemd/system/cloudvip-elector.service
 
+# Routes, rules and connections stay in the kernel meanwhile.
+- name: Vip_agent | Restart the services of a router
+  listen: Vip_agent | Reload cloudvip-vrrp.service
+  ansible.builtin.command:
+    argv: [systemctl, try-restart, cloudvip-router.service, cloudvip-sync*.service]
+    removes: /etc/systemd/system/cloudvip-router.service
+
 # It may still be retrying a hook's old URL.
 - name: Vip_agent | Restart the notifier
   ansible.builtin.command:

@@ -124,6 +124,15 @@ argument_specs:
       vip_agent_model: *model
       vip_agent_node: *node
       vip_agent_vnic: *vnic
+  networks:
+    short_description: Refuse networks whose routes would cut the node off from SSH, DNS or the cloud's API
+    description:
+      - Changes nothing.
+    author: The cloudvip authors
+    version_added: "0.2.0"
+    options:
+      vip_agent_model: *model
+      vip_agent_vnic: *vnic
   examine:
     short_description: Check whether the node could take the VIPs over
     description:

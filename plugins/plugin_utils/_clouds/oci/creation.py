@@ -10,7 +10,7 @@ from typing import Any
 
 from ....module_utils._oci.foreign import group_problems, is_own, route_problems, security_problems
 from ....module_utils._peers import old_rules, peer_rules
-from ..._engines import engine_named
+from ..._engines import traffic_of
 from ..._problems import RefusalError
 from ..preview import Preview, Result
 from . import identity
@@ -69,7 +69,7 @@ def plan_main(given: Inputs, cloud: Preview) -> Result:
         "changes_references": changes_references,
         "security_rules": rules,
         "unlisted": unlisted,
-        "has_leftovers": bool(unlisted or old_rules(engine_named(given.engine).traffic, rules)),
+        "has_leftovers": bool(unlisted or old_rules(traffic_of(model, given.engine), rules)),
     }
 
 
@@ -101,7 +101,7 @@ def _wanted(given: Inputs) -> dict[str, dict[str, Any]]:
     }
     if given.security:
         # Keep the rules of the previous engine, which still runs.
-        rules = peer_rules(engine_named(given.engine).traffic)
+        rules = peer_rules(traffic_of(model, given.engine))
         modules["oci_network_security_group"] = {**given.security_options, "rules": rules, "purge_rules": False}
     if model["router"]:
         modules["oci_vnic"] = {"vnic_ids": oci_forwarding_vnics(model), "skip_source_dest_check": True}

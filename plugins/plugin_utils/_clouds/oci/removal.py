@@ -10,7 +10,7 @@ from typing import Any
 
 from ....module_utils._oci.foreign import is_own
 from ....module_utils._peers import old_rules
-from ..._engines import engine_named
+from ..._engines import traffic_of
 from ..preview import Preview, Result
 from . import identity
 from .inputs import Inputs
@@ -37,7 +37,7 @@ def plan_absent(given: Inputs, cloud: Preview) -> Result:
     model = given.model
     found = _absent_private_ips(model, cloud) if model["absent"] else {}
     cloud.problems += oci_foreign_references(model, found)
-    rules = old_rules(engine_named(given.engine).traffic, given.security_rules)
+    rules = old_rules(traffic_of(model, given.engine), given.security_rules)
     return {
         "route_tables": oci_route_rules(model, found, "absent"),
         "public_ips": oci_public_ip_requests(model, found, "absent"),

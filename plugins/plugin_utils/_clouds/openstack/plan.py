@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ....module_utils._peers import old_rules
-from ..._engines import engine_of
+from ..._engines import traffic_of
 from ..preview import Preview, Result
 from .failures import openstack_failures
 from .requests import Vnics, openstack_model, openstack_needed, openstack_requests, openstack_unlisted_vips
@@ -69,7 +69,7 @@ def plan_main(given: Inputs, cloud: Preview) -> Result:
         "changes_references": cloud.differs(floating),
         "security_rules": rules,
         "unlisted": unlisted,
-        "has_leftovers": bool(unlisted or old_rules(engine_of(model).traffic, rules)),
+        "has_leftovers": bool(unlisted or old_rules(traffic_of(model), rules)),
     }
 
 
@@ -85,7 +85,7 @@ def plan_references(given: Inputs, _cloud: Preview) -> Result:
 
 def plan_absent(given: Inputs, _cloud: Preview) -> Result:
     """Return the requests that delete the absent VIPs, and the security rules of a previous engine."""
-    rules = old_rules(engine_of(given.model).traffic, given.security_rules)
+    rules = old_rules(traffic_of(given.model), given.security_rules)
     return {"requests": {**openstack_requests(given.model, given.vnics, "absent"), "rules": rules}}
 
 

@@ -10,7 +10,7 @@ from ipaddress import ip_network
 from typing import Any
 
 from ....module_utils._peers import peer_rules
-from ..._engines import ENGINES
+from ..._engines import traffic_of
 from ..._model import build_part, complete
 from ..._problems import RefusalError
 from ..._settings import Settings
@@ -39,7 +39,7 @@ def openstack_requests(
         "vips": [_vip(model, vip, vnics) for vip in vips],
         "pairs": [_pair(vip, vnics) for vip in vips],
         "floating_ips": [_floating_ip(vip, ports or {}) for vip in vips if vip["public_ip"] is not None],
-        "rules": peer_rules(ENGINES[model["engine"]].traffic),
+        "rules": peer_rules(traffic_of(model)),
         # The nodes talk to each other through their first interface.
         "members": [_port(fact, fact["vnics"][0]) for fact in (vnics[node] for node in model["nodes"])],
     }

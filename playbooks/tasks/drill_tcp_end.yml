@@ -1,0 +1,46 @@
+---
+# Starts one end of the connections that a drill holds open, on `tcp_host`. With `tcp_count`, that is the client.
+- name: Make a file for {{ tcp_host }}
+  ansible.builtin.tempfile:
+    prefix: cloudvip-drill-
+  register: tcp_file
+  changed_when: false
+  delegate_to: "{{ tcp_host }}"
+  run_once: true
+
+- name: Start the TCP connections' end on {{ tcp_host }}
+  cloudvip.ha.tcp_probe:
+    address: "{{ drill_planned.connections.address }}"
+    port: "{{ drill_port }}"
+    count: "{{ tcp_count | default(omit) }}"
+    file: "{{ tcp_file.path }}"
+  async: 1200
+  poll: 0
+  register: tcp_job
+  changed_when: false
+  delegate_to: "{{ tcp_host }}"
+  run_once: true
+
+- name: Remember it
+  ansible.builtin.set_fact:
+    drill_ends: "{{ [{'host': tcp_host, 'file': tcp_file.path, 'job': tcp_job.ansible_job_id}] + drill_ends | default([]) }}"
+  run_once: true
+
+- name: Wait until it is ready
+  ansible.builtin.wait_for:
+    path: "{{ tcp_file.path }}"
+    search_regex: (open|failed)
+    timeout: 120
+  register: tcp_ready
+  delegate_to: "{{ tcp_host }}"
+  run_once: true
+
+- name: Say why it is not; nothing was moved
+  ansible.builtin.async_status:
+    jid: "{{ tcp_job.ansible_job_id }}"
+  register: tcp_failure
+  until: tcp_failure is finished
+  delay: 1
+  when: tcp_ready.match_groups == ['failed']
+  delegate_to: "{{ tcp_host }}"
+  run_once: true

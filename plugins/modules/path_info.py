@@ -1,0 +1,97 @@
+#!/usr/bin/python
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Module path_info; see DOCUMENTATION."""
+
+DOCUMENTATION = r"""
+module: path_info
+short_description: Find out how a node reaches the controller, its name servers and the cloud's API (internal)
+version_added: "0.2.0"
+author: The cloudvip authors
+description:
+  - Internal to the collection. It may change in any release.
+  - Only looks at IPv4. It asks the name servers for O(api_hosts), and sends nothing else.
+extends_documentation_fragment: cloudvip.ha.attributes.info
+options:
+  api_hosts:
+    description: The names or addresses of the cloud's services.
+    type: list
+    elements: str
+    default: []
+"""
+
+EXAMPLES = r"""
+- name: Find out what a new route must not change
+  cloudvip.ha.path_info:
+    api_hosts: [iaas.eu-frankfurt-1.oraclecloud.com]
+"""
+
+RETURN = r"""
+paths:
+  description: Each C(address), C(what) it is, and the C(interface) and the router (C(via)) that lead there.
+  returned: success
+  type: list
+  elements: dict
+"""
+
+import contextlib
+import json
+import os
+import re
+import socket
+from typing import Dict, Iterator, List, Sequence, Tuple
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils._host import NodeError, run_program
+
+_IPV4 = r"(\d+\.\d+\.\d+\.\d+)"
+
+
+def _read(path: str) -> str:
+    with contextlib.suppress(OSError), open(path, encoding="utf-8", errors="replace") as file:
+        return file.read()
+    return ""
+
+
+def ssh_clients(pid: int) -> List[str]:
+    """Return where the SSH connection of a process comes from. sudo hides that, but the processes above it know."""
+    found = re.findall(r"SSH_CONNECTION=" + _IPV4, _read(f"/proc/{pid}/environ"))
+    parent = re.search(r"^PPid:\s+([1-9]\d*)", _read(f"/proc/{pid}/status"), re.MULTILINE)
+    return found or (ssh_clients(int(parent.group(1))) if parent else [])
+
+
+def needed(api_hosts: Sequence[str]) -> Iterator[Tuple[str, str]]:
+    """Yield each address that the node has to reach, and what it is."""
+    for address in ssh_clients(os.getpid()):
+        yield address, "where this run's SSH comes from"
+    # The second file has those behind systemd-resolved.
+    servers = _read("/etc/resolv.conf") + _read("/run/systemd/resolve/resolv.conf")
+    for address in re.findall(r"^nameserver\s+" + _IPV4, servers, re.MULTILINE):
+        yield address, "a name server"
+    for host in api_hosts:
+        with contextlib.suppress(OSError, UnicodeError):
+            for address in socket.gethostbyname_ex(host)[2]:
+                yield address, f"the cloud's service {host}"
+
+
+def paths(api_hosts: Sequence[str]) -> Iterator[Dict[str, str]]:
+    """Yield the way to each of them that has one. Raises NodeError."""
+    for address, what in dict(needed(api_hosts)).items():
+        with contextlib.suppress(ValueError, LookupError):
+            (way,) = json.loads(run_program(["ip", "-json", "-4", "route", "get", address]))
+            yield {"address": address, "what": what, "interface": way["dev"], "via": way.get("gateway", "")}
+
+
+def main() -> None:
+    """Run the module."""
+    specification = {"api_hosts": {"type": "list", "elements": "str", "default": []}}
+    module = AnsibleModule(argument_spec=specification, supports_check_mode=True)
+    try:
+        module.exit_json(changed=False, paths=list(paths(module.params["api_hosts"])))
+    except NodeError as error:
+        module.fail_json(msg=str(error))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,150 @@
+#!/usr/bin/python
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Module tcp_probe; see DOCUMENTATION."""
+
+DOCUMENTATION = r"""
+module: tcp_probe
+short_description: Hold TCP connections open, and count those that survive (internal)
+version_added: "0.2.0"
+author: The cloudvip authors
+description:
+  - Internal to the collection. It may change in any release.
+  - Run it with C(async) on two hosts, first as the server. Each writes C(open) into its O(file) when it is ready, or
+    C(failed). Deleting the client's file makes it count; deleting the server's ends that.
+  - Only the server speaks, once a second on each connection. A client that speaks would let a router that has lost a
+    connection pick it up again.
+extends_documentation_fragment: cloudvip.ha.attributes.info
+options:
+  address:
+    description: The server's IPv4 address.
+    type: str
+    required: true
+  port:
+    description: Its port.
+    type: int
+    required: true
+  count:
+    description: How many connections to open. Without it, this is the server.
+    type: int
+  file:
+    description: An empty file. The module never creates it.
+    type: path
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Hold connections open
+  cloudvip.ha.tcp_probe:
+    address: 192.0.2.10
+    port: 7007
+    count: 100
+    file: /tmp/holding
+  async: 600
+  poll: 0
+"""
+
+RETURN = r"""
+opened:
+  description: How many connections were opened.
+  returned: with O(count)
+  type: int
+survived:
+  description: On how many of them the server was still heard in the end.
+  returned: with O(count)
+  type: int
+"""
+
+import contextlib
+import os
+import resource
+import select
+import selectors
+import socket
+import time
+from typing import Callable, List, Sequence, Tuple
+
+from ansible.module_utils.basic import AnsibleModule
+
+# Seconds. After an outage, TCP waits about as long again before it repeats a packet.
+_PATIENCE = 60.0
+
+
+def serve(listener: socket.socket, goes_on: Callable[[], bool]) -> None:
+    """Send a byte each second on every connection."""
+    clients: List[socket.socket] = []
+    due = time.monotonic()
+    while goes_on():
+        if select.select([listener], [], [], max(0.0, due - time.monotonic()))[0]:
+            clients.append(listener.accept()[0])
+        if time.monotonic() >= due:
+            due = time.monotonic() + 1
+            for client in clients:
+                with contextlib.suppress(OSError):
+                    client.send(b".", socket.MSG_DONTWAIT)
+
+
+def survivors(connections: Sequence[socket.socket], seconds: float = _PATIENCE) -> int:
+    """Count those on which two more bytes arrive. TCP sends the second only when the first was acknowledged."""
+    count, end = 0, time.monotonic() + seconds
+    with selectors.DefaultSelector() as waiting:
+        for connection in connections:
+            # The first read takes what has piled up.
+            waiting.register(connection, selectors.EVENT_READ, 3)
+        while waiting.get_map() and time.monotonic() < end:
+            for key, _ in waiting.select(end - time.monotonic()):
+                waiting.unregister(key.fd)
+                with contextlib.suppress(OSError):
+                    if os.read(key.fd, 65536):
+                        count += key.data == 1
+                        if key.data > 1:
+                            waiting.register(key.fileobj, selectors.EVENT_READ, key.data - 1)
+    return count
+
+
+def _say(path: str, word: str) -> None:
+    with contextlib.suppress(FileNotFoundError), open(path, "r+", encoding="utf-8") as stream:
+        stream.write(word)
+
+
+def _listen(where: Tuple[str, int]) -> socket.socket:
+    listener = socket.socket()
+    listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    listener.bind(where)
+    listener.listen(1024)
+    return listener
+
+
+def main() -> None:
+    """Run the module."""
+    module = AnsibleModule(
+        argument_spec={
+            "address": {"type": "str", "required": True},
+            "port": {"type": "int", "required": True},
+            "count": {"type": "int"},
+            "file": {"type": "path", "required": True},
+        },
+        supports_check_mode=True,
+    )
+    where, count, path = (
+        (module.params["address"], module.params["port"]),
+        module.params["count"],
+        module.params["file"],
+    )
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    try:
+        sockets = [socket.create_connection(where, 10) for _ in range(count)] if count else [_listen(where)]
+    except OSError as error:
+        _say(path, "failed")
+        module.fail_json(msg="cannot {} {}:{}: {}".format("connect to" if count else "listen at", *where, error))
+    _say(path, "open")
+    if not count:
+        serve(sockets[0], lambda: os.path.exists(path))
+        module.exit_json(changed=False)
+    while os.path.exists(path):
+        time.sleep(0.2)
+    module.exit_json(changed=False, opened=count, survived=survivors(sockets))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,83 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Read the keys of a VIP that say how a router treats its subnet: ``networks``, ``snat`` and ``isolated``."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from ipaddress import IPv4Address, IPv4Network
+from typing import Any, NamedTuple
+
+from .._problems import Problems, given_values, read_entries, read_text
+from .._values import switch
+from .routes import parse_destination
+
+ROUTER_KEYS = ("networks", "snat", "isolated")
+_KEYS = ("name", "destination", "via")
+_REQUIRED = {"name": "a name, such as name: customer1", "destination": "an IPv4 network, such as 192.0.2.0/24"}
+_EXAMPLE = "{name: customer1, destination: 192.0.2.0/24}"
+_SPECIAL = {
+    IPv4Network("127.0.0.0/8"): "the node's loopback addresses",
+    IPv4Network("169.254.0.0/16"): "the link-local addresses, where a cloud has its metadata service",
+    IPv4Network("224.0.0.0/3"): "the multicast and reserved addresses",
+}
+
+
+class Network(NamedTuple):
+    """A network behind the subnet of a VIP.
+
+    :param label: its name in messages
+    :param via: the router that leads there; None for the subnet's gateway
+    """
+
+    label: str
+    name: str
+    destination: IPv4Network
+    via: IPv4Address | None
+
+
+class Behind(NamedTuple):
+    """The three keys of a VIP."""
+
+    networks: tuple[Network, ...] = ()
+    snat: bool = False
+    isolated: bool = False
+
+
+def parse_behind(given: Mapping[str, Any], label: str, version: int, problems: Problems) -> Behind:
+    """Return what can be read of the keys."""
+    switches = {key: switch(given.get(key, False)) for key in ("snat", "isolated")}
+    for key in (key for key, value in switches.items() if value is None):
+        problems.add(f"{label}.{key}", given[key], "true or false")
+    expectation = f"a list of networks, such as [{_EXAMPLE}]"
+    entries = read_entries(f"{label}.networks", given.get("networks"), _KEYS, expectation, problems)
+    networks = tuple(filter(None, (_network(entry, where, problems) for where, entry in entries)))
+    behind = Behind(networks, bool(switches["snat"]), bool(switches["isolated"]))
+    for key in (key for key in ROUTER_KEYS if version == 6 and getattr(behind, key)):
+        problems.add(f"{label}.{key}", given[key], "that key on an IPv4 VIP: routers forward only IPv4")
+    return behind
+
+
+def _network(entry: object, label: str, problems: Problems) -> Network | None:
+    if not isinstance(entry, Mapping):
+        problems.add(label, entry, f"a mapping, such as {_EXAMPLE}")
+        return None
+    before = len(problems.messages)
+    label, given = given_values(entry, label, _KEYS, _REQUIRED, problems)
+    name = read_text(f"{label}.name", given["name"], problems) if "name" in given else None
+    destination = via = None
+    if "destination" in given:
+        destination = parse_destination(str(given["destination"]).strip(), f"{label}.destination", problems)
+    for special, what in _SPECIAL.items():
+        if destination and destination.overlaps(special):
+            problems.add(f"{label}.destination", given["destination"], f"a network apart from {special}, {what}")
+            break
+    if "via" in given:
+        try:
+            via = IPv4Address(str(given["via"]).strip())
+        except ValueError:
+            problems.add(f"{label}.via", given["via"], "the IPv4 address of a router in the VIP's subnet")
+    if len(problems.messages) > before or not name or not destination:
+        return None
+    return Network(label, name, destination, via)

@@ -1,0 +1,130 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Decide whether the nodes are routers, and check what they are to do against each other and against the nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from ipaddress import ip_network
+from itertools import pairwise
+from typing import Any
+
+from .._problems import Problems
+from .._settings import Settings
+from .addresses import Network
+from .ports import Port
+from .vips import Vip
+
+Bindings = Mapping[str, Mapping[str, Port]]
+Ports = Mapping[str, Sequence[Port]]
+
+
+def routing_of(
+    vips: Sequence[Vip], bindings: Bindings, ports: Ports, settings: Settings, all_read: bool, problems: Problems
+) -> dict[str, Any]:
+    """Return the model's `router`, and its `routing` if the routers do more than to forward.
+
+    :param vips: those that are present
+    :param all_read: whether the inventory has no others that could not be read
+    """
+    groups = _routed_groups(vips, bindings)
+    special = [vip for vip in vips if any(vip.behind)]
+    _check_overlaps(vips, ports, problems)
+    for vip in special:
+        _check_routers(vip, vips, bindings[vip.name], ports, problems)
+        _check_interface(vip, vips, bindings, ports, problems)
+    is_shared = settings.sync_connections is True
+    # A POD without interfaces is not among the VIPs yet.
+    if is_shared and all_read and (groups or not (settings.pods and settings.predicted)):
+        _check_sync(groups, ports, problems)
+    if not special and not (is_shared and groups):
+        return {"router": bool(groups)}
+    subnets = [
+        {
+            "vip": str(vip.address),
+            "snat": vip.behind.snat,
+            "isolated": vip.behind.isolated,
+            "networks": [
+                {"name": name, "destination": str(destination), **({"via": str(via)} if via else {})}
+                for _, name, destination, via in vip.behind.networks
+            ],
+        }
+        for vip in special
+    ]
+    return {"router": True, "routing": {"subnets": subnets, "synced_group": groups[0] if is_shared else ""}}
+
+
+def _routed_groups(vips: Sequence[Vip], bindings: Bindings) -> list[str]:
+    """Return the VIP groups through which packets are routed."""
+    links: dict[str, set[Network]] = {}
+    # Routes in a cloud cannot lead to IPv6.
+    for vip in (vip for vip in vips if vip.address.version == 4):
+        port = next(iter(bindings[vip.name].values()), None)
+        subnet = port.subnet if port else ip_network((vip.address, vip.prefix), strict=False)
+        links.setdefault(vip.group, set()).add(subnet)
+    return list(dict.fromkeys(v.group for v in vips if v.routes or any(v.behind) or len(links.get(v.group, ())) > 1))
+
+
+def _check_overlaps(vips: Sequence[Vip], ports: Ports, problems: Problems) -> None:
+    networks = sorted((each for vip in vips for each in vip.behind.networks), key=lambda each: each.destination)
+    for outer, inner in pairwise(networks):
+        if outer.destination.overlaps(inner.destination):
+            expectation = f"a network apart from {outer.destination} of {outer.name}: a router cannot tell them apart"
+            problems.add(f"{inner.label}.destination", str(inner.destination), expectation)
+    own = [ip_network((vip.address, vip.prefix or 32), strict=False) for vip in vips if vip.address.version == 4]
+    own += [subnet for each in ports.values() for port in each for subnet in port.networks(4)]
+    subnets = dict.fromkeys(own)
+    for network in networks:
+        for subnet in (subnet for subnet in subnets if network.destination.overlaps(subnet)):
+            expectation = f"a network apart from {subnet}, which the nodes reach without a router"
+            problems.add(f"{network.label}.destination", str(network.destination), expectation)
+
+
+def _check_routers(vip: Vip, vips: Sequence[Vip], bound: Mapping[str, Port], ports: Ports, problems: Problems) -> None:
+    """Refuse networks to which no router in the VIP's subnet leads."""
+    own = {other.address for other in vips} | {port.address for each in ports.values() for port in each}
+    for node, port in bound.items():
+        for network in vip.behind.networks:
+            if network.via is None and port.gateway is None:
+                expectation = f"the router that leads there: {node} knows no gateway on {port.interface}"
+            elif network.via and not port.network_of(network.via):
+                expectation = f"a router in {' or '.join(map(str, port.networks(4)))}, the subnet of {vip.name}"
+            elif network.via in own:
+                expectation = "the address of another router, not one of this cluster"
+            else:
+                continue
+            problems.add(f"{network.label}.via", network.via and str(network.via), expectation)
+
+
+def _check_interface(vip: Vip, vips: Sequence[Vip], bindings: Bindings, ports: Ports, problems: Problems) -> None:
+    """Refuse what cannot hold for all that goes through the VIP's interface."""
+    for node, port in bindings[vip.name].items():
+        beside = [other for other in vips if other.address.version == 4 and bindings[other.name].get(node) == port]
+        first = next((other for other in beside if other.behind.snat), vip)
+        if vip.behind.snat and first is not vip:
+            expectation = f"false: {first.name} is the source of what leaves by {port.interface}"
+            problems.add(f"{vip.label}.snat", True, expectation)
+        if not vip.behind.isolated:
+            continue
+        if port == ports[node][0]:
+            expectation = f"false: all of {port.interface} would be isolated, by which the nodes reach everything else"
+            problems.add(f"{vip.label}.isolated", True, expectation)
+        for other in beside:
+            if not other.behind.isolated and port.network_of(other.address) != port.network_of(vip.address):
+                expectation = f"the same for {other.name}: all subnets of {port.interface} would be isolated"
+                problems.add(f"{vip.label}.isolated", True, expectation)
+
+
+def _check_sync(groups: Sequence[str], ports: Ports, problems: Problems) -> None:
+    variable = "cloudvip_sync_connections"
+    if not groups:
+        expectation = "false, as the nodes route nothing. A connection that ends on a node cannot survive a failover"
+        problems.add(variable, True, expectation)
+    elif len(groups) > 1:
+        expectation = (
+            f"all routed VIPs in one group, not in {' and '.join(groups)}: a node has one table of connections"
+        )
+        problems.add(variable, True, expectation)
+    for node in (node for node, own in ports.items() if own[0].address.version == 6):
+        problems.add(variable, True, f"an IPv4 address on the first interface of {node}, for conntrackd")

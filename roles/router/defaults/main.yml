@@ -1,0 +1,2 @@
+---
+router_model: "{{ cloudvip_model }}"

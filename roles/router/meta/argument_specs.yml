@@ -1,0 +1,18 @@
+---
+argument_specs:
+  main:
+    short_description: Set up the routes, SNAT and isolation of a router, and share its connections
+    description:
+      - Run it after the role C(vip_agent), whose program and configuration it uses.
+    author: The cloudvip authors
+    version_added: "0.2.0"
+    options:
+      router_model:
+        description: The model, see P(cloudvip.ha.vip_model#filter).
+        type: dict
+  remove:
+    short_description: Take all of that away
+    description:
+      - The packages stay.
+    author: The cloudvip authors
+    version_added: "0.2.0"

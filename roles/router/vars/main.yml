@@ -1,0 +1,21 @@
+---
+# What the role puts on a node. The comparison in main.yml and the tasks both read these lists.
+
+__router_shares: "{{ __router_plan.peers | length > 0 }}"
+
+__router_conntrackd_of:
+  default: conntrackd
+  RedHat: conntrack-tools
+__router_conntrackd: "{{ __router_conntrackd_of | cloudvip.ha.for_platform(ansible_facts) }}"
+__router_packages: "{{ (['nftables'] if __router_plan.has_table else []) + ([__router_conntrackd] if __router_shares else []) }}"
+
+__router_unit_files:
+  - {src: cloudvip-router.service.j2, dest: /etc/systemd/system/cloudvip-router.service}
+  - {src: cloudvip-sync.service.j2, dest: /etc/systemd/system/cloudvip-sync.service, wanted: "{{ __router_shares }}"}
+  - {src: cloudvip-conntrackd@.service.j2, dest: /etc/systemd/system/cloudvip-conntrackd@.service, wanted: "{{ __router_shares }}"}
+  - {dest: "{{ __router_plan.old_files }}", wanted: false}
+__router_files: "{{ __router_unit_files + __router_plan.files }}"
+
+# The first one loads the table that protects the ports of the others.
+__router_units: "{{ ['cloudvip-router.service'] + (__router_plan.units + ['cloudvip-sync.service'] if __router_shares else []) }}"
+__router_old_units: "{{ __router_plan.old_units + (['cloudvip-sync.service'] if __router_plan.old_units and not __router_shares else []) }}"

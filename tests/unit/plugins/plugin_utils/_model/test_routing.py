@@ -1,0 +1,152 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The keys `networks`, `snat` and `isolated`, and `cloudvip_sync_connections`."""
+
+import itertools
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils import _firewall, _router
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import routing
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import site, site_changes
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import review
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._settings import Settings
+
+CUSTOMER = {"name": "one", "destination": "172.16.1.0/24"}
+TRANSIT = {"name": "transit", "address": "10.0.0.100/24"}
+
+
+def vnics(number, gateway="10.1.0.1"):
+    return [
+        {
+            "vnic_id": f"{name}-{number}",
+            "mac": f"02:00:00:00:0{third}:{number:02x}",
+            "private_ip": f"10.{third}.0.{10 + number}",
+            "subnet_cidr": f"10.{third}.0.0/24",
+            "virtual_router_ip": router,
+            "interface": name,
+        }
+        for third, (name, router) in enumerate((("eth0", "10.0.0.1"), ("eth1", gateway)))
+    ]
+
+
+def reviewed(pod, *more, count=2, gateway="10.1.0.1", **settings):
+    facts = {f"n{number}": {"vnics": vnics(number, gateway)} for number in range(count)}
+    vips = [TRANSIT, {"name": "pod", "address": "10.1.0.100/24", **pod}, *more]
+    return review(vips, Settings("routers", list(facts), facts, cloud="none", **settings))
+
+
+def model(pod, *more, **settings):
+    found = reviewed(pod, *more, **settings)
+    assert found["problems"] == []
+    return found["model"]
+
+
+def test_a_router_without_the_keys_gets_nothing_new():
+    assert "routing" not in model({"snat": False, "isolated": "no", "networks": []})
+
+
+@pytest.mark.parametrize(
+    "written",
+    [[CUSTOMER], CUSTOMER, {"one": {"destination": "172.16.1.0/24"}}, [{**CUSTOMER, "destination": " 172.16.1.0/24 "}]],
+)
+def test_a_network_is_behind_the_gateway_unless_it_names_a_router(written):
+    (subnet,) = routing.of_node(model({"networks": written}), "n0", vnics(0))["subnets"]
+    (other,) = routing.of_node(model({"networks": [{**CUSTOMER, "via": "10.1.0.9"}]}), "n0", vnics(0))["subnets"]
+
+    assert subnet["networks"] == [{**CUSTOMER, "via": "10.1.0.1"}]
+    assert other["networks"] == [{**CUSTOMER, "via": "10.1.0.9"}]
+
+
+def test_a_customer_changes_neither_the_revision_nor_what_needs_the_site_playbook():
+    before, after = model({}), model({"networks": [CUSTOMER], "snat": True, "isolated": True})
+
+    assert before["groups"] == after["groups"]
+    assert site_changes(after, {node: {"site": site(before, node)} for node in before["nodes"]}) == []
+
+
+def test_one_vip_with_a_network_makes_routers():
+    found = review([{**TRANSIT, "networks": [CUSTOMER]}], Settings("routers", ["a", "b"], cloud="none"))
+
+    assert found["model"]["router"]
+
+
+@pytest.mark.parametrize(
+    ("pod", "said"),
+    [
+        ({"networks": [CUSTOMER, {"name": "two", "destination": "172.16.0.0/16"}]}, "apart from 172.16.0.0/16 of two"),
+        ({"networks": [CUSTOMER, {**CUSTOMER, "name": "two"}]}, "apart from 172.16.1.0/24 of one"),
+        ({"networks": [{**CUSTOMER, "destination": "10.0.0.0/8"}]}, "apart from 10.0.0.0/24, which the nodes reach"),
+        ({"networks": [{**CUSTOMER, "destination": "0.0.0.0/0"}]}, "loopback"),
+        ({"networks": [{**CUSTOMER, "destination": "169.254.169.254"}]}, "metadata service"),
+        ({"networks": [{**CUSTOMER, "destination": "172.16.1.5/24"}]}, "write destination: 172.16.1.0/24"),
+        ({"networks": [{**CUSTOMER, "destination": "2001:db8::/64"}]}, "an IPv4 network"),
+        ({"networks": [{"name": "one", "destinaton": "172.16.1.0/24"}]}, "did you mean 'destination'"),
+        ({"networks": ["172.16.1.0/24"]}, "a mapping, such as {name: customer1"),
+        ({"networks": [{**CUSTOMER, "via": "10.0.0.9"}]}, "a router in 10.1.0.0/24"),
+        ({"networks": [{**CUSTOMER, "via": "10.1.0.100"}]}, "not one of this cluster"),
+        ({"networks": [{**CUSTOMER, "via": "gateway"}]}, "the IPv4 address of a router"),
+        ({"networks": [CUSTOMER] * 2001}, "expected at most 2000"),
+        ({"snat": "10.1.0.100"}, "snat = '10.1.0.100': expected true or false"),
+        ({"address": "2001:db8::5/64", "snat": True}, "routers forward only IPv4"),
+        ({"address": "10.0.0.101/24", "isolated": True}, "all of eth0 would be isolated"),
+    ],
+)
+def test_what_cannot_work_is_refused(pod, said):
+    assert said in "\n".join(reviewed(pod)["problems"])
+
+
+def test_a_network_needs_a_router_where_the_subnet_has_no_gateway():
+    (problem, *_) = reviewed({"networks": [CUSTOMER]}, gateway=None)["problems"]
+
+    assert "via is not set: expected the router that leads there: n0 knows no gateway on eth1" in problem
+
+
+def test_an_interface_has_one_source():
+    second = {"name": "second", "address": "10.1.0.101/24", "snat": True}
+
+    assert "pod is the source of what leaves by eth1" in "".join(reviewed({"snat": True}, second)["problems"])
+
+
+@pytest.mark.parametrize(
+    ("pod", "more", "said"),
+    [
+        ({"group": "other"}, [], "the nodes route nothing"),
+        ({}, [{"name": "x", "address": "10.0.0.101/24", "group": "other", "snat": True}], "not in main and other"),
+    ],
+)
+def test_connections_are_shared_for_exactly_one_routed_group(pod, more, said):
+    assert said in "".join(reviewed(pod, *more, sync_connections=True)["problems"])
+
+
+@pytest.mark.parametrize("count", [2, 3, 16])
+def test_each_pair_of_nodes_agrees_on_a_port_that_neither_needs_otherwise_and_the_firewall_opens(count):
+    built = model({}, count=count, sync_connections=True)
+    ports = {node: {peer["name"]: peer["port"] for peer in routing.peers(built, node)} for node in built["nodes"]}
+
+    assert all(ports[one][other] == ports[other][one] for one, other in itertools.combinations(ports, 2))
+    assert all(
+        len(set(own.values())) == count - 1 and set(own.values()) <= set(range(3781, 3797)) for own in ports.values()
+    )
+    assert {"protocol": "udp", "ports": "3780-3796"} in _firewall.plan(built, "n0", {}, False)["services"]
+
+
+def test_the_daemon_of_a_node_that_has_left_goes():
+    plan = _router.plan(model({}, sync_connections=True), "n0", ["n1.conf", "n7.conf", "notes"])
+
+    assert (plan["old_units"], plan["old_files"]) == (
+        ["cloudvip-conntrackd@n7.service"],
+        ["/etc/cloudvip/conntrackd/n7.conf"],
+    )
+
+
+@pytest.mark.parametrize(
+    ("address", "interface", "via", "is_refused"),
+    [
+        ("172.16.1.9", "eth0", "10.0.0.1", True),
+        ("172.16.1.9", "eth1", "10.1.0.1", False),
+        ("172.16.2.9", "eth0", "", False),
+    ],
+)
+def test_a_network_may_contain_the_controller_only_if_its_way_stays_the_same(address, interface, via, is_refused):
+    path = {"address": address, "what": "a name server", "interface": interface, "via": via}
+
+    assert bool(routing.cut_off(model({"networks": [CUSTOMER]}), "n0", vnics(0), [path])) is is_refused
