@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import re
@@ -21,7 +22,8 @@ from rich.table import Table
 from lab import drill as drills
 from lab import page, timeline
 from lab.cloud.faults import Effect, Service
-from lab.control import Control, Direction, LabError
+from lab.connections import held
+from lab.control import Control, Direction, Flow, LabError
 from lab.probe import Measurement, Probe, Target, plan_targets
 from lab.report import DrillReport, FlowOutcome, Kind, Record, VipOutcome
 
@@ -70,6 +72,7 @@ def drill(
     interface: Annotated[str | None, typer.Option(help="linkdown: unplug this one (default: one with a VIP).")] = None,
     direction: Annotated[Direction, typer.Option(help="partition: what is cut.")] = "both",
     within: Annotated[str, typer.Option(help="How long recovery, and the return of the node, may take.")] = "60s",
+    connections: Annotated[int, typer.Option(min=0, help="Hold so many TCP connections through the routers.")] = 0,
     as_json: Annotated[bool, typer.Option("--json")] = False,
     report_file: ReportFile = None,
 ) -> None:
@@ -80,7 +83,8 @@ def drill(
     """
     seconds = parse_seconds(within)
     records: list[Record] = []
-    with Control() as control, _stderr.status("looking around") as spinner:
+    with Control() as control, _stderr.status("looking around") as spinner, contextlib.ExitStack() as stack:
+        opened = stack.enter_context(held(_first_flow(control), connections)) if connections else None
         report = drills.run(
             kind,
             node,
@@ -91,6 +95,9 @@ def drill(
             progress=spinner.update,
             keep=records.append,
         )
+        if opened:
+            spinner.update("listening on the connections")
+            report = report.with_connections(opened.survival(seconds))
     if report_file:
         drawn = [timeline.of_drill(record, report) for record in records]
         report_file.write_text(page.page(f"Drill: {kind} {report.node}", drawn), encoding="utf-8")
@@ -100,6 +107,13 @@ def drill(
         print_report(report, Console())
     if not report.ok:
         raise typer.Exit(1)
+
+
+def _first_flow(control: Control) -> Flow:
+    status = control.status()
+    if not status.flows:
+        raise LabError(f"--connections: topology {status.topology} has no clients that talk through the nodes")
+    return status.flows[0]
 
 
 def print_report(report: DrillReport, out: Console) -> None:
@@ -140,6 +154,8 @@ def print_report(report: DrillReport, out: Console) -> None:
     for outcome in outcomes:
         if outcome.healing_ms:
             out.print(f"Healing cost {outcome.name} another {outcome.healing_ms:.0f} ms.", highlight=False)
+    if report.connections and report.connections.survived == report.connections.opened:
+        out.print(f"{report.connections}.", highlight=False)
     if report.fenced:
         out.print(_fencing(report), highlight=False)
     for problem in report.problems:

@@ -254,7 +254,7 @@ class _Drill:
     def _configured(self, status: Status) -> dict[str, frozenset[str]]:
         configured = {}
         for node in status.nodes:
-            text = attempt(self._exec, node.name, ["ip", "-json", "-4", "address"])
+            text = attempt(self._exec, node.name, ["ip", "-json", "address"])
             if text is not None:
                 # An old holder may have an address on lo for a while. It draws no packets there.
                 links = (link for link in json.loads(text) if link.get("ifname") != "lo")

@@ -18,13 +18,19 @@ PORT = 7
 _IP_PKTINFO = 8
 # struct in_pktinfo: interface index, the local address, the packet's destination address.
 _PKTINFO = struct.Struct("=I4s4s")
+# struct in6_pktinfo: the packet's destination address, interface index.
+_PKTINFO6 = struct.Struct("=16sI")
 _MAX_PAYLOAD = 2048
 _POLL_SECONDS = 0.5
 
 
 def bind(sock: socket.socket, address: str = "0.0.0.0", port: int = PORT) -> socket.socket:
     """Make a UDP socket ready for `serve` and return it. Raises OSError when the address or port is taken."""
-    sock.setsockopt(socket.IPPROTO_IP, _IP_PKTINFO, 1)
+    if sock.family == socket.AF_INET6:
+        sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 1)
+        sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_RECVPKTINFO, 1)
+    else:
+        sock.setsockopt(socket.IPPROTO_IP, _IP_PKTINFO, 1)
     sock.bind((address, port))
     return sock
 
@@ -39,11 +45,16 @@ def serve(sock: socket.socket, name: str, stop: "threading.Event | None" = None)
 
 
 def _answer(sock: socket.socket, suffix: bytes) -> None:
-    payload, ancillary, _, peer = sock.recvmsg(_MAX_PAYLOAD, socket.CMSG_SPACE(_PKTINFO.size))
+    payload, ancillary, _, peer = sock.recvmsg(_MAX_PAYLOAD, socket.CMSG_SPACE(_PKTINFO6.size))
     source = [
         (level, kind, _PKTINFO.pack(0, _PKTINFO.unpack(data)[2], bytes(4)))
         for level, kind, data in ancillary
         if (level, kind) == (socket.IPPROTO_IP, _IP_PKTINFO)
+    ]
+    source += [
+        (level, kind, _PKTINFO6.pack(_PKTINFO6.unpack(data)[0], 0))
+        for level, kind, data in ancillary
+        if (level, kind) == (socket.IPPROTO_IPV6, socket.IPV6_PKTINFO)
     ]
     # The address may leave the host between question and answer, and a full queue or a firewall may refuse: to the one
     # who asks all of these are a lost packet, and to the server no reason to end.
@@ -56,6 +67,10 @@ def main() -> None:
     parser.add_argument("--name", default=socket.gethostname())
     parser.add_argument("--port", type=int, default=PORT)
     options = parser.parse_args()
+    # A kernel may have no IPv6.
+    with contextlib.suppress(OSError):
+        other = bind(socket.socket(socket.AF_INET6, socket.SOCK_DGRAM), "::", options.port)
+        threading.Thread(target=serve, args=(other, options.name), daemon=True).start()
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sock:
         serve(bind(sock, port=options.port), options.name)
 

@@ -45,6 +45,10 @@ class Target:
     source: str
     address: str
 
+    @property
+    def family(self) -> int:
+        return socket.AF_INET6 if ":" in self.address else socket.AF_INET
+
 
 @dataclass(frozen=True)
 class Sample:
@@ -181,10 +185,10 @@ def _client_for(ip: FloatingIp, status: Status) -> Machine:
     return min(status.clients, key=distance)
 
 
-def client_socket(client: str) -> socket.socket:
+def client_socket(client: str, family: int = socket.AF_INET) -> socket.socket:
     """A UDP socket in the client's network namespace. Raises LabError when there is no such client."""
     try:
-        return socket_in(client_netns(client), socket.AF_INET, socket.SOCK_DGRAM)
+        return socket_in(client_netns(client), family, socket.SOCK_DGRAM)
     except OSError as error:
         raise LabError(f"no network namespace for client {client} ({error.strerror}): is the lab up?") from error
 
@@ -198,7 +202,7 @@ class Probe:
         *,
         interval_ms: float = 10.0,
         port: int = PORT,
-        socket_for: Callable[[str], socket.socket] = client_socket,
+        socket_for: Callable[[str, int], socket.socket] = client_socket,
     ) -> None:
         self.targets = tuple(targets)
         self._interval = round(interval_ms * NS_PER_MS)
@@ -211,7 +215,7 @@ class Probe:
         self._failure: Exception | None = None
         # select(2) waits to the µs, where epoll rounds up to the next ms.
         self._selector = selectors.SelectSelector()
-        self._sockets: dict[str, socket.socket] = {}
+        self._sockets: dict[tuple[str, int], socket.socket] = {}
 
     def __enter__(self) -> Self:
         self.start()
@@ -222,8 +226,8 @@ class Probe:
 
     def start(self) -> None:
         """Make the sockets and begin. Raises LabError."""
-        for source in {t.source for t in self.targets}:
-            sock = self._socket_for(source)
+        for source in {(t.source, t.family) for t in self.targets}:
+            sock = self._socket_for(*source)
             sock.setblocking(False)
             self._sockets[source] = sock
             self._selector.register(sock, selectors.EVENT_READ)
@@ -288,7 +292,7 @@ class Probe:
             sent.append(time.monotonic_ns())
             # A packet that the kernel will not even send is lost like any other.
             with contextlib.suppress(OSError):
-                self._sockets[target.source].sendto(payload, (target.address, self._port))
+                self._sockets[target.source, target.family].sendto(payload, (target.address, self._port))
 
     def _receive(self, seconds: float) -> None:
         for key, _ in self._selector.select(seconds):
@@ -306,7 +310,7 @@ class Probe:
         except (ValueError, IndexError):
             return
         # An answer from another address than the one asked is one that a connected client would never see.
-        if peer == (target.address, self._port):
+        if peer[:2] == (target.address, self._port):
             answers.setdefault(number, []).append((now, name.decode(errors="replace")))
 
     def _awaited(self) -> bool:

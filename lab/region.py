@@ -15,7 +15,7 @@ from lab.cloud.auth import Authenticator
 from lab.cloud.faults import Fault, Faults
 from lab.cloud.http import server
 from lab.cloud.imds import create_imds
-from lab.cloud.state import Cloud
+from lab.cloud.state import Cloud, Ipv6, PrivateIp
 from lab.fabric.kernel import Fabric
 from lab.fabric.turns import Turns
 from lab.fabric.view import Port, View
@@ -107,6 +107,8 @@ class Region:
         )
 
     async def floating(self) -> list[dict[str, Any]]:
+        addresses: list[PrivateIp | Ipv6] = [p for p in self.cloud.private_ips.values() if not p.is_primary]
+        addresses += self.cloud.ipv6s.values()
         return [
             {
                 "id": p.id,
@@ -117,8 +119,7 @@ class Region:
                 "lifetime": p.lifetime,
                 "display_name": p.display_name,
             }
-            for p in self.cloud.private_ips.values()
-            if not p.is_primary
+            for p in addresses
         ]
 
     def check(self, _: Fault) -> None:

@@ -4,9 +4,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from typing import Any, Literal
 
+from lab.connections import Survival
 from lab.control import Direction, FloatingIp, Status
 from lab.fabric.plan import port_name
 from lab.probe import (
@@ -76,6 +77,12 @@ class DrillReport:
     flows: tuple[FlowOutcome, ...]
     problems: tuple[str, ...] = field(default=())
     fenced: tuple[str, ...] = ()
+    connections: Survival | None = None
+
+    def with_connections(self, survival: Survival) -> DrillReport:
+        """The same report with what has become of the connections that were held open."""
+        lost = (f"only {survival}",) if survival.survived < survival.opened else ()
+        return replace(self, connections=survival, problems=(*self.problems, *lost))
 
     @property
     def ok(self) -> bool:

@@ -24,6 +24,7 @@ _BEFORE_NS = 2 * NS_PER_S
 
 def of_drill(record: Record, judged: DrillReport) -> page.Failover:
     """A drill."""
+    connections = [str(judged.connections)] if judged.connections else []
     return failover(
         WHAT[record.kind].format(record.node),
         record.samples,
@@ -31,7 +32,7 @@ def of_drill(record: Record, judged: DrillReport) -> page.Failover:
         wall=record.wall,
         began=record.fault_at,
         healed=record.heal_at,
-        facts=(record.engine or "no cluster engine", f"topology {record.before.topology}"),
+        facts=(record.engine or "no cluster engine", f"topology {record.before.topology}", *connections),
         problems=judged.problems,
     )
 

@@ -71,10 +71,11 @@ class IngressRule:
 
 @dataclass(frozen=True)
 class Subnet:
-    """`ipv6` is its IPv6 prefix where it has one: the API knows it, the fabric routes IPv4 only.
+    """`ipv6` is its IPv6 prefix where it has one.
 
     `ingress` is what its security list lets in, or the security group of its ports: anything, unless the file says
-    otherwise. `provider`: in OpenStack, it belongs to the operator and not to the project.
+    otherwise. `provider`: in OpenStack, it belongs to the operator and not to the project. `behind`: in Oracle
+    Cloud, the subnet with which it is peered, and from which alone it can be reached.
     """
 
     name: str
@@ -83,6 +84,7 @@ class Subnet:
     ingress: tuple[IngressRule, ...]
     ipv6: IPv6Network | None = None
     provider: bool = False
+    behind: str | None = None
 
     @property
     def id(self) -> str:
@@ -183,6 +185,7 @@ def parse(data: Mapping[str, Any]) -> Topology:
                 tuple(IngressRule.parse(r) for r in s.get("ingress", _ANYTHING)),
                 IPv6Network(s["ipv6"]) if "ipv6" in s else None,
                 bool(s.get("provider", False)),
+                s.get("behind"),
             )
             for name, s in data["subnets"].items()
         )
@@ -237,6 +240,10 @@ def _check(topology: Topology) -> None:
     for subnet in topology.subnets:
         if not any(subnet.cidr.subnet_of(c) for c in topology.cidrs):
             raise TopologyError(f"subnet {subnet.name}: {subnet.cidr} is in none of the VCN's cidrs")
+        if subnet.behind not in (None, *by_name):
+            raise TopologyError(
+                f"subnet {subnet.name}: behind {subnet.behind!r}, which is not one of {sorted(by_name)}"
+            )
         if subnet.ipv6 and subnet.ipv6.prefixlen != 64:
             raise TopologyError(f"subnet {subnet.name}: {subnet.ipv6} is not a /64, as every IPv6 subnet is")
     names = {i.name for i in topology.instances}

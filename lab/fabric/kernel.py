@@ -20,7 +20,7 @@ from typing import Any
 
 from pyroute2 import IPRoute
 
-from lab.fabric import links, ns
+from lab.fabric import ipv6, links, ns
 from lab.fabric.netlink import LinkWatch, RouteSocket
 from lab.fabric.nft import Nft
 from lab.fabric.plan import Desired, Member, Members, RuleSpec, Steps, plan, port_name, steps
@@ -43,8 +43,11 @@ def _chain(port: str, matches: tuple[str, ...]) -> Iterator[str]:
     yield f"add chain {chain}"
     yield f"flush chain {chain}"
     # Only with this rule does the kernel keep track of connections: a fabric without security lists does without.
-    # Answers pass. What goes the way of the first packet needs a rule each time: after a move another VNIC decides.
-    yield f"add rule {chain} ct direction reply accept"
+    # Answers pass if this very VNIC has sent something of their connection. Everything else needs a rule each time.
+    answer = f"add rule {chain} ct direction reply"
+    yield f"{answer} meta l4proto {{ tcp, udp }} oifname . ip daddr . ip saddr . th dport . th sport @sent accept"
+    yield f"{answer} meta nfproto ipv6 accept"
+    yield f"{answer} meta l4proto != {{ tcp, udp }} accept"
     yield f"add rule {chain} ct state related accept"
     for match in matches:
         yield f"add rule {chain} {match} accept"
@@ -63,6 +66,7 @@ class Fabric:
         self._on_moved = on_moved
         self._view = _EMPTY_VIEW
         self._current = Desired()
+        self._ipv6: set[ipv6.Entry] = set()
         self._plugged: dict[int, Port] = {}  # by interface index
         self._up: dict[str, int] = {}  # port name -> interface index, for links that have a carrier
         self._ids: dict[str, int] = {}
@@ -96,6 +100,10 @@ class Fabric:
             "ipv4/conf/default/rp_filter": 0,
             "ipv4/conf/default/proxy_arp": 1,
             "ipv6/conf/default/disable_ipv6": 1,
+            "ipv6/conf/all/forwarding": 1,
+            "ipv6/conf/all/proxy_ndp": 1,
+            "ipv6/conf/default/proxy_ndp": 1,
+            "ipv6/conf/default/accept_dad": 0,
         }.items():
             links.sysctl(key, value)
         lo = self._index("lo")
@@ -139,6 +147,8 @@ class Fabric:
     def _plug(self, port: Port, netns: Path, gateway: IPv4Address, prefix: int, default_route: bool) -> None:
         self._add_link(port, netns)
         links.configure(port, netns, prefix, gateway if default_route else None)
+        if default_route and self._has_ipv6(port):
+            links.configure_ipv6(port, netns, ipv6.GATEWAY)
         self._link_up(port)
 
     async def plug_bare(self, port: Port, netns: Path) -> None:
@@ -156,6 +166,12 @@ class Fabric:
         links.add(self._ip, port, netns, MTU)
         # The default is a random delay of up to 0.8 s before a proxied ARP answer.
         links.sysctl(f"ipv4/neigh/{name}/proxy_delay", 0)
+        if self._has_ipv6(port):
+            links.sysctl(f"ipv6/conf/{name}/disable_ipv6", 0)
+            links.sysctl(f"ipv6/neigh/{name}/proxy_delay", 0)
+
+    def _has_ipv6(self, port: Port) -> bool:
+        return any(subnet.ipv6 for subnet in self._view.subnets if subnet.name == port.subnet)
 
     def _link_up(self, port: Port) -> None:
         name = port_name(port.instance, port.interface)
@@ -213,6 +229,7 @@ class Fabric:
 
     def _forget(self, name: str) -> None:
         self._up.pop(name, None)
+        self._ipv6 = {entry for entry in self._ipv6 if entry.device != name}
         self._current = self._current.without_device(name)
         self._reconcile()
 
@@ -248,7 +265,12 @@ class Fabric:
                     self._current = self._current.without_device(name)
             else:
                 self._current = desired
-                return
+                break
+        wanted = ipv6.entries(self._view, self._up)
+        ipv6.change(self._ipv6, wanted)
+        for entry in (entry for entry in wanted - self._ipv6 if entry.moves):
+            self._on_moved(entry.moves, entry.device, time.monotonic_ns())
+        self._ipv6 = wanted
 
     def _is_up(self, name: str) -> bool:
         with links.gone_is_fine():

@@ -75,3 +75,13 @@ def configure(port: Port, netns: Path, prefix: int, gateway: IPv4Address | None)
         inside.link("set", index=index, state="up")
         if gateway:
             inside.route("add", dst="default", gateway=str(gateway))
+
+
+def configure_ipv6(port: Port, netns: Path, gateway: str) -> None:
+    """Give the instance the default route, as a router's advertisement would, and its address if it has one."""
+    with ns.enter(netns), IPRoute() as inside:
+        index = index_of(inside, port.interface)
+        if port.ipv6:
+            sysctl(f"ipv6/conf/{port.interface}/accept_dad", 0)
+            inside.addr("add", index=index, address=str(port.ipv6), prefixlen=128)
+        inside.route("add", dst="::/0", gateway=gateway, oif=index)

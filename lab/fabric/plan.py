@@ -23,7 +23,7 @@ OPEN = ("",)
 """What a port admits that takes everything: the match that every packet fulfils."""
 _PORTS: Mapping[int | None, str] = {6: "tcp", 17: "udp"}
 
-SetName: TypeAlias = Literal["owned", "forwards", "silent", "cut"]
+SetName: TypeAlias = Literal["owned", "forwards", "silent", "cut", "guarded"]
 Member: TypeAlias = tuple[str | IPv4Address, ...]
 Members: TypeAlias = dict[SetName, set[Member]]
 """What is in the sets of rules.nft."""
@@ -59,7 +59,7 @@ class RuleSpec:
 
 
 def _no_members() -> Members:
-    return {"owned": set(), "forwards": set(), "silent": set(), "cut": set()}
+    return {"owned": set(), "forwards": set(), "silent": set(), "cut": set(), "guarded": set()}
 
 
 @dataclass(frozen=True)
@@ -128,7 +128,7 @@ def plan(
         if port.vnic_id in live:
             routes[MAIN, IPv4Network(port.address)] = Target(device=name[port.vnic_id])
     for floating in view.floatings:
-        if floating.vnic_id is None:
+        if floating.vnic_id is None or not isinstance(floating.address, IPv4Address):
             continue
         owned.add((name[floating.vnic_id], floating.address))
         if floating.vnic_id in live:
@@ -139,6 +139,13 @@ def plan(
         rule_id = ids.get(rule.private_ip_id)
         target = Target(nexthop=rule_id) if rule_id in nexthops else Target()
         routes[tables[rule.subnet], rule.destination] = target
+    admits = {name[p.vnic_id]: _matches(p.admits, name) for p in view.ports}
+    apart: set[Member] = {
+        pair
+        for inner, outer in itertools.product(view.ports, repeat=2)
+        if (peer := subnets[inner.subnet].behind) and outer.subnet not in (inner.subnet, peer)
+        for pair in itertools.permutations((name[inner.vnic_id], name[outer.vnic_id]))
+    }
     return Desired(
         nexthops,
         routes,
@@ -151,9 +158,10 @@ def plan(
             "owned": owned,
             "forwards": {(name[p.vnic_id],) for p in view.ports if p.forwards},
             "silent": {(end,) for instance in silent for end in ends[instance]},
-            "cut": {pair for a, b in cut for pair in itertools.product(ends[a], ends[b])},
+            "cut": {pair for a, b in cut for pair in itertools.product(ends[a], ends[b])} | apart,
+            "guarded": {(port,) for port, matches in admits.items() if matches != OPEN},
         },
-        {name[p.vnic_id]: _matches(p.admits, name) for p in view.ports},
+        admits,
     )
 
 

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from ipaddress import IPv4Address, IPv4Network
+from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network
 
 
 @dataclass(frozen=True)
@@ -38,14 +38,15 @@ class Port:
     forwards: bool
     """skipSourceDestCheck: the instance may send and receive packets that are not its own."""
     admits: tuple[Admission, ...] = (ANYTHING,)
+    ipv6: IPv6Address | None = None
 
 
 @dataclass(frozen=True)
 class Floating:
-    """A secondary private IP. `vnic_id` is None while it is reserved but not attached."""
+    """A secondary private IP or an IPv6 address. `vnic_id` is None while it is reserved but not attached."""
 
     private_ip_id: str
-    address: IPv4Address
+    address: IPv4Address | IPv6Address
     vnic_id: str | None
 
 
@@ -66,6 +67,9 @@ class SubnetView:
     name: str
     cidr: IPv4Network
     gateway: IPv4Address
+    ipv6: IPv6Network | None = None
+    behind: str | None = None
+    """The subnet from which alone it can be reached. Peerings are not transitive."""
 
 
 @dataclass(frozen=True)

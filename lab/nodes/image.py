@@ -59,7 +59,8 @@ _PACKAGES = (
     "netbase,ca-certificates,openssl,less"
 )
 _CACHED_PACKAGES = (
-    "chrony", "corosync", "firewalld", "keepalived", "pacemaker", "pacemaker-cli-utils", "pcs", "resource-agents",
+    "chrony", "conntrackd", "corosync", "firewalld", "keepalived", "nftables", "pacemaker", "pacemaker-cli-utils",
+    "pcs", "resource-agents",
 )  # fmt: skip
 # What a shaped node is made of besides: dnf and its tools, what Enterprise Linux has as a part of another package, and
 # what the image's own packages get their content from.

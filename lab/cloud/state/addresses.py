@@ -103,14 +103,7 @@ class Addresses(Network):
         state = self._with(kind, added(self.addresses(kind), record))
         if isinstance(record, PrivateIp):
             state = replace(state, route_tables={k: bound(t, record) for k, t in state.route_tables.items()})
-        await self._enforce(kind, state)
-
-    async def _enforce(self, kind: AddressKind[Any], state: State) -> None:
-        if kind is IPV6:
-            # These addresses exist in the API only: the fabric has nothing to do for them.
-            self._state = state
-        else:
-            await self._commit(state)
+        await self._commit(state)
 
     def _place(self, vnic_id: str | None, subnet_id: str | None, lifetime: Lifetime | None) -> tuple[Subnet, Lifetime]:
         """Where a new address is to be, and for how long. Raises ApiError."""
@@ -208,7 +201,7 @@ class Addresses(Network):
     async def delete_address(self, kind: AddressKind[Any], key: str, if_match: str | None = None) -> None:
         """Unassign and delete. Route rules that point at it stay and are black holes."""
         record = self._secondary(kind, key, if_match, "deleted")
-        await self._enforce(kind, self._with(kind, without(self.addresses(kind), record.id)))
+        await self._commit(self._with(kind, without(self.addresses(kind), record.id)))
         orphans = [changed(p, private_ip_id=None) for p in self.public_ips.values() if p.private_ip_id == record.id]
         self._state = replace(self._state, public_ips=added(self._state.public_ips, *orphans))
 
@@ -221,7 +214,7 @@ class Addresses(Network):
     detach_ipv6: _Method[Ipv6] = partialmethod(detach_address, IPV6)
     delete_ipv6: _Method[None] = partialmethod(delete_address, IPV6)
 
-    # Public addresses exist in the API only, too.
+    # Public addresses exist in the API only.
 
     async def create_public_ip(
         self,

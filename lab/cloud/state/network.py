@@ -6,6 +6,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
+from ipaddress import IPv6Address
 from typing import Any, Protocol
 
 from lab.cloud.iam import Iam
@@ -207,8 +208,16 @@ class Network:
     def view(self) -> View:
         """The data plane that the state asks for."""
         names = {s.id: s.name for s in self.subnets.values()}
+        behind = {s.name: s.behind for s in self.topology.subnets}
+        floating: list[PrivateIp | Ipv6] = [
+            *(p for p in self._state.private_ips.values() if not p.is_primary),
+            *self._state.ipv6s.values(),
+        ]
         return View(
-            tuple(SubnetView(s.name, s.cidr, s.gateway) for s in self.subnets.values()),
+            tuple(
+                SubnetView(s.name, s.cidr, s.gateway, next(iter(s.ipv6), None), behind.get(s.name))
+                for s in self.subnets.values()
+            ),
             tuple(
                 Port(
                     v.id,
@@ -219,16 +228,23 @@ class Network:
                     names[v.subnet_id],
                     v.skip_source_dest_check,
                     self._admitted(v),
+                    self._client_ipv6(v),
                 )
                 for v in self._state.vnics.values()
             ),
-            tuple(Floating(p.id, p.address, p.vnic_id) for p in self._state.private_ips.values() if not p.is_primary),
+            tuple(Floating(p.id, p.address, p.vnic_id) for p in floating),
             tuple(
                 Rule(t.subnet, r.destination, r.network_entity_id)
                 for t in self._state.route_tables.values()
                 for r in t.rules
             ),
         )
+
+    def _client_ipv6(self, vnic: Vnic) -> IPv6Address | None:
+        """A client needs an address from which to ask. The API does not show it."""
+        prefixes = self.subnets[vnic.subnet_id].ipv6
+        is_client = not self.topology.instance(vnic.instance).is_node
+        return prefixes[0][int(vnic.address)] if prefixes and is_client else None
 
     def _admitted(self, vnic: Vnic) -> tuple[Admission, ...]:
         rules = list(self.security_lists[self.subnets[vnic.subnet_id].security_list_id].rules)
@@ -260,6 +276,7 @@ class Network:
                     self._state,
                     vnics=self._network.vnics,
                     private_ips=self._network.private_ips,
+                    ipv6s=self._network.ipv6s,
                     route_tables=self._network.route_tables,
                     network_security_groups=self._network.network_security_groups,
                     attachments=self._network.attachments,

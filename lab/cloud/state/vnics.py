@@ -97,6 +97,7 @@ class Vnics(Addresses):
             self._state,
             vnics=without(self._state.vnics, vnic.id),
             private_ips=_left(self._state.private_ips, vnic.id),
+            ipv6s=_left(self._state.ipv6s, vnic.id),
             attachments=added(self._state.attachments, changed(attachment, lifecycle_state="DETACHING")),
         )
         await self._commit(state)
@@ -105,11 +106,7 @@ class Vnics(Addresses):
             for p in self.public_ips.values()
             if p.private_ip_id is not None and p.private_ip_id not in self._state.private_ips
         ]
-        self._state = replace(
-            self._state,
-            ipv6s=_left(self._state.ipv6s, vnic.id),
-            public_ips=added(self._state.public_ips, *orphans),
-        )
+        self._state = replace(self._state, public_ips=added(self._state.public_ips, *orphans))
 
     def settle(self, attachments: Iterable[VnicAttachment]) -> None:
         """What was seen to be under way is over: of ATTACHING becomes ATTACHED, of DETACHING DETACHED."""

@@ -8,7 +8,7 @@ el=$1
 export DEBIAN_FRONTEND=noninteractive
 xargs apt-get install --yes --no-install-recommends </enterprise/debian-packages
 # Debian enables what it installs, Enterprise Linux does not.
-systemctl disable chrony corosync keepalived logd pacemaker pcsd pcsd-ruby
+systemctl disable chrony conntrackd corosync keepalived logd pacemaker pcsd pcsd-ruby
 
 # Debian's rpm has a database for each user.
 mkdir --parents /etc/rpm

@@ -47,6 +47,8 @@ It is a Debian all the same.
 %shaped baseos_latest NetworkManager
 %shaped baseos_latest chrony
 %shaped baseos_latest firewalld
+%shaped baseos_latest nftables
+%shaped appstream conntrack-tools
 %shaped appstream keepalived
 %shaped addons corosync
 %shaped addons pacemaker corosync pacemaker-cli resource-agents
@@ -113,6 +115,8 @@ take NetworkManager network-manager
 take chrony chrony
 take corosync corosync
 take firewalld firewalld
+take conntrack-tools conntrackd
+take nftables nftables
 take keepalived keepalived
 take pacemaker pacemaker pacemaker-resource-agents
 take pacemaker-cli pacemaker-cli-utils

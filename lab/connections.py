@@ -1,0 +1,91 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""TCP connections from one client to another, held open through the routers. Only the server speaks: see lab.talker."""
+
+from __future__ import annotations
+
+import contextlib
+import selectors
+import socket
+import struct
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from lab import paths, talker
+from lab.control import Flow, LabError
+from lab.fabric import ns
+
+_CONNECT_SECONDS = 10.0
+# A connection that is closed with a reset leaves nothing behind on the routers.
+_RESET = struct.pack("ii", 1, 0)
+
+
+@dataclass(frozen=True)
+class Survival:
+    """What has become of the connections. Those that have neither survived nor were reset hang."""
+
+    flow: str
+    opened: int
+    survived: int
+    reset: int
+
+    def __str__(self) -> str:
+        lost = f"; {self.reset} were reset, {self.opened - self.survived - self.reset} hang"
+        text = f"{self.survived} of {self.opened} TCP connections {self.flow} survived"
+        return text + (lost if self.survived < self.opened else "")
+
+
+class Connections:
+    def __init__(self, flow: Flow, sockets: list[socket.socket]) -> None:
+        self._flow = flow
+        self._sockets = sockets
+
+    def survival(self, within: float = 60.0) -> Survival:
+        """Wait until the server has been heard twice on each connection, beyond what was on its way."""
+        needed, reset = dict.fromkeys(self._sockets, 3), 0
+        deadline = time.monotonic() + within
+        with selectors.EpollSelector() as selector:
+            for each in self._sockets:
+                selector.register(each, selectors.EVENT_READ, each)
+            while needed and (left := deadline - time.monotonic()) > 0:
+                for key, _ in selector.select(left):
+                    is_open = _read(key.data)
+                    needed[key.data] -= 1
+                    reset += not is_open
+                    if not (is_open and needed[key.data]):
+                        selector.unregister(key.data)
+                        del needed[key.data]
+        opened = len(self._sockets)
+        return Survival(f"{self._flow.source} → {self._flow.target}", opened, opened - reset - len(needed), reset)
+
+
+def _read(connection: socket.socket) -> bool:
+    try:
+        return bool(connection.recv(65536))
+    except OSError:
+        return False
+
+
+@contextlib.contextmanager
+def held(flow: Flow, count: int) -> Iterator[Connections]:
+    """Open so many connections along a flow. Raises LabError if one cannot be opened."""
+    talker.allow_all_files()
+    command = ["ip", "netns", "exec", paths.client_netns(flow.target), sys.executable, "-IS", talker.__file__]
+    sockets: list[socket.socket] = []
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as server:
+        try:
+            assert server.stdout
+            port = int(server.stdout.readline())
+            try:
+                with ns.enter(paths.client_netns(flow.source)):
+                    while len(sockets) < count:
+                        sockets.append(socket.create_connection((flow.address, port), _CONNECT_SECONDS))
+                        sockets[-1].setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, _RESET)
+            except OSError as error:
+                raise LabError(f"connection {len(sockets) + 1} from {flow.source} to {flow.target}: {error}") from error
+            yield Connections(flow, sockets)
+        finally:
+            for each in sockets:
+                each.close()

@@ -1,0 +1,48 @@
+---
+# Three routers between a vendor's network and its customers. A customer's network is peered with one POD, and can be reached from there alone.
+# The route tables are empty: the inventory fills them.
+name: customers
+cidrs: [172.20.136.0/24, 10.0.0.0/25, 172.16.0.0/22]
+subnets:
+  vendor: {cidr: 172.20.136.16/28}
+  transit: {cidr: 172.20.136.128/28}
+  pod1: {cidr: 10.0.0.0/28}
+  pod2: {cidr: 10.0.0.32/28}
+  customer1: {cidr: 172.16.1.0/24, behind: pod1}
+  customer2: {cidr: 172.16.2.0/24, behind: pod1}
+  customer3: {cidr: 172.16.3.0/24, behind: pod2}
+nodes:
+  vr1:
+    availability_domain: AD-1
+    vnics:
+      ens3: {subnet: transit, address: 172.20.136.131}
+      ens5: {subnet: pod1, address: 10.0.0.5}
+      ens6: {subnet: pod2, address: 10.0.0.37}
+  vr2:
+    availability_domain: AD-2
+    vnics:
+      ens3: {subnet: transit, address: 172.20.136.132}
+      ens5: {subnet: pod1, address: 10.0.0.6}
+      ens6: {subnet: pod2, address: 10.0.0.38}
+  vr3:
+    availability_domain: AD-3
+    vnics:
+      ens3: {subnet: transit, address: 172.20.136.133}
+      ens5: {subnet: pod1, address: 10.0.0.7}
+      ens6: {subnet: pod2, address: 10.0.0.39}
+clients:
+  vendor:
+    vnics:
+      eth0: {subnet: vendor, address: 172.20.136.20}
+  customer1:
+    vnics:
+      eth0: {subnet: customer1, address: 172.16.1.10}
+  customer2:
+    vnics:
+      eth0: {subnet: customer2, address: 172.16.2.10}
+  customer3:
+    vnics:
+      eth0: {subnet: customer3, address: 172.16.3.10}
+flows:
+  - {from: vendor, to: customer1}
+  - {from: customer3, to: vendor}
