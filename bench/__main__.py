@@ -15,7 +15,19 @@ from typing import Annotated, TypeVar
 import typer
 from rich.console import Console
 
-from bench import answers, certainty, clusters, decision, failover, measures, moves, plain, provisioning, report
+from bench import (
+    answers,
+    certainty,
+    clusters,
+    decision,
+    failover,
+    measures,
+    moves,
+    plain,
+    provisioning,
+    report,
+    routers,
+)
 from bench.rig import CACHE, ROOT, BenchError, Rig, host
 from bench.stats import Measure
 from lab.control import LabError
@@ -36,6 +48,7 @@ class Part(enum.StrEnum):
     MOVER = "mover"
     FAILOVER = "failover"
     MOVES = "moves"
+    ROUTERS = "routers"
     PLAIN = "plain"
     CERTAINTY = "certainty"
     PROVISIONING = "provisioning"
@@ -51,6 +64,7 @@ class Results:
     beyond: list[str] = field(default_factory=list)
     failovers: list[failover.Failovers] = field(default_factory=list)
     moves: list[Measure] = field(default_factory=list)
+    routers: list[Measure] = field(default_factory=list)
     plain: list[Measure] = field(default_factory=list)
     certainty: list[Measure] = field(default_factory=list)
     provisioning: list[Measure] = field(default_factory=list)
@@ -146,6 +160,8 @@ def main(
             _measure_failovers(results, failovers)
         if only in (None, Part.MOVES):
             results.moves = _step("planned moves", lambda: moves.moves(runs))
+        if only in (None, Part.ROUTERS):
+            results.routers = _step("routers", lambda: routers.routers(runs))
         if only in (None, Part.PLAIN):
             _measure_plain(results, repetitions, failovers)
         if only in (None, Part.CERTAINTY):
@@ -158,7 +174,7 @@ def main(
         _progress.print(f"[red]bench:[/red] {error}", markup=True)
         raise typer.Exit(1) from error
     outages = failover.measures(results.failovers) if results.failovers else []
-    found = [*results.mover, *outages, *results.moves, *results.plain, *results.certainty]
+    found = [*results.mover, *outages, *results.moves, *results.routers, *results.plain, *results.certainty]
     found += [*results.provisioning, *results.decision, *results.clusters]
     data = report.to_json(found, results.curve, results.failovers, repetitions, results.versions)
     output.write_text(json.dumps(data, indent=2) + "\n", encoding="utf-8")
@@ -172,8 +188,8 @@ def main(
     if outages:
         out.print(report.measures_table(outages, failovers))
         out.print(report.failovers_table(results.failovers))
-    if results.moves:
-        out.print(report.measures_table(results.moves, runs))
+    for measured in filter(None, (results.moves, results.routers)):
+        out.print(report.measures_table(measured, runs))
     if results.plain:
         out.print(report.measures_table(results.plain, repetitions))
     if results.certainty:

@@ -6,6 +6,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
+from lab import paths
 from tests.lab.conftest import ROOT
 
 
@@ -27,3 +28,14 @@ def copy_of_checkout(directory: Path) -> Path:
 def extra(**variables) -> tuple[str, str]:
     """The arguments of ansible-playbook that set these variables."""
     return "-e", json.dumps(variables)
+
+
+def as_host(client: str, directory: Path) -> list[str]:
+    """The options of ansible-playbook that make a client of the lab a host of the inventory."""
+    python = directory / f"{client}-python"
+    python.write_text(f'#!/bin/sh\nexec ip netns exec {paths.client_netns(client)} /usr/bin/python3 "$@"\n')
+    python.chmod(0o755)
+    variables = {"ansible_connection": "local", "ansible_python_interpreter": str(python)}
+    hosts = directory / f"{client}.json"
+    hosts.write_text(json.dumps({"ungrouped": {"hosts": {client: variables}}}))
+    return ["-i", str(hosts)]

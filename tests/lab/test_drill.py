@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 import subprocess
 import time
@@ -13,6 +12,7 @@ import pytest
 
 from lab import paths
 from tests.lab.conftest import Lab, Play
+from tests.lab.inventories import as_host
 from tests.lab.scene import Scene
 
 pytestmark = pytest.mark.thorough
@@ -62,14 +62,3 @@ def test_nothing_is_moved_for_a_prober_that_reaches_somebody_else(pair: Lab, tmp
     assert play.returncode != 0
     assert f"has seen no ping from client to {vip}" in " ".join(play.output.split())
     assert pair.holders() == before
-
-
-def as_host(client: str, directory: Path) -> list[str]:
-    """The options of ansible-playbook that make a client of the lab a host of the inventory."""
-    python = directory / "python"
-    python.write_text(f'#!/bin/sh\nexec ip netns exec {paths.client_netns(client)} /usr/bin/python3 "$@"\n')
-    python.chmod(0o755)
-    variables = {"ansible_connection": "local", "ansible_python_interpreter": str(python)}
-    hosts = directory / "hosts.json"
-    hosts.write_text(json.dumps({"ungrouped": {"hosts": {client: variables}}}))
-    return ["-i", str(hosts)]

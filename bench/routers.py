@@ -1,0 +1,133 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What connections cost a failover of two routers, and what customers cost a run."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import shutil
+import time
+from typing import Any
+
+import yaml
+
+from bench.failover import until
+from bench.measures import turns
+from bench.rig import CACHE, COMMAND, ROOT, BenchError, Node, host
+from bench.stats import Measure, Series
+from lab.connections import held
+from lab.control import Control
+from lab.probe import client_socket
+
+_NODES = ("vr1", "vr2")
+_INVENTORY = CACHE / "routers"
+_CONNECTIONS, _MANY, _CUSTOMERS = 10_000, 100_000, 500
+_PORTS = range(10_000, 60_000)
+# So many datagrams at once overrun no buffer on the way.
+_BURST = 500
+
+
+class Routers:
+    """Two nodes with keepalived, built from the lab's inventory for customers. Its methods raise BenchError."""
+
+    def __init__(self) -> None:
+        shutil.rmtree(_INVENTORY, ignore_errors=True)
+        shutil.copytree(ROOT / "inventory" / "lab-customers", _INVENTORY)
+        hosts = yaml.safe_load((_INVENTORY / "hosts.yml").read_text(encoding="utf-8"))
+        del hosts["cloudvip"]["children"]["vrouters"]["hosts"]["vr3"]
+        (_INVENTORY / "hosts.yml").write_text(yaml.safe_dump(hosts), encoding="utf-8")
+        self._file = _INVENTORY / "group_vars" / "vrouters.yml"
+        self._settings = {**yaml.safe_load(self._file.read_text(encoding="utf-8")), "cloudvip_engine": "keepalived"}
+        host("lab", "down")
+        host("lab", "up", "--topology", "customers", "--nodes", str(len(_NODES)))
+        self.control = Control()
+        self.play("site.yml", 1)
+
+    def play(self, playbook: str, customers: int) -> float:
+        """Run a playbook with so many customers behind the first POD, and return the seconds that it took."""
+        more = [{"name": f"c{n}", "destination": f"10.{100 + n // 256}.{n % 256}.0/24"} for n in range(1, customers)]
+        self._settings["cloudvip_vips"][1]["networks"][1:] = more
+        self._file.write_text(yaml.safe_dump(self._settings), encoding="utf-8")
+        began = time.monotonic()
+        host("ansible-playbook", playbook, "--inventory", str(_INVENTORY))
+        return time.monotonic() - began
+
+    def _shared(self, node: str) -> dict[str, Any]:
+        shared: dict[str, Any] = json.loads(Node(node).sh(f"{COMMAND} status --json"))["connections"]
+        return shared
+
+    def standby(self, connections: int) -> str:
+        """The standby, as soon as it knows so many connections."""
+        status = self.control.status()
+        (node,) = set(_NODES) - {status.holder(ip) for ip in status.floating}
+        until(lambda: (self._shared(node)["known"] or 0) >= connections, f"{connections} connections on {node}", 120)
+        return node
+
+    def cut_power(self, connections: int) -> tuple[float, float, float]:
+        """The outage and the first commit in ms, and the MB of the standby's conntrackd."""
+        standby = self.standby(connections)
+        memory = int(Node(standby).sh("ps -o rss= -C conntrackd")) / 1000
+        report = json.loads(host("lab", "drill", "kill", "--json"))
+        return (
+            max(flow["outage_ms"] for flow in report["flows"]),
+            self._shared(standby)["commit_seconds"] * 1000,
+            memory,
+        )
+
+    def with_connections(self) -> tuple[float, float, float]:
+        """The same while TCP connections are open, which have to survive."""
+        with held(self.control.status().flows[0], _CONNECTIONS) as connections:
+            measured = self.cut_power(_CONNECTIONS)
+            if (survival := connections.survival()).survived < _CONNECTIONS:
+                raise BenchError(f"only {survival}")
+        # The kernel keeps a connection for ten seconds after its reset.
+        until(lambda: all((self._shared(node)["known"] or 0) < 1000 for node in _NODES), "an end of the connections")
+        return measured
+
+    def with_many(self) -> tuple[float, float, float]:
+        """The same with flows of UDP: a process may not have as many sockets."""
+        flow = self.control.status().flows[0]
+        for node in _NODES:
+            Node(node).sh("sysctl -w net.netfilter.nf_conntrack_udp_timeout=600")
+        with contextlib.ExitStack() as stack:
+            for _ in range(_MANY // len(_PORTS)):
+                sender = stack.enter_context(client_socket(flow.source))
+                for port in _PORTS:
+                    sender.sendto(b".", (flow.address, port))
+                    if port % _BURST == 0:
+                        time.sleep(0.05)
+        return self.cut_power(_MANY)
+
+
+def routers(count: int) -> list[Measure]:
+    """Take each measure so many times, and that with the most connections once. Raises BenchError."""
+    pair = Routers()
+    runs: dict[int, list[float]] = {1: [], _CUSTOMERS: []}
+    cuts: dict[int, list[tuple[float, float, float]]] = {0: [], _CONNECTIONS: []}
+    turns(
+        count,
+        lambda: runs[_CUSTOMERS].append(pair.play("playbooks/vips.yml", _CUSTOMERS)),
+        lambda: runs[1].append(pair.play("playbooks/vips.yml", 1)),
+    )
+    turns(count, lambda: cuts[0].append(pair.cut_power(0)), lambda: cuts[_CONNECTIONS].append(pair.with_connections()))
+    cuts[_MANY] = [pair.with_many()]
+
+    def series(connections: int, column: int) -> Series:
+        return Series(tuple(each[column] for each in cuts[connections]), ("ms", "ms", "MB")[column])
+
+    many, one = (Series(tuple(runs[customers]), "s") for customers in (_CUSTOMERS, 1))
+    return [
+        Measure(
+            f"outage of a power cut with {_CONNECTIONS:,} connections",
+            "none",
+            series(_CONNECTIONS, 0),
+            series(0, 0),
+            1.15,
+        ),
+        *(
+            Measure(f"{what}, {connections:,} connections", "", series(connections, column), None, None)
+            for connections in (_CONNECTIONS, _MANY)
+            for column, what in ((1, "commit"), (2, "memory of the standby's conntrackd"))
+        ),
+        Measure(f"vips.yml with {_CUSTOMERS} customers", "one customer", many, one, 1.2),
+    ]
