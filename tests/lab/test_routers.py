@@ -277,7 +277,7 @@ def test_without_the_setting_connections_die(routers):
         old = routers.cut_the_power()
 
         assert connections.survival(10).survived == 0
-    routers.lab.run("start", old)
+    routers.lab.control.nemesis("start", old)
 
 
 @pytest.mark.thorough
