@@ -57,7 +57,7 @@ class Metadata:
         # Ignore proxies from the environment, which must never see a request for the node's identity.
         self._opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
-    def get(self, path: str) -> str:
+    def get(self, path: str, method: str = "GET") -> str:
         """Return the body of a path below the base.
 
         :raises MetadataError: when the last attempt failed too
@@ -66,7 +66,7 @@ class Metadata:
         attempts = self._retries + 1
         for left in reversed(range(attempts)):
             try:
-                request = urllib.request.Request(url, headers=self._headers)
+                request = urllib.request.Request(url, headers=self._headers, method=method)
                 with self._opener.open(request, timeout=self._timeout) as answer:
                     body: bytes = answer.read()
                     return body.decode("utf-8")
@@ -81,7 +81,7 @@ class Metadata:
                 problem = f"the answer is not understood: {type(error).__name__}: {error}"
             if left:
                 self._sleep(PAUSE)
-        raise MetadataError(f"metadata service: GET {url}: {problem}")
+        raise MetadataError(f"metadata service: {method} {url}: {problem}")
 
     def get_json(self, path: str) -> Any:
         """Return the parsed body of a path below the base."""
@@ -133,13 +133,14 @@ def facts(
             "site": dict(host.site),
             "vips": list(host.vips),
             # A VNIC with only IPv6 addresses has no private IP, and cannot be used.
-            "vnics": [_vnic_fact(vnic, host) for vnic in vnics if "privateIp" in vnic],
+            "vnics": [vnic_fact(vnic, host) for vnic in vnics if "privateIp" in vnic],
         }
     except KeyError as error:
         raise MetadataError(f"metadata service: the answer lacks {error}") from error
 
 
-def _vnic_fact(vnic: Mapping[str, Any], host: Host) -> Dict[str, Any]:
+def vnic_fact(vnic: Mapping[str, Any], host: Host) -> Dict[str, Any]:
+    """Return an entry of the fact's `vnics`, from the keys that Oracle's metadata service has."""
     mac = vnic["macAddr"].lower()
     interface = host.interfaces.get(mac)
     # An earlier run may have removed the interface from the configuration and stopped before it removed the interface's

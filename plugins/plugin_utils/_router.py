@@ -28,7 +28,8 @@ def plan(model: Mapping[str, Any], node: str, configured: Iterable[str]) -> dict
     bindings = [binding for group in model["groups"] for vip in group["vips"] for binding in vip["bindings"].values()]
     own = {*model["addresses"].values(), *(binding["primary"] for binding in bindings)}
     return {
-        "has_table": bool(others) or any(subnet["snat"] or subnet["isolated"] for subnet in subnets),
+        "has_table": bool(others or model.get("routing", {}).get("aliases"))
+        or any(subnet["snat"] or subnet["isolated"] for subnet in subnets),
         "peers": others,
         "old_units": [_UNIT.format(name) for name in former],
         "old_files": [_FILE.format(name) for name in former],

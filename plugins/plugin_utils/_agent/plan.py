@@ -28,6 +28,7 @@ def features(model: Mapping[str, Any], vnic: Mapping[str, Any], inputs: Inputs) 
     if "topic" in kinds and cloud.topic_settings:
         topic = {cloud_name(model.get("cloud")): {**cloud.node_settings(inputs, vnic), **cloud.topic_settings(inputs)}}
     return {
+        "cloud_files": cloud.node_files(vnic),
         "cloud_units": list(cloud.units),
         "can_fence": cloud.fences or "fence_agents" in model,
         "has_credential": cloud.fencing_credential and model.get("fencing", "none") not in ("none", DEVICES),

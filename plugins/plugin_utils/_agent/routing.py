@@ -48,7 +48,17 @@ def of_node(model: Mapping[str, Any], node: str, vnics: Vnics) -> dict[str, Any]
         "last_port": CONNTRACKD_PORTS[-1],
     }
     subnets = [subnet for subnet, _ in _subnets(model, node, vnics)]
-    return {"subnets": subnets, **({"sync": sync} if sync["group"] else {})}
+    aliases = [
+        {"vip": alias["vip"], "address": alias["addresses"][node], "inside": alias["inside"]}
+        for alias in model["routing"].get("aliases", ())
+        # Check mode does not know those of a new VIP.
+        if node in alias["addresses"]
+    ]
+    return {
+        "subnets": subnets,
+        **({"aliases": aliases} if aliases else {}),
+        **({"sync": sync} if sync["group"] else {}),
+    }
 
 
 def cut_off(model: Mapping[str, Any], node: str, vnics: Vnics, needed: Iterable[Mapping[str, Any]]) -> list[str]:

@@ -29,6 +29,8 @@ class Cloud:
     :param exclusive: whether it delivers an address to one node only, whatever several nodes believe
     :param has_ports: whether it gives a node its interfaces, each with a MAC address that stays and one subnet. It then
         delivers no address outside of these subnets
+    :param routes_addresses: whether it can route an address outside of these subnets to a node all the same
+    :param route_table: what the ID of a route table begins with
     :param vip_keys: the keys of ``cloudvip_vips`` that only some clouds have
     :param pods: whether the playbook can attach interfaces for ``cloudvip_pods``
     :param most_vips: how many VIPs an interface can hold, by the version of IP
@@ -37,6 +39,7 @@ class Cloud:
     :param on_node: returns what a node needs to know about a VIP's object; None if VIPs are no objects
     :param node_settings: returns what a node needs to reach the cloud, from the inputs and its ``cloudvip_vnic`` fact
     :param topic_settings: returns what more it needs to publish to a topic; None if there are no topics
+    :param node_files: returns further files for a node with this fact, as entries of the role `vip_agent`
     :param units: the units that run on every node
     :param fences: whether nodes can fence each other
     :param fencing_credential: whether they need the fact `NAME_fencing_credential` of the cloud's role for that
@@ -52,14 +55,17 @@ class Cloud:
     switches: tuple[str, ...] = ()
     exclusive: bool = False
     has_ports: bool = False
+    routes_addresses: bool = False
+    route_table: str = "ocid1.routetable."
     vip_keys: tuple[str, ...] = ()
     pods: bool = False
     most_vips: Mapping[int, int] = field(default_factory=dict)
     check: Callable[[Settings, Tags, Problems], None] = lambda _settings, _tags, _problems: None
     identity: Callable[[Inputs], tuple[str, dict[str, Any]]] = lambda _: ("cloudvip.ha.vnic_facts", {"cloud": "none"})
-    on_node: Callable[[Mapping[str, Any], Mapping[str, Any]], dict[str, str]] | None = None
+    on_node: Callable[[Mapping[str, Any], Mapping[str, Any]], dict[str, Any]] | None = None
     node_settings: Callable[[Inputs, Mapping[str, Any]], dict[str, Any]] = lambda _inputs, _vnic: {}
     topic_settings: Callable[[Inputs], dict[str, Any]] | None = None
+    node_files: Callable[[Mapping[str, Any]], list[dict[str, Any]]] = lambda _vnic: []
     units: tuple[str, ...] = ()
     fences: bool = False
     fencing_credential: bool = False

@@ -65,8 +65,8 @@ def build(raw: object, settings: Settings) -> dict[str, Any]:
     router_ids = virtual_router_ids(vips, all_read, settings, problems)
     ports = read_ports(settings, problems)
     vips = [vip for vip in vips if not is_unattached(vip, ports, settings.predicted)]
-    has_ports = cloud_named(settings.cloud).has_ports
-    bindings = {vip.name: bind(vip, ports, settings.predicted, has_ports, problems) for vip in vips}
+    network = cloud_named(settings.cloud)
+    bindings = {vip.name: bind(vip, ports, settings.predicted, network, problems) for vip in vips}
     check_capacity(vips, bindings, settings, problems)
     check_ipv6(vips, bindings, settings, problems)
     present = [vip for vip in vips if vip.state == "present"]
@@ -170,12 +170,12 @@ def build_part(raw: object, settings: Settings) -> dict[str, Any]:
     settings = read_settings(settings, problems)
     ports = read_ports(settings, problems)
     vips = [vip for vip in parse_vips(raw, settings, problems) if vip.state == "present"]
-    has_ports = cloud_named(settings.cloud).has_ports
+    network = cloud_named(settings.cloud)
     return {
         "cluster": str(settings.cluster),
         "engine": settings.engine,
         "nodes": list(ports),
-        "groups": [{"vips": [_as_data(vip, bind(vip, ports, False, has_ports, problems)) for vip in vips]}],
+        "groups": [{"vips": [_as_data(vip, bind(vip, ports, False, network, problems)) for vip in vips]}],
         "absent": [],
     }
 

@@ -11,6 +11,7 @@ from ipaddress import IPv4Address, IPv4Interface, IPv6Interface, IPv6Network, ip
 from typing import TYPE_CHECKING, Any
 
 from .._clouds import CLOUDS
+from .._clouds.record import Cloud
 from .._engines import engine_named
 from .._problems import Problems
 from .addresses import Address, Network, octal
@@ -106,19 +107,23 @@ def is_routed(vip: Vip, bindings: Mapping[str, Port]) -> bool:
 
 
 def bind(
-    vip: Vip, ports: Mapping[str, Sequence[Port]], predicted: bool, has_ports: bool, problems: Problems
+    vip: Vip, ports: Mapping[str, Sequence[Port]], predicted: bool, cloud: Cloud, problems: Problems
 ) -> dict[str, Port]:
     """Return the port that serves a VIP on each node: the one whose subnet contains the address.
 
-    :param has_ports: see the cloud's record. Without ports, `interface` also names the one for any other address
+    Where the network routes other addresses, `interface` names the one for them. A cloud takes the first by default.
     """
     bindings: dict[str, Port] = {}
     # Report the same problem on several nodes only once.
     nodes_of: dict[tuple[str, str], list[str]] = {}
     # If only some nodes are in its subnet, the others are on another link, where nobody looks for it.
-    is_outside = not has_ports and not any(port.network_of(vip.address) for own in ports.values() for port in own)
+    may_be_outside = cloud.routes_addresses or not cloud.has_ports
+    is_outside = may_be_outside and not any(port.network_of(vip.address) for own in ports.values() for port in own)
     for node, own in ports.items():
         candidates = [port for port in own if port.network_of(vip.address)]
+        if is_outside and vip.interface is None and cloud.routes_addresses:
+            bindings[node] = own[0]
+            continue
         if is_outside and vip.interface is not None:
             named = [port for port in own if str(port.interface).lower() == vip.interface.lower()]
             if named:

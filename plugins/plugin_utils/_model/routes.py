@@ -13,7 +13,7 @@ from ipaddress import IPv4Network
 from .._problems import Problems, check_keys, read_entries
 from .._values import quoted, shown, structure, text
 
-ROUTE_KEYS = {"route_table_id": "the OCID of a route table", "destination": "an IPv4 network, such as 192.0.2.0/24"}
+ROUTE_KEYS = {"route_table_id": "the ID of a route table", "destination": "an IPv4 network, such as 192.0.2.0/24"}
 
 
 @dataclass(frozen=True)
@@ -49,25 +49,28 @@ def read_tags(value: object, label: str, problems: Problems) -> dict[str, str]:
     return tags
 
 
-def parse_routes(value: object, label: str, problems: Problems) -> tuple[Route, ...]:
-    """Return the route rules whose next hop is a VIP."""
+def parse_routes(value: object, label: str, beginning: str, problems: Problems) -> tuple[Route, ...]:
+    """Return the route rules whose next hop is a VIP.
+
+    :param beginning: that of the ID of a route table
+    """
     expectation = f"a list of rules, each with {' and '.join(ROUTE_KEYS)}"
     routes = [
-        _parse_route(entry, where, problems)
+        _parse_route(entry, where, beginning, problems)
         for where, entry in read_entries(label, value, ROUTE_KEYS, expectation, problems)
     ]
     return tuple(route for route in routes if route)
 
 
-def _parse_route(entry: object, label: str, problems: Problems) -> Route | None:
+def _parse_route(entry: object, label: str, beginning: str, problems: Problems) -> Route | None:
     if not isinstance(entry, Mapping):
         problems.add(label, entry, f"a mapping with the keys {' and '.join(ROUTE_KEYS)}")
         return None
     before = len(problems.messages)
     check_keys(entry, label, list(ROUTE_KEYS), ROUTE_KEYS, problems)
     table, destination = entry.get("route_table_id"), entry.get("destination")
-    if table is not None:
-        check_ocid(f"{label}.route_table_id", table, "routetable", ROUTE_KEYS["route_table_id"], problems)
+    if table is not None and not re.fullmatch(rf"{re.escape(beginning)}\S+", str(table)):
+        problems.add(f"{label}.route_table_id", table, f"{ROUTE_KEYS['route_table_id']}, which begins with {beginning}")
     network = None
     if destination is not None:
         network = parse_destination(destination, f"{label}.destination", problems)

@@ -122,14 +122,15 @@ def parse_vip(
         key: read_text(f"{label}.{key}", given[key], problems) for key in ("interface", "display_name") if key in given
     }
     _check_cloud_keys(given, label, settings, problems)
-    address, prefix = read_address(given, label, problems, not cloud_named(settings.cloud).has_ports)
+    cloud = cloud_named(settings.cloud)
+    address, prefix = read_address(given, label, problems, cloud.routes_addresses or not cloud.has_ports)
     version = 4 if address is None else address.version
     routes: tuple[Route, ...] = ()
     if given.get("routes") and version == 6:
-        expectation = "[]: in OCI, a route rule for IPv6 cannot lead to an address"
+        expectation = "[]: a route for IPv6 cannot lead to an address"
         problems.add(f"{label}.routes", given["routes"], expectation)
     else:
-        routes = parse_routes(given.get("routes", []), f"{label}.routes", problems)
+        routes = parse_routes(given.get("routes", []), f"{label}.routes", cloud.route_table, problems)
     state = read_choice(f"{label}.state", given.get("state", "present"), STATES, problems)
     public_ip = switch(given.get("public_ip"))
     if "public_ip" in given and public_ip is None:

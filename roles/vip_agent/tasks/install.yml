@@ -10,7 +10,7 @@
   cloudvip.ha.templates:
     record: vip_agent
     program: "{{ __vip_agent_program }}"
-    files: "{{ __vip_agent_entry_points + __vip_agent_system_files }}"
+    files: "{{ __vip_agent_entry_points + __vip_agent_system_files + __vip_agent_plan.cloud_files }}"
   register: __vip_agent_installed
   notify:
     - Vip_agent | Create the runtime directory

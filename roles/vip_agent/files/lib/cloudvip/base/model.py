@@ -145,7 +145,10 @@ class Claim(NamedTuple):
 
 
 class Observation(NamedTuple):
-    """One VIP: what should be, and where the cloud and the interface (`local`) each have it."""
+    """One VIP: what should be, and where the cloud and the interface (`local`) each have it.
+
+    doubtful: that the cloud has it elsewhere does not show that another node has taken it over.
+    """
 
     vip: Vip
     wanted: bool
@@ -153,6 +156,7 @@ class Observation(NamedTuple):
     cloud: Presence
     local: Presence
     link: Link
+    doubtful: bool = False
 
 
 class Decision(NamedTuple):
@@ -255,7 +259,7 @@ def _audit(
     if not lost:
         return local
     reason = f"{'the cloud delivers elsewhere' if exclusive else 'another node has'}: {_names(lost)}"
-    if len(lost) == len(claimed):
+    if len(lost) == len(claimed) and not any(s.doubtful for s in lost):
         # Another node has taken the group over (a split cluster, or this node was frozen), or a person has. Taking it
         # back would make it flap, so this node lets go and the cluster decides. Pacemaker treats "not running" and
         # "failed" alike here: with migration-threshold=1 it stops the group on this node, which has no effect any more,
@@ -266,7 +270,7 @@ def _audit(
     # A part elsewhere was moved by mistake or by a lost change, and a restart would interrupt the rest. It is
     # taken back only while the cloud still delivers something here: that is what tells it from a takeover.
     # Where the cloud is not exclusive, nobody can take it from the other node.
-    held = repair and exclusive and any(s.cloud is Presence.HERE for s in claimed)
+    held = repair and exclusive and any(s.cloud is Presence.HERE or s.doubtful for s in claimed)
     assign = tuple(s.vip for s in lost if held and s.vip.address not in not_again)
     return Decision(Outcome.SUCCESS, reason, assign=assign)
 

@@ -1,10 +1,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How long to wait before a failed call is tried again, if at all."""
+"""Calls of a cloud: many at the same time, and how long to wait before a failed one is tried again, if at all."""
 
-from typing import Callable, Optional
+import collections
+import threading
+from typing import Callable, Deque, Optional, Sequence, TypeVar
 
+from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 
+_T = TypeVar("_T")
+
+# More calls than this at once meet the service's throttling sooner than they save time.
+_POOL = 32
 _FIRST = 0.2
 _LONGEST = 5.0
 # All the calls of a claim together keep to this rate while the service throttles or fails. The last one of fifty need
@@ -14,6 +21,25 @@ _LONGEST_ALONE = 1.0
 # A new policy or object takes seconds to be seen everywhere, so the first "not found" may be wrong; the fourth is not.
 _PERMISSION_ATTEMPTS = 4
 _CONFLICT_ATTEMPTS = 6
+
+
+def at_once(work: Callable[[_T], None], items: Sequence[_T], deadline: Deadline) -> None:
+    """Work on all items at the same time. Returns at the deadline at the latest, whatever is still going on."""
+    waiting: Deque[_T] = collections.deque(items)
+
+    def run() -> None:
+        while True:
+            try:
+                item = waiting.popleft()
+            except IndexError:
+                return
+            work(item)
+
+    threads = [threading.Thread(target=run, daemon=True) for _ in range(min(_POOL, len(items)))]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join(max(0.0, deadline.remaining()))
 
 
 def delay(error: CloudError, attempt: int, calls: int, uniform: Callable[[float, float], float]) -> Optional[float]:

@@ -51,6 +51,7 @@ class Location(NamedTuple):
     detail: why that is unknown, or what is odd about it. owner: the interface that gets it, as the cloud calls it.
     refused: it is unknown because a permission is missing. rival: who else answers for it, in words; empty where the
     cloud is exclusive. contested: that is a node. lasting: it is unknown for a reason that waiting does not fix.
+    doubtful: that it is elsewhere may be out of date, or holds for only a part of what leads to it.
     """
 
     presence: Presence
@@ -60,6 +61,7 @@ class Location(NamedTuple):
     rival: str = ""
     contested: bool = False
     lasting: bool = False
+    doubtful: bool = False
 
 
 class NodeView:

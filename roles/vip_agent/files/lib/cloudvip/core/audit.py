@@ -88,7 +88,9 @@ def _ask(mover: Mover, claim: Claim, deadline: Deadline) -> _Answer:
 def _decide(mover: Mover, claim: Claim, answer: _Answer, not_again: Optional[Set[str]]) -> Decision:
     """not_again: the addresses that are not to be taken back now; None if nothing is to be changed at all."""
     seen = [
-        s._replace(cloud=answer.places[s.vip.address].presence) for s in observations(None, claim, mover.interfaces())
+        s._replace(cloud=place.presence, doubtful=place.doubtful)
+        for s in observations(None, claim, mover.interfaces())
+        for place in [answer.places[s.vip.address]]
     ]
     repair, leave = not_again is not None, not_again or ()
     return decide(Operation.AUDIT, seen, repair=repair, not_again=leave, exclusive=answer.exclusive)
@@ -114,6 +116,8 @@ def _repair(mover: Mover, name: str, seconds: float, lock: Lock, split: Callable
         answer = _ask(mover, claim, deadline)
         config, rivals = answer.config, answer.rivals()
         not_again = {address for address, (count, last) in counts.items() if not may_take_back(count, last, now)}
+        # To claim what is here already does no harm, and nothing else would bring back what is not.
+        not_again -= {address for address, place in answer.places.items() if place.doubtful}
         if config:
             # A VIP that changes groups is the other one's, whose holder may hear of it before this node does.
             not_again.update(v.address for other in config.groups.values() if other.name != name for v in other.vips)

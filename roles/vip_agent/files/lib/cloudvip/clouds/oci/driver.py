@@ -10,19 +10,17 @@ from typing import (
     TYPE_CHECKING,
     Any,
     Callable,
-    Deque,
     Dict,
     FrozenSet,
     Iterator,
     Sequence,
     Tuple,
-    TypeVar,
 )
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Presence, Vip
-from cloudvip.base.retry import delay
+from cloudvip.base.retry import at_once, delay
 from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView
 from cloudvip.clouds.oci.client import Client, Kind, as_private_ip, canonical, explained, ids, kind_of, quote
 from cloudvip.clouds.oci.token import Credential
@@ -30,32 +28,9 @@ from cloudvip.clouds.oci.token import Credential
 if TYPE_CHECKING:
     from cloudvip.base.findings import Finding
 
-_T = TypeVar("_T")
-
-# More calls than this at once meet the service's throttling sooner than they save time.
-_POOL = 32
 # How often a claim tries to get a token when it has none.
 _TOKEN_ATTEMPTS = 2
 _LATE = "the API did not answer in time"
-
-
-def _at_once(work: Callable[[_T], None], items: Sequence[_T], deadline: Deadline) -> None:
-    """Work on all items at the same time. Returns at the deadline at the latest, whatever is still going on."""
-    waiting: Deque[_T] = collections.deque(items)
-
-    def run() -> None:
-        while True:
-            try:
-                item = waiting.popleft()
-            except IndexError:
-                return
-            work(item)
-
-    threads = [threading.Thread(target=run, daemon=True) for _ in range(min(_POOL, len(items)))]
-    for thread in threads:
-        thread.start()
-    for thread in threads:
-        thread.join(max(0.0, deadline.remaining()))
 
 
 class Oci(Client, Driver):
@@ -111,7 +86,7 @@ class Oci(Client, Driver):
         def left() -> int:
             return len(vips) - len(results)
 
-        _at_once(lambda vip: report(self._assign(vip, deadline, may_send, left)), vips, deadline)
+        at_once(lambda vip: report(self._assign(vip, deadline, may_send, left)), vips, deadline)
         late = CloudError(ErrorKind.RETRYABLE, "UpdatePrivateIp: no answer in time")
         for vip in vips:
             report(Assigned(vip, 0.0, 0, "", late))
@@ -132,7 +107,7 @@ class Oci(Client, Driver):
             except CloudError as error:
                 problems[key] = str(explained(error, f"List{kind.name}s"))
 
-        _at_once(look, sorted({(ids(vip).vnic_id, kind_of(vip)) for vip in vips}), deadline)
+        at_once(look, sorted({(ids(vip).vnic_id, kind_of(vip)) for vip in vips}), deadline)
         located = {}
         for vip in vips:
             key = (ids(vip).vnic_id, kind_of(vip))
@@ -156,7 +131,7 @@ class Oci(Client, Driver):
                 found = Location(Presence.ELSEWHERE if gone else Presence.UNKNOWN, str(error))
             located[vip.address] = found
 
-        _at_once(confirm, missing, deadline)
+        at_once(confirm, missing, deadline)
         return located
 
     def _assign(self, vip: Vip, deadline: Deadline, may_send: Callable[[], str], left: Callable[[], int]) -> Assigned:

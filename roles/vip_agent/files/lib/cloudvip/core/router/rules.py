@@ -1,22 +1,27 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Our table of nftables. It only drops and translates: the node's firewall decides about all other packets."""
 
+from ipaddress import IPv4Address
 from typing import Dict, Iterable, List, Sequence
 
 from cloudvip.base.model import Vip
 from cloudvip.base.netdev import Interface, find
 from cloudvip.base.packet_filter import OWN_TABLE
-from cloudvip.core.router.settings import Routing, Sync
+from cloudvip.core.router.settings import Alias, Routing, Sync
 
 TABLE = OWN_TABLE
 # It also works if there is no such table. nft does all of one input in one step.
 DELETE = f"table {TABLE}\ndelete table {TABLE}\n"
 # Before the usual priorities: firewalld would answer a packet that we drop, and masquerade one that we translate.
 _HOOKS = {
+    "arriving": "filter hook prerouting priority -300",
     "input": "filter hook input priority -10",
     "forward": "filter hook forward priority -10",
     "postrouting": "nat hook postrouting priority 90",
+    "leaving": "filter hook postrouting priority 300",
 }
+# The bit at which an ICMP error has the source address of the packet that it quotes.
+_QUOTED_SOURCE = 160
 # A TCP packet of a connection that the kernel does not know.
 _UNKNOWN = ("ct state new tcp flags & (syn | ack) != syn", "meta l4proto tcp ct state invalid")
 
@@ -40,6 +45,8 @@ def table(routing: Routing, interfaces: Sequence[Interface], isolated: Sequence[
             f"oifname {_name(interfaces, vip)} counter snat ip to {vip.address}{' fully-random' * bool(routing.sync)}"
             for vip in translated
         ]
+    for alias in routing.aliases:
+        _rename(chains, alias, _name(interfaces, alias.vip))
     if routing.sync:
         _protect(chains, routing.sync, interfaces)
     if routing.sync and translated and is_waiting:
@@ -53,6 +60,21 @@ def table(routing: Routing, interfaces: Sequence[Interface], isolated: Sequence[
         if rules
     )
     return body and f"table {TABLE} {{\n{body}}}\n"
+
+
+def _rename(chains: Dict[str, List[str]], alias: Alias, interface: str) -> None:
+    """Swap the VIP and its alias where the kernel tracks no connections, so that these are the same on all nodes."""
+    vip, leaving = alias.vip.address, f"oifname {interface} ip daddr != {_set(alias.inside)}"
+    for chain, match, field, bit, old, new in (
+        ("arriving", f"iifname {interface}", "daddr", _QUOTED_SOURCE, alias.address, vip),
+        ("leaving", leaving, "saddr", _QUOTED_SOURCE + 32, vip, alias.address),
+    ):
+        # An ICMP error, such as "fragmentation needed", quotes the packet that has caused it. nft does not correct its
+        # checksum, so an unused field makes up for the difference.
+        before, after = int(IPv4Address(old)), int(IPv4Address(new))
+        error = f"icmp type {{ destination-unreachable, time-exceeded }} @th,32,16 0 @th,{bit},32 {before}"
+        quote = f"@th,{bit},32 set {after} @th,32,16 set {(before - after) % 0xFFFF}"
+        chains[chain] += [f"{match} ip {field} {old} {error} {quote}", f"{match} ip {field} {old} ip {field} set {new}"]
 
 
 def _protect(chains: Dict[str, List[str]], sync: Sync, interfaces: Sequence[Interface]) -> None:

@@ -40,12 +40,21 @@ class Sync(NamedTuple):
     last_port: int
 
 
+class Alias(NamedTuple):
+    """The address that a VIP has towards the internet on this node. inside: the networks that are not the internet."""
+
+    vip: Vip
+    address: str
+    inside: Tuple[str, ...]
+
+
 class Routing(NamedTuple):
     """All of it. vips: those of all groups."""
 
     subnets: Tuple[Subnet, ...] = ()
     sync: Optional[Sync] = None
     vips: Tuple[Vip, ...] = ()
+    aliases: Tuple[Alias, ...] = ()
 
     def other_networks(self, interfaces: Sequence[Interface]) -> List[ipaddress.IPv4Network]:
         """The networks of the interfaces that have no VIPs, such as those of containers. They stay with this node."""
@@ -93,13 +102,22 @@ def routing_of(config: Config) -> Routing:
         return Routing()
     top = config.file.object("routing")
     vips = {vip.address: vip for group in config.groups.values() for vip in group.vips}
+
+    def vip_of(reader: Reader) -> Vip:
+        return vips[reader.text("vip", vips.__contains__, "the address of a VIP")]
+
     subnets = tuple(
         Subnet(
-            vips[reader.text("vip", vips.__contains__, "the address of a VIP")],
+            vip_of(reader),
             reader.values().get("snat") is True,
             reader.values().get("isolated") is True,
             tuple(map(_network, reader.objects("networks"))),
         )
         for reader in top.objects("subnets")
     )
-    return Routing(subnets, _sync(top.object("sync")) if "sync" in top.names() else None, tuple(vips.values()))
+    aliases = tuple(
+        Alias(vip_of(each), _address(each, "address"), each.texts("inside", _is(ipaddress.IPv4Network), "networks"))
+        for each in (top.objects("aliases") if "aliases" in top.names() else ())
+    )
+    sync = _sync(top.object("sync")) if "sync" in top.names() else None
+    return Routing(subnets, sync, tuple(vips.values()), aliases)

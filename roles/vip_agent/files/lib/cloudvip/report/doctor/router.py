@@ -17,7 +17,7 @@ _REPAIR = "cloudvip router apply; systemctl status cloudvip-router"
 def examine(node: Node) -> Iterator[Finding]:
     """What differs from the configuration. Connections that are not shared keep no node from taking over."""
     routing = routing_of(node.config)
-    if not routing.subnets and not routing.sync:
+    if not (routing.subnets or routing.sync or routing.aliases):
         return
     try:
         todo = kernel.plan(node.mover, routing)
