@@ -4,13 +4,14 @@
 from cloudvip.base.clock import Clock
 from cloudvip.base.config import Config
 from cloudvip.base.state import State
-from cloudvip.clouds import l2, oci, openstack
+from cloudvip.clouds import aws, l2, oci, openstack
 from cloudvip.clouds.driver import Driver
 
 # By the name that the configuration gives the cloud.
 CLOUDS = {
     "oci": oci.CLOUD,
     "openstack": openstack.CLOUD,
+    "aws": aws.CLOUD,
     "none": l2.CLOUD,
 }
 

@@ -68,7 +68,7 @@ Starts and stops a systemd service. It answers as soon as systemd has done so.
 """
 
 FENCE = """<?xml version="1.0"?>
-<resource-agent name="fence_cloudvip" shortdesc="Fence agent for instances in Oracle Cloud (OCI) and OpenStack">
+<resource-agent name="fence_cloudvip" shortdesc="Fence agent for instances in Oracle Cloud (OCI), OpenStack and AWS">
   <longdesc>
 Switches off instances, and reports success only when the cloud says that they are off. In Oracle Cloud, it signs its
 requests as the instance on which it runs, which needs the permissions INSTANCE_READ and INSTANCE_POWER_ACTIONS. With

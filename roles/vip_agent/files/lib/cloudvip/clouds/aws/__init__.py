@@ -1,0 +1,31 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""AWS, where calls of EC2 move secondary addresses, routes and Elastic IPs."""
+
+from typing import TYPE_CHECKING, Optional
+
+from cloudvip.base.clock import Clock
+from cloudvip.base.config import Config, ConfigError
+from cloudvip.base.state import State
+from cloudvip.clouds.driver import Cloud, Driver
+
+if TYPE_CHECKING:
+    from cloudvip.base.log import Log
+    from cloudvip.clouds.fencing import FenceDriver
+
+
+def _driver(config: Config, state: State, clock: Clock) -> Driver:
+    from cloudvip.clouds.aws.driver import Aws
+
+    return Aws(config, state, clock)
+
+
+def _fence_driver(config: Optional[Config], state: State, clock: Clock, log: "Log") -> "FenceDriver":
+    from cloudvip.clouds.aws.fencing import AwsFenceDriver
+
+    del log
+    if config is None:
+        raise ConfigError("fencing in AWS needs the node's configuration")
+    return AwsFenceDriver(config, state, clock)
+
+
+CLOUD = Cloud(_driver, exclusive=True, by_mac=True, fence_driver=_fence_driver)

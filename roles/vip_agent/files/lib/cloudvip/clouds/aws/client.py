@@ -1,0 +1,172 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Calls of EC2, signed with Signature Version 4."""
+
+import contextlib
+import hashlib
+import hmac
+import re
+import time
+from typing import TYPE_CHECKING, Callable, Dict, Mapping, Optional
+
+from cloudvip.base.clock import Clock, Deadline
+from cloudvip.base.config import Config
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.state import State
+from cloudvip.base.transport import Endpoint, Response
+from cloudvip.clouds.aws.credentials import Credential, Credentials
+
+if TYPE_CHECKING:
+    from xml.etree.ElementTree import Element
+
+_VERSION = "2016-11-15"
+_ALGORITHM = "AWS4-HMAC-SHA256"
+# Seconds for one call. Longer than a slow API needs, short enough that one that hangs leaves time for another attempt.
+_TIMEOUT = 8.0
+# By the error's code, where the status does not tell.
+_KINDS = {
+    "AuthFailure": ErrorKind.AUTH,
+    "ExpiredToken": ErrorKind.AUTH,
+    "RequestExpired": ErrorKind.AUTH,
+    "SignatureDoesNotMatch": ErrorKind.AUTH,
+    "UnauthorizedOperation": ErrorKind.PERMISSION,
+    "EC2ThrottledException": ErrorKind.RETRYABLE,
+    "RequestLimitExceeded": ErrorKind.RETRYABLE,
+    "IncorrectInstanceState": ErrorKind.CONFLICT,
+}
+
+
+def signed(host: str, region: str, body: bytes, credential: Credential, now: float) -> Dict[str, str]:
+    """The headers of a request to EC2."""
+    stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(now))
+    # In the order of their names.
+    headers = {
+        "content-type": "application/x-www-form-urlencoded; charset=utf-8",
+        "host": host,
+        "x-amz-date": stamp,
+        "x-amz-security-token": credential.token,
+    }
+    names, scope = ";".join(headers), (stamp[:8], region, "ec2", "aws4_request")
+    lines = ["POST", "/", "", *(f"{name}:{value}" for name, value in headers.items()), "", names, _digest(body)]
+    text = "\n".join([_ALGORITHM, stamp, "/".join(scope), _digest("\n".join(lines).encode())])
+    key = ("AWS4" + credential.secret).encode()
+    for part in (*scope, text):
+        key = hmac.new(key, part.encode(), hashlib.sha256).digest()
+    who = "/".join((credential.key_id, *scope))
+    authorization = f"{_ALGORITHM} Credential={who}, SignedHeaders={names}, Signature={key.hex()}"
+    return {**headers, "authorization": authorization, "content-length": str(len(body))}
+
+
+def _digest(data: bytes) -> str:
+    return hashlib.sha256(data).hexdigest()
+
+
+def _form(parameters: Mapping[str, str]) -> bytes:
+    def escaped(text: str) -> bytes:
+        return re.sub(rb"[^A-Za-z0-9._~-]", lambda match: b"%%%02X" % ord(match.group()), text.encode())
+
+    return b"&".join(escaped(name) + b"=" + escaped(value) for name, value in parameters.items())
+
+
+def text_of(response: Response, element: str) -> str:
+    """The text of the first such element. A takeover needs no more of XML, and does not wait for a parser to load."""
+    found = re.search(f"<{element}>([^<]*)<", response.body.decode("utf-8", "replace"), re.IGNORECASE)
+    return found.group(1) if found else ""
+
+
+def _checked(response: Response, action: str) -> Response:
+    code = text_of(response, "Code")
+    if response.status == 200 or code == "DryRunOperation":
+        return response
+    by_status = ErrorKind.RETRYABLE if response.status in (408, 429) or response.status >= 500 else ErrorKind.FATAL
+    kind = _KINDS.get(code, ErrorKind.AUTH if response.status == 401 else by_status)
+    # A refusal ends with a thousand letters that only an administrator can decode.
+    message = text_of(response, "Message").partition(" Encoded authorization")[0]
+    raise CloudError(kind, f"{action}: {response.status} {code} {message}".strip())
+
+
+class Client:
+    """Raises ConfigError if the configuration lacks something of AWS's.
+
+    skew: seconds that the API's clock is ahead of this node's, once it has refused a request for that.
+    """
+
+    def __init__(self, config: Config, state: State, clock: Clock) -> None:
+        settings = config.settings
+        self.clock = clock
+        self.instance_id = settings.text("instance_id", bool, "the ID of this instance")
+        self.metadata_url = settings.text("metadata_url", lambda url: url.startswith("http://"), "an http:// URL")
+        # The instances that the cluster's nodes switch off, by the node's name; none without fencing.
+        self.instances: Dict[str, str] = settings.values().get("instances") or {}
+        self.credentials = Credentials(self.metadata_url, state, clock)
+        url = settings.text("endpoint", lambda url: url.startswith("https://"), "an https:// URL")
+        self.endpoint = Endpoint(url, settings.optional_text("ca_bundle"), state)
+        self.skew = 0.0
+        self._region = settings.text("region", bool, "a region")
+
+    def call(
+        self,
+        action: str,
+        parameters: Mapping[str, str],
+        deadline: Deadline,
+        may_send: Optional[Callable[[], str]] = None,
+    ) -> Response:
+        """Send a call, and once more if its credentials or its time are refused. Raises CloudError."""
+        body = _form({"Action": action, "Version": _VERSION, **parameters})
+        credential = self.credentials.other_than(None)
+        response = self._send(action, body, credential, deadline, may_send)
+        try:
+            return _checked(response, action)
+        except CloudError as error:
+            if error.kind is not ErrorKind.AUTH:
+                raise
+        self.skew = date_of(response, self.clock) - self.clock.now()
+        # If only the clock was wrong, the old ones do.
+        with contextlib.suppress(CloudError):
+            credential = self.credentials.other_than(credential)
+        return _checked(self._send(action, body, credential, deadline, may_send), action)
+
+    def read(self, action: str, parameters: Mapping[str, str], deadline: Deadline) -> "Element":
+        """The answer to a call. Raises CloudError."""
+        return parsed(self.call(action, parameters, deadline), action)
+
+    def _send(
+        self,
+        action: str,
+        body: bytes,
+        credential: Credential,
+        deadline: Deadline,
+        may_send: Optional[Callable[[], str]],
+    ) -> Response:
+        timeout = min(_TIMEOUT, deadline.remaining())
+        if timeout <= 0:
+            raise CloudError(ErrorKind.RETRYABLE, f"{action}: no time left")
+        headers = signed(self.endpoint.netloc, self._region, body, credential, self.clock.now() + self.skew)
+        try:
+            return self.endpoint.call("POST", "/", headers, body, timeout, may_send)
+        except CloudError as error:
+            raise CloudError(error.kind, f"{action}: {error}") from error
+
+
+def parsed(response: Response, action: str) -> "Element":
+    """The XML of an answer, without namespaces. Raises CloudError."""
+    from xml.etree import ElementTree
+
+    try:
+        root = ElementTree.fromstring(response.body)
+    except ElementTree.ParseError as error:
+        raise CloudError(ErrorKind.RETRYABLE, f"{action}: the answer is not XML") from error
+    for element in root.iter():
+        element.tag = element.tag.rpartition("}")[2]
+    if root.tag != action + "Response":
+        raise CloudError(ErrorKind.RETRYABLE, f"{action}: the answer is not EC2's")
+    return root
+
+
+def date_of(response: Response, clock: Clock) -> float:
+    """When the API has answered, by its own clock if it says."""
+    from email.utils import parsedate_to_datetime
+
+    try:
+        return parsedate_to_datetime(response.headers["date"]).timestamp()
+    except (KeyError, TypeError, ValueError):
+        return clock.now()

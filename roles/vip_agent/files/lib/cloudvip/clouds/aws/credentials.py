@@ -1,0 +1,106 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The metadata service, and the credentials of the instance's role from there. They are kept for a takeover."""
+
+import calendar
+import contextlib
+import json
+import threading
+import time
+from typing import Dict, NamedTuple, Optional
+
+from cloudvip.base.clock import Clock
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.state import State
+from cloudvip.base.transport import Endpoint
+
+_TIMEOUT = 2.0
+_ROLES = "iam/security-credentials/"
+# The state files of the credentials, and of when the service has last handed them out.
+_FILE, _FETCHED = "token", "token-fetched"
+# Seconds. AWS promises new credentials only five minutes before the old ones expire.
+_FRESH = 100.0
+
+
+class Metadata:
+    """Version 2 of the service behind `url`, for example http://169.254.169.254/latest."""
+
+    def __init__(self, url: str) -> None:
+        self._endpoint = Endpoint(url)
+        self._token = ""
+
+    def get(self, path: str) -> str:
+        """The value at a path below meta-data/. Raises CloudError."""
+        if not self._token:
+            asked = {"x-aws-ec2-metadata-token-ttl-seconds": "60", "content-length": "0"}
+            self._token = self._call("PUT", "api/token", asked)
+        return self._call("GET", "meta-data/" + path, {"x-aws-ec2-metadata-token": self._token})
+
+    def _call(self, method: str, path: str, headers: Dict[str, str]) -> str:
+        endpoint = self._endpoint
+        try:
+            answer = endpoint.call(
+                method, f"{endpoint.path}/{path}", dict(headers, host=endpoint.netloc), b"", _TIMEOUT
+            )
+        except CloudError as error:
+            raise CloudError(ErrorKind.RETRYABLE, f"metadata service: {error}") from error
+        if answer.status != 200:
+            hint = "; the instance has no profile with a role yet" * (answer.status == 404 and _ROLES in path)
+            raise CloudError(ErrorKind.RETRYABLE, f"metadata service: {path}: status {answer.status}{hint}")
+        return answer.body.decode("utf-8", "replace").strip()
+
+
+class Credential(NamedTuple):
+    """What requests are signed with. expires: in seconds since the epoch."""
+
+    key_id: str
+    secret: str
+    token: str
+    expires: float
+
+
+class Credentials:
+    """Those of this instance. Calls from many threads are fine."""
+
+    def __init__(self, url: str, state: State, clock: Clock) -> None:
+        self._url = url
+        self._state = state
+        self._clock = clock
+        self._lock = threading.Lock()
+
+    def cached(self) -> Optional[Credential]:
+        """The kept ones. AWS goes on accepting expired ones while it cannot hand out new ones."""
+        try:
+            return Credential(**self._state.read(_FILE) or {})
+        except TypeError:
+            return None
+
+    def age(self) -> Optional[float]:
+        """Seconds since the service has last handed them out."""
+        at = (self._state.read(_FETCHED) or {}).get("at")
+        return self._clock.now() - at if isinstance(at, float) and self.cached() else None
+
+    def is_due(self) -> bool:
+        """Whether it is time to ask for them again."""
+        age = self.age()
+        return age is None or not 0 <= age < _FRESH
+
+    def other_than(self, refused: Optional[Credential]) -> Credential:
+        """The kept ones, or else new ones. Of many threads, only one asks the service. Raises CloudError."""
+        with self._lock:
+            kept = self.cached()
+            return kept if kept and kept != refused else self.fetch()
+
+    def fetch(self) -> Credential:
+        """Ask the service, and keep what it says. Raises CloudError."""
+        service = Metadata(self._url)
+        try:
+            said = json.loads(service.get(_ROLES + service.get(_ROLES).split()[0]))
+            expires = calendar.timegm(time.strptime(said["Expiration"], "%Y-%m-%dT%H:%M:%SZ"))
+            found = Credential(str(said["AccessKeyId"]), str(said["SecretAccessKey"]), str(said["Token"]), expires)
+        except (ValueError, LookupError, TypeError):
+            # Without the error's own words, which may quote the secret.
+            raise CloudError(ErrorKind.RETRYABLE, "metadata service: the answer has no credentials") from None
+        with contextlib.suppress(OSError):
+            self._state.write(_FILE, found._asdict())
+            self._state.write(_FETCHED, {"at": float(self._clock.now())})
+        return found

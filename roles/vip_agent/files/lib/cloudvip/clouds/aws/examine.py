@@ -1,0 +1,105 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What `cloudvip doctor` looks at in AWS."""
+
+from typing import Callable, Dict, Iterator, Tuple
+
+from cloudvip.base.clock import Deadline, duration
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
+from cloudvip.clouds.aws.client import Client
+from cloudvip.clouds.aws.credentials import Metadata
+from cloudvip.clouds.aws.fencing import Ec2Instances, refused
+from cloudvip.clouds.aws.parts import ASSIGN, Part, filters, interface_of, parameters, parts_of
+from cloudvip.clouds.driver import Location, NodeView
+from cloudvip.clouds.fencing import examine_fencing
+
+_SECONDS = 20.0
+# The assignment has no dry run. EC2 checks the permission before it finds that this address is in no subnet.
+_NOWHERE = "198.51.100.1"
+
+
+def examine(client: Client, node: NodeView, holders: Callable[[], Dict[str, Location]]) -> Iterator[Finding]:
+    """All findings, in the order in which a person would troubleshoot."""
+    yield from _metadata(client)
+    if not client.credentials.cached():
+        return
+    deadline = Deadline(client.clock, node.at_most(_SECONDS))
+    node.held = holders()
+    for text in sorted({place.detail for place in node.held.values() if place.refused}):
+        yield refused("permissions", CloudError(ErrorKind.PERMISSION, text))
+    try:
+        yield from _permissions(client, node, deadline)
+        yield from _interfaces(client, node, deadline)
+    except CloudError as error:
+        remedy = f"the node has to reach {client.endpoint.netloc}, by a public address, a NAT gateway or a VPC endpoint"
+        unreachable = failure("EC2", str(error), remedy, temporary=error.kind is not ErrorKind.FATAL)
+        yield refused("permissions", error) if error.kind is ErrorKind.PERMISSION else unreachable
+        return
+    yield from examine_fencing(Ec2Instances(client), client.instances, deadline)
+    if abs(client.skew) > 60:
+        yield warning("clock", f"is {duration(abs(client.skew))} off, which costs each call a second one", "set it")
+
+
+def _metadata(client: Client) -> Iterator[Finding]:
+    subject = "metadata service"
+    try:
+        instance = Metadata(client.metadata_url).get("instance-id")
+        client.credentials.fetch()
+    except CloudError as error:
+        # With the kept credentials, a takeover works for some hours.
+        remedy = f"is the service switched on, and has the instance a profile? If not, {PLAYBOOK}"
+        yield (
+            warning(subject, str(error), remedy)
+            if client.credentials.cached()
+            else failure(subject, str(error), remedy, True)
+        )
+        return
+    client.endpoint.remember()
+    if instance != client.instance_id:
+        yield failure(
+            subject, f"this is instance {instance}, the configuration is that of {client.instance_id}", PLAYBOOK
+        )
+    else:
+        yield ok(subject, "answers for this instance, and has credentials")
+
+
+def _permissions(client: Client, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
+    """Try one call for each object that the policy has to name. Raises CloudError."""
+    tried: Dict[Tuple[str, str, str], Part] = {
+        (interface_of(vip), part.action, part.place): part for vip in node.vips for part in parts_of(vip)
+    }
+    for (interface, action, place), part in tried.items():
+        harmless = dict(parameters([part], interface), DryRun="true")
+        try:
+            client.call(
+                action,
+                parameters([part._replace(value=_NOWHERE)], interface) if action == ASSIGN else harmless,
+                deadline,
+            )
+        except CloudError as error:
+            if error.kind is ErrorKind.PERMISSION:
+                yield refused(f"{action} in {place}", error)
+                continue
+            if action != ASSIGN or "InvalidParameterValue" not in str(error):
+                raise
+        yield ok(f"{action} in {place}", "allowed")
+
+
+def _interfaces(client: Client, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
+    """Whether each network interface is this instance's, and may take what routes lead to it. Raises CloudError."""
+    vips = {interface_of(vip): vip for vip in node.vips}
+    routed = {interface_of(vip) for vip in node.vips if node.config.router or vip.cloud["routes"]}
+    answer = client.read("DescribeNetworkInterfaces", filters(("network-interface-id", vips)), deadline)
+    found = {item.findtext("networkInterfaceId"): item for item in answer.iterfind("networkInterfaceSet/item")}
+    node.primary = {str(vip.cloud["anchor"]) for vip in node.vips if "anchor" in vip.cloud}
+    for interface, vip in vips.items():
+        item = found.get(interface)
+        if item is None or item.findtext("attachment/instanceId") != client.instance_id:
+            yield failure(vip.interface, f"{interface} is not attached to this instance", f"attach it, or {PLAYBOOK}")
+            continue
+        node.primary.add(item.findtext("privateIpAddress", ""))
+        if interface in routed and item.findtext("sourceDestCheck") != "false":
+            text = f"{interface} has the source/destination check, so AWS would drop what the routes lead to it"
+            yield failure(vip.interface, text, PLAYBOOK, temporary=True)
+        else:
+            yield ok(vip.interface, f"is {interface}")

@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What leads to a VIP in AWS: a secondary address, routes, an Elastic IP. How each is moved, and where each is."""
+
+from typing import Callable, Dict, Iterable, Iterator, List, NamedTuple, Optional, Sequence, Tuple
+
+from cloudvip.base.clock import Deadline
+from cloudvip.base.config import Reader
+from cloudvip.base.model import Vip
+from cloudvip.clouds.aws.client import Client
+
+ASSIGN, REPLACE, ASSOCIATE = "AssignPrivateIpAddresses", "ReplaceRoute", "AssociateAddress"
+
+
+class Part(NamedTuple):
+    """One such thing, by the action that moves it.
+
+    place: the subnet of an address, the table of a route, or the allocation of an Elastic IP. value: the address, the
+    route's destination, or this node's private address for the Elastic IP.
+    """
+
+    action: str
+    place: str
+    value: str
+
+    def __str__(self) -> str:
+        return {ASSIGN: "the address {1}", REPLACE: "the route to {1} in {0}", ASSOCIATE: "the Elastic IP {0}"}[
+            self.action
+        ].format(self.place, self.value)
+
+
+def interface_of(vip: Vip) -> str:
+    """This node's network interface for a VIP. Raises ConfigError."""
+    return Reader(dict(vip.cloud), f"VIP {vip.name}").text("interface_id", bool, "the ID of a network interface")
+
+
+def parts_of(vip: Vip) -> List[Part]:
+    """All that a claim has to move. The Elastic IP of a secondary address follows by itself. Raises ConfigError."""
+    known = Reader(dict(vip.cloud), f"VIP {vip.name}")
+    subnet, allocation = known.optional_text("subnet_id"), known.optional_text("allocation_id")
+    parts = [Part(ASSIGN, subnet, vip.address)] if subnet else []
+    for route in known.objects("routes"):
+        parts.append(Part(REPLACE, route.text("table", bool, "an ID"), route.text("destination", bool, "a network")))
+    if allocation:
+        parts.append(Part(ASSOCIATE, allocation, known.text("anchor", bool, "a private address")))
+    return parts
+
+
+def parameters(parts: Sequence[Part], interface: str) -> Dict[str, str]:
+    """Those of the call that moves one part to an interface, or any number of secondary addresses."""
+    action, place, value = parts[0]
+    if action == ASSIGN:
+        own = {"AllowReassignment": "true", **numbered("PrivateIpAddress", (part.value for part in parts))}
+    elif action == REPLACE:
+        own = {"RouteTableId": place, "DestinationCidrBlock": value}
+    else:
+        own = {"AllocationId": place, "PrivateIpAddress": value, "AllowReassociation": "true"}
+    return dict(own, NetworkInterfaceId=interface)
+
+
+def numbered(name: str, values: Iterable[str]) -> Dict[str, str]:
+    """A list as parameters."""
+    return {f"{name}.{number}": value for number, value in enumerate(values, 1)}
+
+
+def filters(*wanted: Tuple[str, Iterable[str]]) -> Dict[str, str]:
+    """Filters as parameters. Unlike a list of IDs, they do not fail if one of the objects has gone."""
+    found = {}
+    for number, (name, values) in enumerate(wanted, 1):
+        found.update({f"Filter.{number}.Name": name, **numbered(f"Filter.{number}.Value", sorted(set(values)))})
+    return found
+
+
+# For each part that exists, its network interface; None if it has none, or else what a route leads to.
+Owners = Iterator[Tuple[Part, Optional[str]]]
+
+
+def _addresses(client: Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
+    asked = filters(("subnet-id", (p.place for p in parts)), ("addresses.private-ip-address", (p.value for p in parts)))
+    found = {
+        (item.findtext("subnetId"), address.text): item.findtext("networkInterfaceId")
+        for item in client.read("DescribeNetworkInterfaces", asked, deadline).iterfind("networkInterfaceSet/item")
+        for address in item.iterfind("privateIpAddressesSet/item/privateIpAddress")
+    }
+    # A claim creates one that no interface has.
+    return ((part, found.get((part.place, part.value))) for part in parts)
+
+
+def _routes(client: Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
+    asked = filters(("route-table-id", (part.place for part in parts)))
+    for table in client.read("DescribeRouteTables", asked, deadline).iterfind("routeTableSet/item"):
+        for route in table.iterfind("routeSet/item"):
+            targets = (route.findtext(key) for key in ("networkInterfaceId", "natGatewayId", "gatewayId"))
+            part = Part(REPLACE, table.findtext("routeTableId", ""), route.findtext("destinationCidrBlock", ""))
+            yield part, next(filter(None, targets), None)
+
+
+def _elastic_ips(client: Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
+    asked = filters(("allocation-id", (part.place for part in parts)))
+    for item in client.read("DescribeAddresses", asked, deadline).iterfind("addressesSet/item"):
+        yield from (
+            (part, item.findtext("networkInterfaceId")) for part in parts if part.place == item.findtext("allocationId")
+        )
+
+
+# By the action that moves them. Each raises CloudError.
+OWNERS: Dict[str, Callable[[Client, Sequence[Part], Deadline], Owners]] = {
+    ASSIGN: _addresses,
+    REPLACE: _routes,
+    ASSOCIATE: _elastic_ips,
+}
