@@ -2,6 +2,15 @@
 requires_ansible: ">=2.16.0"
 # `module_defaults` of group/cloudvip.ha.oci say once how all of them reach the cloud.
 action_groups:
+  aws:
+    - aws_assumptions
+    - aws_instance_policy
+    - aws_instance_policy_info
+    - aws_plan
+    - aws_security_group
+    - aws_security_group_info
+    - aws_vip
+    - aws_vip_info
   oci:
     - oci_assumptions
     - oci_attach

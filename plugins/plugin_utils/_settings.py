@@ -91,8 +91,8 @@ class Settings:
     fencing: str = setting(
         "none",
         "How the cluster switches off a node that does not answer. V(none) is for clusters that serve only VIPs. "
-        "With V(oci), the other nodes stop the instance in Oracle Cloud; with V(openstack), the server in "
-        "OpenStack. With V(devices), they run a fence agent of the distribution, see O(node_fence_device).",
+        "With V(oci), V(openstack) or V(aws), the other nodes stop its instance in that cloud. "
+        "With V(devices), they run a fence agent of the distribution, see O(node_fence_device).",
         has_parser=True,
     )
     fence_device: object = setting(

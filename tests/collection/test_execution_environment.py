@@ -22,7 +22,7 @@ def test_it_gets_the_collection_with_what_that_needs(installed: Package, tmp_pat
     done(run(context, "ansible-galaxy", *install, "--collections-path", tmp_path))
     needs = yaml.safe_load(done(run(tmp_path, "ansible-builder", "introspect", tmp_path)))
     found = {kind: [line.partition("  #")[0] for line in lines] for kind, lines in needs.items()}
-    assert found["python"] == ["oci>=2.167.1", "openstacksdk>=4.2.0"]
+    assert found["python"] == ["oci>=2.167.1", "openstacksdk>=4.2.0", "boto3>=1.28.0"]
     assert "oci >= 2.167.1" in (ROOT / "plugins" / "doc_fragments" / "oci.py").read_text()
     assert found["system"] == ["openssh-client [platform:dpkg]", "openssh-clients [platform:rpm]"]
 

@@ -9,12 +9,13 @@ from collections.abc import Mapping
 from typing import Any
 
 from .._settings import TABLE
-from . import oci, openstack
+from . import aws, oci, openstack
 from .record import Cloud
 
 CLOUDS: Mapping[str, Cloud] = {
     "oci": oci.CLOUD,
     "openstack": openstack.CLOUD,
+    "aws": aws.CLOUD,
     # The devices of a plain network send packets for an address to the node that has announced it last.
     "none": Cloud("a plain network"),
 }

@@ -89,9 +89,9 @@ argument_specs:
         pacemaker_fencing:
           description:
             - How the cluster switches off a node that does not answer. V(none) is for clusters that serve only VIPs. The model has the default.
-            - With V(oci) and V(openstack), the model names the instances.
+            - With the name of a cloud, the model names the instances.
           type: str
-          choices: [none, oci, openstack, devices]
+          choices: [none, oci, openstack, aws, devices]
         pacemaker_dc_deadtime:
           description: How many seconds a starting node looks for an existing coordinator before it takes part in an election. From 1 to 900.
           type: int

@@ -1,0 +1,57 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The documentation that the modules for AWS share."""
+
+from __future__ import annotations
+
+
+class ModuleDocFragment:
+    """What Ansible looks for in a documentation fragment."""
+
+    DOCUMENTATION = r"""
+options:
+  profile:
+    description:
+      - The profile with which to log in.
+      - Without it, boto3 logs in as the AWS CLI does, with E(AWS_PROFILE), keys in the environment, single sign-on or
+        the role of the controller.
+    type: str
+  config_file:
+    description: The file with the profiles, if it is not C(~/.aws/config) or E(AWS_CONFIG_FILE).
+    type: path
+  ca_bundle:
+    description: The certificates to trust, if not those of E(AWS_CA_BUNDLE), of the profile or of boto3.
+    type: path
+  region:
+    description: The region. By default, that of the profile.
+    type: str
+  timeout:
+    description: For how many seconds to repeat a call while AWS is busy, and to wait until a read shows a change.
+    type: int
+    default: 60
+attributes:
+  action_group:
+    description: C(module_defaults) of C(group/cloudvip.ha.aws) hold for all modules of the group.
+    support: full
+    membership: [cloudvip.ha.aws]
+requirements:
+  - python >= 3.10
+  - boto3 >= 1.28.0
+"""
+
+    CHANGES = r"""
+options:
+  cluster:
+    description: The name of the cluster, with which its objects are tagged.
+    type: str
+    required: true
+  purge:
+    description: Whether to remove what is not wanted any more. Otherwise the module only adds, and lists the rest.
+    type: bool
+    default: true
+  state:
+    description: V(absent) removes all that the module has made for the cluster.
+    type: str
+    choices: [present, absent]
+    default: present
+"""

@@ -1,0 +1,71 @@
+#!/usr/bin/python
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The module `aws_assumptions`."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: aws_assumptions
+short_description: Try what cloudvip assumes about the API of EC2
+version_added: "0.2.0"
+author: The cloudvip authors
+description:
+  - Creates a secondary address or a route for an address that nothing uses, moves it from one node to another, and
+    deletes it again. In check mode, it tries nothing.
+extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.attributes.info]
+options:
+  address:
+    description: A free address in the subnet of both interfaces, or one outside of the VPC's ranges.
+    type: str
+    required: true
+  interfaces:
+    description: The IDs of two network interfaces.
+    type: list
+    elements: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Try the API
+  cloudvip.ha.aws_assumptions:
+    address: 192.0.2.99
+    interfaces: [eni-0a1b2c3d4e5f60011, eni-0a1b2c3d4e5f60012]
+"""
+
+RETURN = r"""
+facts:
+  description: For each assumption, whether it holds.
+  returned: success
+  type: dict
+move_ms:
+  description: How long the call took that moved the address.
+  returned: success
+  type: int
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils._aws import assumptions, session
+from ..module_utils._cloud_errors import reported
+
+
+def main() -> None:
+    """Run the module."""
+    options = {
+        "address": {"type": "str", "required": True},
+        "interfaces": {"type": "list", "elements": "str", "required": True},
+    }
+    module = AnsibleModule(argument_spec=session.argument_spec(**options), supports_check_mode=True)
+    params = module.params
+    with reported(module):
+        if len(params["interfaces"]) != 2:
+            module.fail_json(msg="interfaces: expected those of two nodes")
+        trial = assumptions.Trial(session.Aws(params), params["interfaces"], params["address"])
+        if not module.check_mode:
+            trial.run()
+        module.exit_json(changed=False, facts=trial.facts, move_ms=trial.move_ms)
+
+
+if __name__ == "__main__":
+    main()

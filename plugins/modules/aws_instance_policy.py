@@ -1,0 +1,90 @@
+#!/usr/bin/python
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The module `aws_instance_policy`."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: aws_instance_policy
+short_description: Permit the nodes of a cluster in AWS to move its addresses
+version_added: "0.2.0"
+author: The cloudvip authors
+description:
+  - Puts an inline policy on the role of each instance. It never replaces an instance profile.
+  - Instances without a profile get one with a role, both named O(name). These stay if somebody has given the role
+    another policy.
+extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.aws.changes, cloudvip.ha.attributes]
+options:
+  name:
+    description: The name of the policy.
+    type: str
+    required: true
+  instances:
+    description: The IDs of the instances.
+    type: list
+    elements: str
+    required: true
+  statements:
+    description: The statements of the policy.
+    type: list
+    elements: dict
+    default: []
+  stoppable:
+    description: Whether to refuse instances that fencing could not stop.
+    type: bool
+    default: false
+"""
+
+EXAMPLES = r"""
+- name: Let two instances see where addresses are
+  cloudvip.ha.aws_instance_policy:
+    name: cloudvip-web
+    cluster: web
+    instances: [i-0a1b2c3d4e5f60011, i-0a1b2c3d4e5f60012]
+    statements:
+      - {Effect: Allow, Action: ["ec2:DescribeNetworkInterfaces"], Resource: "*"}
+"""
+
+RETURN = r"""
+roles:
+  description: The names of the roles with the policy.
+  returned: success
+  type: list
+leftovers:
+  description: What O(purge=true) would remove.
+  returned: success
+  type: list
+  elements: str
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils._aws import policy, session, steps
+
+
+def main() -> None:
+    """Run the module."""
+    module = AnsibleModule(
+        argument_spec=session.argument_spec(
+            **steps.OPTIONS,
+            name={"type": "str", "required": True},
+            instances={"type": "list", "elements": "str", "required": True},
+            statements={"type": "list", "elements": "dict", "default": []},
+            stoppable={"type": "bool", "default": False},
+        ),
+        supports_check_mode=True,
+    )
+    params = module.params
+
+    def plan(aws: session.Aws) -> steps.Plan:
+        seen = policy.read(aws, params["name"], params["instances"])
+        planned = policy.plan_policy(params, seen)
+        planned.problems += policy.unstoppable(aws, seen) if params["stoppable"] else []
+        return planned
+
+    steps.run(module, plan)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,66 @@
+#!/usr/bin/python
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The module `aws_instance_policy_info`."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: aws_instance_policy_info
+short_description: Read what the nodes of a cluster in AWS are permitted
+version_added: "0.2.0"
+author: The cloudvip authors
+description:
+  - Returns the profiles of instances, and the policy that M(cloudvip.ha.aws_instance_policy) has put on their roles.
+extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.attributes.info]
+options:
+  name:
+    description: The name of the policy.
+    type: str
+    required: true
+  instances:
+    description: The IDs of the instances.
+    type: list
+    elements: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Read the policy of a cluster
+  cloudvip.ha.aws_instance_policy_info:
+    name: cloudvip-web
+    instances: [i-0a1b2c3d4e5f60011, i-0a1b2c3d4e5f60012]
+"""
+
+RETURN = r"""
+profiles:
+  description: The name of the profile of each instance that has one.
+  returned: success
+  type: dict
+policies:
+  description: The policy of each role that has it.
+  returned: success
+  type: dict
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils._aws import policy, session
+from ..module_utils._cloud_errors import reported
+
+
+def main() -> None:
+    """Run the module."""
+    options = {
+        "name": {"type": "str", "required": True},
+        "instances": {"type": "list", "elements": "str", "required": True},
+    }
+    module = AnsibleModule(argument_spec=session.argument_spec(**options), supports_check_mode=True)
+    params = module.params
+    with reported(module):
+        seen = policy.read(session.Aws(params), params["name"], params["instances"])
+        module.exit_json(changed=False, profiles=seen.profiles, policies=seen.policies)
+
+
+if __name__ == "__main__":
+    main()

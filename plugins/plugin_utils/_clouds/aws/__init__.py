@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The record of AWS."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ..record import Cloud, Inputs
+
+
+def _metadata_url(inputs: Inputs) -> str:
+    return str(inputs("cloudvip_aws_metadata_url") or "http://169.254.169.254/latest")
+
+
+def _node_settings(inputs: Inputs, vnic: Mapping[str, Any]) -> dict[str, Any]:
+    return {
+        "instance_id": vnic["instance_id"],
+        "region": vnic["region"],
+        "endpoint": inputs("cloudvip_aws_node_endpoint") or f"https://ec2.{vnic['region']}.{vnic['realm_domain']}",
+        "metadata_url": _metadata_url(inputs),
+    }
+
+
+def _on_node(vip: Mapping[str, Any], binding: Mapping[str, Any]) -> dict[str, Any]:
+    own, interface = vip.get("cloud") or {}, binding["vnic_id"]
+    if "routes" not in own:
+        raise ValueError(
+            f"the model lacks the objects of VIP {vip['name']!r}: expected the one that the role aws has completed"
+        )
+    anchor = own["anchors"].get(interface)
+    return {
+        "interface_id": interface,
+        "routes": own["routes"],
+        **({"subnet_id": own["subnet_id"]} if own["subnet_id"] else {}),
+        **({"allocation_id": own["allocation_id"], "anchor": anchor} if anchor else {}),
+    }
+
+
+def _node_files(vnic: Mapping[str, Any]) -> list[dict[str, Any]]:
+    """Keep the programs of AWS's images from putting a released VIP back, which stays on the network interface."""
+    names = [each["interface"] for each in vnic["vnics"] if each["interface"]]
+    return [
+        *(
+            {"src": "aws/ec2net_alias.conf.j2", "dest": f"/etc/systemd/network/70-{name}.network.d/ec2net_alias.conf"}
+            for name in names
+        ),
+        {"src": "aws/nm-cloud-setup.conf.j2", "dest": "/etc/systemd/system/nm-cloud-setup.service.d/50-cloudvip.conf"},
+        # The same setting would keep cloud-init from configuring further interfaces.
+        {"src": "aws/cloud-init.cfg.j2", "dest": "/etc/cloud/cloud.cfg.d/90-cloudvip.cfg", "wanted": len(names) == 1},
+    ]
+
+
+CLOUD = Cloud(
+    title="AWS",
+    role="aws",
+    variables=(
+        *("aws_ca_bundle", "aws_config_file", "aws_metadata_url", "aws_node_endpoint"),
+        *("aws_profile", "aws_route_tables"),
+    ),
+    switches=("aws_iam", "aws_security"),
+    exclusive=True,
+    has_ports=True,
+    routes_addresses=True,
+    route_table="rtb-",
+    vip_keys=("display_name", "tags", "public_ip", "routes"),
+    identity=lambda inputs: ("cloudvip.ha.ec2_facts", {"metadata_url": _metadata_url(inputs)}),
+    on_node=_on_node,
+    node_settings=_node_settings,
+    node_files=_node_files,
+    units=("cloudvip-token.timer",),
+    fences=True,
+    tries_assumptions=True,
+    objects="the VIPs' addresses, routes and Elastic IPs, and the security group and the policy 'cloudvip-{cluster}'",
+)

@@ -1,0 +1,113 @@
+---
+argument_specs:
+  main:
+    short_description: Create what a cluster needs in AWS
+    description:
+      - Runs on the controller, once per cluster, on behalf of its first node. Never moves an address or a route.
+      - First compares the cluster with the cloud, and refuses an address or a route that something else uses.
+      - Sets the facts C(aws_completed_model) and C(aws_statements), the nodes' policy, of the first node.
+    author: The cloudvip authors
+    version_added: "0.2.0"
+    options:
+      aws_model: &model
+        description: The model of the cluster's VIPs, as P(cloudvip.ha.vip_model#filter) returns it.
+        type: dict
+      aws_nodes: &nodes
+        description: The cluster's nodes by inventory name.
+        type: list
+        elements: str
+      aws_absent_nodes: &absent_nodes
+        description: Nodes of the cluster that are down, by inventory name. The run goes on without them, and they stay members.
+        type: list
+        elements: str
+      aws_profile: &profile
+        description: The profile with which the controller logs in. By default, it logs in as the AWS CLI does.
+        type: str
+      aws_config_file: &config_file
+        description: The file with the profiles on the controller, if it is not C(~/.aws/config).
+        type: path
+      aws_ca_bundle: &ca_bundle
+        description: The certificates that the controller trusts, if not those that boto3 finds.
+        type: path
+      aws_timeout: &timeout
+        description: For how many seconds a module repeats a call while AWS is busy, and waits until a read shows a change.
+        type: int
+        default: 60
+      aws_route_tables: &route_tables
+        description: The tables with a route to each VIP outside of the VPC. By default those of the nodes and of the VIP's C(routes).
+        type: list
+        elements: str
+        default: []
+      aws_security: &security
+        description: Whether to add a security group that lets the nodes talk to each other.
+        type: bool
+        default: true
+      aws_iam: &iam
+        description: Whether to write the nodes' policy. If not, a run that finds a permission missing shows the policy.
+        type: bool
+        default: true
+  references:
+    short_description: Say which public address each VIP has
+    description:
+      - Run it after C(tasks_from=main).
+    author: The cloudvip authors
+    version_added: "0.2.0"
+    options:
+      aws_nodes: *nodes
+      aws_absent_nodes: *absent_nodes
+  absent:
+    short_description: Delete what the inventory does not want any more
+    description:
+      - Run it after C(tasks_from=main), when the cluster has released the absent VIPs. Runs on the controller.
+    author: The cloudvip authors
+    version_added: "0.2.0"
+    options:
+      aws_model: *model
+      aws_nodes: *nodes
+      aws_absent_nodes: *absent_nodes
+      aws_profile: *profile
+      aws_config_file: *config_file
+      aws_ca_bundle: *ca_bundle
+      aws_timeout: *timeout
+      aws_route_tables: *route_tables
+  permissions:
+    short_description: Show the policy that the nodes need
+    description:
+      - Only if the role does not write it, and after C(tasks_from=main).
+    author: The cloudvip authors
+    version_added: "0.2.0"
+    options:
+      aws_iam: *iam
+  remove:
+    short_description: Delete everything that the role has made for a cluster
+    description:
+      - Run it when the nodes have released the VIPs. Runs on the controller.
+    author: The cloudvip authors
+    version_added: "0.2.0"
+    options:
+      aws_model: *model
+      aws_nodes: *nodes
+      aws_absent_nodes: *absent_nodes
+      aws_profile: *profile
+      aws_config_file: *config_file
+      aws_ca_bundle: *ca_bundle
+      aws_timeout: *timeout
+      aws_security: *security
+      aws_iam: *iam
+  assumptions:
+    short_description: Try what cloudvip assumes about the API
+    description:
+      - Moves an unused address between two nodes, and deletes it again.
+    author: The cloudvip authors
+    version_added: "0.2.0"
+    options:
+      aws_nodes: *nodes
+      aws_absent_nodes: *absent_nodes
+      aws_profile: *profile
+      aws_config_file: *config_file
+      aws_ca_bundle: *ca_bundle
+      aws_timeout: *timeout
+      aws_free_address:
+        description: An unused address in the subnet of the nodes, or outside of the VPC's ranges.
+        type: str
+        required: true
