@@ -33,9 +33,9 @@ _BOOT_SECONDS = 60.0
 # Keystone and Neutron start first, and create what the topology has.
 _OPENSTACK_SECONDS = 180.0
 Power = Literal["on", "off", "cut"]
-Cloud = Literal["oci", "openstack", "none"]
+Cloud = Literal["oci", "openstack", "aws", "none"]
 # The topology of a lab unless another one is asked for.
-_SHAPES: Mapping[Cloud, str] = {"oci": "vrouters", "openstack": "tenancy", "none": "lan"}
+_SHAPES: Mapping[Cloud, str] = {"oci": "vrouters", "openstack": "tenancy", "aws": "pair", "none": "lan"}
 
 
 class _Lab(TyperGroup):
@@ -159,16 +159,14 @@ def _power_on(nodes: Sequence[str]) -> None:
 def up(
     cloud: Annotated[
         Cloud,
-        typer.Option(
-            help="oci: an emulated region. openstack: a project, with real Keystone and Neutron. none: a plain network."
-        ),
+        typer.Option(help="oci, aws: an emulated region. openstack: real Keystone and Neutron. none: a plain network."),
     ] = "oci",
     shape: Annotated[
         str | None,
         typer.Option(
             "--topology",
             help="A shipped topology's name or a .yml file.",
-            show_default="by the cloud: vrouters, tenancy, lan",
+            show_default="by the cloud: vrouters, tenancy, pair, lan",
         ),
     ] = None,
     nodes: Annotated[int | None, typer.Option(min=1, help="How many nodes (default: the topology's).")] = None,
@@ -279,7 +277,9 @@ def power(
 
 @app.command(name="exec", context_settings={"allow_extra_args": True, "ignore_unknown_options": True})
 def exec_(context: typer.Context, node: str) -> None:
-    """Run a command on a node as root: `lab exec vr1 -- pcs status`. It reads what this command is given to read."""
+    """Run a command as root on a node, or in a client's network: `lab exec vr1 -- pcs status`. It gets our input."""
+    if any(client.name == node for client in Control().status().clients):
+        os.execvp("ip", ["ip", "netns", "exec", paths.client_netns(node), *(context.args or ["bash"])])
     name = Control().status().node(node).name
     options = ["-it"] if sys.stdin.isatty() and sys.stdout.isatty() else ["-i"]
     argv = podman.exec_argv(name, context.args or ["bash"], options=options)

@@ -122,8 +122,9 @@ class Region:
             for p in addresses
         ]
 
-    def check(self, _: Fault) -> None:
-        """There is no fault that a region cannot have."""
+    def check(self, fault: Fault) -> None:
+        if fault.effect == "stale_reads":
+            raise ValueError("Only the reads of AWS can be stale")
 
     def set_state(self, node: str, state: State) -> None:
         self.cloud.set_instance_state(node, state)

@@ -41,9 +41,17 @@ def _tenancy(shape: topology.Topology, faults: Faults, host: Host) -> Site:
     return Tenancy(shape, faults, host)
 
 
+def _vpc(shape: topology.Topology, faults: Faults, host: Host) -> Site:
+    # It imports AWS's.
+    from lab.vpc import Vpc
+
+    return Vpc(shape, faults, host)
+
+
 SITES: Mapping[str, Callable[[topology.Topology, Faults, Host], Site]] = {
     "oci": Region,
     "openstack": _tenancy,
+    "aws": _vpc,
     "none": Lan,
 }
 """By the name of the cloud that a lab has."""

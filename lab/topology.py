@@ -75,7 +75,8 @@ class Subnet:
 
     `ingress` is what its security list lets in, or the security group of its ports: anything, unless the file says
     otherwise. `provider`: in OpenStack, it belongs to the operator and not to the project. `behind`: in Oracle
-    Cloud, the subnet with which it is peered, and from which alone it can be reached.
+    Cloud, the subnet with which it is peered, and from which alone it can be reached. `outside`: in AWS, it is
+    no part of the VPC, and only Elastic IPs reach it.
     """
 
     name: str
@@ -85,6 +86,7 @@ class Subnet:
     ipv6: IPv6Network | None = None
     provider: bool = False
     behind: str | None = None
+    outside: bool = False
 
     @property
     def id(self) -> str:
@@ -186,6 +188,7 @@ def parse(data: Mapping[str, Any]) -> Topology:
                 IPv6Network(s["ipv6"]) if "ipv6" in s else None,
                 bool(s.get("provider", False)),
                 s.get("behind"),
+                bool(s.get("outside", False)),
             )
             for name, s in data["subnets"].items()
         )

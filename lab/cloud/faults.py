@@ -34,6 +34,10 @@ STARTING and goes on as before. The longest delay stands for an action that neve
     {"effect": "slow_turn", "delay_s": 0.5}
 
 is none either: the API says at once that a private IP has moved, but for so long its packets go where they went.
+
+    {"effect": "stale_reads", "delay_s": 300}
+
+is none either, and only for AWS: every read of EC2 describes the account as it was so long ago.
 """
 
 from __future__ import annotations
@@ -54,7 +58,9 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 from lab.cloud.http import CALLER, HANG_UP
 from lab.cloud.iam import MAX_LAG
 
-Effect = Literal["latency", "status", "drop", "hang", "apply_then_fail", "clock", "iam_lag", "slow_power", "slow_turn"]
+Effect = Literal[
+    "latency", "status", "drop", "hang", "apply_then_fail", "clock", "iam_lag", "slow_power", "slow_turn", "stale_reads"
+]
 Service = Literal["api", "imds", "federation", "dns"]
 
 SHIFT = "lab.shift"
@@ -66,6 +72,7 @@ _LASTING = {
     "iam_lag": ("lag_s",),
     "slow_power": ("delay_s", "node"),
     "slow_turn": ("delay_s",),
+    "stale_reads": ("delay_s",),
 }
 _CODES = {
     400: "InvalidParameter",
@@ -205,6 +212,10 @@ class Faults:
         """For how many seconds after a move the packets of a private IP go where they went."""
         return max((f.delay_s for f in self.items() if f.effect == "slow_turn"), default=0.0)
 
+    def read_delay(self) -> float:
+        """By how many seconds reads are behind the changes."""
+        return max((f.delay_s for f in self.items() if f.effect == "stale_reads"), default=0.0)
+
     def take(self, service: str, method: str, path: str, caller: str) -> tuple[float, Fault | None]:
         """What happens to this request: seconds to wait, and the fault that decides its answer.
 
@@ -225,8 +236,17 @@ async def _nothing(_message: Message) -> None:
     """Where the answer goes that nobody is to see."""
 
 
+def _json_error(status: int, code: str | None, message: str) -> tuple[bytes, bytes]:
+    return b"application/json", json.dumps(
+        {"code": code or _CODES.get(status, "UnknownError"), "message": message}
+    ).encode()
+
+
 class FaultMiddleware:
-    """Applies the faults to an application and dates its answers. The caller's name must be in the scope's state."""
+    """Applies the faults to an application and dates its answers. The caller's name must be in the scope's state.
+
+    `error_body` returns the type and the body of an answer from its status, its code and its message.
+    """
 
     def __init__(
         self,
@@ -234,7 +254,9 @@ class FaultMiddleware:
         faults: Faults,
         service_of: Callable[[str], str],
         clock: Callable[[], float] = time.time,
+        error_body: Callable[[int, str | None, str], tuple[bytes, bytes]] = _json_error,
     ) -> None:
+        self._error_body = error_body
         self._app = app
         self._faults = faults
         self._service_of = service_of
@@ -270,13 +292,11 @@ class FaultMiddleware:
             while (await receive())["type"] != "http.disconnect":
                 pass
         else:
-            await _answer(fault, send)
+            await self._answer(fault, send)
 
-
-async def _answer(fault: Fault, send: Send) -> None:
-    status = fault.status or 500
-    code = fault.code or _CODES.get(status, "UnknownError")
-    body = json.dumps({"code": code, "message": fault.message or f"Injected by the lab ({fault.id})."}).encode()
-    headers = [(b"content-type", b"application/json"), (b"content-length", str(len(body)).encode())]
-    await send({"type": "http.response.start", "status": status, "headers": headers})
-    await send({"type": "http.response.body", "body": body})
+    async def _answer(self, fault: Fault, send: Send) -> None:
+        status = fault.status or 500
+        kind, body = self._error_body(status, fault.code, fault.message or f"Injected by the lab ({fault.id}).")
+        headers = [(b"content-type", kind), (b"content-length", str(len(body)).encode())]
+        await send({"type": "http.response.start", "status": status, "headers": headers})
+        await send({"type": "http.response.body", "body": body})

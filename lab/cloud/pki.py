@@ -243,13 +243,21 @@ def _issued_by(found: Identity | None, issuer: _Authority) -> bool:
     return True
 
 
-def _server(stem: Path, ca: _Authority) -> None:
+def further_server(base: Path, name: str) -> tuple[Path, Path]:
+    """The certificate and the key with which the API also goes by this name. Call `ensure` first."""
+    folder = base.absolute() / "pki"
+    _server(folder / name.replace(".", "-"), _authority(folder / "ca", "cloudvip lab CA"), [name])
+    return folder / f"{name.replace('.', '-')}.pem", folder / f"{name.replace('.', '-')}.key"
+
+
+def _server(stem: Path, ca: _Authority, more: Sequence[str] = ()) -> None:
     if _issued_by(_load(stem), ca):
         return
     key = ec.generate_private_key(ec.SECP256R1())
     names: list[x509.GeneralName] = [
         *(x509.DNSName(f"*.{region}.{REALM_DOMAIN}") for region in REGIONS),
         *(x509.DNSName(f"*.{region}.oci.{REALM_DOMAIN}") for region in REGIONS),
+        *map(x509.DNSName, more),
         x509.IPAddress(ip_address(API_ADDRESS)),
         x509.DNSName("localhost"),
         x509.IPAddress(ip_address("127.0.0.1")),

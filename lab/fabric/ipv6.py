@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import subprocess
 from collections.abc import Collection
+from ipaddress import IPv6Address
 from typing import NamedTuple
 
 from lab.fabric.plan import port_name
@@ -30,7 +31,7 @@ def entries(view: View, up: Collection[str]) -> set[Entry]:
     prefixes = {subnet.name: subnet.ipv6 for subnet in view.subnets}
     ports = {port.vnic_id: port for port in view.ports if prefixes[port.subnet]}
     owners = [(port.ipv6, port, "") for port in ports.values() if port.ipv6]
-    placed = (f for f in view.floatings if f.address.version == 6 and f.vnic_id in ports)
+    placed = (f for f in view.floatings if isinstance(f.address, IPv6Address) and f.vnic_id in ports)
     found = set()
     everybody = [*owners, *((f.address, ports[str(f.vnic_id)], f.private_ip_id) for f in placed)]
     for port in ports.values():

@@ -66,6 +66,7 @@ class Fabric:
         self._on_moved = on_moved
         self._view = _EMPTY_VIEW
         self._current = Desired()
+        self._commands = ""
         self._ipv6: set[ipv6.Entry] = set()
         self._plugged: dict[int, Port] = {}  # by interface index
         self._up: dict[str, int] = {}  # port name -> interface index, for links that have a carrier
@@ -238,12 +239,15 @@ class Fabric:
 
     # -- placement ---------------------------------------------------------------------------------------------------
 
-    async def apply(self, view: View) -> None:
-        """Make the kernel agree with the control plane."""
+    async def apply(self, view: View, commands: str = "") -> None:
+        """Make the kernel agree with the control plane. commands: those of nftables for a table of the caller's."""
 
         def work() -> None:
             self._view = view
             self._reconcile()
+            if commands != self._commands:
+                self._nft.run(commands)
+                self._commands = commands
 
         await self._run(work)
 
@@ -296,7 +300,7 @@ class Fabric:
             self._on_moved(names[number], hop.device, time.monotonic_ns())
         for (table, destination), target in todo.set_routes.items():
             index = self._up[target.device] if target.device else None
-            self._routes.set_route(table, destination, nexthop=target.nexthop, index=index)
+            self._routes.set_route(table, destination, nexthop=target.nexthop, index=index, throws=target.throws)
             now.routes[table, destination] = target
         for table, destination in todo.del_routes:
             self._routes.del_route(table, destination)

@@ -18,7 +18,7 @@ RTM_NEWNEXTHOP, RTM_DELNEXTHOP = 104, 105
 NLM_F_REQUEST, NLM_F_ACK, NLM_F_REPLACE, NLM_F_CREATE = 0x1, 0x4, 0x100, 0x400
 NHA_ID, NHA_OIF, NHA_GATEWAY = 1, 5, 6
 RTA_DST, RTA_OIF, RTA_TABLE, RTA_NH_ID = 1, 4, 15, 30
-RTN_UNICAST, RTN_BLACKHOLE = 1, 6
+RTN_UNICAST, RTN_BLACKHOLE, RTN_THROW = 1, 6, 9
 RT_SCOPE_UNIVERSE, RT_SCOPE_LINK = 0, 253
 RTPROT_STATIC = 4
 RTNH_F_ONLINK = 4
@@ -76,10 +76,16 @@ class RouteSocket:
         )
 
     def set_route(
-        self, table: int, destination: IPv4Network, *, nexthop: int | None = None, index: int | None = None
+        self,
+        table: int,
+        destination: IPv4Network,
+        *,
+        nexthop: int | None = None,
+        index: int | None = None,
+        throws: bool = False,
     ) -> None:
-        """Create or replace a route to a nexthop object, to a link, or (neither) into a black hole. Raises OSError."""
-        kind = RTN_BLACKHOLE if nexthop is None and index is None else RTN_UNICAST
+        """Create or replace a route to a nexthop object, a link, the next table or a black hole. Raises OSError."""
+        kind = RTN_THROW if throws else RTN_BLACKHOLE if nexthop is None and index is None else RTN_UNICAST
         scope = RT_SCOPE_LINK if index is not None else RT_SCOPE_UNIVERSE
         body = self._route(table, destination, kind, scope)
         if nexthop is not None:

@@ -12,7 +12,7 @@ import itertools
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
-from ipaddress import IPv4Address, IPv4Network
+from ipaddress import IPv4Address, IPv4Network, IPv6Address
 from typing import Literal, TypeAlias
 
 from lab.fabric.view import Admission, Port, View
@@ -43,10 +43,11 @@ class Nexthop:
 
 @dataclass(frozen=True)
 class Target:
-    """Where a route leads: to a device, to a nexthop object, or (neither) into a black hole."""
+    """Where a route leads: to a device, to a nexthop object, on to the main table, or else into a black hole."""
 
     device: str | None = None
     nexthop: int | None = None
+    throws: bool = False
 
 
 @dataclass(frozen=True)
@@ -128,16 +129,18 @@ def plan(
         if port.vnic_id in live:
             routes[MAIN, IPv4Network(port.address)] = Target(device=name[port.vnic_id])
     for floating in view.floatings:
-        if floating.vnic_id is None or not isinstance(floating.address, IPv4Address):
+        if floating.vnic_id is None or isinstance(floating.address, IPv6Address):
             continue
-        owned.add((name[floating.vnic_id], floating.address))
+        if floating.address:
+            owned.add((name[floating.vnic_id], floating.address))
         if floating.vnic_id in live:
             number = ids[floating.private_ip_id]
             nexthops[number] = Nexthop(ports[floating.vnic_id].address, name[floating.vnic_id])
-            routes[MAIN, IPv4Network(floating.address)] = Target(nexthop=number)
+            if floating.address:
+                routes[MAIN, IPv4Network(floating.address)] = Target(nexthop=number)
     for rule in view.rules:
-        rule_id = ids.get(rule.private_ip_id)
-        target = Target(nexthop=rule_id) if rule_id in nexthops else Target()
+        rule_id = ids.get(rule.private_ip_id or "")
+        target = Target(nexthop=rule_id) if rule_id in nexthops else Target(throws=rule.private_ip_id is None)
         routes[tables[rule.subnet], rule.destination] = target
     admits = {name[p.vnic_id]: _matches(p.admits, name) for p in view.ports}
     apart: set[Member] = {

@@ -43,10 +43,13 @@ class Port:
 
 @dataclass(frozen=True)
 class Floating:
-    """A secondary private IP or an IPv6 address. `vnic_id` is None while it is reserved but not attached."""
+    """A secondary private IP or an IPv6 address. `vnic_id` is None while it is reserved but not attached.
+
+    Without an address, it is only the target of rules.
+    """
 
     private_ip_id: str
-    address: IPv4Address | IPv6Address
+    address: IPv4Address | IPv6Address | None
     vnic_id: str | None
 
 
@@ -54,12 +57,13 @@ class Floating:
 class Rule:
     """Traffic entering the fabric from `subnet` for `destination` goes to the holder of `private_ip_id`.
 
-    An id that is no Floating of the view (deleted), or one that is not attached, is a black hole.
+    An id that is no Floating of the view (deleted), or one that is not attached, is a black hole. Without an id,
+    the traffic goes where it would without any rules.
     """
 
     subnet: str
     destination: IPv4Network
-    private_ip_id: str
+    private_ip_id: str | None
 
 
 @dataclass(frozen=True)

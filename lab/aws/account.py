@@ -1,0 +1,153 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The objects of an account, much as EC2 describes them, and what they were a while ago."""
+
+from __future__ import annotations
+
+import copy
+import hashlib
+import time
+from collections import deque
+from dataclasses import dataclass, field
+from ipaddress import IPv4Network
+
+from lab.aws.wire import AwsError, Object
+from lab.topology import REGION, Topology
+
+OWNER = "123456789012"
+INSTANCE_TYPE, ADDRESSES = "m6i.4xlarge", 30
+# The kinds of objects, by the beginning of their IDs: what an ARN calls one, and the error for one that is not there.
+KINDS = {
+    "eipalloc": ("elastic-ip", "InvalidAllocationID.NotFound"),
+    "eni": ("network-interface", "InvalidNetworkInterfaceID.NotFound"),
+    "i": ("instance", "InvalidInstanceID.NotFound"),
+    "rtb": ("route-table", "InvalidRouteTableID.NotFound"),
+    "scr": ("subnet-cidr-reservation", "InvalidSubnetCidrReservationID.NotFound"),
+    "sg": ("security-group", "InvalidGroup.NotFound"),
+    "subnet": ("subnet", "InvalidSubnetID.NotFound"),
+    "vpc": ("vpc", "InvalidVpcID.NotFound"),
+}
+
+
+def stable_id(kind: str, name: str) -> str:
+    """The same name always gets the same ID, so that an inventory can have it."""
+    return f"{kind}-0{hashlib.sha256(f'{kind}/{name}'.encode()).hexdigest()[:16]}"
+
+
+def arn(identifier: str) -> str:
+    return f"arn:aws:ec2:{REGION}:{OWNER}:{KINDS[identifier.partition('-')[0]][0]}/{identifier}"
+
+
+VPC, GATEWAY = stable_id("vpc", "lab"), stable_id("igw", "lab")
+
+
+@dataclass
+class Account:
+    """addresses: the private ones of each interface, its primary one first. roles: the policies of each by name."""
+
+    objects: dict[str, Object] = field(default_factory=dict)
+    addresses: dict[str, list[str]] = field(default_factory=dict)
+    roles: dict[str, Object] = field(default_factory=dict)
+    profiles: dict[str, list[str]] = field(default_factory=dict)
+    instance_profiles: dict[str, str] = field(default_factory=dict)
+
+    def all(self, kind: str) -> list[Object]:
+        return [found for key, found in self.objects.items() if key.startswith(f"{kind}-")]
+
+    def get(self, kind: str, identifier: str) -> Object:
+        """Raises AwsError."""
+        if not identifier.startswith(f"{kind}-") or identifier not in self.objects:
+            raise AwsError(KINDS[kind][1], f"The ID '{identifier}' does not exist")
+        return self.objects[identifier]
+
+    def owner(self, address: str) -> str | None:
+        """The interface that has a private address."""
+        return next((interface for interface, own in self.addresses.items() if address in own), None)
+
+    def subnet(self, identifier: str) -> IPv4Network:
+        return IPv4Network(self.get("subnet", identifier)["CidrBlock"])
+
+    def instance_of(self, interface: str) -> str:
+        return str(self.objects[interface]["Attachment"]["InstanceId"])
+
+    @property
+    def ranges(self) -> list[IPv4Network]:
+        return [IPv4Network(each["CidrBlock"]) for each in self.objects[VPC]["CidrBlockAssociationSet"]]
+
+
+def furnish(shape: Topology) -> Account:
+    """Each subnet has a route table and a security group of its name. Those with nodes have the internet gateway."""
+    account, inside = Account(), [subnet for subnet in shape.subnets if not subnet.outside]
+    ranges = [str(each) for each in shape.cidrs if any(subnet.cidr.subnet_of(each) for subnet in inside)]
+    local = [{"DestinationCidrBlock": each, "GatewayId": "local"} for each in ranges]
+    objects = account.objects
+    objects[VPC] = {"VpcId": VPC, "CidrBlock": ranges[0], "CidrBlockAssociationSet": [{"CidrBlock": r} for r in ranges]}
+    for subnet in inside:
+        key, table, group = (stable_id(kind, subnet.name) for kind in ("subnet", "rtb", "sg"))
+        is_public = any(vnic.subnet == subnet.name for node in shape.nodes for vnic in node.vnics)
+        routes = local + [{"DestinationCidrBlock": "0.0.0.0/0", "GatewayId": GATEWAY}] * is_public
+        links = [{"SubnetId": key, "RouteTableId": table, "Main": False}]
+        named = {"VpcId": VPC, "Tags": [{"Key": "Name", "Value": subnet.name}]}
+        objects[key] = {"SubnetId": key, "CidrBlock": str(subnet.cidr), **named}
+        objects[table] = {"RouteTableId": table, "Routes": copy.deepcopy(routes), "Associations": links, **named}
+        rules = [
+            {
+                "IpProtocol": {"all": "-1", "1": "icmp", "6": "tcp", "17": "udp"}.get(rule.protocol, rule.protocol),
+                "IpRanges": [{"CidrIp": str(rule.source)}],
+                **(dict(zip(("FromPort", "ToPort"), rule.ports, strict=True)) if rule.ports else {}),
+            }
+            for rule in subnet.ingress
+        ]
+        objects[group] = new_group(group, subnet.name) | {"IpPermissions": rules}
+    for instance in shape.instances:
+        key = stable_id("i", instance.name)
+        if shape.subnet(instance.vnics[0].subnet).outside:
+            continue
+        objects[key] = {
+            "InstanceId": key,
+            "InstanceType": INSTANCE_TYPE,
+            "RootDeviceType": "ebs",
+            "State": {"Name": "running"},
+            "Placement": {"AvailabilityZone": REGION + chr(ord("a") + int(instance.availability_domain[-1]) - 1)},
+            "Tags": [{"Key": "Name", "Value": instance.name}],
+        }
+        for index, vnic in enumerate(instance.vnics):
+            interface = stable_id("eni", f"{instance.name}/{vnic.interface}")
+            account.addresses[interface] = [str(vnic.address)]
+            objects[interface] = {
+                "NetworkInterfaceId": interface,
+                "VpcId": VPC,
+                "SubnetId": stable_id("subnet", vnic.subnet),
+                "MacAddress": vnic.mac,
+                "PrivateIpAddress": str(vnic.address),
+                "SourceDestCheck": True,
+                "Groups": [{"GroupId": stable_id("sg", vnic.subnet)}],
+                "Attachment": {"InstanceId": key, "DeviceIndex": index},
+            }
+    return account
+
+
+def new_group(key: str, name: str) -> Object:
+    """It lets nothing in, and everything out."""
+    everything = [{"IpProtocol": "-1", "IpRanges": [{"CidrIp": "0.0.0.0/0"}]}]
+    return {"GroupId": key, "GroupName": name, "VpcId": VPC, "IpPermissions": [], "IpPermissionsEgress": everything}
+
+
+class History:
+    """An account that is changed in place, and a copy of it after each change."""
+
+    def __init__(self, account: Account) -> None:
+        self.now = account
+        self._copies = deque([(0.0, copy.deepcopy(account))], maxlen=2000)
+
+    def keep(self) -> Account:
+        """Call it after a change. Returns the copy."""
+        self._copies.append((time.monotonic(), copy.deepcopy(self.now)))
+        return self._copies[-1][1]
+
+    def undo(self) -> None:
+        """Forget what has been changed since `keep`."""
+        self.now = copy.deepcopy(self._copies[-1][1])
+
+    def ago(self, seconds: float) -> Account:
+        then = time.monotonic() - seconds
+        return next((account for at, account in reversed(self._copies) if at <= then), self._copies[0][1])

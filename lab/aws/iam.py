@@ -1,0 +1,120 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Roles with inline policies, instance profiles, and what a policy permits."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterable, Mapping
+from fnmatch import fnmatchcase
+from typing import Any, TypeVar
+from urllib.parse import quote
+
+from lab.aws.account import Account, arn
+from lab.aws.wire import AwsError, Object
+
+T = TypeVar("T")
+_LONGEST_POLICIES = 10240
+# The parameters that name the resources of an action. One that has none needs the resource "*".
+_RESOURCES = ("AllocationId", "InstanceIds", "NetworkInterfaceId")
+
+
+def _get(found: Mapping[str, T], name: str) -> T:
+    if name not in found:
+        raise AwsError("NoSuchEntity", f"The entity with name {name} cannot be found.", 404)
+    return found[name]
+
+
+def _add(found: dict[str, Any], name: str, value: object) -> Object:
+    if name in found:
+        raise AwsError("EntityAlreadyExists", f"The entity with name {name} already exists.", 409)
+    found[name] = value
+    return {}
+
+
+def _delete(found: dict[str, Any], name: str, is_in_use: Callable[[Any], object] = lambda _: False) -> Object:
+    if is_in_use(_get(found, name)):
+        raise AwsError("DeleteConflict", "Cannot delete entity, must remove what it has first.", 409)
+    del found[name]
+    return {}
+
+
+def _policies(account: Account, asked: Object) -> dict[str, str]:
+    found: dict[str, str] = _get(account.roles, asked["RoleName"])["policies"]
+    return found
+
+
+def _put_policy(account: Account, asked: Object) -> Object:
+    own = _policies(account, asked)
+    own[asked["PolicyName"]] = asked["PolicyDocument"]
+    if sum(len("".join(text.split())) for text in own.values()) > _LONGEST_POLICIES:
+        raise AwsError("LimitExceeded", f"Maximum policy size of {_LONGEST_POLICIES} bytes exceeded", 409)
+    return {}
+
+
+def _add_role(account: Account, asked: Object) -> Object:
+    _get(account.roles, asked["RoleName"])
+    if _get(account.profiles, asked["InstanceProfileName"]):
+        raise AwsError("LimitExceeded", "Cannot exceed quota for InstanceSessionsPerInstanceProfile: 1", 409)
+    account.profiles[asked["InstanceProfileName"]] = [asked["RoleName"]]
+    return {}
+
+
+def _remove_role(account: Account, asked: Object) -> Object:
+    _get(account.profiles, asked["InstanceProfileName"]).clear()
+    return {}
+
+
+def _delete_role(account: Account, asked: Object) -> Object:
+    name = asked["RoleName"]
+    return _delete(account.roles, name, lambda role: role["policies"] or [name] in account.profiles.values())
+
+
+ACTIONS: Mapping[str, Callable[[Account, Object], Object]] = {
+    "AddRoleToInstanceProfile": _add_role,
+    "CreateInstanceProfile": lambda account, asked: _add(account.profiles, asked["InstanceProfileName"], []),
+    "CreateRole": lambda account, asked: _add(
+        account.roles, asked["RoleName"], {"tags": asked.get("Tags", []), "policies": {}}
+    ),
+    "DeleteInstanceProfile": lambda account, asked: _delete(account.profiles, asked["InstanceProfileName"], bool),
+    "DeleteRole": _delete_role,
+    "DeleteRolePolicy": lambda account, asked: _delete(_policies(account, asked), asked["PolicyName"]),
+    "GetInstanceProfile": lambda account, asked: {
+        "InstanceProfile": {"Roles": [{"RoleName": r} for r in _get(account.profiles, asked["InstanceProfileName"])]}
+    },
+    "GetRole": lambda account, asked: {"Role": {**asked, "Tags": _get(account.roles, asked["RoleName"])["tags"]}},
+    "GetRolePolicy": lambda account, asked: {
+        "PolicyDocument": quote(_get(_policies(account, asked), asked["PolicyName"]))
+    },
+    "ListAttachedRolePolicies": lambda _account, _asked: {"AttachedPolicies": []},
+    "ListRolePolicies": lambda account, asked: {"PolicyNames": list(_policies(account, asked))},
+    "PutRolePolicy": _put_policy,
+    "RemoveRoleFromInstanceProfile": _remove_role,
+}
+
+
+def _matches(patterns: str | Iterable[str], text: str) -> bool:
+    return any(fnmatchcase(text, pattern) for pattern in ([patterns] if isinstance(patterns, str) else patterns))
+
+
+def authorize(account: Account, role: str, instance: str, action: str, asked: Object) -> None:
+    """Raises AwsError unless the role's policies permit this instance the action on each of its resources."""
+    keys = ("RouteTableId",) if "RouteTableId" in asked else () if ":Describe" in action else _RESOURCES
+    named = [
+        each for key in keys if key in asked for each in ([asked[key]] if isinstance(asked[key], str) else asked[key])
+    ]
+    documents = account.roles.get(role, {}).get("policies", {}).values()
+    statements = [statement for text in documents for statement in json.loads(text)["Statement"]]
+    for resource in [arn(each) for each in named] or ["*"]:
+        effects = {
+            each["Effect"]
+            for each in statements
+            if _matches(each["Action"], action) and _matches(each["Resource"], resource)
+            if all(
+                (test, key) == ("ArnEquals", "ec2:SourceInstanceARN") and _matches(values, arn(instance))
+                for test, tested in each.get("Condition", {}).items()
+                for key, values in tested.items()
+            )
+        }
+        if effects != {"Allow"}:
+            text = f"You are not authorized to perform this operation: {action} on resource: {resource}."
+            raise AwsError("UnauthorizedOperation", f"{text} Encoded authorization failure message: {'x' * 600}", 403)

@@ -1,0 +1,116 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The actions of EC2 that change instances, interfaces, security groups and tags."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from functools import partial
+
+from lab.aws.account import Account, new_group
+from lab.aws.addresses import create
+from lab.aws.wire import AwsError, Object
+
+_MOST_GROUPS, _MOST_TAGS = 5, 50
+
+
+def _modify(account: Account, asked: Object) -> Object:
+    found = account.get("eni", asked["NetworkInterfaceId"])
+    if "SourceDestCheck" in asked:
+        found["SourceDestCheck"] = asked["SourceDestCheck"]["Value"]
+    if len(asked.get("Groups", ())) > _MOST_GROUPS:
+        raise AwsError("SecurityGroupsPerInterfaceLimitExceeded", "The maximum number of groups has been reached.")
+    if "Groups" in asked:
+        found["Groups"] = [{"GroupId": account.get("sg", each)["GroupId"]} for each in asked["Groups"]]
+    return {}
+
+
+def _create_group(account: Account, asked: Object) -> Object:
+    if any(each["GroupName"] == asked["GroupName"] for each in account.all("sg")):
+        raise AwsError("InvalidGroup.Duplicate", f"The security group '{asked['GroupName']}' already exists")
+    return {"GroupId": create(account, "sg", "GroupId", asked, new_group("", asked["GroupName"]))["GroupId"]}
+
+
+def _delete_group(account: Account, asked: Object) -> Object:
+    group = account.get("sg", asked["GroupId"])["GroupId"]
+    if any({"GroupId": group} in each["Groups"] for each in account.all("eni")):
+        raise AwsError("DependencyViolation", f"resource {group} has a dependent object")
+    del account.objects[group]
+    return {}
+
+
+def _rules(side: str, is_added: bool, account: Account, asked: Object) -> Object:
+    def bare(rule: Object) -> object:
+        peers = [
+            each.get("CidrIp") or each["GroupId"]
+            for key in ("IpRanges", "UserIdGroupPairs")
+            for each in rule.get(key, ())
+        ]
+        return rule["IpProtocol"], rule.get("FromPort", -1), rule.get("ToPort", -1), peers
+
+    rules = account.get("sg", asked["GroupId"])[side]
+    for rule in asked["IpPermissions"]:
+        others = [each for each in rules if bare(each) != bare(rule)]
+        if is_added != (others == rules):
+            raise AwsError(f"InvalidPermission.{'Duplicate' if is_added else 'NotFound'}", f"the rule {bare(rule)}")
+        rules[:] = others + [rule] * is_added
+    return {"Return": True}
+
+
+def _tags(is_added: bool, account: Account, asked: Object) -> Object:
+    for identifier in asked["Resources"]:
+        found = account.get(identifier.partition("-")[0], identifier)
+        keys = {tag["Key"] for tag in asked["Tags"]}
+        found["Tags"] = [tag for tag in found.get("Tags", ()) if tag["Key"] not in keys] + asked["Tags"] * is_added
+        if len(found["Tags"]) > _MOST_TAGS:
+            raise AwsError("TagLimitExceeded", "The maximum number of Tags for a resource has been reached.")
+    return {}
+
+
+def _give_profile(account: Account, asked: Object) -> Object:
+    instance, name = account.get("i", asked["InstanceId"])["InstanceId"], asked["IamInstanceProfile"]["Name"]
+    if instance in account.instance_profiles:
+        raise AwsError("IncorrectState", f"There is an existing association for instance {instance}")
+    if not account.profiles.get(name):
+        raise AwsError("InvalidParameterValue", f"Value ({name}) for parameter iamInstanceProfile.name is invalid.")
+    account.instance_profiles[instance] = name
+    return {}
+
+
+def _take_profile(account: Account, asked: Object) -> Object:
+    if not account.instance_profiles.pop(f"i-{asked['AssociationId'].removeprefix('iip-assoc-')}", None):
+        raise AwsError("InvalidAssociationID.NotFound", f"The ID '{asked['AssociationId']}' does not exist")
+    return {}
+
+
+def _power(key: str, moves: Mapping[str, str], account: Account, asked: Object) -> Object:
+    """moves: the new state for each one from which the action is possible."""
+    changes = []
+    for found in (account.get("i", each) for each in asked["InstanceIds"]):
+        before = found["State"]
+        if key == "StoppingInstances" and found.get("DisableApiStop"):
+            raise AwsError("OperationNotPermitted", f"The instance '{found['InstanceId']}' may not be stopped.")
+        if before["Name"] not in moves:
+            raise AwsError("IncorrectInstanceState", f"The instance '{found['InstanceId']}' is {before['Name']}.")
+        found["State"] = {"Name": moves[before["Name"]]}
+        changes.append({"InstanceId": found["InstanceId"], "PreviousState": before, "CurrentState": found["State"]})
+    return {key: changes}
+
+
+_STOP = {"running": "stopping", "stopping": "stopping", "stopped": "stopped"}
+_START = {"stopped": "pending", "pending": "pending", "running": "running"}
+
+CHANGES: Mapping[str, Callable[[Account, Object], Object]] = {
+    "AssociateIamInstanceProfile": _give_profile,
+    "AuthorizeSecurityGroupEgress": partial(_rules, "IpPermissionsEgress", True),
+    "AuthorizeSecurityGroupIngress": partial(_rules, "IpPermissions", True),
+    "CreateSecurityGroup": _create_group,
+    "CreateTags": partial(_tags, True),
+    "DeleteSecurityGroup": _delete_group,
+    "DeleteTags": partial(_tags, False),
+    "DisassociateIamInstanceProfile": _take_profile,
+    "ModifyNetworkInterfaceAttribute": _modify,
+    "RevokeSecurityGroupEgress": partial(_rules, "IpPermissionsEgress", False),
+    "RevokeSecurityGroupIngress": partial(_rules, "IpPermissions", False),
+    "StartInstances": partial(_power, "StartingInstances", _START),
+    "StopInstances": partial(_power, "StoppingInstances", _STOP),
+}

@@ -1,0 +1,92 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""From the objects of an account to what the fabric has to do."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from ipaddress import IPv4Address, IPv4Network
+from typing import Any
+
+from lab.aws.account import Account, stable_id
+from lab.fabric.view import Admission, Floating, Port, Rule, SubnetView, View
+from lab.topology import Topology
+
+_PROTOCOLS = {"-1": None, "icmp": 1, "tcp": 6, "udp": 17}
+
+
+def _admissions(account: Account, interface: str) -> Iterator[Admission]:
+    for group in account.objects[interface]["Groups"]:
+        for rule in account.objects[group["GroupId"]]["IpPermissions"]:
+            protocol = _PROTOCOLS[rule["IpProtocol"]] if rule["IpProtocol"] in _PROTOCOLS else int(rule["IpProtocol"])
+            ports = (rule["FromPort"], rule["ToPort"]) if protocol in (6, 17) and "FromPort" in rule else None
+            yield from (Admission(IPv4Network(each["CidrIp"]), protocol, ports) for each in rule.get("IpRanges", ()))
+            for peer in rule.get("UserIdGroupPairs", ()):
+                members = [e for e in account.all("eni") if {"GroupId": peer["GroupId"]} in e["Groups"]]
+                yield Admission(frozenset(each["NetworkInterfaceId"] for each in members), protocol, ports)
+
+
+def view(shape: Topology, account: Account) -> View:
+    """A secondary address goes by itself, and a route by its subnet and its destination."""
+    ports = []
+    for vnic in (vnic for instance in shape.instances for vnic in instance.vnics):
+        key = stable_id("eni", f"{vnic.instance}/{vnic.interface}")
+        where, found = (
+            (key, vnic.instance, vnic.interface, vnic.mac, vnic.address, vnic.subnet),
+            account.objects.get(key),
+        )
+        ports.append(
+            Port(*where, not found["SourceDestCheck"], tuple(_admissions(account, key)))
+            if found
+            else Port(*where, False)
+        )
+    floatings = [Floating(each, IPv4Address(each), key) for key, own in account.addresses.items() for each in own[1:]]
+    rules = []
+    for subnet in (subnet for subnet in shape.subnets if not subnet.outside):
+        for route in account.objects[stable_id("rtb", subnet.name)]["Routes"]:
+            destination, target = route["DestinationCidrBlock"], route.get("NetworkInterfaceId")
+            rules.append(Rule(subnet.name, IPv4Network(destination), target and f"{subnet.name}:{destination}"))
+            floatings += [Floating(f"{subnet.name}:{destination}", None, target)] * bool(target)
+    subnets = tuple(SubnetView(subnet.name, subnet.cidr, subnet.gateway) for subnet in shape.subnets)
+    return View(subnets, tuple(ports), tuple(floatings), tuple(rules))
+
+
+def internet_gateway(shape: Topology, account: Account) -> str:
+    """The commands of nftables that swap each Elastic IP for its private address, and drop what has none."""
+    pairs = [
+        (each["PublicIp"], each["PrivateIpAddress"]) for each in account.all("eipalloc") if "AssociationId" in each
+    ]
+    lines = ["add table ip igw"]
+    for chain, hook in (("arriving", "prerouting priority -290"), ("leaving", "postrouting priority 300")):
+        lines += [f"add chain ip igw {chain} {{ type filter hook {hook}; }}", f"flush chain ip igw {chain}"]
+    lines += [f"add rule ip igw arriving ip daddr {public} ip daddr set {private}" for public, private in pairs]
+    for subnet in (s for s in shape.subnets if s.outside and any(c.vnics[0].subnet == s.name for c in shape.clients)):
+        rule = f"add rule ip igw leaving ip daddr {subnet.cidr}"
+        lines += [f"{rule} ip saddr {private} ip saddr set {public} accept" for public, private in pairs]
+        lines.append(f"{rule} ip saddr != {subnet.cidr} drop")
+    return "\n".join(lines)
+
+
+def floating(shape: Topology, account: Account) -> list[dict[str, Any]]:
+    """The reserved addresses, and the single addresses that the first client's table routes to an interface."""
+    places = [
+        (address, address, account.owner(address), str(account.subnet(each["SubnetId"])))
+        for each in account.all("scr")
+        if (address := each["Cidr"].removesuffix("/32")) != each["Cidr"]
+    ]
+    subnet = shape.clients[0].vnics[0].subnet
+    for route in account.objects[stable_id("rtb", subnet)]["Routes"]:
+        if (cidr := route["DestinationCidrBlock"]).endswith("/32"):
+            places.append((f"{subnet}:{cidr}", cidr.removesuffix("/32"), route.get("NetworkInterfaceId"), cidr))
+    names = {stable_id("i", instance.name): instance.name for instance in shape.instances}
+    return [
+        {
+            "id": key,
+            "address": address,
+            "vnic_id": interface,
+            "instance": interface and names[account.instance_of(interface)],
+            "subnet": cidr,
+            "lifetime": "RESERVED",
+            "display_name": address,
+        }
+        for key, address, interface, cidr in places
+    ]

@@ -1,0 +1,127 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The actions of EC2 that describe. Each gets the account as it was a moment ago."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any
+
+from lab.aws.account import ADDRESSES, INSTANCE_TYPE, OWNER, Account
+from lab.aws.wire import AwsError, Object
+
+# The values of an object that each filter compares, by a path through lists and mappings.
+_FILTERS = {
+    "addresses.private-ip-address": "PrivateIpAddresses.PrivateIpAddress",
+    "allocation-id": "AllocationId",
+    "attachment.instance-id": "Attachment.InstanceId",
+    "domain": "Domain",
+    "group-id": "Groups.GroupId",
+    "group-name": "GroupName",
+    "instance-id": "InstanceId",
+    "instance-type": "InstanceType",
+    "mac-address": "MacAddress",
+    "network-interface-id": "NetworkInterfaceId",
+    "route-table-id": "RouteTableId",
+    "state": "State",
+    "subnet-id": "SubnetId",
+    "vpc-id": "VpcId",
+}
+
+
+def _values(found: Any, path: list[str]) -> list[Any]:
+    if isinstance(found, list):
+        return [value for each in found for value in _values(each, path)]
+    return _values(found.get(path[0], []), path[1:]) if path else [found]
+
+
+def _chosen(account: Account, objects: Iterable[Object], asked: Object, kind: str = "", key: str = "") -> list[Object]:
+    """Those that pass the filters, and that the list of IDs names. Raises AwsError."""
+    named = [account.get(kind, each)[key] for each in asked.get(f"{key}s", ())]
+    chosen = [each for each in objects if not named or each[key] in named]
+    for wanted in asked.get("Filters", ()):
+        if wanted["Name"] not in _FILTERS:
+            raise AwsError("InvalidParameterValue", f"The filter '{wanted['Name']}' is invalid")
+        path = _FILTERS[wanted["Name"]].split(".")
+        chosen = [each for each in chosen if set(_values(each, path)) & set(wanted["Values"])]
+    return chosen
+
+
+def _interface(account: Account, found: Object) -> Object:
+    addresses = account.addresses[found["NetworkInterfaceId"]]
+    listed = [{"PrivateIpAddress": address, "Primary": address == addresses[0]} for address in addresses]
+    return {**{key: value for key, value in found.items() if key != "Tags"}, "PrivateIpAddresses": listed}
+
+
+def _interfaces(account: Account, asked: Object) -> Object:
+    found = ({**_interface(account, each), "TagSet": each.get("Tags", [])} for each in account.all("eni"))
+    return {"NetworkInterfaces": _chosen(account, found, asked, "eni", "NetworkInterfaceId")}
+
+
+def _instances(account: Account, asked: Object) -> Object:
+    def described(found: Object) -> Object:
+        own = [each for each in account.all("eni") if each["Attachment"]["InstanceId"] == found["InstanceId"]]
+        inside = [
+            {**_interface(account, e), "Attachment": {"DeviceIndex": e["Attachment"]["DeviceIndex"]}} for e in own
+        ]
+        return {**{key: value for key, value in found.items() if key != "DisableApiStop"}, "NetworkInterfaces": inside}
+
+    chosen = _chosen(account, account.all("i"), asked, "i", "InstanceId")
+    return {"Reservations": [{"OwnerId": OWNER, "Instances": [described(each)]} for each in chosen]}
+
+
+def _tables(account: Account, asked: Object) -> Object:
+    def described(route: Object) -> Object:
+        if "NetworkInterfaceId" not in route:
+            return {**route, "State": "active"}
+        instance = account.instance_of(route["NetworkInterfaceId"])
+        is_up = account.objects[instance]["State"]["Name"] == "running"
+        return {**route, "InstanceId": instance, "State": "active" if is_up else "blackhole"}
+
+    chosen = _chosen(account, account.all("rtb"), asked, "rtb", "RouteTableId")
+    return {"RouteTables": [{**table, "Routes": list(map(described, table["Routes"]))} for table in chosen]}
+
+
+def _elastic_ips(account: Account, asked: Object) -> Object:
+    found = [
+        {**each, **({"NetworkInterfaceId": account.owner(each["PrivateIpAddress"])} if "AssociationId" in each else {})}
+        for each in account.all("eipalloc")
+    ]
+    return {"Addresses": _chosen(account, found, asked, "eipalloc", "AllocationId")}
+
+
+def _profiles(account: Account, asked: Object) -> Object:
+    found = [
+        {
+            "AssociationId": f"iip-assoc-{instance[2:]}",
+            "InstanceId": instance,
+            "IamInstanceProfile": {"Arn": f"arn:aws:iam::{OWNER}:instance-profile/{profile}"},
+            "State": "associated",
+        }
+        for instance, profile in account.instance_profiles.items()
+    ]
+    return {"IamInstanceProfileAssociations": _chosen(account, found, asked)}
+
+
+def _plain(name: str, kind: str, key: str) -> Callable[[Account, Object], Object]:
+    return lambda account, asked: {name: _chosen(account, account.all(kind), asked, kind, key)}
+
+
+_TYPE = {"InstanceType": INSTANCE_TYPE, "NetworkInfo": {"Ipv4AddressesPerInterface": ADDRESSES}}
+
+READS: Mapping[str, Callable[[Account, Object], Object]] = {
+    "DescribeAddresses": _elastic_ips,
+    "DescribeIamInstanceProfileAssociations": _profiles,
+    "DescribeInstanceAttribute": lambda account, asked: {
+        "DisableApiStop": {"Value": account.get("i", asked["InstanceId"]).get("DisableApiStop", False)}
+    },
+    "DescribeInstanceTypes": lambda account, asked: {"InstanceTypes": _chosen(account, [_TYPE], asked)},
+    "DescribeInstances": _instances,
+    "DescribeNetworkInterfaces": _interfaces,
+    "DescribeRouteTables": _tables,
+    "DescribeSecurityGroups": _plain("SecurityGroups", "sg", "GroupId"),
+    "DescribeSubnets": _plain("Subnets", "subnet", "SubnetId"),
+    "DescribeVpcs": _plain("Vpcs", "vpc", "VpcId"),
+    "GetSubnetCidrReservations": lambda account, asked: {
+        "SubnetIpv4CidrReservations": [each for each in account.all("scr") if each["SubnetId"] == asked["SubnetId"]]
+    },
+}

@@ -1,0 +1,30 @@
+---
+# A NAT pair in two zones of AWS, a private subnet behind it, and a server on the internet.
+name: nat
+cidrs: [10.40.0.0/16, 10.99.0.0/24, 198.51.100.0/24]
+subnets:
+  public-a: {cidr: 10.40.1.0/24}
+  public-b: {cidr: 10.40.2.0/24}
+  private: {cidr: 10.40.10.0/24}
+  # For VIPs that only routes lead to.
+  overlay: {cidr: 10.99.0.0/24, outside: true}
+  # Elastic IPs come from its upper half.
+  internet: {cidr: 198.51.100.0/24, outside: true}
+nodes:
+  n1:
+    availability_domain: AD-1
+    vnics:
+      ens3: {subnet: public-a, address: 10.40.1.11}
+  n2:
+    availability_domain: AD-2
+    vnics:
+      ens3: {subnet: public-b, address: 10.40.2.12}
+clients:
+  client:
+    vnics:
+      eth0: {subnet: private, address: 10.40.10.100}
+  internet:
+    vnics:
+      eth0: {subnet: internet, address: 198.51.100.10}
+flows:
+  - {from: client, to: internet}

@@ -1,0 +1,122 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A VPC in the emulated AWS: its control plane, and the fabric that does what that has said a moment ago."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from lab import paths, resolver, topology
+from lab.aws import keys, picture
+from lab.aws.account import Account, History, furnish, stable_id
+from lab.aws.api import Ec2
+from lab.aws.metadata import DOMAIN, create_metadata
+from lab.aws.wire import Object
+from lab.cloud import pki
+from lab.cloud.faults import Fault, Faults
+from lab.cloud.http import server
+from lab.cloud.power import SlowPower
+from lab.fabric.kernel import Fabric
+from lab.fabric.view import Port
+from lab.listeners import web
+from lab.nodes import podman
+from lab.site import Host, PowerAction, Service, State
+
+# Seconds from an answer until the packets follow it, unless a fault says otherwise. AWS's users report so much.
+TURN = 1.2
+_STATES = {"STOPPED": "stopped", "STARTING": "pending", "RUNNING": "running", "STOPPING": "stopping"}
+
+
+class Vpc:
+    def __init__(self, shape: topology.Topology, faults: Faults, host: Host) -> None:
+        self._shape = shape
+        self._faults = faults
+        self._host = host
+        self.fabric = Fabric(
+            lambda key, port, at: host.event({"kind": "moved", "private_ip_id": key, "port": port, "t": at})
+        )
+        self._ec2 = Ec2(History(furnish(shape)), faults, self._changed)
+        self._in_effect = self._ec2.history.keep()
+        self._turns = asyncio.Queue[tuple[float, Account]]()
+        self._names = {stable_id("i", instance.name): instance.name for instance in shape.instances}
+        self._power = SlowPower()
+        self._power.delay = faults.power_delay
+
+    async def _changed(self, action: str, asked: Object, result: Object, account: Account) -> None:
+        self._turns.put_nowait((time.monotonic() + (self._faults.turn_delay() or TURN), account))
+        stop: PowerAction = "STOP" if asked.get("SkipOsShutdown") else "SOFTSTOP"
+        for change in (*result.get("StoppingInstances", ()), *result.get("StartingInstances", ())):
+            if change["CurrentState"] != change["PreviousState"]:
+                name = self._names[change["InstanceId"]]
+                await self._power.carry_out(
+                    name, partial(self._host.power, name, stop if action == "StopInstances" else "START")
+                )
+
+    async def _turn(self) -> None:
+        while True:
+            at, account = await self._turns.get()
+            await asyncio.sleep(at - time.monotonic())
+            await self._apply(account)
+
+    async def _apply(self, account: Account) -> None:
+        self._in_effect = account
+        await self.fabric.apply(picture.view(self._shape, account), picture.internet_gateway(self._shape, account))
+
+    def _instance_at(self, address: str) -> str | None:
+        interface = self._in_effect.owner(address)
+        return self._names[self._in_effect.instance_of(interface)] if interface else None
+
+    # -- lab.site.Site -------------------------------------------------------------------------------------------------
+
+    async def start(self) -> None:
+        await self.fabric.build(picture.view(self._shape, self._in_effect))
+        await self._apply(self._in_effect)
+        for client in self._shape.clients:
+            for port in self.ports(client.name):
+                await self._plug(port, paths.NETNS / paths.client_netns(client.name))
+
+    async def services(self) -> list[Service]:
+        found = pki.ensure(paths.STATE, self._shape)
+        keys.write_config(paths.STATE / "aws/config", f"https://{topology.API_ADDRESS}", found.ca_file)
+        certificate = pki.further_server(paths.STATE, f"ec2.{topology.REGION}.{DOMAIN}")
+        api = server(self._ec2.app(self._host.event, self._instance_at), *certificate)
+        metadata = server(create_metadata(self._ec2, self._faults, self._host.event, self._instance_at))
+        turning, domains = asyncio.create_task(self._turn()), {DOMAIN: topology.API_ADDRESS}
+        return [
+            web("the API", api, topology.API_ADDRESS, 443),
+            web("the metadata service", metadata, topology.METADATA_ADDRESS, 80),
+            Service("the VPC", turning, turning.cancel),
+            *await resolver.serve(self._shape, self._faults, self._instance_at, [topology.METADATA_ADDRESS], domains),
+        ]
+
+    def ports(self, instance: str) -> list[Port]:
+        return [port for port in picture.view(self._shape, self._in_effect).ports if port.instance == instance]
+
+    def prepare(self, _: str, root: Path) -> None:
+        podman.set_name_server(root, topology.METADATA_ADDRESS)
+
+    async def plug(self, port: Port, pid: int) -> None:
+        await self._plug(port, podman.netns(pid))
+
+    async def _plug(self, port: Port, netns: Path) -> None:
+        subnet, first = self._shape.subnet(port.subnet), self._shape.instance(port.instance).vnics[0]
+        await self.fabric.plug(port, netns, subnet.gateway, subnet.cidr.prefixlen, default_route=port.mac == first.mac)
+
+    async def floating(self) -> list[dict[str, Any]]:
+        return picture.floating(self._shape, self._in_effect)
+
+    def check(self, fault: Fault) -> None:
+        if fault.service == "federation":
+            raise ValueError("In AWS, the credentials come from the metadata service (imds)")
+
+    def set_state(self, node: str, state: State) -> None:
+        self._ec2.history.now.objects[stable_id("i", node)]["State"] = {"Name": _STATES[state]}
+        self._ec2.history.keep()
+
+    async def reset(self) -> None:
+        self._power.forget()
+        self._ec2.history = History(furnish(self._shape))
+        self._turns.put_nowait((0.0, self._ec2.history.keep()))
