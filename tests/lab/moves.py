@@ -35,7 +35,7 @@ class Clients:
 
         def answering():
             since = time.monotonic_ns() - NS_PER_S // 2
-            return {s.by for t in self._probe.targets for s in self._probe.samples(t, since)[:-10]}
+            return {s.by for t in self._probe.targets if t.kind == "vip" for s in self._probe.samples(t, since)[:-10]}
 
         wait_until(f"answers of {node}", lambda: answering() == {node})
 
@@ -44,8 +44,8 @@ class Clients:
 
 
 def dropped_for_their_source(lab):
-    """How many packets the source check of Oracle's cloud has dropped."""
-    if lab.control.status().cloud != "oci":
+    """How many packets the source check of Oracle's cloud or of AWS has dropped."""
+    if lab.control.status().cloud not in ("oci", "aws"):
         return 0
     argv = ["ip", "netns", "exec", paths.VCN_NETNS, "nft", "--json", "list", "counter", "inet", "cvl", "spoofed"]
     return json.loads(subprocess.run(argv, capture_output=True, check=True).stdout)["nftables"][-1]["counter"][

@@ -1,0 +1,11 @@
+---
+ansible:
+  env:
+    CLOUDVIP_MOLECULE_CLOUD: aws
+  executor:
+    args:
+      ansible_playbook:
+        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventory/lab-aws
+verifier:
+  options:
+    ansible-inventory: ${MOLECULE_PROJECT_DIRECTORY}/inventory/lab-aws
