@@ -331,7 +331,7 @@ def report(verdicts: Sequence[Verdict], strict: bool, unfinished: Sequence[str] 
     :param unfinished: the clusters for which the run has failed before
     """
     clusters = [verdict.cluster for verdict in verdicts]
-    lines = tables(clusters)
+    lines = tables(clusters) + (_versions(clusters) if strict else [])
     lines += [
         f"{node}: warning: {text}"
         for cluster in clusters
@@ -348,6 +348,17 @@ def report(verdicts: Sequence[Verdict], strict: bool, unfinished: Sequence[str] 
         lines.append(f"These clusters are well: {', '.join(well)}.")
     lines += [line for verdict in passed if verdict.problems for line in (*verdict.lines(), verdict.result)]
     return lines + [f"The run has failed for cluster '{name}'." for name in unfinished]
+
+
+def _versions(clusters: Sequence[Cluster]) -> list[str]:
+    """Return which version the nodes run, and name them if they differ."""
+    nodes: dict[str, list[str]] = {}
+    for node, status in (each for cluster in clusters for each in cluster.statuses.items()):
+        # The first version does not say.
+        nodes.setdefault(status.get("program_version", "0.1.0"), []).append(node)
+    if len(nodes) == 1:
+        return [f"The nodes run cloudvip {next(iter(nodes))}."]
+    return [f"cloudvip {version} runs on {', '.join(names)}." for version, names in sorted(nodes.items())]
 
 
 def left_out(clusters: Sequence[Cluster], expected: Sequence[str]) -> list[str]:

@@ -158,3 +158,11 @@ def test_a_run_reminds_of_the_nodes_that_it_has_left_out() -> None:
     (line,) = left_out([WELL["a pair"], TOLERATED["absent"]], ["n1", "n2"])
 
     assert line.startswith("n2 of cluster 'web' was left out. When up again, run site.yml")
+
+
+def test_the_status_says_which_version_the_nodes_run() -> None:
+    new = {"program_version": "0.2.0"}
+    same, mixed = (report([judge(cluster(node(holds=True, **new), other))], True) for other in (node(**new), node()))
+
+    assert same[-2] == "The nodes run cloudvip 0.2.0."
+    assert mixed[-3:-1] == ["cloudvip 0.1.0 runs on n2.", "cloudvip 0.2.0 runs on n1."]

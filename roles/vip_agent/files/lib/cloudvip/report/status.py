@@ -3,6 +3,7 @@
 
 from typing import Any, Dict, Optional, Tuple
 
+from cloudvip import VERSION
 from cloudvip.base.config import Config
 from cloudvip.base.findings import Level
 from cloudvip.base.model import Claim, Group, Observation
@@ -36,6 +37,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], Verdict]:
     warnings = [f for f in verdict.findings if f.level is Level.WARNING and not f.subject.startswith(_SAID)]
     shared = connections(mover, config)
     data = {
+        "program_version": VERSION,
         **mover.cloud(config).facts(),
         **({"fencing": config.fence_agents} if config.fence_agents else {}),
         "failing_checks": node.failing,
