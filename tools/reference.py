@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Write docs/reference.md, and each role's variables into its README, from what the roles and modules declare.
+"""Write docs/reference.md, and each role's variables into its README, from what the roles and the model declare.
 
 Also write the tables of `tables.py`, and the settings of `settings.py`.
 With --check, fail if any of them is not up to date.
@@ -9,9 +9,9 @@ With --check, fail if any of them is not up to date.
 from __future__ import annotations
 
 import importlib
-import itertools
 import re
 import sys
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -25,6 +25,85 @@ MARKUP = re.compile(r"\b[CEVOMP]\(([^)#]*)(?:#\w+)?\)")
 # What is generated in a README stands between these.
 BEGIN, END = "<!-- begin of what `make reference` writes -->", "<!-- end of what `make reference` writes -->"
 GENERATED = re.compile(f"(?<={re.escape(BEGIN)}\n).*(?={re.escape(END)}\n)", re.DOTALL)
+
+# Type, default and meaning of the variables that no input of a role has, or whose input is described for other readers.
+OWN_WORDS = {
+    "aws_metadata_url": "str | `http://169.254.169.254/latest` | Base address of the metadata service of AWS.",
+    "aws_node_endpoint": "str | | The URL of EC2 for the nodes, if not the region's public one.",
+    "checks": "list | `[]` | [Health checks](#health-checks) that a node must pass to hold a VIP group.",
+    "cluster": "str | | The cluster's name. By default that of its inventory group.",
+    "elector": "str | `http://127.0.0.1:8008/primary` | The URL that [names the leader](external.md).",
+    "elector_tls": "mapping | `{}` | `cafile`, `certfile`, `keyfile` and `server_name` for [that URL](external.md).",
+    "fence_device": "mapping | `{}` | `agent` and `options` of this node's [fence device](fencing.md#fence-devices).",
+    "fencing": "str | `none` | How a silent node is [fenced](fencing.md): `oci`, `openstack`, `aws` or `devices`.",
+    "fencing_tag": "str | `''` | `NAMESPACE.KEY=VALUE`, a tag that [limits fencing](permissions.md#fencing) in OCI.",
+    "notify": "list | `[]` | [Hooks](#hooks) that are told when VIPs have moved.",
+    "oci_cli": "bool | `false` | Whether to install [Oracle's CLI](../roles/oci_cli/README.md) on the nodes.",
+    "oci_whole_verbs": "bool | `false` | Whether to grant [whole verbs](permissions.md#when-a-node-is-refused).",
+    "openstack_access_rules": "bool | `true` | Whether the credential for fencing must have access rules.",
+    "pods": "list | `[]` | [VIPs](#vips-and-pods) for which the playbook attaches VNICs.",
+    "services": "list | `[]` | [Services](#services) that run where a VIP group is.",
+    "vips": "list | *required* | The [VIPs](#vips-and-pods).",
+}
+
+# Type, default and meaning of the keys of the lists' entries. The model says which keys there are.
+VIP = {
+    "name": "str | *required* | A lower-case letter, then up to 31 lower-case letters, digits or `-`.",
+    "address": "str | *required* | An IPv4 or IPv6 address, with or without `/PREFIX`.",
+    "prefix": "int | that of `address` | The prefix length of its subnet.",
+    "group": "str | `main` | The VIPs of one group are always on the same node.",
+    "preferred_node": "str | | Where the group starts. It does not move back there by itself.",
+    "interface": "str | | Needed only if a node has several interfaces in the subnet, or none.",
+    "state": "str | `present` | `absent` removes the VIP and its objects in the cloud.",
+    "display_name": "str | `CLUSTER-NAME` | The name of its object in the cloud.",
+    "tags": "mapping | `{}` | Tags of that object.",
+    "public_ip": "bool | | `true` gives it a public IP, `false` deletes that one. Without the key, nothing changes.",
+    "routes": "list | `[]` | [Routes](inventory.md#routes) of the cloud that lead to the VIP.",
+    "networks": "list | `[]` | Networks that [routers](routers.md) reach through the VIP's subnet.",
+    "snat": "bool | `false` | Whether what is forwarded into the subnet gets the VIP as its source.",
+    "isolated": "bool | `false` | Whether the subnet is kept apart from all isolated ones.",
+    "subnet_id": "str | | The OCID of the subnet. Required in `cloudvip_pods`, and only known there.",
+}
+ROUTE = {
+    "route_table_id": "str | *required* | The ID of a route table.",
+    "destination": "str | *required* | An IPv4 network.",
+}
+NETWORK = {
+    "name": "str | *required* | A name, such as the customer's.",
+    "destination": "str | *required* | An IPv4 network.",
+    "via": "str | the subnet's gateway | The router that leads there.",
+}
+SERVICE = {
+    "name": "str | *required* | A name of its own.",
+    "unit": "str | | A systemd service that every node has.",
+    "agent": "str | | An OCF agent, in place of `unit`. It needs Pacemaker and fencing.",
+    "options": "mapping | `{}` | The parameters of the agent.",
+    "group": "str | `main` | The VIP group that it follows.",
+    "essential": "bool | `true` | With `false`, the VIPs stay where they are when the service fails.",
+    "check": "mapping | | A health check of the unit, without `name`, `interval` and `rise`.",
+}
+HOOK = {
+    "command": "str | | The absolute path of a program, with its arguments.",
+    "url": "str | | A URL that gets JSON by `POST`.",
+    "topic": "str | | The OCID of a topic of OCI Notifications.",
+    "on": "list | all but `released` and `let_go` | The [events](notifications.md#events) that it is told of.",
+}
+# The model also has the defaults of the checks: type and meaning.
+CHECK = {
+    "name": ("str", "A name of its own."),
+    "type": ("str", "`tcp`, `http`, `process` or `script`."),
+    "port": ("int", "`tcp`: the port that has to accept a connection."),
+    "host": ("str", "`tcp`: its host."),
+    "url": ("str", "`http`: a URL with `http://`. No proxy is asked, and no redirect followed."),
+    "status": ("int", "`http`: the status that a `GET` has to get."),
+    "process": ("str", "`process`: the name of a program that has to run. 15 characters count."),
+    "command": ("str", "`script`: an absolute path with arguments, which has to end with 0. It has no shell."),
+    "interval": ("int", "Seconds between two runs."),
+    "timeout": ("int", "Seconds that a run may take, DNS included. At most `interval`, or 20 for a service."),
+    "fall": ("int", "So many failures in a row count."),
+    "rise": ("int", "So many passes in a row count."),
+    "start_period": ("int", "Seconds in which the check has to pass after a start."),
+}
 
 
 def text(value: str | list[str]) -> str:
@@ -107,38 +186,45 @@ def readme(directory: Path) -> str:
     return content
 
 
-def link(role: str, name: str) -> str:
-    return f"[`{name}`](../roles/{role}/README.md#variables)"
+def model(module: str, table: str) -> Any:
+    """A table of the model, which reads the inventory. `settings.py` has put the collection on the path."""
+    package = "ansible_collections.cloudvip.ha.plugins.plugin_utils._model"
+    return getattr(importlib.import_module(f"{package}.{module}"), table)
 
 
-def shared(roles: list[Path]) -> dict[str, list[str]]:
-    """For each variable of the whole collection the inputs that it sets, or the role that it switches on, as links."""
-    users: dict[str, list[str]] = {}
-    for directory in roles:
-        for name, value in load(directory / "defaults" / "main.yml").items():
-            for variable in dict.fromkeys(SHARED.findall(str(value))):
-                users.setdefault(variable, []).append(link(directory.name, name))
-    for play in yaml.safe_load((ROOT / "playbooks" / "site.yml").read_text(encoding="utf-8")):
-        # A task that ends the play for some nodes decides about the role after it.
-        for before, task in itertools.pairwise(play.get("tasks", [])):
-            role = task.get("ansible.builtin.include_role", {}).get("name", "").rpartition(".")[2]
-            # That of the engine is played in any case.
-            for variable in SHARED.findall(str(before.get("when"))) if role.isidentifier() else ():
-                users.setdefault(variable, []).append(f"whether the site playbook plays {link(role, role)}")
-    return {v: links for v, links in sorted(users.items()) if v not in ("cloudvip_model", "cloudvip_vnic")}
-
-
-def described(variable: str, roles: list[Path]) -> str:
-    """The cells of a variable of the whole collection, from the input that has its name."""
-    name = variable.removeprefix("cloudvip_")
+def described(name: str, roles: list[Path]) -> str:
+    """Type, default and meaning of `cloudvip_NAME`, from the input that it sets. Ends the program if there is none."""
+    if name in OWN_WORDS:
+        return OWN_WORDS[name]
     # The role `node` reads the inventory for all others.
     for directory in sorted(roles, key=lambda role: (role.name != "node", role.name != "vip_agent")):
         own = next((n for n in (f"{directory.name}_{name}", name) if n in inputs(directory)), "")
-        if variable in SHARED.findall(str(load(directory / "defaults" / "main.yml").get(own))):
+        if f"cloudvip_{name}" in SHARED.findall(str(load(directory / "defaults" / "main.yml").get(own))):
             option = inputs(directory)[own]
             plain = default(own, {own: option["default"]}) if "{{" not in str(option.get("default", "{{")) else ""
-            return f"{kind(option)} | {plain} | {meaning(option)} See {link(directory.name, own)}."
-    return ""
+            return f"{kind(option).replace('raw', 'mapping')} | {plain} | {meaning(option)}"
+    sys.exit(f"cloudvip_{name}: expected an input of a role that it sets, or a row in OWN_WORDS of tools/reference.py")
+
+
+def keys(rows: Mapping[str, str], known: Iterable[str]) -> list[str]:
+    """The table of an entry's keys. Ends the program unless they are those that the model knows."""
+    if differing := set(rows) ^ set(known):
+        sys.exit(f"tools/reference.py and the model do not agree on the keys {names(sorted(differing))}")
+    head = ["| key | type | default | what it is |", "|---|---|---|---|"]
+    return [*head, *(f"| `{key}` | {cells} |" for key, cells in rows.items()), ""]
+
+
+def check_keys() -> list[str]:
+    """The table of a health check's keys, with the model's defaults."""
+    defaults = dict.fromkeys(model("checks", "_KEYS"), "*required*")
+    for known in (model("checks", "_OF_ALL"), *model("checks", "_OF_TYPE").values()):
+        defaults |= {key: "*required*" if row.default is None else f"`{row.default}`" for key, row in known.items()}
+    for key, row in model("checks", "_OF_SERVICE").items():
+        if key not in defaults:
+            defaults[key] = f"`{row.default}`, only for a service"
+        elif defaults[key] != f"`{row.default}`":
+            defaults[key] += f", for a service `{row.default}`"
+    return keys({key: f"{type_} | {defaults.get(key)} | {means}" for key, (type_, means) in CHECK.items()}, defaults)
 
 
 def playbooks() -> dict[str, str]:
@@ -147,25 +233,40 @@ def playbooks() -> dict[str, str]:
     return {name: re.split(r"\.\s|: ", content.partition("# ")[2])[0] for name, content in found.items()}
 
 
-def modules() -> dict[str, str]:
-    """What each module does that users may call."""
-    documentation = re.compile(r'^DOCUMENTATION = r"""\n(.*?)^"""', re.MULTILINE | re.DOTALL)
-    found = {}
-    for path in sorted((ROOT / "plugins" / "modules").glob("*.py")):
-        match = documentation.search(path.read_text(encoding="utf-8"))
-        assert match, path
-        found[path.stem] = text(yaml.safe_load(match[1])["short_description"])
-    return {name: does for name, does in found.items() if not does.endswith("(internal)")}
-
-
 def reference(roles: list[Path]) -> str:
-    """The page about the roles, the modules and all variables."""
+    """The page about the inventory's variables, the playbooks and the roles."""
     return "\n".join(
         [
-            "# Reference",
+            "# Reference: variables, playbooks and roles",
             "",
             "Generated by `make reference`.",
             "",
+            "## Variables",
+            "",
+            "| variable | type | default | what it is |",
+            "|---|---|---|---|",
+            *(f"| `cloudvip_{name}` | {described(name, roles)} |" for name in sorted(model("settings", "VARIABLES"))),
+            "",
+            "### VIPs and PODs",
+            "",
+            *keys(VIP, model("vips", "POD_KEYS")),
+            "An entry of `routes`:",
+            "",
+            *keys(ROUTE, model("routes", "ROUTE_KEYS")),
+            "An entry of `networks`:",
+            "",
+            *keys(NETWORK, model("networks", "_KEYS")),
+            "### Services",
+            "",
+            *keys(SERVICE, model("services", "_KEYS")),
+            "### Health checks",
+            "",
+            *check_keys(),
+            "### Hooks",
+            "",
+            "Each has one of the first three keys.",
+            "",
+            *keys(HOOK, model("notify", "_KEYS")),
             "## Playbooks",
             "",
             "They are in `playbooks`. In the installed collection, `status.yml` is `cloudvip.ha.status`, and so on.",
@@ -174,44 +275,13 @@ def reference(roles: list[Path]) -> str:
             "|---|---|",
             *(f"| `{name}` | {does} |" for name, does in playbooks().items()),
             "",
-            "## Roles",
+            "## Roles and modules",
             "",
-            "| role | does |",
-            "|---|---|",
-            *(
-                f"| [`{directory.name}`](../roles/{directory.name}/README.md) "
-                f"| {text(specs(directory)['main']['short_description'])} |"
-                for directory in roles
-            ),
+            "Each role has further inputs, such as timers, on its page: "
+            + ", ".join(f"[`{role.name}`](../roles/{role.name}/README.md#variables)" for role in roles)
+            + ".",
             "",
-            "## Modules",
-            "",
-            "`ansible-doc cloudvip.ha.NAME` shows the options of a module and examples.",
-            "",
-            "| module | does |",
-            "|---|---|",
-            *(f"| `{name}` | {does} |" for name, does in modules().items()),
-            "",
-            "## Variables for all roles",
-            "",
-            "Normally an inventory sets these. An input of a role can also be set for that role alone.",
-            "",
-            "| variable | type | default | what it is |",
-            "|---|---|---|---|",
-            *(
-                f"| `{variable}` | {described(variable, roles) or '| | ' + ', '.join(links)} |"
-                for variable, links in shared(roles).items()
-            ),
-            "",
-            "## Inputs of single roles",
-            "",
-            "| role | inputs |",
-            "|---|---|",
-            *(
-                f"| [`{directory.name}`](../roles/{directory.name}/README.md#variables) "
-                f"| {names(list(inputs(directory)))} |"
-                for directory in roles
-            ),
+            "`ansible-doc -l cloudvip.ha` lists the modules, and `ansible-doc cloudvip.ha.NAME` explains one.",
             "",
         ]
     )
