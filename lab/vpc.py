@@ -118,5 +118,5 @@ class Vpc:
 
     async def reset(self) -> None:
         self._power.forget()
-        self._ec2.history = History(furnish(self._shape))
+        self._ec2.reset(History(furnish(self._shape)))
         self._turns.put_nowait((0.0, self._ec2.history.keep()))

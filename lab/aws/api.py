@@ -53,6 +53,11 @@ class Ec2:
         # Reading a model takes a second.
         wire.model("ec2"), wire.model("iam")
 
+    def reset(self, history: History) -> None:
+        """Start again with another account."""
+        self.history = history
+        self._buckets.clear()
+
     def app(self, report: Callable[[dict[str, Any]], None], identify: Callable[[str], str | None]) -> ASGIApp:
         def injected(status: int, code: str | None, message: str) -> tuple[bytes, bytes]:
             return b"text/xml", wire.refusal("ec2", code or _CODES.get(status, "InvalidParameterValue"), message)

@@ -73,7 +73,7 @@ def create_metadata(
             return token, 200
         if tokens.get((caller, request.headers.get("x-aws-ec2-metadata-token", "")), 0) < now:
             return "", 401
-        values = _values(ec2.history.ago(1), stable_id("i", caller), ec2, now + request.scope["state"][SHIFT])
+        values = _values(ec2.history.now, stable_id("i", caller), ec2, now + request.scope["state"][SHIFT])
         value = values.get(path.removeprefix(_BASE).strip("/"))
         return ("", 404) if value is None else (value, 200)
 

@@ -8,6 +8,7 @@ from ipaddress import IPv4Address, IPv4Network
 from typing import Any
 
 from lab.aws.account import Account, stable_id
+from lab.fabric.plan import port_name
 from lab.fabric.view import Admission, Floating, Port, Rule, SubnetView, View
 from lab.topology import Topology
 
@@ -59,10 +60,10 @@ def internet_gateway(shape: Topology, account: Account) -> str:
     for chain, hook in (("arriving", "prerouting priority -290"), ("leaving", "postrouting priority 300")):
         lines += [f"add chain ip igw {chain} {{ type filter hook {hook}; }}", f"flush chain ip igw {chain}"]
     lines += [f"add rule ip igw arriving ip daddr {public} ip daddr set {private}" for public, private in pairs]
-    for subnet in (s for s in shape.subnets if s.outside and any(c.vnics[0].subnet == s.name for c in shape.clients)):
-        rule = f"add rule ip igw leaving ip daddr {subnet.cidr}"
+    for vnic in (client.vnics[0] for client in shape.clients if shape.subnet(client.vnics[0].subnet).outside):
+        rule = f'add rule ip igw leaving oifname "{port_name(vnic.instance, vnic.interface)}"'
         lines += [f"{rule} ip saddr {private} ip saddr set {public} accept" for public, private in pairs]
-        lines.append(f"{rule} ip saddr != {subnet.cidr} drop")
+        lines.append(f"{rule} ip saddr != {shape.subnet(vnic.subnet).cidr} drop")
     return "\n".join(lines)
 
 

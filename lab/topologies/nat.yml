@@ -6,7 +6,7 @@ subnets:
   public-a: {cidr: 10.40.1.0/24}
   public-b: {cidr: 10.40.2.0/24}
   private: {cidr: 10.40.10.0/24}
-  # For VIPs that only routes lead to.
+  # For VIPs that only routes lead to. The lab has the first address of each subnet.
   overlay: {cidr: 10.99.0.0/24, outside: true}
   # Elastic IPs come from its upper half.
   internet: {cidr: 198.51.100.0/24, outside: true}

@@ -35,7 +35,7 @@ class Clients:
 
         def answering():
             since = time.monotonic_ns() - NS_PER_S // 2
-            return {s.by for t in self._probe.targets if t.kind == "vip" for s in self._probe.samples(t, since)[:-10]}
+            return {s.by for t in self._probe.targets for s in self._probe.samples(t, since)[:-10]}
 
         wait_until(f"answers of {node}", lambda: answering() == {node})
 
@@ -54,13 +54,13 @@ def dropped_for_their_source(lab):
 
 
 @contextlib.contextmanager
-def without_a_gap(lab):
+def without_a_gap(lab, kinds=("vip", "flow")):
     """Insist that one node answers each packet to a VIP meanwhile.
 
     An answer that the old holder sends at the moment when the packets turn does not arrive: the cloud drops it.
     """
     before = dropped_for_their_source(lab)
-    with Probe(plan_targets(lab.control.status())) as probe:
+    with Probe([target for target in plan_targets(lab.control.status()) if target.kind in kinds]) as probe:
         clients = Clients(probe)
         yield clients
     measured, dropped = clients.measured(), dropped_for_their_source(lab) - before

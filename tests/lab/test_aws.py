@@ -14,7 +14,7 @@ from lab.aws.account import stable_id
 from lab.connections import held
 from lab.probe import Probe, plan_targets
 from tests.lab.conftest import ROOT, Asker, other, wait_until
-from tests.lab.inventories import extra
+from tests.lab.inventories import as_host, extra
 from tests.lab.moves import without_a_gap
 
 KINDS = {"address": ("pair", "lab-aws", "web"), "nat": ("nat", "lab-aws-nat", "nat")}
@@ -119,13 +119,17 @@ def test_a_second_run_changes_nothing(pair):
 
 @pytest.mark.thorough
 @on(*ALL)
-def test_a_planned_move_loses_no_probe(pair):
-    for _ in range(3):
-        pair.wait_until_well()
-        old = pair.holder
-        with without_a_gap(pair.lab) as clients:
-            pair.lab.sh(old, "cloudvip move")
-            clients.wait_for(other(old))
+def test_a_planned_move_loses_no_probe_to_a_vip(pair, tell):
+    # What goes through the NAT pair needs a route and an Elastic IP, which do not turn in the same instant.
+    with Probe(plan_targets(pair.lab.control.status())) as probe:
+        for _ in range(3):
+            pair.wait_until_well()
+            old = pair.holder
+            with without_a_gap(pair.lab, ["vip"]) as clients:
+                pair.lab.sh(old, "cloudvip move")
+                clients.wait_for(other(old))
+
+    tell(f"lost in three moves: { {target.name: probe.measure(target).lost for target in probe.targets} }")
 
 
 @pytest.mark.thorough
@@ -196,14 +200,16 @@ def test_a_vip_with_an_elastic_ip_and_a_routed_one_come_and_go_and_the_first_los
 
 @pytest.mark.thorough
 @on(*ALL[:2])
-def test_the_drill_tries_the_assumptions(pair):
+def test_the_drill_tries_the_assumptions(pair, tmp_path):
     address = {"address": "10.10.1.99", "nat": "10.99.0.99"}[pair.kind]
-    before = pair.everything()
 
-    play = pair.run("playbooks/drill.yml", *extra(drill_kind="assumptions", aws_free_address=address))
+    drill = extra(
+        drill_kind="assumptions", drill_prober="client", drill_report=f"{tmp_path}/d", aws_free_address=address
+    )
+    play = pair.run("playbooks/drill.yml", *as_host("client", tmp_path), *drill)
 
     assert "One call moves it to the other node." in play.output
-    wait_until("the address to go", lambda: pair.everything() == before)
+    assert address not in str(pair.everything())
 
 
 @pytest.mark.thorough

@@ -4,7 +4,7 @@ cloudvip_engine: keepalived
 cloudvip_sync_connections: true
 cloudvip_vips:
   - name: nat
-    address: 10.99.0.1/32
+    address: 10.99.0.10/32
     public_ip: true
     snat: true
     routes:

@@ -63,8 +63,9 @@ def remove(plan: Plan, request: Request, vpc: Vpc) -> None:
     """Take absent VIPs from the nodes' interfaces, and then give up their reservations."""
     own = vpc.reservations_of(request.cluster)
     known = dict.fromkeys([*(vip.address for vip in request.vips), *filter(request.governs, own)])
-    wanted = {vip.address for vip in request.present}
-    for address in (address for address in known if address not in wanted):
+    reserved = {each["Cidr"].removesuffix("/32") for each in vpc.reservations if CLUSTER_TAG in tags_of(each)}
+    staying = {vip.address for vip in request.present} | (reserved - own.keys())
+    for address in (address for address in known if address not in staying):
         owner = vpc.owner(address)
         if owner and owner in request.interfaces and vpc.addresses(owner)[0] != address:
             plan.leftovers.append(removal(address, owner))

@@ -1,0 +1,158 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The driver of AWS against the lab's EC2, with the objects and the policy that the controller makes."""
+
+import json
+import time
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils._aws import policy, steps, vpc
+from ansible_collections.cloudvip.ha.plugins.module_utils._aws.vips import plan_vips
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.aws import CLOUD
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.aws.permissions import statements
+from botocore.auth import SigV4Auth
+from botocore.awsrequest import AWSRequest
+from botocore.credentials import Credentials
+from cloudvip.base.clock import Deadline
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.netdev import Netdev
+from cloudvip.base.state import State
+from cloudvip.clouds.aws.client import signed
+from cloudvip.clouds.aws.credentials import Credential
+from cloudvip.clouds.aws.driver import Aws
+from cloudvip.core.audit import audit
+from cloudvip.core.mover import Mover
+
+from lab.aws.account import OWNER
+from lab.topology import REGION
+from tests.unit.aws import CLIENT, INSTANCES, N1, N2, PRIVATE_TABLE, account, served_account
+from tests.unit.roles.vip_agent.fakes import TRANSIT, FakeClock, FakeIp, FakeLog
+
+__all__ = ["account", "served_account"]
+
+ADDRESSES = ["10.10.1.50", "10.10.1.51", "10.99.0.1"]
+DEFAULT = {"table": PRIVATE_TABLE, "destination": "0.0.0.0/0"}
+
+
+class Node:
+    """n2, while n1 has everything."""
+
+    def __init__(self, account, directory):
+        admin, self.account = account.admin, account
+        vips = [
+            vpc.Vip(a, [N1, N2], "main", a, {}, a == ADDRESSES[2], [DEFAULT] * (a == ADDRESSES[2]), "present", a)
+            for a in ADDRESSES
+        ]
+        request = vpc.Request("web", [N1, N2], vips)
+        objects = steps.settle(admin, lambda: plan_vips(request, vpc.read(admin, [N1, N2])), True, False)["vips"]
+        place = {"region": REGION, "realm_domain": "amazonaws.com", "tenancy_id": OWNER}
+        model = {
+            "nodes": [0, 1],
+            "members": {index: {**place, "instance_id": each} for index, each in enumerate(INSTANCES)},
+            "groups": [{"vips": [{"bindings": {0: {"vnic_id": N1}, 1: {"vnic_id": N2}}}]}],
+            "absent": [],
+            "fencing": "none",
+        }
+        options = {"name": "web", "cluster": "web", "instances": INSTANCES, "state": "present"}
+        options["statements"] = statements(model, objects.values())
+        steps.settle(admin, lambda: policy.plan_policy(options, policy.read(admin, "web", INSTANCES)), True, False)
+        where = {key: TRANSIT[key] for key in ("interface", "mac")}
+        own = [
+            {
+                "name": f"v{n}",
+                "address": a,
+                "prefix": 32,
+                **where,
+                **CLOUD.on_node({"cloud": objects[a]}, {"vnic_id": N2}),
+            }
+            for n, a in enumerate(ADDRESSES)
+        ]
+        settings = {"instance_id": INSTANCES[1], "region": REGION, "endpoint": account.endpoint}
+        settings |= {"metadata_url": account.metadata_url, "ca_bundle": account.login["ca_bundle"]}
+        config = {"version": 1, "cloud": "aws", "aws": settings, "groups": {"main": {"revision": "r", "vips": own}}}
+        (directory / "config.json").write_text(json.dumps(config))
+        self.clock, self.ip = FakeClock(), FakeIp()
+        self.clock.sleep(time.time() - self.clock.now())
+        self.mover = Mover(
+            str(directory / "config.json"), State(str(directory / "run")), Netdev(self.ip), FakeLog(), self.clock
+        )
+        account.calls()
+
+    def places(self):
+        now = self.account.now
+        public = now.owner(now.all("eipalloc")[0]["PrivateIpAddress"])
+        return {*map(now.owner, ADDRESSES[:2]), self.account.target(*DEFAULT.values()), public}
+
+    def has_all(self):
+        return all(any(address in own for own in self.ip.addresses.values()) for address in ADDRESSES)
+
+    def audits(self, count):
+        for _ in range(count):
+            self.clock.sleep(57)
+            audit(self.mover, "main", 25, True)
+
+
+@pytest.fixture
+def node(account, tmp_path):
+    return Node(account, tmp_path)
+
+
+@pytest.mark.parametrize("body", [b"", b"Action=ReplaceRoute&DestinationCidrBlock=0.0.0.0%2F0"])
+def test_the_signature_is_that_of_botocore(body):
+    ours = signed("ec2.example.com", "eu-central-1", body, Credential("ID", "se/cr+et", "to/ken=", 0), 1_800_000_000)
+    request = AWSRequest(
+        "POST", "https://ec2.example.com/", {k: v for k, v in ours.items() if k != "content-length"}, body
+    )
+    request.context["timestamp"] = ours["x-amz-date"]
+    del request.headers["authorization"]
+    signer = SigV4Auth(Credentials("ID", "se/cr+et", "to/ken="), "ec2", "eu-central-1")
+
+    theirs = signer.signature(signer.string_to_sign(request, signer.canonical_request(request)), request)
+
+    assert ours["authorization"].endswith(f"Signature={theirs}")
+
+
+def test_a_claim_moves_all_addresses_in_one_call_and_each_route_in_another_even_if_throttled(node, account):
+    account.fault(effect="status", status=503, code="RequestLimitExceeded", path="Assign", count=1)
+
+    node.mover.claim("main", 30)
+
+    assert (node.places(), node.has_all()) == ({N2}, True)
+    assert sorted(account.calls()) == [*["AssignPrivateIpAddresses"] * 2, "AssociateAddress", *["ReplaceRoute"] * 3]
+
+
+def test_a_claim_works_with_a_wrong_clock_and_without_the_metadata_service(node, account):
+    Aws(node.mover.config(), node.mover.state, node.clock).renew([], 5)
+    account.fault(effect="clock", shift_s=3600)
+    account.fault(effect="drop", service="imds")
+
+    node.mover.claim("main", 30)
+
+    assert node.places() == {N2}
+
+
+@pytest.mark.parametrize(
+    "fault",
+    [{"effect": "stale_reads", "delay_s": 300}, {"effect": "status", "status": 503, "code": "RequestLimitExceeded"}],
+    ids=["stale", "throttled"],
+)
+def test_five_minutes_of_audits_let_nothing_go(node, account, fault):
+    node.mover.claim("main", 30)
+    account.fault(**fault)
+
+    node.audits(5)
+
+    assert node.has_all()
+    assert node.mover.state.claim("main") is not None
+
+
+def test_the_policy_does_not_let_a_node_touch_another_instance(node):
+    driver = Aws(node.mover.config(), node.mover.state, node.clock)
+    for action, parameters in (
+        ("AssignPrivateIpAddresses", {"NetworkInterfaceId": CLIENT, "PrivateIpAddress.1": "10.10.1.77"}),
+        ("StopInstances", {"InstanceId.1": INSTANCES[0]}),
+    ):
+        with pytest.raises(CloudError) as caught:
+            driver.call(action, parameters, Deadline(node.clock, 5))
+
+        assert caught.value.kind is ErrorKind.PERMISSION
+        assert "Encoded" not in str(caught.value)
