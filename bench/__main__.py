@@ -17,6 +17,7 @@ from rich.console import Console
 
 from bench import (
     answers,
+    aws,
     certainty,
     clusters,
     decision,
@@ -49,6 +50,7 @@ class Part(enum.StrEnum):
     FAILOVER = "failover"
     MOVES = "moves"
     ROUTERS = "routers"
+    AWS = "aws"
     PLAIN = "plain"
     CERTAINTY = "certainty"
     PROVISIONING = "provisioning"
@@ -65,6 +67,7 @@ class Results:
     failovers: list[failover.Failovers] = field(default_factory=list)
     moves: list[Measure] = field(default_factory=list)
     routers: list[Measure] = field(default_factory=list)
+    aws: list[Measure] = field(default_factory=list)
     plain: list[Measure] = field(default_factory=list)
     certainty: list[Measure] = field(default_factory=list)
     provisioning: list[Measure] = field(default_factory=list)
@@ -162,6 +165,8 @@ def main(
             results.moves = _step("planned moves", lambda: moves.moves(runs))
         if only in (None, Part.ROUTERS):
             results.routers = _step("routers", lambda: routers.routers(runs))
+        if only in (None, Part.AWS):
+            results.aws = _step("AWS", lambda: aws.aws(runs))
         if only in (None, Part.PLAIN):
             _measure_plain(results, repetitions, failovers)
         if only in (None, Part.CERTAINTY):
@@ -174,8 +179,8 @@ def main(
         _progress.print(f"[red]bench:[/red] {error}", markup=True)
         raise typer.Exit(1) from error
     outages = failover.measures(results.failovers) if results.failovers else []
-    found = [*results.mover, *outages, *results.moves, *results.routers, *results.plain, *results.certainty]
-    found += [*results.provisioning, *results.decision, *results.clusters]
+    found = [*results.mover, *outages, *results.moves, *results.routers, *results.aws, *results.plain]
+    found += [*results.certainty, *results.provisioning, *results.decision, *results.clusters]
     data = report.to_json(found, results.curve, results.failovers, repetitions, results.versions)
     output.write_text(json.dumps(data, indent=2) + "\n", encoding="utf-8")
     out = Console()
@@ -188,7 +193,7 @@ def main(
     if outages:
         out.print(report.measures_table(outages, failovers))
         out.print(report.failovers_table(results.failovers))
-    for measured in filter(None, (results.moves, results.routers)):
+    for measured in filter(None, (results.moves, results.routers, results.aws)):
         out.print(report.measures_table(measured, runs))
     if results.plain:
         out.print(report.measures_table(results.plain, repetitions))
