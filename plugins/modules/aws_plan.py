@@ -63,7 +63,7 @@ completed_model:
   returned: success
   type: dict
 vips:
-  description: The objects of each VIP, by address.
+  description: By address, the subnet of each VIP, or the VPC of a routed one, as C(subnet_id).
   returned: for V(main)
   type: dict
 changes:

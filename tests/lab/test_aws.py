@@ -4,6 +4,7 @@
 import contextlib
 import json
 import shutil
+import subprocess
 
 import pytest
 import yaml
@@ -12,7 +13,8 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._aws.session import Aw
 from lab import paths
 from lab.aws.account import stable_id
 from lab.connections import held
-from lab.probe import Probe, plan_targets
+from lab.fabric.plan import port_name
+from lab.probe import Probe, client_socket, plan_targets
 from tests.lab.conftest import ROOT, Asker, other, wait_until
 from tests.lab.inventories import as_host, extra
 from tests.lab.moves import without_a_gap
@@ -109,6 +111,20 @@ def test_connections_through_a_nat_pair_survive_a_power_cut_and_a_planned_move(p
         wait_until("the move", lambda: pair.holder == old)
 
         assert (after_the_cut.survived, connections.survival().survived) == (200, 200)
+
+
+@on(ALL[0], ALL[2])
+def test_a_client_behind_the_nat_pair_learns_of_a_smaller_mtu_on_the_internet(pair):
+    narrow = ["ip", "-n", paths.VCN_NETNS, "link", "set", port_name("internet", "eth0"), "mtu", "1300"]
+    subprocess.run(narrow, check=True)
+
+    with client_socket("client") as client:
+        client.settimeout(5)
+        client.connect(("198.51.100.10", 7))
+        client.send(bytes(1400))
+
+        with pytest.raises(OSError, match="Message too long"):
+            client.recv(1)
 
 
 @pytest.mark.thorough

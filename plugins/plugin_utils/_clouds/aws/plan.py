@@ -49,7 +49,7 @@ def plan_main(given: Mapping[str, Any], cloud: Preview) -> Result:
     leftovers = [kind for kind, result in results.items() if result.get("leftovers")]
     return {
         **plan_options({**given, "created": vips}, cloud),
-        "vips": vips["vips"],
+        "vips": {address: {"subnet_id": own["subnet_id"] or _vpc(model)} for address, own in vips["vips"].items()},
         # The policy names the objects of the VIPs.
         "changes": changes + ["policy"] * ("vips" in changes and given["iam"]),
         "leftovers": leftovers + ["policy"] * ("vips" in leftovers and given["iam"]),
@@ -77,7 +77,7 @@ def _requests(given: Mapping[str, Any], created: Mapping[str, Any]) -> dict[str,
     # Until the nodes have let go of a route or an Elastic IP, they have to be able to move it.
     objects = [*_objects(created).values(), *created.get("existing", {}).values()]
     # Roles are not regional, and two VPCs may each have a cluster of this name.
-    vpc = members[0]["compartment_id"]
+    vpc = _vpc(model)
     return {
         "vips": {
             **place,
@@ -94,6 +94,10 @@ def _requests(given: Mapping[str, Any], created: Mapping[str, Any]) -> dict[str,
             "stoppable": model["fencing"] == "aws",
         },
     }
+
+
+def _vpc(model: Mapping[str, Any]) -> str:
+    return str(model["members"][model["nodes"][0]]["compartment_id"])
 
 
 def _vip(vip: Mapping[str, Any]) -> dict[str, Any]:
