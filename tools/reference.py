@@ -9,6 +9,7 @@ With --check, fail if any of them is not up to date.
 from __future__ import annotations
 
 import importlib
+import itertools
 import re
 import sys
 from collections.abc import Iterable, Mapping
@@ -186,6 +187,20 @@ def readme(directory: Path) -> str:
     return content
 
 
+def shared(roles: list[Path]) -> list[str]:
+    """The variables of the whole collection: each sets an input, switches a role on, or is read by a cloud's record."""
+    found = {name for role in roles for name in SHARED.findall(str(load(role / "defaults" / "main.yml")))}
+    for play in yaml.safe_load((ROOT / "playbooks" / "site.yml").read_text(encoding="utf-8")):
+        # A task that ends the play for some nodes decides about the role after it.
+        for before, task in itertools.pairwise(play.get("tasks", [])):
+            role = task.get("ansible.builtin.include_role", {}).get("name", "").rpartition(".")[2]
+            # That of the engine is played in any case.
+            found.update(SHARED.findall(str(before.get("when"))) if role.isidentifier() else ())
+    for record in ROOT.glob("plugins/plugin_utils/_clouds/*/__init__.py"):
+        found.update(re.findall(r'inputs\("(cloudvip_\w+)"\)', record.read_text(encoding="utf-8")))
+    return sorted(found - {"cloudvip_model", "cloudvip_vnic"})
+
+
 def model(module: str, table: str) -> Any:
     """A table of the model, which reads the inventory. `settings.py` has put the collection on the path."""
     package = "ansible_collections.cloudvip.ha.plugins.plugin_utils._model"
@@ -245,7 +260,7 @@ def reference(roles: list[Path]) -> str:
             "",
             "| variable | type | default | what it is |",
             "|---|---|---|---|",
-            *(f"| `cloudvip_{name}` | {described(name, roles)} |" for name in sorted(model("settings", "VARIABLES"))),
+            *(f"| `{name}` | {described(name.removeprefix('cloudvip_'), roles)} |" for name in shared(roles)),
             "",
             "### VIPs and PODs",
             "",
