@@ -175,7 +175,7 @@ def test_one_group_has_the_modules_that_reach_the_cloud_alike(documented: dict[s
     groups = yaml.safe_load((ROOT / "meta/runtime.yml").read_text())["action_groups"]
     membership = {n: documented[n]["doc"]["attributes"].get("action_group", {}).get("membership") for n in NAMES}
 
-    assert groups == {cloud: [n for n in NAMES if n.startswith(f"{cloud}_")] for cloud in ("oci", "openstack")}
+    assert groups == {cloud: [n for n in NAMES if n.startswith(f"{cloud}_")] for cloud in ("aws", "oci", "openstack")}
     assert membership == {n: next(([f"cloudvip.ha.{c}"] for c in groups if n in groups[c]), None) for n in NAMES}
 
 
