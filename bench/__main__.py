@@ -14,6 +14,7 @@ from typing import Annotated, TypeVar
 
 import typer
 from rich.console import Console
+from rich.markup import escape
 
 from bench import (
     answers,
@@ -176,7 +177,7 @@ def main(
         if only is Part.CLUSTERS:
             _measure_clusters(results, many)
     except (BenchError, LabError) as error:
-        _progress.print(f"[red]bench:[/red] {error}", markup=True)
+        _progress.print(f"[red]bench:[/red] {escape(str(error))}", markup=True)
         raise typer.Exit(1) from error
     outages = failover.measures(results.failovers) if results.failovers else []
     found = [*results.mover, *outages, *results.moves, *results.routers, *results.aws, *results.plain]

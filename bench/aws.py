@@ -23,6 +23,7 @@ from lab.probe import NS_PER_MS, NS_PER_S, Probe, Target
 from lab.topology import REGION
 
 _TABLES = [stable_id("rtb", name) for name in ("app", "second", "third", "fourth", "fifth")]
+_CONFIG, _CA = paths.STATE / "aws/config", paths.STATE / "pki/ca.pem"
 _ROUTED = "10.99.0.10"
 _GROUPS = {"addresses": [f"10.20.1.{101 + number}" for number in range(10)], "routed": [_ROUTED]}
 _LATENCY = {"effect": "latency", "service": "api", "latency_ms": 150}
@@ -47,6 +48,9 @@ def _settings() -> dict[str, Any]:
     vips = [{"name": f"a{n}", "address": f"{a}/24", "group": "addresses"} for n, a in enumerate(_GROUPS["addresses"])]
     return {
         "cloudvip_cloud": "aws",
+        "cloudvip_aws_profile": "lab",
+        "cloudvip_aws_config_file": str(_CONFIG),
+        "cloudvip_aws_ca_bundle": str(_CA),
         "cloudvip_vips": [*vips, {"name": "routed", "address": f"{_ROUTED}/32", "group": "routed"}],
         "cloudvip_aws_route_tables": _TABLES,
     }
@@ -58,7 +62,7 @@ class Contest:
     def __init__(self) -> None:
         host("lab", "down")
         host("lab", "up", "--cloud", "aws", "--topology", str(ROOT / "bench/topology_aws.yml"))
-        settings = ("--extra-vars", "@inventory/lab-aws/group_vars/all.yml", "--extra-vars", json.dumps(_settings()))
+        settings = ("--extra-vars", json.dumps(_settings()))
         host(
             "ansible-playbook",
             "site.yml",
@@ -72,8 +76,8 @@ class Contest:
             node.sh("systemctl stop keepalived cloudvip-vrrp")
         self._new.sh(_INSTALL)
         core = botocore.session.Session(profile="lab")
-        core.set_config_variable("config_file", str(paths.STATE / "aws/config"))
-        iam = boto3.Session(botocore_session=core).client("iam", verify=str(paths.STATE / "pki/ca.pem"))
+        core.set_config_variable("config_file", str(_CONFIG))
+        iam = boto3.Session(botocore_session=core).client("iam", verify=str(_CA))
         policy = {"Statement": [{"Effect": "Allow", "Action": "ec2:DescribeInstances", "Resource": "*"}]}
         iam.put_role_policy(RoleName=f"cloudvip-failover-{VPC}", PolicyName="bench", PolicyDocument=json.dumps(policy))
         Control().add_fault(_LATENCY)

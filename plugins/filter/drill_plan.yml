@@ -26,7 +26,7 @@ DOCUMENTATION:
       description:
         - What happens to the holder. C(move) has the engine move the group, C(stop) stops the engine, C(freeze) makes its programs
           stand still, and C(reboot) reboots the node.
-        - C(assumptions) is C(move) in a cluster in Oracle Cloud.
+        - C(assumptions) is C(move) in a cluster in Oracle Cloud or AWS.
       type: str
       choices: [move, stop, freeze, reboot, assumptions]
       default: move
@@ -43,6 +43,16 @@ DOCUMENTATION:
         Addresses behind the cluster, which the prober pings as well. As a list, or as a text with commas.
       type: raw
       default: []
+    connections:
+      description: How many TCP connections the prober holds open to the server.
+      type: int
+      default: 0
+      version_added: "0.2.0"
+    server:
+      description: The host behind the cluster at which these connections end.
+      type: str
+      default: ""
+      version_added: "0.2.0"
 EXAMPLES: |
   - name: Plan the drill
     ansible.builtin.set_fact:

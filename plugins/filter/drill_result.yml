@@ -38,6 +38,10 @@ DOCUMENTATION:
       description: When the holder was disturbed, in seconds since the epoch.
       type: float
       required: true
+    survival:
+      description: The result of M(cloudvip.ha.tcp_probe), if the drill has held connections open.
+      type: dict
+      version_added: "0.2.0"
 EXAMPLES: |
   - name: Judge the drill
     ansible.builtin.set_fact:

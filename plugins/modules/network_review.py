@@ -30,4 +30,9 @@ EXAMPLES = r"""
     vnic: "{{ ansible_facts['cloudvip_vnic'] }}"
 """
 
-RETURN = ""
+RETURN = r"""
+msg:
+  description: One line for each such network.
+  returned: failure
+  type: str
+"""

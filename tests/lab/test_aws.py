@@ -71,7 +71,7 @@ class Pair:
         subnets = [each["SubnetId"] for each in aws.find("Subnets", {})]
         reserved = [aws.call("ec2:GetSubnetCidrReservations", {"SubnetId": each}) for each in subnets]
         role = aws.get("GetRole", RoleName=f"cloudvip-{self.cluster}-{stable_id('vpc', 'lab')}")
-        return found, [each["SubnetIpv4CidrReservations"] for each in reserved], role
+        return found, [each["SubnetIpv4CidrReservations"] for each in reserved], bool(role)
 
 
 @pytest.fixture(scope="module")
@@ -115,6 +115,7 @@ def test_connections_through_a_nat_pair_survive_a_power_cut_and_a_planned_move(p
 
 @on(ALL[0], ALL[2])
 def test_a_client_behind_the_nat_pair_learns_of_a_smaller_mtu_on_the_internet(pair):
+    pair.wait_until_well()
     narrow = ["ip", "-n", paths.VCN_NETNS, "link", "set", port_name("internet", "eth0"), "mtu", "1300"]
     subprocess.run(narrow, check=True)
 
@@ -189,7 +190,7 @@ def test_nothing_moves_and_nothing_is_released_in_five_minutes_of_trouble(pair, 
 
 
 @pytest.mark.thorough
-@on(ALL[1])
+@on(ALL[1], ALL[3])
 def test_a_vip_with_an_elastic_ip_and_a_routed_one_come_and_go_and_the_first_loses_nothing(pair):
     lab = pair.lab
     pair.wait_until_well()
@@ -215,7 +216,7 @@ def test_a_vip_with_an_elastic_ip_and_a_routed_one_come_and_go_and_the_first_los
 
 
 @pytest.mark.thorough
-@on(*ALL[:2])
+@on(*ALL[2:])
 def test_the_drill_tries_the_assumptions(pair, tmp_path):
     address = {"address": "10.10.1.99", "nat": "10.99.0.99"}[pair.kind]
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The ways in which agents that move addresses in clouds are known to fail: none of them happens here.
 
-The numbers are those of the known failure modes in docs/agent.md.
+The numbers are those of the known failure modes in tests/lab/README.md.
 """
 
 from __future__ import annotations

@@ -23,7 +23,7 @@ class Cloud:
     """A network in which addresses can move. The defaults are those of a plain network.
 
     :param title: its name in a sentence
-    :param role: the role that manages its objects; empty if there are none. See docs/architecture.md, 'Add a cloud'
+    :param role: the role that manages its objects; empty if there are none. See CONTRIBUTING.md, 'Add a cloud'
     :param variables: what an inventory may set for it, without the prefix `cloudvip_`
     :param switches: more such variables, which are on or off
     :param exclusive: whether it delivers an address to one node only, whatever several nodes believe

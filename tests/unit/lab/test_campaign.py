@@ -100,7 +100,8 @@ def test_two_hundred_faults_leave_nothing_out() -> None:
     assert {s.victim for s in strikes if s.kind} == {"holder", "other"}
     faults = [Fault.from_json(fault) for s in strikes for fault in s.faults]
     # Nothing in a campaign changes a policy or asks the API for a power action, which is all that these two hold up.
-    assert {f.effect for f in faults} == {*get_args(Effect)} - {"iam_lag", "slow_power", "slow_turn"}
+    # Only AWS has stale reads.
+    assert {f.effect for f in faults} == {*get_args(Effect)} - {"iam_lag", "slow_power", "slow_turn", "stale_reads"}
     assert {f.service for f in faults} == {None, *get_args(Service)}
     assert {f.status for f in faults} >= {400, 401, 404, 429, 500, 503}
     assert any(s.kind and s.faults for s in strikes)

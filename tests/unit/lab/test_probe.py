@@ -153,8 +153,8 @@ def test_no_namespace_is_a_clear_error() -> None:
 # -- the whole of it, over loopback ------------------------------------------------------------------------------------
 
 
-def udp(_: str = "") -> socket.socket:
-    return socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+def udp(_: str = "", family: int = socket.AF_INET) -> socket.socket:
+    return socket.socket(family, socket.SOCK_DGRAM)
 
 
 @contextlib.contextmanager
@@ -229,7 +229,7 @@ def test_a_probe_that_has_failed_has_no_samples_that_could_pass_for_all_there_is
 
     target = Target("vip", "t", "c", "127.0.0.61")
     with echo_server(target.address, "host") as port:
-        running = probe.Probe([target], port=port, socket_for=lambda _: Dead(socket.AF_INET, socket.SOCK_DGRAM))
+        running = probe.Probe([target], port=port, socket_for=lambda _, family: Dead(family, socket.SOCK_DGRAM))
         running.start()
         with pytest.raises(LabError, match=r"the probe failed: .*the network is down"):
             wait_until(lambda: running.steady(target, time.monotonic_ns(), 50 * NS_PER_MS))

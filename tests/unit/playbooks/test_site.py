@@ -83,7 +83,9 @@ def test_a_cloud_that_does_not_exist_is_refused(tmp_path: Path) -> None:
 
     output = refusal(tmp_path, inventory(tmp_path, vips=vips), cloudvip_cloud="openstock")
 
-    assert "cloudvip_cloud = 'openstock': expected oci or openstack or none (did you mean 'openstack'?)" in output
+    assert (
+        "cloudvip_cloud = 'openstock': expected oci or openstack or aws or none (did you mean 'openstack'?)" in output
+    )
 
 
 @pytest.mark.parametrize(

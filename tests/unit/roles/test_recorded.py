@@ -38,6 +38,8 @@ EXCUSED = {
     "/var/lib/selinux/*/active/modules/400/cloudvip_keepalived": "semodule keeps it, and `remove` calls semodule",
     "/var/lib/pacemaker/outdated": "it is watched",
     "{{ __oci_cli_old.path }}": "it is in the noted directory of the CLI",
+    "/proc/sys/net/netfilter/nf_conntrack_tcp_be_liberal": "a module of the kernel goes at the next boot",
+    "conntrackd.service": "it has come with a package, which stays, and must not start at a boot",
     "{{ __pacemaker_daemon }}.service": "the daemons of record.yml",
 }
 
@@ -81,7 +83,7 @@ def is_in_a_noted_list(role: str, name: str, notes: list[dict[str, Any]]) -> boo
 def left_by(module: str, options: dict[str, Any]) -> list[str]:
     if module == "systemd_service":
         # Our own units are in the record with their files.
-        is_own = options.get("name", "").startswith(("cloudvip-", "{{ __vip_agent_"))
+        is_own = options.get("name", "").startswith(("cloudvip-", "{{ __vip_agent_", "{{ __router_"))
         return [options["name"]] if "enabled" in options and not is_own else []
     named = [options[LEAVES[module][0]]] if LEAVES[module][0] in options else []
     return named + WRITTEN.findall(str(options.get("cmd") or " ".join(map(str, options.get("argv", [])))))

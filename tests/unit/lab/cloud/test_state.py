@@ -279,13 +279,14 @@ def test_a_stale_etag_is_refused(cloud: Cloud) -> None:
     run(cloud.delete_private_ip(vip.id, moved.etag))
 
 
-def test_an_ipv6_is_no_matter_for_the_fabric(cloud: Cloud, effects: NullEffects) -> None:
+def test_the_fabric_hears_where_an_ipv6_is(cloud: Cloud, effects: NullEffects) -> None:
     effects.views.clear()
     created = run(cloud.create_ipv6(vnic_id=vnic(cloud, "vr1"), lifetime="RESERVED"))
     run(cloud.update_ipv6(created.id, {"vnic_id": vnic(cloud, "vr2")}))
     run(cloud.detach_ipv6(created.id))
     run(cloud.delete_ipv6(created.id))
-    assert effects.views == []
+    places = [[floating.vnic_id for floating in view.floatings] for view in effects.views]
+    assert places == [[vnic(cloud, "vr1")], [vnic(cloud, "vr2")], [None], []]
 
 
 def test_skip_source_dest_check_reaches_the_fabric(cloud: Cloud, effects: NullEffects) -> None:

@@ -105,8 +105,15 @@ class Routes(RouteSocket):
         del self.kept[number]
 
     def set_route(
-        self, table: int, destination: IPv4Network, *, nexthop: int | None = None, index: int | None = None
+        self,
+        table: int,
+        destination: IPv4Network,
+        *,
+        nexthop: int | None = None,
+        index: int | None = None,
+        throws: bool,
     ) -> None:
+        assert not throws
         self._set((table, destination), (nexthop, index))
 
     def del_route(self, table: int, destination: IPv4Network) -> None:
@@ -150,6 +157,8 @@ class Fabric(kernel.Fabric):
         self._ids = {}
         self._numbers = itertools.count(1)
         self._silent = set()
+        self._ipv6 = set()
+        self._commands = ""
         self._cut = set()
         self._nft = self.nft = Commands()
         self._routes = self.routes = Routes()

@@ -46,7 +46,7 @@ def test_a_good_configuration(tmp_path: Path) -> None:
     ("path", "value", "message"),
     [
         (["version"], 2, "version: 2: expected a whole number from 1 to 1"),
-        (["cloud"], "aws", "cloud: 'aws': expected one of: oci"),
+        (["cloud"], "gcp", "cloud: 'gcp': expected one of: oci"),
         (["groups"], [], "groups: []: expected an object"),
         (["groups", "main", "vips"], {}, "groups.main.vips: {}: expected a list"),
         (["groups", "main", "vips", 0, "mac"], "x", "groups.main.vips[0].mac: 'x': expected a MAC address"),

@@ -447,7 +447,7 @@ def test_an_absent_pod_of_which_a_vnic_is_left_is_still_to_be_removed() -> None:
         ({**IPV6, "public_ip": True}, "(six).public_ip = true: expected false: an IPv6 address needs no other one"),
         (
             {**IPV6, "routes": [{**ROUTE, "destination": "::/0"}]},
-            "destination: '::/0'}]: expected []: in OCI, a route rule for IPv6 cannot lead to an address",
+            "destination: '::/0'}]: expected []: a route for IPv6 cannot lead to an address",
         ),
         ({**IPV6, "prefix": 80}, "(six).prefix = 80: expected 64, that of its subnet 2001:db8:0:a02::/64"),
         ({**IPV6, "address": "2001:db8:0:a02::"}, "this one is the network address"),
@@ -460,7 +460,7 @@ def test_an_absent_pod_of_which_a_vnic_is_left_is_still_to_be_removed() -> None:
         ({**POD1, "routes": ["all"]}, "(pod1).routes[0] = 'all': expected a mapping with the keys route_table_id and"),
         (
             {**POD1, "routes": [{"destination": "0.0.0.0/0"}]},
-            "(pod1).routes[0].route_table_id is not set: expected the OCID of a route table",
+            "(pod1).routes[0].route_table_id is not set: expected the ID of a route table",
         ),
         (
             {**POD1, "routes": [{**ROUTE, "destination": "10.0.0.4/28"}]},
@@ -472,7 +472,7 @@ def test_an_absent_pod_of_which_a_vnic_is_left_is_still_to_be_removed() -> None:
         ),
         (
             {**POD1, "routes": [{**ROUTE, "route_table_id": "main"}]},
-            "(pod1).routes[0].route_table_id = 'main': expected the OCID of a route table",
+            "(pod1).routes[0].route_table_id = 'main': expected the ID of a route table",
         ),
         ({**POD1, "preferred_node": "vr9"}, "(pod1).preferred_node = 'vr9': expected one of the nodes vr1, vr2, vr3"),
         ({**POD1, "interface": "ens3"}, "(pod1).interface = 'ens3': expected ens5, the interface of vr1, vr2, vr3"),
@@ -545,7 +545,7 @@ def test_a_group_cannot_prefer_two_nodes() -> None:
     ("inputs", "expected"),
     [
         ({"engine": "pacemakr"}, "cloudvip_engine = 'pacemakr': expected pacemaker or keepalived or external"),
-        ({"cloud": "aws"}, "cloudvip_cloud = 'aws': expected oci or openstack or none"),
+        ({"cloud": "gcp"}, "cloudvip_cloud = 'gcp': expected oci or openstack or aws or none"),
         ({"profile": "quick"}, "cloudvip_profile = 'quick': expected fast or balanced or tolerant"),
         ({"fencing": "ipmi"}, "cloudvip_fencing = 'ipmi': expected none or oci or openstack"),
         (

@@ -175,7 +175,7 @@ def test_only_the_tags_that_need_quotes_are_named() -> None:
         ),
         (
             "{routes: [{route_table_id: ocid1.subnet.x, destination: 0.0.0.0/0}]}",
-            "expected the OCID of a route table, which begins with ocid1.routetable.",
+            "expected the ID of a route table, which begins with ocid1.routetable.",
         ),
     ],
 )

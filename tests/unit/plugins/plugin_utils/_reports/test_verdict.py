@@ -150,6 +150,7 @@ def test_services_and_agents_are_shown_where_they_run() -> None:
         "CLUSTER  SERVICE  NODE  STATE",
         "web      nginx    n2    active",
         "web      disk     n2    Started",
+        "The nodes run cloudvip 0.1.0.",
         ALL_IS_WELL,
     ]
 

@@ -38,7 +38,11 @@ def read(ip: Ip, ours: bool = True) -> Set[Route]:
     only = ("protocol", _PROTOCOL) if ours else ()
     try:
         return {
-            Route(route["dst"] + "/32" * ("/" not in route["dst"]), route.get("gateway", ""), route.get("dev", "none"))
+            Route(
+                route["dst"] + "/32" * ("/" not in route["dst"]),
+                route.get("gateway", ""),
+                route.get("dev", "no interface"),
+            )
             for route in json.loads(ip.ask("-json", "-4", "route", "show", *only))
             if route["dst"] != "default" and (route.get("metric") == _METRIC and "gateway" in route) is ours
         }
