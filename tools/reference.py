@@ -231,10 +231,10 @@ def keys(rows: Mapping[str, str], known: Iterable[str]) -> list[str]:
 
 def check_keys() -> list[str]:
     """The table of a health check's keys, with the model's defaults."""
-    defaults = dict.fromkeys(model("checks", "_KEYS"), "*required*")
-    for known in (model("checks", "_OF_ALL"), *model("checks", "_OF_TYPE").values()):
+    defaults = dict.fromkeys(model("checks", "KEYS"), "*required*")
+    for known in (model("checks", "OF_ALL"), *model("checks", "OF_TYPE").values()):
         defaults |= {key: "*required*" if row.default is None else f"`{row.default}`" for key, row in known.items()}
-    for key, row in model("checks", "_OF_SERVICE").items():
+    for key, row in model("checks", "OF_SERVICE").items():
         if key not in defaults:
             defaults[key] = f"`{row.default}`, only for a service"
         elif defaults[key] != f"`{row.default}`":
@@ -270,10 +270,10 @@ def reference(roles: list[Path]) -> str:
             *keys(ROUTE, model("routes", "ROUTE_KEYS")),
             "An entry of `networks`:",
             "",
-            *keys(NETWORK, model("networks", "_KEYS")),
+            *keys(NETWORK, model("networks", "KEYS")),
             "### Services",
             "",
-            *keys(SERVICE, model("services", "_KEYS")),
+            *keys(SERVICE, model("services", "KEYS")),
             "### Health checks",
             "",
             *check_keys(),
@@ -281,7 +281,7 @@ def reference(roles: list[Path]) -> str:
             "",
             "Each has one of the first three keys.",
             "",
-            *keys(HOOK, model("notify", "_KEYS")),
+            *keys(HOOK, model("notify", "KEYS")),
             "## Playbooks",
             "",
             "They are in `playbooks`. In the installed collection, `status.yml` is `cloudvip.ha.status`, and so on.",

@@ -65,13 +65,13 @@ def _command(value: object) -> str | None:
 
 
 # keepalived counts in whole seconds.
-_OF_ALL = {
+OF_ALL = {
     "interval": _number(1, 3600, 2),
     "timeout": _number(1, 3600, 1),
     "fall": _number(1, 255, 2),
     "rise": _number(1, 255, 2),
 }
-_OF_TYPE: Mapping[str, Mapping[str, _Key]] = {
+OF_TYPE: Mapping[str, Mapping[str, _Key]] = {
     "tcp": {
         "port": _number(1, 65535),
         "host": _Key(_matching(HOST), "a host name or an IP address", "127.0.0.1"),
@@ -84,8 +84,8 @@ _OF_TYPE: Mapping[str, Mapping[str, _Key]] = {
     "script": {"command": _Key(_command, "the absolute path of a program, with its arguments in the same text")},
 }
 # The engine runs the check of a service whenever it looks at the service. Pacemaker's monitor has to end in time.
-_OF_SERVICE = {"timeout": _number(1, 20, 5), "fall": _number(1, 255, 2), "start_period": _number(1, 3600, 60)}
-_KEYS = ("name", "type")
+OF_SERVICE = {"timeout": _number(1, 20, 5), "fall": _number(1, 255, 2), "start_period": _number(1, 3600, 60)}
+KEYS = ("name", "type")
 _EXAMPLE = "{name: web, type: tcp, port: 80}"
 
 
@@ -93,9 +93,7 @@ def parse_checks(raw: object, problems: Problems) -> list[dict[str, Any]]:
     """Return the usable checks with their defaults. Report every problem of the others."""
     labels: dict[str, str] = {}
     checks = []
-    for label, entry in read_entries(
-        "cloudvip_checks", raw, _KEYS, f"a list of checks, such as [{_EXAMPLE}]", problems
-    ):
+    for label, entry in read_entries("cloudvip_checks", raw, KEYS, f"a list of checks, such as [{_EXAMPLE}]", problems):
         check = _parse_check(entry, label, problems)
         if check is None:
             continue
@@ -111,10 +109,10 @@ def _parse_check(entry: object, label: str, problems: Problems) -> dict[str, Any
         problems.add(label, entry, f"a mapping with the keys name and type, such as {_EXAMPLE}")
         return None
     before = len(problems.messages)
-    kind = read_choice(f"{label}.type", entry.get("type"), _OF_TYPE, problems)
+    kind = read_choice(f"{label}.type", entry.get("type"), OF_TYPE, problems)
     if kind is None:
         return None
-    known = {**_OF_ALL, **_OF_TYPE[kind]}
+    known = {**OF_ALL, **OF_TYPE[kind]}
     required = {"name": "a name of its own, such as name: web"}
     required.update({key: option.expectation for key, option in known.items() if option.default is None})
     label, given = given_values(entry, label, ("name", "type", *known), required, problems)
@@ -134,10 +132,10 @@ def parse_service_check(entry: object, label: str, problems: Problems) -> dict[s
         problems.add(label, entry, "one check, such as check: {type: tcp, port: 80}")
         return None
     before = len(problems.messages)
-    kind = read_choice(f"{label}.type", entry.get("type"), _OF_TYPE, problems)
+    kind = read_choice(f"{label}.type", entry.get("type"), OF_TYPE, problems)
     if kind is None:
         return None
-    known = {**_OF_SERVICE, **_OF_TYPE[kind]}
+    known = {**OF_SERVICE, **OF_TYPE[kind]}
     required = {key: option.expectation for key, option in known.items() if option.default is None}
     label, given = given_values(entry, label, ("type", *known), required, problems)
     check = {"type": kind, **_values(label, given, known, problems)}
@@ -156,7 +154,7 @@ def _values(label: str, given: Mapping[str, Any], known: Mapping[str, _Key], pro
 
 def as_service_check(check: Mapping[str, Any], service: Mapping[str, Any] | None) -> str:
     """Return the entry of ``cloudvip_services`` in which a check of the cluster is a service's own."""
-    options = _OF_TYPE[check["type"]]
+    options = OF_TYPE[check["type"]]
     values = {key: check[key] for key in options if check[key] != options[key].default}
     if "url" in values:
         # The query may have a secret.

@@ -14,7 +14,7 @@ from .._values import switch
 from .routes import parse_destination
 
 ROUTER_KEYS = ("networks", "snat", "isolated")
-_KEYS = ("name", "destination", "via")
+KEYS = ("name", "destination", "via")
 _REQUIRED = {"name": "a name, such as name: customer1", "destination": "an IPv4 network, such as 192.0.2.0/24"}
 _EXAMPLE = "{name: customer1, destination: 192.0.2.0/24}"
 _SPECIAL = {
@@ -51,7 +51,7 @@ def parse_behind(given: Mapping[str, Any], label: str, version: int, problems: P
     for key in (key for key, value in switches.items() if value is None):
         problems.add(f"{label}.{key}", given[key], "true or false")
     expectation = f"a list of networks, such as [{_EXAMPLE}]"
-    entries = read_entries(f"{label}.networks", given.get("networks"), _KEYS, expectation, problems)
+    entries = read_entries(f"{label}.networks", given.get("networks"), KEYS, expectation, problems)
     networks = tuple(filter(None, (_network(entry, where, problems) for where, entry in entries)))
     behind = Behind(networks, bool(switches["snat"]), bool(switches["isolated"]))
     for key in (key for key in ROUTER_KEYS if version == 6 and getattr(behind, key)):
@@ -64,7 +64,7 @@ def _network(entry: object, label: str, problems: Problems) -> Network | None:
         problems.add(label, entry, f"a mapping, such as {_EXAMPLE}")
         return None
     before = len(problems.messages)
-    label, given = given_values(entry, label, _KEYS, _REQUIRED, problems)
+    label, given = given_values(entry, label, KEYS, _REQUIRED, problems)
     name = read_text(f"{label}.name", given["name"], problems) if "name" in given else None
     destination = via = None
     if "destination" in given:

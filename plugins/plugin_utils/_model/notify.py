@@ -23,7 +23,7 @@ _EXPECTED = {
     "url": "a URL that begins with https:// or http://, without a user name in it",
     "topic": "the OCID of a topic, which begins with ocid1.onstopic.",
 }
-_KEYS = (*_EXPECTED, "on")
+KEYS = (*_EXPECTED, "on")
 _EXAMPLE = "{url: https://hooks.example.com/x}"
 
 
@@ -34,7 +34,7 @@ def parse_hooks(raw: object, cloud: str | None, problems: Problems) -> list[dict
     """
     hooks: list[dict[str, Any]] = []
     for label, entry in read_entries(
-        "cloudvip_notify", _with_on(structure(raw)), _KEYS, f"a list of hooks, such as [{_EXAMPLE}]", problems
+        "cloudvip_notify", _with_on(structure(raw)), KEYS, f"a list of hooks, such as [{_EXAMPLE}]", problems
     ):
         before = len(problems.messages)
         hook = _parse_hook(entry, label, cloud, problems)
@@ -59,7 +59,7 @@ def _parse_hook(entry: object, label: str, cloud: str | None, problems: Problems
     if not isinstance(entry, Mapping):
         problems.add(label, entry, f"a mapping with one of the keys command, url and topic, such as {_EXAMPLE}")
         return None
-    label, given = given_values(entry, label, _KEYS, {}, problems)
+    label, given = given_values(entry, label, KEYS, {}, problems)
     kinds = [kind for kind in _EXPECTED if entry.get(kind) is not None]
     if len(kinds) != 1:
         found = " and ".join(kinds) or "none of them"

@@ -21,7 +21,7 @@ AGENT = re.compile(r"ocf:[A-Za-z0-9_-]+:[A-Za-z0-9_.-]+")
 # What the cluster itself consists of would stop with the group.
 _CLUSTER = ("corosync", "pacemaker", "pcsd", "keepalived", "sshd", "ssh")
 _SECRET = re.compile(r"passw|secret|token|private_?key", re.IGNORECASE)
-_KEYS = ("name", "unit", "agent", "options", "group", "essential", "check")
+KEYS = ("name", "unit", "agent", "options", "group", "essential", "check")
 _EXAMPLE = "{name: web, unit: nginx}"
 _UNIT_EXPECTED = "the name of a systemd service, such as unit: nginx"
 _AGENT_EXPECTED = 'an OCF agent, such as agent: "ocf:heartbeat:Filesystem"'
@@ -43,14 +43,14 @@ def parse_services(
     """
     services: list[dict[str, Any]] = []
     for label, entry in read_entries(
-        "cloudvip_services", raw, _KEYS, f"a list of services, such as [{_EXAMPLE}]", problems
+        "cloudvip_services", raw, KEYS, f"a list of services, such as [{_EXAMPLE}]", problems
     ):
         if not isinstance(entry, Mapping):
             problems.add(label, entry, f"a mapping with the keys name and unit, such as {_EXAMPLE}")
             continue
         before = len(problems.messages)
         required = {"name": "a name of its own, such as name: web"}
-        label, given = given_values(entry, label, _KEYS, required, problems)
+        label, given = given_values(entry, label, KEYS, required, problems)
         service = {
             "name": read_name(f"{label}.name", given["name"], problems) if "name" in given else None,
             "group": _group(label, given.get("group"), groups, problems),
