@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import functools
 import json
-import time
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
@@ -14,12 +13,12 @@ import botocore.session
 
 from bench.failover import until
 from bench.measures import turns
-from bench.rig import AGENT, CACHE, OCF_ENVIRONMENT, ROOT, Node, Run, host
+from bench.rig import AGENT, CACHE, COMMAND, OCF_ENVIRONMENT, ROOT, Node, Run, host
 from bench.stats import Measure, Series
 from lab import paths
 from lab.aws.account import VPC, stable_id
 from lab.control import Control
-from lab.probe import NS_PER_MS, NS_PER_S, Probe, Target
+from lab.probe import NS_PER_MS, Probe, Target
 from lab.topology import REGION
 
 _TABLES = [stable_id("rtb", name) for name in ("app", "second", "third", "fourth", "fifth")]
@@ -31,6 +30,7 @@ _THEIRS = "/usr/lib/ocf/resource.d/heartbeat"
 _ENVIRONMENT = {
     **OCF_ENVIRONMENT,
     "AWS_CA_BUNDLE": "/etc/ssl/certs/ca-certificates.crt",
+    "OCF_RESOURCE_INSTANCE": "bench",
     "OCF_RESKEY_CRM_meta_timeout": "60000",
     "OCF_RESKEY_CRM_meta_interval": "5000",
     "OCF_RESKEY_ip": _ROUTED,
@@ -89,7 +89,8 @@ class Contest:
     def takeover(self, group: str, script: str) -> float:
         """Milliseconds from the start of the agents until the last of the addresses has answered on the new holder."""
         targets = [Target("vip", address, "client", address) for address in _GROUPS[group]]
-        self.run(f"{AGENT} stop", group)
+        # Unlike the agent's stop, this leaves nothing that lingers and answers.
+        self._new.sh(f"{COMMAND} release {group}")
         self.run(f"{AGENT} stop; {AGENT} start", group, self._old)
 
         def first_answers(node: str, since: int) -> list[int]:
@@ -97,7 +98,7 @@ class Contest:
             return [sent for sent in found if sent]
 
         with Probe(targets, interval_ms=20) as probe:
-            until(lambda: all(probe.steady(t, time.monotonic_ns(), NS_PER_S) for t in targets), "answers of n1")
+            until(lambda: len(first_answers("n1", 0)) == len(targets), "answers of n1")
             began = self.run(script, group).began
             until(lambda: len(first_answers("n2", began)) == len(targets), "answers of n2")
         return (max(first_answers("n2", began)) - began) / NS_PER_MS

@@ -68,6 +68,7 @@ class Routers:
         standby = self.standby(connections)
         memory = int(Node(standby).sh("ps -o rss= -C conntrackd")) / 1000
         report = json.loads(host("lab", "drill", "kill", "--json"))
+        until(lambda: self._shared(standby)["commit_seconds"] is not None, f"the end of the commit on {standby}")
         return (
             max(flow["outage_ms"] for flow in report["flows"]),
             self._shared(standby)["commit_seconds"] * 1000,

@@ -118,6 +118,8 @@ def test_a_client_behind_the_nat_pair_learns_of_a_smaller_mtu_on_the_internet(pa
     pair.wait_until_well()
     narrow = ["ip", "-n", paths.VCN_NETNS, "link", "set", port_name("internet", "eth0"), "mtu", "1300"]
     subprocess.run(narrow, check=True)
+    # The fabric plays the router on the internet, so its own error comes back to it on the way to the client.
+    subprocess.run(["ip", "netns", "exec", paths.VCN_NETNS, "sysctl", "net.ipv4.conf.all.accept_local=1"], check=True)
 
     with client_socket("client") as client:
         client.settimeout(5)
@@ -194,7 +196,7 @@ def test_nothing_moves_and_nothing_is_released_in_five_minutes_of_trouble(pair, 
 def test_a_vip_with_an_elastic_ip_and_a_routed_one_come_and_go_and_the_first_loses_nothing(pair):
     lab = pair.lab
     pair.wait_until_well()
-    lab.sh(pair.holder, "cloudvip move n2" if pair.holder == "n1" else "true")
+    lab.sh(pair.holder, "cloudvip move" if pair.holder == "n1" else "true")
     wait_until("the move", lambda: pair.holder == "n2")
     before, new = pair.everything(), [{"name": "shop", "address": "10.10.1.51/24", "public_ip": True}]
     new.append({"name": "far", "address": "198.18.7.7/32"})
