@@ -116,10 +116,10 @@ def aws(count: int) -> list[Measure]:
     """Take each measure so many times. Raises BenchError."""
     contest, addresses = Contest(), _GROUPS["addresses"]
 
-    def measure(unit: str, contenders: Mapping[str, Callable[[], float]]) -> dict[str, Series]:
+    def measure(contenders: Mapping[str, Callable[[], float]]) -> dict[str, Series]:
         values: dict[str, list[float]] = {name: [] for name in contenders}
         turns(count, *(functools.partial(lambda name: values[name].append(contenders[name]()), n) for n in contenders))
-        return {name: Series(tuple(found), unit) for name, found in values.items()}
+        return {name: Series(tuple(found), "ms") for name, found in values.items()}
 
     def cpu(agent: str, group: str) -> float:
         return contest.run(f"{agent} monitor", group).cpu * 1000
@@ -135,12 +135,12 @@ def aws(count: int) -> list[Measure]:
         ("routed", "5 route tables", "aws-vpc-move-ip", {"": f"{_THEIRS}/aws-vpc-move-ip start"}),
     ):
         scripts = {"cloudvip": f"{AGENT} start", **{agent + how: script for how, script in theirs.items()}}
-        took = measure("ms", {name: functools.partial(contest.takeover, group, each) for name, each in scripts.items()})
+        took = measure({name: functools.partial(contest.takeover, group, each) for name, each in scripts.items()})
         ours = took.pop("cloudvip")
         measures += [Measure(f"takeover of {title}", name, ours, series, 1 / 2) for name, series in took.items()]
         contest.takeover(group, scripts["cloudvip"])
         # Without `monapi`, the agent for routes would not ask the cloud at all.
         monitors = {"ours": AGENT, "theirs": f"OCF_RESKEY_monapi=true {_THEIRS}/{agent}"}
-        used = measure("ms", {name: functools.partial(cpu, each, group) for name, each in monitors.items()})
+        used = measure({name: functools.partial(cpu, each, group) for name, each in monitors.items()})
         measures.append(Measure(f"CPU of a monitor for {title}", f"one {agent}", used["ours"], used["theirs"], 1 / 10))
     return measures

@@ -4,7 +4,7 @@ ansible:
     args:
       ansible_playbook:
         - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventory/lab-pair
-        - --extra-vars=@${MOLECULE_SCENARIO_DIRECTORY}/router.yml
+        - --extra-vars=@${MOLECULE_SCENARIO_DIRECTORY}/vars/router.yml
   playbooks:
     converge: ../shared/site.yml
 verifier:

@@ -79,7 +79,7 @@ def test_one_vip_with_a_network_makes_routers():
         ({"networks": [{**CUSTOMER, "destination": "169.254.169.254"}]}, "metadata service"),
         ({"networks": [{**CUSTOMER, "destination": "172.16.1.5/24"}]}, "write destination: 172.16.1.0/24"),
         ({"networks": [{**CUSTOMER, "destination": "2001:db8::/64"}]}, "an IPv4 network"),
-        ({"networks": [{"name": "one", "destinaton": "172.16.1.0/24"}]}, "did you mean 'destination'"),
+        ({"networks": [{"name": "one", "destinatiom": "172.16.1.0/24"}]}, "did you mean 'destination'"),
         ({"networks": ["172.16.1.0/24"]}, "a mapping, such as {name: customer1"),
         ({"networks": [{**CUSTOMER, "via": "10.0.0.9"}]}, "a router in 10.1.0.0/24"),
         ({"networks": [{**CUSTOMER, "via": "10.1.0.100"}]}, "not one of this cluster"),
