@@ -78,6 +78,7 @@ def floating(shape: Topology, account: Account) -> list[dict[str, Any]]:
     for route in account.objects[stable_id("rtb", subnet)]["Routes"]:
         if (cidr := route["DestinationCidrBlock"]).endswith("/32"):
             places.append((f"{subnet}:{cidr}", cidr.removesuffix("/32"), route.get("NetworkInterfaceId"), cidr))
+    named = {each["Cidr"]: tag["Value"] for each in account.all("scr") for tag in each["Tags"] if tag["Key"] == "Name"}
     names = {stable_id("i", instance.name): instance.name for instance in shape.instances}
     return [
         {
@@ -87,7 +88,7 @@ def floating(shape: Topology, account: Account) -> list[dict[str, Any]]:
             "instance": interface and names[account.instance_of(interface)],
             "subnet": cidr,
             "lifetime": "RESERVED",
-            "display_name": address,
+            "display_name": named.get(f"{address}/32", "routed"),
         }
         for key, address, interface, cidr in places
     ]

@@ -55,9 +55,9 @@ requests:
   returned: success
   type: dict
 public_ips:
-  description: The Elastic IP of each VIP that has one.
+  description: A sentence for each VIP that has an Elastic IP.
   returned: success
-  type: dict
+  type: list
 completed_model:
   description: The model with the VIPs' objects.
   returned: success

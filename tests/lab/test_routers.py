@@ -199,7 +199,7 @@ def test_what_somebody_removes_comes_back_and_doctor_sees_it_if_not(routers):
     sabotage = "nft delete table inet cloudvip; ip route delete 172.16.3.0/24"
     everything = with_the_vendor("customer1", "customer2", "customer3")
 
-    lab.sh(holder, f"{sabotage}; firewall-cmd --reload")
+    lab.sh(holder, f"{sabotage}; sysctl -w net.ipv4.ip_forward=0; firewall-cmd --reload")
     wait_until("the repair", lambda: routers.reached() == everything)
     lab.sh(holder, f"systemctl stop cloudvip-router cloudvip-sync; {sabotage}")
     said, unprotected = lab.sh(holder, "cloudvip doctor", check=False), routers.reached()

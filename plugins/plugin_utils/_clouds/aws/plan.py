@@ -65,7 +65,11 @@ def plan_options(given: Mapping[str, Any], _cloud: Preview) -> Result:
     return {
         "requests": _requests(given, created),
         "completed_model": created and completed(given["model"], created),
-        "public_ips": {address: own["public_ip"] for address, own in _objects(created).items() if own["public_ip"]},
+        "public_ips": [
+            f"VIP {address} has the Elastic IP {own['public_ip']}."
+            for address, own in _objects(created).items()
+            if own["public_ip"]
+        ],
     }
 
 

@@ -55,7 +55,7 @@ class Router:
         group = {"revision": "r1", "vips": [{**vip, "mac": mac("n1")} for vip in vips]}
         subnets = [{"vip": POD_VIP, "networks": CUSTOMERS, **subnet}] * has_pod
         config = {"version": 1, "cloud": "none", "groups": {"main": group}, "routing": {"subnets": subnets}}
-        (self.machines.directory / "n1/config.json").write_text(json.dumps(config))
+        (self.machines.directory / "n1/config.json").write_text(json.dumps({**config, "router": True}))
 
     def run(self, command="apply"):
         done = self.machines.cloudvip("n1", "router", command)
@@ -95,6 +95,15 @@ def test_a_network_that_gets_another_router_keeps_one_route(router):
 
     assert router.sh("ip route show root 172.16.0.0/16").split()[:3] == ["172.16.1.0/24", "via", "10.1.0.10"]
     assert router.run() == []
+
+
+def test_forwarding_that_somebody_has_switched_off_is_switched_on_again(router):
+    router.configure()
+    router.run()
+    router.sh("sysctl -w net.ipv4.ip_forward=0")
+
+    assert router.run() == ["sysctl -w net.ipv4.ip_forward=1"]
+    assert router.source_seen("n3", "172.16.1.1") == "10.0.0.3"
 
 
 def test_snat_changes_the_source_of_what_is_routed_but_not_of_the_node_itself(router):

@@ -258,7 +258,8 @@ def _audit(
     lost = [s for s in claimed if s.cloud is Presence.ELSEWHERE]
     if not lost:
         return local
-    reason = f"{'the cloud delivers elsewhere' if exclusive else 'another node has'}: {_names(lost)}"
+    doubt = ", or its answer is out of date" * any(s.doubtful for s in lost)
+    reason = f"{'the cloud delivers elsewhere' + doubt if exclusive else 'another node has'}: {_names(lost)}"
     if len(lost) == len(claimed) and not any(s.doubtful for s in lost):
         # Another node has taken the group over (a split cluster, or this node was frozen), or a person has. Taking it
         # back would make it flap, so this node lets go and the cluster decides. Pacemaker treats "not running" and

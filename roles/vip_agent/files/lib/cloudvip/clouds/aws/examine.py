@@ -31,7 +31,8 @@ def examine(client: Client, node: NodeView, holders: Callable[[], Dict[str, Loca
         yield from _permissions(client, node, deadline)
         yield from _interfaces(client, node, deadline)
     except CloudError as error:
-        remedy = f"the node has to reach {client.endpoint.netloc}, by a public address, a NAT gateway or a VPC endpoint"
+        way = f"the node has to reach {client.endpoint.netloc}, by a public address, a NAT gateway or a VPC endpoint"
+        remedy = f"if EC2 is down or throttles, wait and move nothing; otherwise {way}"
         unreachable = failure("EC2", str(error), remedy, temporary=error.kind is not ErrorKind.FATAL)
         yield refused("permissions", error) if error.kind is ErrorKind.PERMISSION else unreachable
         return
@@ -47,7 +48,7 @@ def _metadata(client: Client) -> Iterator[Finding]:
         client.credentials.fetch()
     except CloudError as error:
         # With the kept credentials, a takeover works for some hours.
-        remedy = f"is the service switched on, and has the instance a profile? If not, {PLAYBOOK}"
+        remedy = f"if it lasts: is the service switched on? If the instance has no profile, {PLAYBOOK}"
         yield (
             warning(subject, str(error), remedy)
             if client.credentials.cached()

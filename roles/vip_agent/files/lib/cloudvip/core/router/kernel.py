@@ -17,6 +17,7 @@ _LOADED = "router-table"
 # That of the claim whose connections are all in the kernel.
 SETTLED = "router-settled"
 _LOCK = "router."
+_FORWARD = "/proc/sys/net/ipv4/ip_forward"
 
 
 class Plan(NamedTuple):
@@ -90,9 +91,20 @@ def apply(mover: Mover, remove: bool = False) -> List[str]:
         lines = routes.commands("replace", todo.missing)
         lines += routes.commands("delete", (route for route in todo.stale if route.destination not in replaced))
         problem = mover.netdev.batch(lines) if lines else ""
+        switched = _forward() if not remove and mover.config().router else []
     if problem:
         raise NetdevError(f"not all routes can be set; are their interfaces up?{problem[:300]}")
-    return todo.lines()
+    return todo.lines() + switched
+
+
+def _forward() -> List[str]:
+    """Switch forwarding on again. A holder without it would keep its VIPs and route nothing."""
+    with open(_FORWARD, encoding="ascii") as stream:
+        if stream.read().strip() == "1":
+            return []
+    with open(_FORWARD, "w", encoding="ascii") as stream:
+        stream.write("1")
+    return ["sysctl -w net.ipv4.ip_forward=1"]
 
 
 @contextlib.contextmanager

@@ -14,8 +14,8 @@ from cloudvip.core.mover import Mover
 from cloudvip.core.router import kernel
 
 NETLINK_NETFILTER = 12
-# The news of links, IPv4 addresses and IPv4 routes, and those of nftables.
-_GROUPS = {socket.NETLINK_ROUTE: 0x1 | 0x10 | 0x40, NETLINK_NETFILTER: 0x40}
+# The news of links, of IPv4's addresses, routes and settings, and those of nftables.
+_GROUPS = {socket.NETLINK_ROUTE: 0x1 | 0x10 | 0x40 | 0x800000, NETLINK_NETFILTER: 0x40}
 # Seconds. Changes come in bursts, and never end on a node with a routing daemon. It also looks without any news.
 _PAUSE, _LONGEST = 0.5, 30.0
 
