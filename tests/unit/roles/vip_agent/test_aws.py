@@ -21,6 +21,7 @@ from cloudvip.clouds.aws.credentials import Credential
 from cloudvip.clouds.aws.driver import Aws
 from cloudvip.core.audit import audit
 from cloudvip.core.mover import Mover
+from cloudvip.report import doctor
 
 from lab.aws.account import OWNER
 from lab.topology import REGION
@@ -156,3 +157,18 @@ def test_the_policy_does_not_let_a_node_touch_another_instance(node):
 
         assert caught.value.kind is ErrorKind.PERMISSION
         assert "Encoded" not in str(caught.value)
+
+
+def test_the_status_does_not_remember_a_permission_that_doctor_has_found_missing(node, account):
+    def refused(view):
+        return [finding.subject for finding in doctor.examine(view).failures if "Unauthorized" in finding.text]
+
+    mover, config = node.mover, node.mover.config()
+    for _ in range(2):
+        assert refused(doctor.cached_node(mover, config)) == []
+    account.fault(effect="status", status=403, path="Assign")
+
+    found = refused(doctor.Node(mover, config, Deadline(node.clock, 60)))
+
+    assert len(found) == 1
+    assert refused(doctor.cached_node(mover, config)) == found

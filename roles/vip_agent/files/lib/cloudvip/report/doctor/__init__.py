@@ -197,7 +197,10 @@ def _services(node: Node) -> Iterator[Finding]:
 def _cloud(node: Node) -> Iterator[Finding]:
     """Whether the cloud or the network would let this node have the VIPs, and who has them."""
     if not node.uses_cache:
-        yield from _ask_cloud(node)
+        asked = _ask_cloud(node)
+        if Verdict(asked).failures:
+            cloud_cache.forget(node)
+        yield from asked
         return
     now = _with_unknown_holders(node, list(_holders(node))) if node.held else []
     # What is wrong now counts at once, and a cloud that does not answer is not waited for a second time.

@@ -47,6 +47,6 @@ def forget(node: Node) -> None:
 
 
 def _fingerprint(node: Node) -> str:
-    # The configuration names the program's version. Doctor renews the token, which ends every older result.
+    # The configuration names the program's version. A new token ends every older result.
     basis = (sys.executable, node.config.file.values(), node.mover.state.read("token"))
     return hashlib.sha256(json.dumps(basis, sort_keys=True).encode("ascii")).hexdigest()
