@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import re
 import shutil
 import time
 from typing import Any
@@ -67,13 +68,15 @@ class Routers:
         """The outage and the first commit in ms, and the MB of the standby's conntrackd."""
         standby = self.standby(connections)
         memory = int(Node(standby).sh("ps -o rss= -C conntrackd")) / 1000
+        began = time.time() - 1
         report = json.loads(host("lab", "drill", "kill", "--json"))
-        until(lambda: self._shared(standby)["commit_seconds"] is not None, f"the end of the commit on {standby}")
-        return (
-            max(flow["outage_ms"] for flow in report["flows"]),
-            self._shared(standby)["commit_seconds"] * 1000,
-            memory,
-        )
+
+        def commits() -> list[str]:
+            journal = Node(standby).sh(f"journalctl --unit cloudvip-sync --since @{began:.0f} --output cat")
+            return re.findall(r"router: committed .* in (\d+) ms", journal)
+
+        until(lambda: bool(commits()) or not connections, f"the end of the commit on {standby}")
+        return max(flow["outage_ms"] for flow in report["flows"]), float(next(iter(commits()), 0)), memory
 
     def with_connections(self) -> tuple[float, float, float]:
         """The same while TCP connections are open, which have to survive."""
