@@ -23,9 +23,8 @@ from lab.probe import client_socket
 _NODES = ("vr1", "vr2")
 _INVENTORY = CACHE / "routers"
 _CONNECTIONS, _MANY, _CUSTOMERS = 10_000, 100_000, 500
-_PORTS = range(10_000, 60_000)
-# So many datagrams at once overrun no buffer on the way.
-_BURST = 500
+# Of each socket. The kernel compares a committed connection with all others that have the same source port.
+_PORTS = range(10_000, 10_100)
 
 
 class Routers:
@@ -98,8 +97,8 @@ class Routers:
                 sender = stack.enter_context(client_socket(flow.source))
                 for port in _PORTS:
                     sender.sendto(b".", (flow.address, port))
-                    if port % _BURST == 0:
-                        time.sleep(0.05)
+                # So that no buffer on the way is overrun.
+                time.sleep(0.01)
         return self.cut_power(_MANY)
 
 
