@@ -44,12 +44,12 @@ def _node_files(vnic: Mapping[str, Any]) -> list[dict[str, Any]]:
     names = [each["interface"] for each in vnic["vnics"] if each["interface"]]
     return [
         *(
-            {"src": "aws/ec2net_alias.conf.j2", "dest": f"/etc/systemd/network/70-{name}.network.d/ec2net_alias.conf"}
+            {"src": "aws-ec2net_alias.conf.j2", "dest": f"/etc/systemd/network/70-{name}.network.d/ec2net_alias.conf"}
             for name in names
         ),
-        {"src": "aws/nm-cloud-setup.conf.j2", "dest": "/etc/systemd/system/nm-cloud-setup.service.d/50-cloudvip.conf"},
+        {"src": "aws-nm-cloud-setup.conf.j2", "dest": "/etc/systemd/system/nm-cloud-setup.service.d/50-cloudvip.conf"},
         # The same setting would keep cloud-init from configuring further interfaces.
-        {"src": "aws/cloud-init.cfg.j2", "dest": "/etc/cloud/cloud.cfg.d/90-cloudvip.cfg", "wanted": len(names) == 1},
+        {"src": "aws-cloud-init.cfg.j2", "dest": "/etc/cloud/cloud.cfg.d/90-cloudvip.cfg", "wanted": len(names) == 1},
     ]
 
 
