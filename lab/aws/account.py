@@ -48,6 +48,7 @@ class Account:
     addresses: dict[str, list[str]] = field(default_factory=dict)
     roles: dict[str, Object] = field(default_factory=dict)
     profiles: dict[str, list[str]] = field(default_factory=dict)
+    profile_tags: dict[str, list[Object]] = field(default_factory=dict)
     instance_profiles: dict[str, str] = field(default_factory=dict)
 
     def all(self, kind: str) -> list[Object]:

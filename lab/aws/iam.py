@@ -51,6 +51,22 @@ def _put_policy(account: Account, asked: Object) -> Object:
     return {}
 
 
+def _create_profile(account: Account, asked: Object) -> Object:
+    _add(account.profiles, asked["InstanceProfileName"], [])
+    return _add(account.profile_tags, asked["InstanceProfileName"], asked.get("Tags", []))
+
+
+def _get_profile(account: Account, asked: Object) -> Object:
+    name = asked["InstanceProfileName"]
+    roles = [{"RoleName": role} for role in _get(account.profiles, name)]
+    return {"InstanceProfile": {"Roles": roles, "Tags": account.profile_tags[name]}}
+
+
+def _delete_profile(account: Account, asked: Object) -> Object:
+    _delete(account.profiles, asked["InstanceProfileName"], bool)
+    return _delete(account.profile_tags, asked["InstanceProfileName"])
+
+
 def _add_role(account: Account, asked: Object) -> Object:
     _get(account.roles, asked["RoleName"])
     if _get(account.profiles, asked["InstanceProfileName"]):
@@ -71,16 +87,14 @@ def _delete_role(account: Account, asked: Object) -> Object:
 
 ACTIONS: Mapping[str, Callable[[Account, Object], Object]] = {
     "AddRoleToInstanceProfile": _add_role,
-    "CreateInstanceProfile": lambda account, asked: _add(account.profiles, asked["InstanceProfileName"], []),
+    "CreateInstanceProfile": _create_profile,
     "CreateRole": lambda account, asked: _add(
         account.roles, asked["RoleName"], {"tags": asked.get("Tags", []), "policies": {}}
     ),
-    "DeleteInstanceProfile": lambda account, asked: _delete(account.profiles, asked["InstanceProfileName"], bool),
+    "DeleteInstanceProfile": _delete_profile,
     "DeleteRole": _delete_role,
     "DeleteRolePolicy": lambda account, asked: _delete(_policies(account, asked), asked["PolicyName"]),
-    "GetInstanceProfile": lambda account, asked: {
-        "InstanceProfile": {"Roles": [{"RoleName": r} for r in _get(account.profiles, asked["InstanceProfileName"])]}
-    },
+    "GetInstanceProfile": _get_profile,
     "GetRole": lambda account, asked: {"Role": {**asked, "Tags": _get(account.roles, asked["RoleName"])["tags"]}},
     "GetRolePolicy": lambda account, asked: {
         "PolicyDocument": quote(_get(_policies(account, asked), asked["PolicyName"]))

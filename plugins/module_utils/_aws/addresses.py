@@ -9,7 +9,7 @@ from ipaddress import IPv4Address, IPv4Network
 
 from .session import as_tags, tags_of
 from .steps import CLUSTER_TAG, Plan, Step
-from .vpc import Request, Vip, Vpc
+from .vpc import ADDRESS_TAG, Request, Vip, Vpc
 
 # AWS keeps the first addresses of each subnet for itself.
 KEPT_BY_AWS = 4
@@ -32,20 +32,23 @@ def add(plan: Plan, request: Request, vpc: Vpc, vip: Vip, subnet: str, holder: s
     address, owner = IPv4Address(vip.address), vpc.owner(vip.address)
     own = vpc.reservations_of(request.cluster).get(vip.address)
     other = next((each for each in vpc.reservations if address in IPv4Network(each["Cidr"]) and each is not own), None)
+    mark, reservation = ADDRESS_TAG + vip.address, own or other
+    rival = other and (tags_of(other).get(CLUSTER_TAG) or tags_of(other).get(mark))
     wrong = f"{vip.label}.address = {vip.address!r}: expected a free address of {vpc.subnets[subnet]}: "
     # A former node may still have an address that is reserved for the cluster.
     is_taken = owner and (vpc.addresses(owner)[0] == vip.address or not (own or owner in vip.interfaces))
     if address < vpc.subnets[subnet][KEPT_BY_AWS]:
         plan.problems.append(f"{wrong}AWS keeps the first four for itself")
-    elif other and CLUSTER_TAG in tags_of(other):
-        plan.problems.append(f"{wrong}this one is a VIP of the cluster {tags_of(other)[CLUSTER_TAG]}")
+    elif rival:
+        plan.problems.append(f"{wrong}this one is a VIP of the cluster {rival}")
     elif other and other["ReservationType"] != "explicit":
         plan.problems.append(f"{wrong}{other['SubnetCidrReservationId']} keeps this one for prefixes")
     elif is_taken:
         plan.problems.append(f"{wrong}the network interface {owner} has this one")
-    if own:
-        plan.tag(own["SubnetCidrReservationId"], tags_of(own), request.tags(vip))
-    elif not other:
+    if reservation:
+        tags = request.tags(vip) if CLUSTER_TAG in tags_of(reservation) else {mark: request.cluster}
+        plan.tag(reservation["SubnetCidrReservationId"], tags_of(reservation), tags)
+    else:
         parameters = {
             "SubnetId": subnet,
             "Cidr": f"{address}/32",
@@ -60,16 +63,17 @@ def add(plan: Plan, request: Request, vpc: Vpc, vip: Vip, subnet: str, holder: s
 
 
 def remove(plan: Plan, request: Request, vpc: Vpc) -> None:
-    """Take absent VIPs from the nodes' interfaces, and then give up their reservations."""
-    own = vpc.reservations_of(request.cluster)
-    known = dict.fromkeys([*(vip.address for vip in request.vips), *filter(request.governs, own)])
-    reserved = {each["Cidr"].removesuffix("/32") for each in vpc.reservations if CLUSTER_TAG in tags_of(each)}
-    staying = {vip.address for vip in request.present} | (reserved - own.keys())
-    for address in (address for address in known if address not in staying):
-        owner = vpc.owner(address)
+    """Take absent VIPs from the nodes' interfaces, and then give up their reservations. Only these prove them ours."""
+    staying = {vip.address for vip in request.present}
+    for address, reservation in vpc.reservations_of(request.cluster).items():
+        if address in staying or not request.governs(address):
+            continue
+        owner, key = vpc.owner(address), reservation["SubnetCidrReservationId"]
         if owner and owner in request.interfaces and vpc.addresses(owner)[0] != address:
             plan.leftovers.append(removal(address, owner))
-        if address in own:
-            parameters = {"SubnetCidrReservationId": own[address]["SubnetCidrReservationId"]}
-            subject, subnet = f"reservation of {address}", own[address]["SubnetId"]
+        if CLUSTER_TAG in tags_of(reservation):
+            subject, subnet = f"reservation of {address}", reservation["SubnetId"]
+            parameters = {"SubnetCidrReservationId": key}
             plan.leftovers.append(Step(subject, subnet, None, "ec2:DeleteSubnetCidrReservation", parameters))
+        else:
+            plan.untag(key, ADDRESS_TAG + address, request.cluster)

@@ -25,6 +25,7 @@ class Seen(NamedTuple):
     :param roles: the role of each of these profiles, and of the cluster's; empty if it has none
     :param policies: the policy by that name on each of these roles, if it has one
     :param own: the cluster's role, if there is one
+    :param own_profile: the cluster's instance profile, if there is one
     :param is_shared: whether somebody has given that role further policies
     """
 
@@ -34,6 +35,7 @@ class Seen(NamedTuple):
     roles: Mapping[str, str]
     policies: Mapping[str, Object]
     own: Object | None
+    own_profile: Object | None
     is_shared: bool
 
 
@@ -49,11 +51,12 @@ def read(aws: Aws, name: str, nodes: Sequence[str]) -> Seen:
         for link in aws.find("IamInstanceProfileAssociations", {"state": ["associating", "associated"]})
     ]
     links = [link for link in links if link[0] in nodes or link[1] == name]
-    roles = {
-        profile: next((role["RoleName"] for role in found["InstanceProfile"]["Roles"]), "")
+    described = {
+        profile: found["InstanceProfile"]
         for profile in sorted({name, *(link[1] for link in links)})
         if (found := aws.get("GetInstanceProfile", InstanceProfileName=profile))
     }
+    roles = {profile: next((role["RoleName"] for role in each["Roles"]), "") for profile, each in described.items()}
     policies = {
         role: found["PolicyDocument"]
         for role in sorted({name, *roles.values()} - {""})
@@ -63,7 +66,7 @@ def read(aws: Aws, name: str, nodes: Sequence[str]) -> Seen:
     inline = own and set((aws.get("ListRolePolicies", RoleName=name) or {}).get("PolicyNames", ())) - {name}
     attached = own and (aws.get("ListAttachedRolePolicies", RoleName=name) or {}).get("AttachedPolicies")
     profiles, associations = ({link[0]: link[index] for link in links} for index in (1, 2))
-    return Seen(instances, profiles, associations, roles, policies, own, bool(inline or attached))
+    return Seen(instances, profiles, associations, roles, policies, own, described.get(name), bool(inline or attached))
 
 
 def unstoppable(aws: Aws, seen: Seen) -> list[str]:
@@ -86,8 +89,9 @@ def plan_policy(params: Mapping[str, Any], seen: Seen) -> Plan:
     nodes = params["instances"] if params["state"] == "present" else []
     roles = {seen.roles.get(seen.profiles.get(node, name)) or name for node in nodes}
     plan = Plan(result={"roles": sorted(roles)})
-    if seen.own and tags_of(seen.own).get(CLUSTER_TAG) != cluster:
-        plan.problems.append(f"The role {name}: expected the tag {CLUSTER_TAG}={cluster}")
+    for kind, found in (("role", seen.own), ("instance profile", seen.own_profile)):
+        if found and tags_of(found).get(CLUSTER_TAG) != cluster:
+            plan.problems.append(f"The {kind} {name}: expected the tag {CLUSTER_TAG}={cluster}")
     for profile in sorted({seen.profiles.get(node, name) for node in nodes} - {name}):
         plan.problems += [f"The instance profile {profile}: expected a role in it"] * (not seen.roles.get(profile))
     if name in roles:

@@ -16,6 +16,8 @@ from .steps import CLUSTER_TAG
 
 # A route has no tags, so its table has one for it. The value is the cluster's name and the VIP's address.
 ROUTE_TAG = "cloudvip-route:"
+# On a reservation that a person has made, for each VIP in it. The value is the cluster's name.
+ADDRESS_TAG = "cloudvip-address:"
 # On an Elastic IP: the VPC, the cluster's name and the VIP's address.
 VIP_TAG = "cloudvip-vip"
 
@@ -127,9 +129,13 @@ class Vpc:
                     yield table, key.removeprefix(ROUTE_TAG), value.removeprefix(f"{cluster}/")
 
     def reservations_of(self, cluster: str) -> dict[str, Object]:
-        """Return the reservations of a cluster, by address."""
-        own = (each for each in self.reservations if tags_of(each).get(CLUSTER_TAG) == cluster)
-        return {each["Cidr"].removesuffix("/32"): each for each in own}
+        """Return the reservation of each secondary address of a cluster: its own, or one that has its tag."""
+        return {
+            each["Cidr"].removesuffix("/32") if key == CLUSTER_TAG else key.removeprefix(ADDRESS_TAG): each
+            for each in self.reservations
+            for key, value in tags_of(each).items()
+            if value == cluster and (key == CLUSTER_TAG or key.startswith(ADDRESS_TAG))
+        }
 
     def elastic_ips_of(self, cluster: str) -> list[tuple[str, Object]]:
         """Return the Elastic IPs of a cluster, each with the address of its VIP. Those in use come first."""

@@ -153,6 +153,31 @@ def test_a_reservation_that_a_person_has_made_is_used_and_stays(vips, account):
     assert without_empty_tags(account) == before
 
 
+@pytest.mark.parametrize("reserved", [None, "10.10.1.48/28"])
+@pytest.mark.parametrize("state", ["present", "absent"])
+def test_an_address_that_a_person_has_given_a_node_stays_although_an_absent_vip_has_it(vips, account, reserved, state):
+    if reserved:
+        reservation = {"SubnetId": SUBNET, "Cidr": reserved, "ReservationType": "explicit"}
+        account.admin.call("ec2:CreateSubnetCidrReservation", reservation)
+    account.admin.call("ec2:AssignPrivateIpAddresses", {"NetworkInterfaceId": N1, "PrivateIpAddresses": ["10.10.1.50"]})
+
+    assert not vips({**WEB, "state": "absent"}, state=state)["changed"]
+    assert account.now.owner("10.10.1.50") == N1
+
+
+def test_a_vip_in_the_reservation_of_a_person_belongs_to_one_cluster_until_its_teardown(vips, account):
+    reservation = {"SubnetId": SUBNET, "Cidr": "10.10.1.48/28", "ReservationType": "explicit"}
+    account.admin.call("ec2:CreateSubnetCidrReservation", reservation)
+    before, vip = without_empty_tags(account), {"address": "10.10.1.50"}
+    vips(vip)
+
+    assert "a VIP of the cluster web" in vips(vip, cluster="other")["msg"]
+    assert not vips(vip, cluster="other", state="absent")["changed"]
+    assert vips()["unlisted"] == ["10.10.1.50/24"]
+    vips(state="absent")
+    assert without_empty_tags(account) == before
+
+
 def test_the_security_group_is_added_to_the_others_and_lets_nothing_more_out(play, account):
     old = copy.deepcopy(account.now.objects[N1]["Groups"])
     play(aws_security_group, cluster="web", name="peers", interfaces=[N1, N2], rules=RULES)
@@ -179,6 +204,17 @@ def test_a_node_keeps_the_profile_and_the_policies_that_it_has(play, account):
 
     assert list(found["profiles"].values()) == ["theirs", "ours"]
     assert sorted(found["policies"]) == ["ours", "theirs"]
+    assert account.now == before
+
+
+@pytest.mark.parametrize("state", ["present", "absent"])
+def test_a_profile_of_a_person_that_has_our_name_is_refused_and_stays(play, account, state):
+    account.admin.call("iam:CreateInstanceProfile", {"InstanceProfileName": "ours"})
+    before = copy.deepcopy(account.now)
+
+    said = play(aws_instance_policy, cluster="web", name="ours", instances=INSTANCES, state=state)
+
+    assert said["problems"] == ["The instance profile ours: expected the tag cloudvip-cluster=web"]
     assert account.now == before
 
 
