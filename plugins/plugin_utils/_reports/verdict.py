@@ -25,6 +25,7 @@ _NOBODY = "nobody"
 _WANTED = ("standby", "maintenance")
 _NO_ELECTOR = "silent"
 _NO_MEMBER = "no member"
+_NOT_FORWARDING = "not forwarding"
 _RUNNING = ("active", "reloading", "Started")
 # Seconds. A problem that does not fail the run is only given the time that a node or a service needs to start.
 _SETTLING = 15
@@ -115,6 +116,8 @@ def judge(cluster: Cluster) -> Verdict:
     problems = [*serving, *_of_revisions(cluster), *_of_hearing(cluster), *_of_nodes(cluster), *_of_services(cluster)]
     harm = ["does not have exactly one holder for each VIP"] if serving else []
     holders = [node for node in cluster.nodes if any(node in nodes for nodes in _holders(cluster).values())]
+    if idle := [h for h in holders if any(r["kind"] == _NOT_FORWARDING for r in _reasons(cluster.statuses[h]))]:
+        harm.append(f"routes nothing: {idle[0]} has the VIPs and does not forward")
     alone = [holder for holder in holders if not _successors(cluster, holder)]
     excused = [node for node in cluster.nodes if _is_excused(cluster, node)]
     if stuck := [holder for holder in alone if set(cluster.nodes) - {holder, *excused}]:

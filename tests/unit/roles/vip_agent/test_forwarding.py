@@ -208,6 +208,7 @@ def test_doctor_says_that_something_has_switched_forwarding_off(node: Node, sett
     (finding,) = said(node)
 
     assert (finding.level, finding.remedy.split(";")[0]) == (Level.FAILURE, "sysctl -w net.ipv4.ip_forward=1")
+    assert finding.kind == "not forwarding"
 
 
 def test_doctor_asks_no_firewall_of_a_node_that_is_no_router(node: Node, settings: Path) -> None:

@@ -54,6 +54,7 @@ HARMED = {
     "all are dead": cluster(None, None),
     "the other one has no engine": cluster(HOLDER, node(engine="", would_take_over=None)),
     "one is absent and one broken": cluster(HOLDER, None, node(kind=""), absent=("n2",)),
+    "the holder forwards nothing": cluster(node(holds=True, kind="not forwarding"), node()),
     "they do not hear each other": cluster(node(holds=True, unheard=["n2"]), node(unheard=["n1"])),
     "the quorum would go": cluster(node(holds=True, **NO_SPARE), node(**NO_SPARE)),
     "the leader has no VIP": cluster(node(engine="external", master_of=["a"]), node(engine="external")),
@@ -76,6 +77,13 @@ def test_the_result_names_the_cause_the_remedy_and_the_consequence() -> None:
 
     assert verdict.lines() == ["n2: would not take over: why", "  -> how"]
     assert verdict.result == "Cluster 'web' cannot fail over: no other node would take over from n1."
+
+
+def test_a_holder_that_forwards_nothing_is_not_said_to_serve() -> None:
+    verdict = judge(HARMED["the holder forwards nothing"])
+
+    assert verdict.result == "Cluster 'web' routes nothing: n1 has the VIPs and does not forward."
+    assert not judge(cluster(HOLDER, node(kind="not forwarding"), node())).is_harmed
 
 
 def test_a_run_says_that_a_standby_leaves_no_failover() -> None:

@@ -9,7 +9,7 @@ from cloudvip.base.findings import Finding, Level
 ENGINE = "cluster"
 WOULD_NOT = "this node would not take over: "
 # Kinds of findings, beside those of the engine's obstacles.
-NO_ENGINE, UNKNOWN, CHECK = "no engine", "unknown", "check"
+NO_ENGINE, UNKNOWN, CHECK, NOT_FORWARDING = "no engine", "unknown", "check", "not forwarding"
 
 
 class Verdict(NamedTuple):

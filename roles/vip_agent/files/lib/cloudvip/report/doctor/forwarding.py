@@ -9,6 +9,7 @@ from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
 from cloudvip.base.netdev import find, sysctl
 from cloudvip.base.packet_filter import Filter, lost
 from cloudvip.report.doctor.node import Node
+from cloudvip.report.verdict import NOT_FORWARDING
 
 # What the playbook has set if this node is a router.
 _WANTED = "/etc/sysctl.d/zz-cloudvip.conf"
@@ -23,7 +24,7 @@ def examine(node: Node) -> Iterator[Finding]:
     subject = "forwarding"
     if sysctl("ip_forward") != "1":
         text = f"is switched off, although {_WANTED} switches it on: something else has changed it since"
-        yield failure(subject, text, "sysctl -w net.ipv4.ip_forward=1; who did it? grep -rs ip_forward /etc")
+        yield _nothing_passes(subject, text, "sysctl -w net.ipv4.ip_forward=1; who did it? grep -rs ip_forward /etc")
         return
     found = (find(node.interfaces, vip) for vip in node.vips if not vip.ipv6)
     names = sorted({interface.name for interface in found if interface})
@@ -33,7 +34,7 @@ def examine(node: Node) -> Iterator[Finding]:
         yield warning(subject, f"the rules of the firewall cannot be read: {error}", "try that command as root")
         return
     # Some may be kept apart on purpose.
-    finding = failure if len(dropped) == len(list(combinations(names, 2))) else warning
+    finding = _nothing_passes if len(dropped) == len(list(combinations(names, 2))) else warning
     for chain in {(chain.program, chain.table, chain.chain): chain for chain in dropped.values()}.values():
         pairs = (packet for packet, other in dropped.items() if other[:3] == chain[:3])
         between = ", ".join(f"{packet.incoming} and {packet.outgoing}" for packet in pairs)
@@ -43,6 +44,10 @@ def examine(node: Node) -> Iterator[Finding]:
         yield finding(subject, text, remedy(chain, names))
     if not dropped:
         yield ok(subject, f"no rule drops what goes between {', '.join(names)}")
+
+
+def _nothing_passes(subject: str, text: str, advice: str) -> Finding:
+    return failure(subject, text, advice)._replace(kind=NOT_FORWARDING)
 
 
 def is_router() -> bool:
