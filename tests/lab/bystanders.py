@@ -89,7 +89,7 @@ def _listed(output: str, node: str) -> list[str]:
     """The lines about a node in the list with which teardown.yml and remove_node.yml end."""
     _, _, teardown = output.partition("These stay:")
     _, _, removal = output.partition(f"These stay on {node}:")
-    lines = re.findall(rf"(?m)^\s*- {node}: (.*)", teardown)
+    lines = re.findall(rf"(?m)^\s*- (?:\w+, )*{node}(?:, \w+)*: (.*)", teardown)
     return lines + re.findall(r"(?m)^\s*- (.*)", removal.partition("\nPLAY")[0])
 
 

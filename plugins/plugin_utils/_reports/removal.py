@@ -62,7 +62,11 @@ def teardown_summary(
     if model.get("quorum_device"):
         lines.append(f"- the quorum device on {model['quorum_device']}, which other clusters may use")
     everything = ["everything, because the node was absent. It must not start again as it is"]
-    return lines + [f"- {node}: {what}" for node, its in left.items() for what in (everything if its is None else its)]
+    places: dict[str, list[str]] = {}
+    for node, its in left.items():
+        for what in everything if its is None else its:
+            places.setdefault(what, []).append(node)
+    return lines + [f"- {', '.join(nodes)}: {what}" for what, nodes in places.items()]
 
 
 def removal_summary(cluster: str, node: str, remaining: Sequence[str], answers: bool, check_mode: bool) -> str:

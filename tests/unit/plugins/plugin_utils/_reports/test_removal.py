@@ -92,12 +92,15 @@ def test_a_node_stays_if_the_cluster_would_suffer(answers: dict[str, dict[str, A
 
 
 def test_a_teardown_says_what_stays_also_on_a_node_that_was_absent() -> None:
-    lines = teardown_summary("web", {"quorum_device": "q"}, {"a": [], "b": ["/etc/x"], "c": None}, check_mode=False)
+    left = {"a": ["a setting"], "b": ["/etc/x", "a setting"], "c": None, "d": []}
 
-    assert [line.partition(",")[0] for line in lines] == [
+    lines = teardown_summary("web", {"quorum_device": "q"}, left, check_mode=False)
+
+    assert [line.partition(", which")[0].partition(", because")[0] for line in lines] == [
         "Cluster 'web' is removed. These stay:",
         "- the packages",
         "- the quorum device on q",
+        "- a, b: a setting",
         "- b: /etc/x",
         "- c: everything",
     ]
