@@ -26,7 +26,7 @@ _NOT_OF_SITE = (
     "interfaces",
 )
 # What `site` notes beside the settings.
-_NOTED = ("program", "units")
+_NOTED = ("program", "units", "behind")
 
 
 def _of_site(values: Mapping[str, Any]) -> dict[str, Any]:
@@ -59,6 +59,16 @@ def site(model: Mapping[str, Any], node: str) -> dict[str, Any]:
         "members": dict(model.get("members", {})),
         "notify": bool(model.get("notify")),
         "units": [service["unit"] for service in model.get("services", ()) if service["unit"]],
+        **({"behind": behind(model)} if "routing" in model else {}),
+    }
+
+
+def behind(model: Mapping[str, Any]) -> dict[str, list[str]]:
+    """Return the networks that routers reach, and the VIPs with SNAT and with isolation."""
+    subnets = model.get("routing", {}).get("subnets", ())
+    return {
+        "networks": [f"{each['destination']} of {each['name']}" for subnet in subnets for each in subnet["networks"]],
+        **{key: [subnet["vip"] for subnet in subnets if subnet[key]] for key in ("snat", "isolated")},
     }
 
 

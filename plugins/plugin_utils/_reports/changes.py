@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from .._agent.site import behind
+
 Data = Mapping[str, Any]
 
 _SWITCHES = {
@@ -46,6 +48,7 @@ def _settings(model: Data, facts: Data) -> Iterator[str]:
     if site.get("linger", model.get("linger")) != model.get("linger"):
         yield f"lingering switched {'on' if model['linger'] else 'off'}"
     yield from _vips(model, facts)
+    yield from _routing(site.get("behind") or behind({}), behind(model))
     units = [service["unit"] for service in model.get("services", ()) if service["unit"]]
     yield from _listed("service", site.get("units", ()), units)
     had, wanted = (_by_name(source.get("checks", ())) for source in (facts.get("health_checks") or {}, model))
@@ -62,14 +65,24 @@ def _vips(model: Data, facts: Data) -> Iterator[str]:
     return _listed("VIP", facts.get("vips", ()), (vip["address"] for group in model["groups"] for vip in group["vips"]))
 
 
+def _routing(had: Data, wanted: Data) -> Iterator[str]:
+    yield from _listed("network", had["networks"], wanted["networks"])
+    for key, name in (("snat", "SNAT"), ("isolated", "isolation")):
+        yield from (
+            f"{name} of {line}" for line in _listed("VIP", had[key], wanted[key], "switched on", "switched off")
+        )
+
+
 def _by_name(entries: Iterable[Data]) -> dict[str, Data]:
     return {entry["name"]: entry for entry in entries}
 
 
-def _listed(what: str, before: Iterable[str], after: Iterable[str]) -> Iterator[str]:
+def _listed(
+    what: str, before: Iterable[str], after: Iterable[str], added: str = "added", removed: str = "removed"
+) -> Iterator[str]:
     """Yield one line for all that is added, and one for all that is removed."""
     old, new = dict.fromkeys(before), dict.fromkeys(after)
-    for verb, these, others in (("added", new, old), ("removed", old, new)):
+    for verb, these, others in ((added, new, old), (removed, old, new)):
         names = [name for name in these if name not in others]
         if len(names) > 8:
             yield f"{len(names)} {what}s {verb}"

@@ -55,6 +55,25 @@ def test_a_later_run_names_what_differs_once(wanted: dict[str, Any], said: list[
     assert changes({**MODEL, **wanted}, {"a": BUILT, "b": BUILT}, program()) == [f"web: {line}" for line in said]
 
 
+def routers(*networks: tuple[str, str], snat: bool = False, isolated: bool = False) -> dict[str, Any]:
+    entries = [{"name": name, "destination": destination} for name, destination in networks]
+    subnet = {"vip": "192.0.2.50", "snat": snat, "isolated": isolated, "networks": entries}
+    return {**MODEL, "router": True, "routing": {"subnets": [subnet], "synced_group": ""}}
+
+
+def test_the_networks_of_routers_are_named_with_their_customers() -> None:
+    before = routers(("one", "172.16.1.0/24"), ("two", "172.16.2.0/24"), isolated=True)
+    after = routers(("one", "172.16.1.0/24"), ("three", "172.16.3.0/24"), snat=True)
+
+    assert changes(after, {name: {**BUILT, "site": site(before, "a")} for name in "ab"}, program()) == [
+        "web: network 172.16.3.0/24 of three added",
+        "web: network 172.16.2.0/24 of two removed",
+        "web: SNAT of VIP 192.0.2.50 switched on",
+        "web: isolation of VIP 192.0.2.50 switched off",
+    ]
+    assert changes(after, {name: {**BUILT, "site": site(after, "a")} for name in "ab"}, program()) == []
+
+
 def test_a_node_that_replaces_another_is_named() -> None:
     said = changes({**MODEL, "nodes": ["a", "c"]}, {"a": BUILT, "c": {}}, program())
 
