@@ -3,8 +3,9 @@
   ansible.builtin.command:
     argv: [modprobe, nf_conntrack]
     creates: /proc/sys/net/netfilter/nf_conntrack_tcp_be_liberal
-  # A kernel without it has no firewall that needs its settings.
-  failed_when: false
+  register: __node_conntrack
+  # Other routers need only its setting for firewalls, and a kernel without it has no such firewall.
+  failed_when: __node_conntrack.rc != 0 and node_model.get('sync_connections') is true
   when: node_model.router
 
 - name: Forwarding | Note the kernel's present settings
