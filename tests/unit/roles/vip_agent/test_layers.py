@@ -102,8 +102,9 @@ def test_only_the_registration_has_the_name_of_a_cloud(cloud):
 @pytest.mark.parametrize("engine", ENGINES)
 def test_only_its_package_has_the_name_of_an_engine(engine):
     found = {name: names_in(tree, {engine}) for name, tree in TREES.items() if not is_in(name, f"engines.{engine}")}
-    # conntrackd has a cache that it calls "external".
-    del found["cloudvip.core.router.conntrackd"]
+    if engine == "external":
+        # conntrackd has a cache of that name.
+        del found["cloudvip.core.router.conntrackd"]
 
     assert {name: lines for name, lines in found.items() if lines} == {}
 
