@@ -290,6 +290,9 @@ def reference(roles: list[Path]) -> str:
             "|---|---|",
             *(f"| `{name}` | {does} |" for name, does in playbooks().items()),
             "",
+            "Some take variables with `-e`: [`cloudvip_removed_node`](operations.md#remove-a-node), "
+            "[`cloudvip_teardown`](operations.md#remove-a-cluster) and [`drill_*`](operations.md#try-a-failover).",
+            "",
             "## Roles and modules",
             "",
             "Each role has further inputs, such as timers, on its page: "

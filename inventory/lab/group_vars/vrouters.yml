@@ -1,6 +1,7 @@
 ---
 cloudvip_engine: pacemaker
 cloudvip_cloud: oci
+# The lab's network loses no packets. Across real availability domains, keep the default.
 cloudvip_profile: fast
 cloudvip_vips:
   - {name: transit, address: 172.20.136.140, prefix: 28}
