@@ -12,11 +12,13 @@ from tempfile import TemporaryDirectory
 
 ROOT = Path(__file__).resolve().parents[2]
 BIN = Path(sys.executable).parent
+# Ansible also finds collections on Python's path, and then installs nothing.
+SETTINGS = ("ANSIBLE_", "PYTHONPATH")
 
 
 def run(directory: Path, program: str, *arguments: str | Path, **environment: str) -> subprocess.CompletedProcess[str]:
     """Run a program of Ansible's with none of this checkout's settings, and with a home below the directory."""
-    others = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
+    others = {name: value for name, value in os.environ.items() if not name.startswith(SETTINGS)}
     path = f"{BIN}:{os.environ['PATH']}"
     home = {"HOME": str(directory / "home"), "PATH": path, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_FORCE_COLOR": "0"}
     return subprocess.run(
@@ -55,6 +57,16 @@ def install(directory: Path, package: Path) -> Path:
     """Install a package below the directory as a user does; the path for ANSIBLE_COLLECTIONS_PATH."""
     path = directory / "collections"
     done(run(directory, "ansible-galaxy", "collection", "install", "--offline", "-p", path, package))
+    return path
+
+
+def install_from_git(directory: Path, source: Path) -> Path:
+    """Make a repository of what is at `source`, and install from its URL; the path for ANSIBLE_COLLECTIONS_PATH."""
+    git = ("git", "-C", str(source), "-c", "user.name=test", "-c", "user.email=", "-c", "commit.gpgsign=false")
+    for command in (("init",), ("add", "--all"), ("commit", "--no-verify", "--message", "All")):
+        subprocess.run([*git, *command], check=True, capture_output=True, timeout=60)
+    path = directory / "collections"
+    done(run(directory, "ansible-galaxy", "collection", "install", "-p", path, f"git+{source.as_uri()}"))
     return path
 
 

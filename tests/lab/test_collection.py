@@ -20,18 +20,20 @@ pytestmark = pytest.mark.long
 Play = Callable[[str], Any]
 
 
-@pytest.fixture(scope="module")
-def collections(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Where the collection is installed, from a package."""
+@pytest.fixture(params=["package", "git"])
+def collections(tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRequest) -> Path:
+    """Where the collection is installed, from a package or from the URL of a repository."""
     source, directory = tmp_path_factory.mktemp("checkout"), tmp_path_factory.mktemp("user")
     package.checkout(source)
+    if request.param == "git":
+        return package.install_from_git(directory, source)
     return package.install(directory, package.build(directory, source))
 
 
 @pytest.fixture
 def play(collections: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Play:
     """Runs a playbook of the installed collection on the nodes of inventory/lab-pair; what came of it."""
-    for name in [name for name in os.environ if name.startswith("ANSIBLE_")]:
+    for name in [name for name in os.environ if name.startswith(package.SETTINGS)]:
         monkeypatch.delenv(name)
     monkeypatch.setenv("PATH", f"{package.BIN}:{os.environ['PATH']}")
 
