@@ -31,7 +31,6 @@ NOT_RUN = "-"
 # Molecule goes past what it does not find, and calls that a success.
 _SKIPPED = re.compile(r"Missing playbook|no tests found", re.IGNORECASE)
 _ROWS = re.compile(r"(?:\|.*\n)*")
-_CELL = re.compile(r"(.+), (\d+) s")
 
 
 class Run(NamedTuple):
@@ -93,30 +92,23 @@ def execute(run: Run) -> Outcome:
     return outcome
 
 
-def cell(outcome: Outcome | None) -> str:
-    """What the table has for a run."""
-    return f"{outcome.result}, {outcome.seconds} s" if outcome else NOT_RUN
-
-
-def read(rows: str) -> dict[Run, Outcome]:
-    """The runs in the rows of the table."""
+def read(rows: str) -> dict[Run, str]:
+    """The results in the rows of the table."""
     found = {}
     for line in rows.splitlines():
         scenario, *cells = line.strip("| ").split(" | ")
-        for release, text in zip(RELEASES, cells, strict=True):
-            if match := _CELL.fullmatch(text):
-                found[Run(scenario, release)] = Outcome(match[1], int(match[2]))
+        found.update({Run(scenario, release): text for release, text in zip(RELEASES, cells, strict=True)})
     return found
 
 
-def table(page: str, outcomes: dict[Run, Outcome]) -> str:
-    """The page with these outcomes in its table, which has a row for each scenario; what was not run again stays."""
+def table(page: str, results: dict[Run, str]) -> str:
+    """The page with these results in its table, which has a row for each scenario; what was not run again stays."""
     before, head, rest = page.partition(HEAD)
     rows = _ROWS.match(rest)
     assert rows
-    merged = {**read(rows[0]), **outcomes}
+    merged = {**read(rows[0]), **results}
     lines = (
-        f"| {name} | {' | '.join(cell(merged.get(Run(name, release))) for release in RELEASES)} |\n"
+        f"| {name} | {' | '.join(merged.get(Run(name, release), NOT_RUN) for release in RELEASES)} |\n"
         for name in sorted({run.scenario for run in merged})
     )
     return f"{before}{head}{''.join(lines)}{rest[rows.end() :]}"
@@ -150,10 +142,10 @@ def main() -> None:
     try:
         for run in chosen:
             outcomes[run] = execute(run)
-            sys.stdout.write(f"{run.scenario} on {run.release}: {cell(outcomes[run])}\n")
+            sys.stdout.write(f"{run.scenario} on {run.release}: {outcomes[run].result}, {outcomes[run].seconds} s\n")
             sys.stdout.flush()
             if write:
-                PAGE.write_text(table(PAGE.read_text(encoding="utf-8"), {run: outcomes[run]}), encoding="utf-8")
+                PAGE.write_text(table(PAGE.read_text(encoding="utf-8"), {run: outcomes[run].result}), encoding="utf-8")
     finally:
         subprocess.run(["molecule", "destroy"], cwd=ROOT, env=ENVIRONMENT, check=True)
     sys.exit(any(outcome.result != "passed" for outcome in outcomes.values()))

@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 
 from lab.nodes.image import DEBIAN, RELEASES
-from tools.scenarios import HEAD, NOT_RUN, PAGE, Outcome, Run, choose, default_plan, judge, plan, scenarios, table
+from tools.scenarios import HEAD, NOT_RUN, PAGE, Run, choose, default_plan, judge, plan, scenarios, table
 
 
 def test_by_default_all_run_on_one_release_and_the_engines_on_every_debian() -> None:
@@ -66,13 +66,13 @@ def test_what_molecule_goes_past_is_no_success(returncode: int, said: str, resul
 def test_the_table_has_the_latest_outcome_of_each_and_keeps_the_others() -> None:
     first, second, *others = RELEASES
     unknown = f" | {NOT_RUN}" * len(others)
-    page = f"before\n\n{HEAD}| node | failed, 9 s | passed, 8 s{unknown} |\n\n| another | table |\n"
+    page = f"before\n\n{HEAD}| node | failed | passed{unknown} |\n\n| another | table |\n"
 
-    new = table(page, {Run("node", first): Outcome("passed", 7), Run("firewall", second): Outcome("passed", 6)})
+    new = table(page, {Run("node", first): "passed", Run("firewall", second): "passed"})
 
     assert new == (
-        f"before\n\n{HEAD}| firewall | {NOT_RUN} | passed, 6 s{unknown} |\n"
-        f"| node | passed, 7 s | passed, 8 s{unknown} |\n\n| another | table |\n"
+        f"before\n\n{HEAD}| firewall | {NOT_RUN} | passed{unknown} |\n"
+        f"| node | passed | passed{unknown} |\n\n| another | table |\n"
     )
 
 
@@ -80,4 +80,4 @@ def test_the_page_has_the_table_and_of_each_scenario_the_default_release() -> No
     page = PAGE.read_text(encoding="utf-8")
 
     assert HEAD in page
-    assert [name for name in scenarios() if f"| {name} | passed, " not in page] == []
+    assert [name for name in scenarios() if f"| {name} | passed |" not in page] == []
