@@ -53,11 +53,8 @@ def test_the_playbook_drill_measures_flows_through_the_holder_too(lab: Lab, tmp_
     )
 
     assert play.returncode == 0, play.output
-    lane = re.search(
-        r"<b>pod1-client →</b> <span>10.0.0.42</span></div><strong class=\"lost\">(.*?)<",
-        (tmp_path / "drill.html").read_text(),
-    )
-    assert lane, play.output
+    lane = r'<b>pod1-client →</b> <span>10.0.0.42</span></div><strong class="\w+">\d+ ms<'
+    assert re.search(lane, (tmp_path / "drill.html").read_text()), play.output
 
 
 @pytest.mark.long
