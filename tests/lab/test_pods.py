@@ -96,6 +96,8 @@ def test_a_pod_comes_and_goes_and_the_others_lose_no_packet(cluster: Lab, pod3: 
     assert probed(cluster, POD3["address"], "-e", json.dumps(gone)) == {}
     assert POD3["address"] not in cluster.holders()
     assert bool(vnics(cluster)) is (attached_by == "a person")
+    again = cluster.converge(INVENTORY, "-e", json.dumps(gone))
+    assert set(again.changed.values()) == {0}, again.output
     detach(cluster)
 
 

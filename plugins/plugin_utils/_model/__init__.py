@@ -19,7 +19,7 @@ from .elector import parse_elector
 from .fencing import parse_fencing
 from .linger import linger_of
 from .notify import parse_hooks
-from .ports import Port, bind, check_capacity, check_ipv6, is_routed, is_unattached, read_ports
+from .ports import Port, bind, check_capacity, check_ipv6, is_routed, is_unattached, only_of_absent_pods, read_ports
 from .quorum import check_quorum_device
 from .routing import routing_of
 from .services import parse_services
@@ -90,7 +90,7 @@ def build(raw: object, settings: Settings) -> dict[str, Any]:
         "addresses": {node: str(own[0].address) for node, own in ports.items()},
         "interfaces": {node: own[0].interface for node, own in ports.items()},
         # Kept on every node for a run in which others are down.
-        "members": memory(settings.vnics),
+        "members": memory(settings.vnics, only_of_absent_pods(vips, bindings, ports)),
         "checks": checks,
         "services": services,
         # Only the kinds: the address of a web hook is often a secret, and the model is shown to people.

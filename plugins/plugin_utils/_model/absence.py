@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from ipaddress import ip_network
 from typing import Any
 
@@ -32,15 +32,18 @@ _UNKNOWN = {
 VARIABLE = "cloudvip_absent_nodes"
 
 
-def memory(vnics: Mapping[str, Mapping[str, Any] | None] | None) -> dict[str, dict[str, Any]]:
+def memory(
+    vnics: Mapping[str, Mapping[str, Any] | None] | None, leaving: Container[str] = ()
+) -> dict[str, dict[str, Any]]:
     """Return what each node keeps of all nodes of its cluster.
 
     :param vnics: node -> its ``cloudvip_vnic`` fact
+    :param leaving: the VNICs that this run may detach, after it has written the nodes' configuration
     """
     return {
         str(node): {
             **{key: fact[key] for key in _OF_NODE if key in fact},
-            "vnics": [_remembered(vnic) for vnic in fact["vnics"]],
+            "vnics": [_remembered(vnic) for vnic in fact["vnics"] if vnic["vnic_id"] not in leaving],
         }
         for node, fact in (vnics or {}).items()
         if fact

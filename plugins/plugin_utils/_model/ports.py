@@ -93,6 +93,15 @@ def is_unattached(vip: Vip, ports: Mapping[str, Sequence[Port]], predicted: bool
     return vip.state == "present" and _may_lack_ports(vip, predicted) and not attached
 
 
+def only_of_absent_pods(
+    vips: Sequence[Vip], bindings: Mapping[str, Mapping[str, Port]], ports: Mapping[str, Sequence[Port]]
+) -> set[str]:
+    """Return the names in the cloud of the ports that absent PODs have, and that nothing else needs."""
+    needed = {port.id for vip in vips if vip.state == "present" for port in bindings[vip.name].values()}
+    of_pods = {port.id for vip in vips if vip.subnet_id for port in bindings[vip.name].values()}
+    return of_pods - needed - {own[0].id for own in ports.values()}
+
+
 def _may_lack_ports(vip: Vip, predicted: bool) -> bool:
     """Tell whether nodes may lack the port of a POD: an absent POD loses it, and check mode attaches none.
 

@@ -417,6 +417,16 @@ def test_an_absent_pod_whose_vnics_are_gone_may_have_left_its_private_ip(predict
     assert (gone["name"], gone["subnet_id"], gone["bindings"]) == ("pod3", SUBNET, {})
 
 
+def test_the_run_that_removes_a_pod_remembers_the_nodes_as_the_next_run_finds_them() -> None:
+    pods, detached = [{**POD1, "subnet_id": SUBNET, "state": "absent"}], vnics()
+    for fact in detached.values():
+        del fact["vnics"][1]
+    beside = {**POD1, "name": "beside", "address": "10.0.0.12"}
+
+    assert model(TRANSIT, pods=pods)["members"] == model(TRANSIT, vnics=detached)["members"]
+    assert model(TRANSIT, beside, pods=pods)["members"] == model(TRANSIT)["members"]
+
+
 def test_an_absent_pod_of_which_a_vnic_is_left_is_still_to_be_removed() -> None:
     facts = vnics()
     del facts["vr1"]["vnics"][1]
