@@ -142,5 +142,7 @@ def test_a_patroni_on_its_own_address_with_tls_is_followed_and_is_changed_to_it_
     assert [probe.measure(target).lost for target in targets] == [0]
     lab.sh(old, f"{PATRONICTL} resume --wait")
     since = time.monotonic_ns()
-    lab.sh(old, f"{SWITCHOVER} --candidate {new}")
+    said = lab.sh(old, f"{SWITCHOVER} --candidate {new} 2>&1")
+    # patronictl ends with 0 also if Patroni refuses.
+    assert "Successfully" in said, said + lab.sh(old, f"journalctl --unit={PATRONI} --lines=40")
     assert follow(lab, new, since) <= LONGEST
