@@ -60,7 +60,9 @@ def leader(lab: Lab) -> str | None:
         said = lab.sh(node, "curl --silent --max-time 2 http://127.0.0.1:8008/cluster", check=False)
         members = json.loads(said)["members"] if said else []
         leaders = [m["name"] for m in members if m["role"] == "leader"]
-        if len(members) == len(NODES) and len(leaders) == 1 and all(m.get("lag", 0) == 0 for m in members):
+        # A former leader shows no lag before it is rewound, and cannot be promoted then.
+        places = {(m.get("timeline"), m.get("lag", 0)) for m in members}
+        if len(members) == len(NODES) and len(leaders) == len(places) == 1:
             return str(leaders[0])
     return None
 
