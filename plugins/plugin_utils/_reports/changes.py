@@ -54,7 +54,8 @@ def _settings(model: Data, facts: Data) -> Iterator[str]:
     had, wanted = (_by_name(source.get("checks", ())) for source in (facts.get("health_checks") or {}, model))
     yield from _listed("health check", had, wanted)
     yield from (f"health check {name} changed" for name in wanted if had.get(name, wanted[name]) != wanted[name])
-    yield from _listed("quorum device", *(filter(None, [source.get("quorum_device")]) for source in (site, model)))
+    had_device, wanted_device = (filter(None, [source.get("quorum_device")]) for source in (site, model))
+    yield from _listed("quorum device", had_device, wanted_device)
     for key, name in _SWITCHES.items():
         before, after = (bool(source.get(key)) and source[key] != "none" for source in (site, model))
         if before != after:
