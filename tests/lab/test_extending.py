@@ -42,10 +42,10 @@ def checkout(lab, tmp_path_factory):
         write(root / f"roles/toy/tasks/{entry}.yml", json.dumps([{"debug": {"msg": f"toy {entry}"}}]))
     records, drivers = root / "plugins/plugin_utils/_clouds", root / "roles/vip_agent/files/lib/cloudvip/clouds"
     write(records / "toy/__init__.py", RECORD)
-    replace(records / "__init__.py", "import oci, openstack", "import oci, openstack, toy")
+    replace(records / "__init__.py", "from . import ", "from . import toy, ")
     replace(records / "__init__.py", '    "oci":', '    "toy": toy.CLOUD,\n    "oci":')
     write(drivers / "toy/__init__.py", DRIVER)
-    replace(drivers / "__init__.py", "import l2, oci, openstack", "import l2, oci, openstack, toy")
+    replace(drivers / "__init__.py", "from cloudvip.clouds import ", "from cloudvip.clouds import toy, ")
     replace(drivers / "__init__.py", '    "oci":', '    "toy": toy.CLOUD,\n    "oci":')
     lab.standing = ""
     lab.run("up", "--cloud", "none")
