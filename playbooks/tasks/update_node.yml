@@ -54,15 +54,20 @@
             argv: "{{ ['systemctl', 'start'] + handover_planned.running }}"
           changed_when: true
 
+        - name: Wait until the node has joined the cluster
+          ansible.builtin.command:
+            argv: "{{ handover_planned.joined }}"
+          register: update_joined
+          changed_when: false
+          until: update_joined.rc == 0
+          retries: 60
+          delay: 2
+          when: handover_planned.joined | length > 0
+
         - name: Let the node serve again
           ansible.builtin.command:
             argv: "{{ handover_planned.resume }}"
-          register: update_returned
           changed_when: true
-          # The cluster may still be starting.
-          until: update_returned.rc == 0
-          retries: 30
-          delay: 2
 
         # The next node may only stop its engine when this one and the quorum device have their votes again.
         - name: Wait until the cluster would choose it
@@ -82,7 +87,9 @@
           {{ update_cause | default('No takeover to ' ~ inventory_hostname ~ ' would work', true) | trim('.') }}.
           {{ 'Nothing was touched.' if ansible_check_mode else update_advice }}
       vars:
-        update_cause: "{{ ansible_failed_result.stderr | default('') or ansible_failed_result.msg | default('') }}"
+        update_cause: >-
+          {{ inventory_hostname ~ ' has not joined its cluster' if update_joined | default({}) is failed else
+          ansible_failed_result.stderr | default('') or ansible_failed_result.msg | default('') }}
         update_advice: >-
           {{ inventory_hostname }} is out of service, and the other nodes of cluster {{ cloudvip_cluster }} were left as they are. Run cloudvip doctor
           there. When it finds nothing but the cluster, run {{ handover_planned.by_hand }}, and then this playbook again.

@@ -50,6 +50,11 @@ leave:
   returned: success
   type: list
   elements: str
+joined:
+  description: The command that succeeds once the node has joined its cluster again. It may be empty.
+  returned: success
+  type: list
+  elements: str
 resume:
   description: The command that puts it back.
   returned: success

@@ -73,10 +73,11 @@ def plan(node: str, order: Sequence[str], status: Mapping[str, Any], units: Mapp
         "has_cib": control.has_cib,
         "move": move,
         "leave": filled(control.leave, node=node),
+        "joined": filled(control.joined, node=node),
         "resume": resume,
         "running": [unit for unit, state in units["states"].items() if state == "active"],
         "enabled": enabled,
-        "by_hand": "; ".join(map(" ".join, by_hand)),
+        "by_hand": " and, once the node has joined, ".join(map(" ".join, by_hand)),
     }
 
 

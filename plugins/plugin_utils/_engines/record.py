@@ -30,6 +30,7 @@ class Control:
     :param drilled: the units that a drill stops or freezes
     :param move: moves the group off a node whose program is too old for `cloudvip move`
     :param unpin: lets the engine place the group again after that; empty if it leaves nothing behind
+    :param joined: succeeds once a node whose daemons have started may resume; empty if it may at once
     :param steers: whether `cloudvip move` can tell it to which of several nodes a group is to go
     :param has_cib: whether the CIB says what is starting or stopping and how long it may take; otherwise systemd does
     """
@@ -40,6 +41,7 @@ class Control:
     drilled: tuple[str, ...]
     move: tuple[str, ...]
     unpin: tuple[str, ...] = ()
+    joined: tuple[str, ...] = ()
     steers: bool = False
     has_cib: bool = False
 

@@ -66,6 +66,7 @@ def test_no_engine_runs_or_starts_from_the_handover_until_the_node_has_proved_it
         "/usr/sbin/cloudvip doctor --json --wait 60",
         "systemctl enable corosync.service",
         "systemctl start corosync.service",
+        "cibadmin --query --xpath //node_state[@uname='b'][@join='member']",
         "crm_standby --node b --delete",
         "/usr/sbin/cloudvip status --json",
     ]

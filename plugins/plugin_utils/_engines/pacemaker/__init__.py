@@ -25,6 +25,8 @@ ENGINE = Engine(
         drilled=("corosync", "pacemaker"),
         move=(*_RESOURCE, "--move", "--lifetime=PT10M"),
         unpin=(*_RESOURCE, "--clear"),
+        # Before that, a node changes only its own copy of the CIB, which the cluster's replaces.
+        joined=("cibadmin", "--query", "--xpath", "//node_state[@uname='{node}'][@join='member']"),
         steers=True,
         has_cib=True,
     ),

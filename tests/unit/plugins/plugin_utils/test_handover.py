@@ -97,7 +97,9 @@ def test_a_node_gets_back_only_the_daemons_that_it_had():
     found = planned("n1", started=["a.service"])
 
     assert (found["running"], found["enabled"]) == (["a.service"], ["a.service"])
-    assert found["by_hand"] == "systemctl enable --now a.service; crm_standby --node n1 --delete"
+    assert found["by_hand"] == (
+        "systemctl enable --now a.service and, once the node has joined, crm_standby --node n1 --delete"
+    )
     assert planned("n1", "keepalived")["by_hand"] == "systemctl enable --now keepalived.service"
 
 
