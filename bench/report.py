@@ -18,7 +18,7 @@ from bench.stats import Measure, Series, fraction
 
 def _figures(series: Series) -> str:
     if len(series.values) == 1:
-        return f"{series.median:.3g} {series.unit}"
+        return f"{series.median:{'.0f' if series.median >= 100 else '.3g'}} {series.unit}"
     digits = 0 if series.median >= 100 else 1
     return f"{series.median:.{digits}f} / {series.p95:.{digits}f} {series.unit}"
 

@@ -15,6 +15,7 @@ import yaml
 from bench import adverts, failover, report, rig
 from bench.failover import BALANCED, COUNTS, EQUAL, FAST, HOLDER, SUCCESSOR, TIMERS, TUTORIAL, Failovers, Pair
 from bench.rig import CLI, ROOT, Address, BenchError, Node
+from bench.stats import Measure, Series
 from lab import topology
 from lab.control import Machine, Vnic
 from lab.probe import NS_PER_MS, Sample
@@ -110,6 +111,12 @@ def test_the_table_has_every_contender_with_every_number_of_vips() -> None:
     assert columns[2][1] == "3001 / 3002 ms"
     assert [column[1] for column in columns[3::2]] == ["0.75 x", "1/5"]
     assert columns[3][0] == ""
+
+
+@pytest.mark.parametrize(("value", "shown"), [(2661.4, "2661 ms"), (3.412, "3.41 ms"), (0, "0 ms")])
+def test_a_single_figure_has_no_exponent(value: float, shown: str) -> None:
+    table = report.measures_table([Measure("commit", "", Series((value,), "ms"), None, None)], 1)
+    assert list(table.columns[1].cells) == [shown]
 
 
 def test_the_tutorial_lets_its_first_node_be_master_with_nothing_but_its_script() -> None:
