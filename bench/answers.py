@@ -3,7 +3,8 @@
 """Stands in for ssh. Keeps what the nodes of cluster 1 answer to a run of the playbook, or answers for any cluster.
 
 A run with nothing to do asks every node the same things in the same order, so the answers are played back by their
-number. What makes one cluster differ from another is replaced: names, networks and MAC addresses.
+number. What makes one cluster differ from another is replaced: names, networks, MAC addresses, the revisions of
+groups, and the checksums of the files that contain any of these.
 
 Its own time counts as the controller's, so it imports next to nothing, and takes little longer than ssh would.
 """
@@ -24,6 +25,8 @@ _FIRST_NETWORK = 20
 # What Ansible waits for before it sends a module; 32 letters follow, other ones for each command.
 _READY = b"BECOME-SUCCESS-"
 _LETTERS = 32
+# In an answer, it stands between the path of a file and its checksum.
+_CHECKSUM = b'": {"sha256": "'
 
 
 def network(cluster: int) -> str:
@@ -36,9 +39,17 @@ def name(cluster: int) -> str:
     return f"web{cluster:03}"
 
 
-def as_of(cluster: int, answer: bytes) -> bytes:
+def revisions_file(folder: str, cluster: int) -> str:
+    """The file in which each line has a revision of cluster 1, and what it is in that cluster."""
+    return f"{folder}/revisions-{cluster}"
+
+
+def as_of(cluster: int, answer: bytes, folder: str) -> bytes:
     """What the same node of another cluster would have answered."""
+    file = revisions_file(folder, cluster)
+    revisions = _read(file).decode().splitlines() if os.path.exists(file) else []
     for first, its in (
+        *(line.split() for line in revisions),
         (network(1), network(cluster)),
         (name(1), name(cluster)),
         ("02:00:17:", f"02:{cluster - 1:02x}:17:"),
@@ -64,7 +75,24 @@ def _write(file: str, data: bytes) -> None:
         opened.write(data)
 
 
+def _checksums(answer: bytes) -> list[tuple[str, str]]:
+    """The path and the checksum of each file that an answer tells of."""
+    parts = answer.split(_CHECKSUM)
+    return [(parts[n].rpartition(b'"')[2].decode(), after[:64].decode()) for n, after in enumerate(parts[1:])]
+
+
+def _with_own_checksums(cluster: int, answer: bytes, folder: str) -> bytes:
+    """The answer with the checksums that its files have in that cluster."""
+    for _, checksum in _checksums(answer):
+        import hashlib
+
+        own = hashlib.sha256(as_of(cluster, _read(f"{folder}/{checksum}"), folder)).hexdigest()
+        answer = answer.replace(checksum.encode(), own.encode())
+    return answer
+
+
 def _record(answer: str) -> int:
+    import shlex
     import subprocess
 
     with subprocess.Popen(["ssh", *sys.argv[1:]], stdout=subprocess.PIPE) as node:
@@ -74,6 +102,9 @@ def _record(answer: str) -> int:
             os.write(1, part)
             said += part
     _write(answer, b"%d\n" % node.returncode + said)
+    for path, checksum in _checksums(said):
+        read = ["ssh", *sys.argv[1:-1], f"sudo cat {shlex.quote(path)}"]
+        _write(f"{os.path.dirname(answer)}/{checksum}", subprocess.check_output(read, stdin=subprocess.DEVNULL))
     return node.returncode
 
 
@@ -85,7 +116,8 @@ def _ready(text: bytes) -> bytes:
 
 def _replay(answer: str, cluster: int, command: str) -> int:
     status, _, said = _read(answer).partition(b"\n")
-    said = as_of(cluster, said)
+    folder = os.path.dirname(answer)
+    said = _with_own_checksums(cluster, as_of(cluster, said, folder), folder)
     ready = _ready(command.encode())
     if ready:
         os.write(1, ready)

@@ -5,11 +5,13 @@ from __future__ import annotations
 
 import contextlib
 import enum
+import importlib
 import json
 import os
 import re
 import shutil
 import subprocess
+import sys
 import threading
 import time
 from collections import Counter, defaultdict
@@ -20,6 +22,9 @@ from typing import NamedTuple
 from bench import answers
 from bench.rig import CACHE, ROOT, BenchError, host
 from bench.stats import Measure, Series
+
+sys.path.insert(0, str(ROOT / "collections"))
+_MODEL = importlib.import_module("ansible_collections.cloudvip.ha.plugins.plugin_utils._model")
 
 _ANSWERS = CACHE / "answers"
 _INVENTORY = CACHE / "clusters"
@@ -56,17 +61,24 @@ def _cluster(number: int, vips: Iterable[int]) -> dict[str, object]:
         "hosts": {f"{name}n{node}": {"ansible_host": f"{subnet}.{130 + node}"} for node in (1, 2, 3)},
         "vars": {
             "cloudvip_cloud": "none",
+            # It would be derived from the cluster's name, and differ from the one in the answers.
+            "cloudvip_virtual_router_ids": {"main": 231},
             "cloudvip_vips": [{"name": f"vip{last}", "address": f"{subnet}.{last}", "prefix": 28} for last in vips],
         },
     }
 
 
+def _revision(number: int, job: Job) -> str:
+    """The revision of that cluster's group after the job."""
+    vips = [{"address": f"{answers.network(number)}136.{last}"} for last in job.value[1]]
+    return str(_MODEL.complete({"groups": [{"vips": vips}]}, {})["groups"][0]["revision"])
+
+
 def _tasks(log: str) -> dict[str, Counter[str]]:
-    """Add up Ansible's recap by cluster, without the task that one node runs for all."""
+    """Add up Ansible's recap by cluster."""
     tasks: dict[str, Counter[str]] = defaultdict(Counter)
     for cluster, line in re.findall(r"^(\w+)n\d +: (ok=.*)", log, re.MULTILINE):
         tasks[cluster].update({kind: int(n) for kind, n in re.findall(r"(ok|changed|unreachable|failed)=(\d+)", line)})
-    tasks[answers.name(1)]["ok"] -= 1
     return tasks
 
 
@@ -87,6 +99,9 @@ def _play(clusters: Sequence[int], job: Job, mode: str) -> Took:
         folder.mkdir(parents=True)
     for count in folder.glob("*.count"):
         count.unlink()
+    for number in clusters:
+        lines = (f"{_revision(1, each)} {_revision(number, each)}\n" for each in Job)
+        Path(answers.revisions_file(str(folder), number)).write_text("".join(lines), encoding="utf-8")
     playbook, vips = job.value
     children = {answers.name(number): _cluster(number, vips) for number in clusters}
     (_INVENTORY / "hosts.json").write_text(json.dumps({"cloudvip": {"children": children}}), encoding="utf-8")
@@ -148,7 +163,8 @@ def replay(clusters: int) -> list[Measure]:
         among_few = Series(((few.cpu - one.cpu) / (FEW - 1),), "s")
         # The broken cluster takes less time, which must not make the others look cheaper.
         each = Series(((many.cpu - one.cpu) / (len(healthy) - 1),), "s")
-        harmed = sum(many.tasks[answers.name(number)] != one.tasks[answers.name(1)] for number in healthy)
+        # A node of the first one also has the tasks that run once for all.
+        harmed = sum(many.tasks[answers.name(number)] != few.tasks[answers.name(2)] for number in healthy[1:])
         measures += [
             Measure(f"{title}: controller's CPU for the first cluster", "", Series((one.cpu,), "s"), None, 60),
             Measure(f"for each further one of {clusters}", "", each, None, 10),

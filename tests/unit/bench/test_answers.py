@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import hashlib
+import json
 import os
 import subprocess
 from pathlib import Path
@@ -31,3 +33,13 @@ def test_each_answer_is_played_back_once_in_the_name_of_the_node_that_is_asked(t
         f'{new}\n{{"web003n1": "172.22.136.131 02:02:17:aa:bb:cc"}}',
     )
     assert (second.returncode, second.stdout) == (4, "no")
+
+
+def test_a_file_has_the_checksum_of_what_it_would_contain_in_that_cluster(tmp_path: Path) -> None:
+    first, third = (hashlib.sha256(name).hexdigest() for name in (b"web001", b"web003"))
+    (tmp_path / first).write_text("web001")
+    (tmp_path / f"{answers.network(1)}136.131-0").write_text("0\n" + json.dumps({"/etc/name": {"sha256": first}}))
+
+    said = ask(tmp_path, f"{answers.network(3)}136.131", "python3")
+
+    assert json.loads(said.stdout) == {"/etc/name": {"sha256": third}}
