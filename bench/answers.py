@@ -25,7 +25,7 @@ _FIRST_NETWORK = 20
 # What Ansible waits for before it sends a module; 32 letters follow, other ones for each command.
 _READY = b"BECOME-SUCCESS-"
 _LETTERS = 32
-# In an answer, it stands between the path of a file and its checksum.
+# The text between the path of a file and its checksum in an answer.
 _CHECKSUM = b'": {"sha256": "'
 
 

@@ -163,8 +163,10 @@ def replay(clusters: int) -> list[Measure]:
         among_few = Series(((few.cpu - one.cpu) / (FEW - 1),), "s")
         # The broken cluster takes less time, which must not make the others look cheaper.
         each = Series(((many.cpu - one.cpu) / (len(healthy) - 1),), "s")
-        # A node of the first one also has the tasks that run once for all.
-        harmed = sum(many.tasks[answers.name(number)] != few.tasks[answers.name(2)] for number in healthy[1:])
+        first, *others = (many.tasks[answers.name(number)] for number in healthy)
+        usual, alone = few.tasks[answers.name(2)], one.tasks[answers.name(1)]
+        # The first healthy cluster also runs some or all of the tasks that run once for all clusters.
+        harmed = sum(tasks != usual for tasks in others) + (not usual <= first <= alone)
         measures += [
             Measure(f"{title}: controller's CPU for the first cluster", "", Series((one.cpu,), "s"), None, 60),
             Measure(f"for each further one of {clusters}", "", each, None, 10),
