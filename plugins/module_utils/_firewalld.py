@@ -7,14 +7,17 @@ import re
 from typing import Dict, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 from xml.etree.ElementTree import Element, ParseError, fromstring
 
+from ._peers import ALL_TRAFFIC, PCS
+
 # Every firewalld with policies has this one. Like the policies for peers, it applies to packets from anywhere to the
 # node.
 STAND_IN = "allow-host-ipv6"
-# Matches the rules of the role for peers. Nobody else puts such rules into that policy.
-_OF_PEERS = re.compile(
-    r'rule family="ipv[46]" source address="\S+" '
-    r'(port port="(5405-5412" protocol="udp|2224" protocol="tcp)"|protocol value="vrrp") accept'
+_OPENED = "|".join(
+    f'port port="{ports}" protocol="{protocol}"' if ports else f'protocol value="{protocol}"'
+    for protocol, ports, _ in (*ALL_TRAFFIC, PCS)
 )
+# Matches the rules of the role for peers. Nobody else puts such rules into that policy.
+_OF_PEERS = re.compile(rf'rule family="ipv[46]" source address="\S+" ({_OPENED}) accept')
 _TEXT = re.compile(r'"((?:\\.|[^"\\])*)"')
 
 

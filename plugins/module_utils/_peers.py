@@ -1,12 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""List the rules by which a cloud's security group lets the nodes of a cluster talk to each other."""
+"""List what the nodes of a cluster send to each other, and the rules by which a cloud's security group allows it."""
 
-from __future__ import annotations
-
-from collections.abc import Collection, Iterable, Mapping
-from typing import Any, NamedTuple
+from typing import Any, Collection, Dict, Iterable, List, Mapping, NamedTuple, Optional
 
 SELF = "self"
 """The peer that stands for the group itself."""
@@ -16,7 +13,7 @@ class Traffic(NamedTuple):
     """What the nodes of a cluster send to each other."""
 
     protocol: str
-    ports: str | None
+    ports: Optional[str]
     description: str
 
 
@@ -26,10 +23,12 @@ VRRP = Traffic("vrrp", None, "VRRP")
 # At the first port the standbys hear who the holder is. Each pair of at most 16 nodes has one of the others.
 CONNTRACKD_PORTS = range(3780, 3797)
 CONNTRACKD = Traffic("udp", f"{CONNTRACKD_PORTS[0]}-{CONNTRACKD_PORTS[-1]}", "conntrackd")
-_ALL = (COROSYNC, VRRP, CONNTRACKD)
+ALL_TRAFFIC = (COROSYNC, VRRP, CONNTRACKD)
+# Only the firewall on the nodes opens this port, not a security group.
+PCS = Traffic("tcp", "2224", "pcsd")
 
 
-def peer_rules(traffic: Collection[Traffic]) -> list[dict[str, Any]]:
+def peer_rules(traffic: Collection[Traffic]) -> List[Dict[str, Any]]:
     """Return the traffic of an engine as the option `rules`, limited to members of the group."""
     return [
         {"direction": direction, "protocol": protocol, "peer": SELF, "ports": ports, "description": description}
@@ -38,12 +37,12 @@ def peer_rules(traffic: Collection[Traffic]) -> list[dict[str, Any]]:
     ]
 
 
-def old_rules(traffic: Collection[Traffic], rules: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
+def old_rules(traffic: Collection[Traffic], rules: Iterable[Mapping[str, Any]]) -> List[Dict[str, Any]]:
     """Return the rules that the cluster does not need any more, as entries of the option `rules` that remove them.
 
     :param rules: the rules of a group, as the cloud's module returns them
     """
-    others = [rule for other in _ALL if other not in traffic for rule in peer_rules([other])]
+    others = [rule for other in ALL_TRAFFIC if other not in traffic for rule in peer_rules([other])]
     found = [{key: rule[key] for key in others[0]} for rule in rules]
     return [{**rule, "state": "absent"} for rule in others if rule in found]
 
@@ -53,4 +52,4 @@ def is_peer_rule(rule: Mapping[str, Any]) -> bool:
 
     :param rule: as the cloud's module returns it
     """
-    return any(all(rule[key] == value for key, value in ours.items()) for ours in peer_rules(_ALL))
+    return any(all(rule[key] == value for key, value in ours.items()) for ours in peer_rules(ALL_TRAFFIC))

@@ -9,10 +9,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..module_utils import _firewalld
+from ..module_utils._peers import PCS
 from ._agent.bindings import vip_interfaces
 from ._engines import ENGINES, traffic_of
-
-_PCS = {"protocol": "tcp", "ports": 2224}
 
 
 def plan(model: Mapping[str, Any], node: str, states: Mapping[str, str], pcs: bool) -> dict[str, Any]:
@@ -27,13 +26,14 @@ def plan(model: Mapping[str, Any], node: str, states: Mapping[str, str], pcs: bo
         for name, engine in ENGINES.items()
         if name == model["engine"] or (engine.traffic and states.get(engine.units[0]) == "active")
     ]
-    traffic = dict.fromkeys([*(each for engine in engines for each in engine.traffic), *traffic_of(model)])
+    commands = [PCS] if pcs and any(engine.has_pcs for engine in engines) else []
+    traffic = dict.fromkeys([*(each for engine in engines for each in engine.traffic), *traffic_of(model), *commands])
     services: list[dict[str, Any]] = [
         {"protocol": protocol, **({"ports": ports} if ports else {})} for protocol, ports, _ in traffic
     ]
     return {
         "peers": [model["addresses"][other] for other in model["nodes"] if other != node],
-        "services": [*services, *([_PCS] if pcs and any(engine.has_pcs for engine in engines) else [])],
+        "services": services,
         "interfaces": vip_interfaces(model, node) if model["router"] else [],
         "has_previous_engine": len(engines) > 1,
     }

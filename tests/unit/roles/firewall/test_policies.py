@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.cloudvip.ha.plugins.module_utils import _firewalld as firewalld
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._firewall import plan, rich_rules
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
@@ -19,20 +20,20 @@ COROSYNC = ("port", {"port": "5405-5412", "protocol": "udp"})
 VRRP = ("protocol", {"value": "vrrp"})
 
 
-def planned(engine, states, pcs=False):
+def planned(engine, states, pcs=False, **more):
     addresses = {"n1": "192.0.2.10", "n2": "192.0.2.11", "n3": "2001:db8::13"}
     return plan(
-        {"engine": engine, "nodes": list(addresses), "addresses": addresses, "router": False}, "n1", states, pcs
+        {"engine": engine, "nodes": list(addresses), "addresses": addresses, "router": False, **more}, "n1", states, pcs
     )
 
 
-def rendered(name: str, router: bool = True, engines: tuple[str, ...] = ("pacemaker",)) -> ET.Element:
+def rendered(name: str, router: bool = True, engines: tuple[str, ...] = ("pacemaker",), **more) -> ET.Element:
     environment = Environment(loader=FileSystemLoader(TEMPLATES), trim_blocks=True, undefined=StrictUndefined)
     environment.filters["comment"] = lambda text, _style: f"<!-- {text} -->"
     text = environment.get_template(f"{name}.xml.j2").render(
         ansible_managed="managed",
         firewall_model={"router": router},
-        __firewall_plan=planned(engines[0], {ENGINES[name].units[0]: "active" for name in engines}),
+        __firewall_plan=planned(engines[0], {ENGINES[name].units[0]: "active" for name in engines}, **more),
     )
     return ET.fromstring(text)
 
@@ -117,3 +118,17 @@ def test_rules_are_spelled_as_firewall_cmd_lists_them() -> None:
         'rule family="ipv6" source address="2001:db8::13" port port="5405-5412" protocol="udp" accept',
         'rule family="ipv6" source address="2001:db8::13" protocol value="vrrp" accept',
     ]
+
+
+@pytest.mark.parametrize("engine", ["pacemaker", "keepalived"])
+def test_every_rule_for_peers_is_loaded_once_and_removed_again_before_firewalld_has_reloaded(engine):
+    policy = rendered("cloudvip-peers", engines=(engine,), pcs=True, sync_connections=True)
+    rules = rich_rules(ET.tostring(policy, "unicode"))
+    foreign = 'rule family="ipv4" source address="192.0.2.11" port port="22" protocol="tcp" accept'
+    in_force = {"peers": None, firewalld.STAND_IN: [foreign, *rules]}
+
+    again, _ = firewalld.plan({"peers": firewalld.Policy(rules, True)}, in_force)
+    removal, _ = firewalld.plan({"peers": firewalld.Policy([], True)}, in_force)
+
+    assert again == []
+    assert removal == [[f"--policy={firewalld.STAND_IN}", *(f"--remove-rich-rule={rule}" for rule in rules)]]
