@@ -21,3 +21,12 @@ def test_it_knows_the_connections_of_the_holder(host):
 def test_the_service_of_the_package_does_not_run(host):
     assert not host.service("conntrackd").is_enabled
     assert not host.service("conntrackd").is_running
+
+
+def test_it_has_not_translated_the_adverts(host, vips):
+    adverts = [
+        line for line in host.file("/proc/net/nf_conntrack").content_string.splitlines() if line.split()[3] == "112"
+    ]
+
+    assert adverts
+    assert [line for line in adverts if any(f"={vip} " in line for vip in vips)] == []

@@ -49,12 +49,13 @@ class Router:
         assert done.returncode == 0, done.stderr
         return done.stdout
 
-    def configure(self, has_pod=True, **subnet):
+    def configure(self, has_pod=True, own="10.0.0.1", **subnet):
         vips = [{"name": "transit", "address": "10.0.0.50", "prefix": 24, "interface": "eth0", "primary": "10.0.0.1"}]
         vips += [{"name": "pod", "address": POD_VIP, "prefix": 28, "interface": "pod", "primary": "10.1.0.5"}] * has_pod
         group = {"revision": "r1", "vips": [{**vip, "mac": mac("n1")} for vip in vips]}
         subnets = [{"vip": POD_VIP, "networks": CUSTOMERS, **subnet}] * has_pod
         config = {"version": 1, "cloud": "none", "groups": {"main": group}, "routing": {"subnets": subnets}}
+        config.update(node="n1", site={"addresses": {"n1": own, "n2": "10.0.0.2"}})
         (self.machines.directory / "n1/config.json").write_text(json.dumps({**config, "router": True}))
 
     def run(self, command="apply"):
@@ -112,6 +113,15 @@ def test_snat_changes_the_source_of_what_is_routed_but_not_of_the_node_itself(ro
 
     assert router.source_seen("n3", "172.16.1.1") == POD_VIP
     assert router.source_seen("n1", "172.16.1.1") == "10.1.0.5"
+
+
+@pytest.mark.parametrize("own", ["10.0.0.3", "172.16.1.1"], ids=["from it", "to it"])
+def test_snat_spares_the_node_s_address_while_no_interface_has_it(router, own):
+    # NetworkManager adds the default route first, and the address only after it has checked for a duplicate.
+    router.configure(snat=True, own=own)
+    router.run()
+
+    assert router.source_seen("n3", "172.16.1.1") == "10.0.0.3"
 
 
 def test_snat_leaves_the_networks_of_containers_alone(router):

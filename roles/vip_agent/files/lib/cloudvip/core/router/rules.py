@@ -40,6 +40,10 @@ def table(routing: Routing, interfaces: Sequence[Interface], isolated: Sequence[
     if translated:
         others = [str(network) for network in routing.other_networks(interfaces)]
         chains["postrouting"] += ["fib saddr type local return", *[f"ip saddr {_set(others)} return"] * bool(others)]
+        if routing.own:
+            # The address is not local while NetworkManager brings its interface up. One advert translated in that
+            # moment would have the kernel translate all later ones, and both nodes would stay master.
+            chains["postrouting"] += [f"ip {field} {routing.own} return" for field in ("saddr", "daddr")]
         # Random ports keep a new connection from taking the port of one that is yet to come.
         chains["postrouting"] += [
             f"oifname {_name(interfaces, vip)} counter snat ip to {vip.address}{' fully-random' * bool(routing.sync)}"

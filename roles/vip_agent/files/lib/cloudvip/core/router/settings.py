@@ -49,12 +49,13 @@ class Alias(NamedTuple):
 
 
 class Routing(NamedTuple):
-    """All of it. vips: those of all groups."""
+    """All of it. vips: those of all groups. own: the address at which the other nodes reach this one."""
 
     subnets: Tuple[Subnet, ...] = ()
     sync: Optional[Sync] = None
     vips: Tuple[Vip, ...] = ()
     aliases: Tuple[Alias, ...] = ()
+    own: Optional[str] = None
 
     def other_networks(self, interfaces: Sequence[Interface]) -> List[ipaddress.IPv4Network]:
         """The networks of the interfaces that have no VIPs, such as those of containers. They stay with this node."""
@@ -120,4 +121,7 @@ def routing_of(config: Config) -> Routing:
         for each in (top.objects("aliases") if "aliases" in top.names() else ())
     )
     sync = _sync(top.object("sync")) if "sync" in top.names() else None
-    return Routing(subnets, sync, tuple(vips.values()), aliases)
+    own = (
+        _address(config.file.object("site").object("addresses"), config.node) if "site" in config.file.names() else None
+    )
+    return Routing(subnets, sync, tuple(vips.values()), aliases, own)
