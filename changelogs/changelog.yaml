@@ -684,4 +684,4 @@ releases:
       - description: Render a template without first copying all variables
         name: template
         namespace: null
-    release_date: '2026-12-26'
+    release_date: '2026-12-27'
