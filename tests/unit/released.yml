@@ -1,23 +1,57 @@
 ---
-# What users can call in the released versions, commits d1d1889 and 766c948. An input that is `required` there may become
-# optional, and not the reverse. NAME=VALUE is a value that an input may have.
+# What users can call in the released versions, commits d1d1889, 766c948 and 00ddd675. An input that is `required` there
+# may become optional, and not the reverse. NAME=VALUE is a value that an input may have. What is documented as internal
+# is not promised.
 variables:
-  [cloudvip_absent_nodes, cloudvip_checks, cloudvip_cloud, cloudvip_cluster, cloudvip_elector,
-   cloudvip_engine, cloudvip_fencing, cloudvip_fencing_cloud, cloudvip_fencing_tag,
-   cloudvip_metrics, cloudvip_metrics_directory, cloudvip_nodes, cloudvip_notify,
-   cloudvip_oci_auth_type, cloudvip_oci_ca_bundle, cloudvip_oci_cli, cloudvip_oci_config_file,
-   cloudvip_oci_config_profile, cloudvip_oci_domain, cloudvip_oci_endpoint,
-   cloudvip_oci_identity_endpoint, cloudvip_oci_metadata_url, cloudvip_oci_region,
-   cloudvip_oci_security, cloudvip_oci_timeout, cloudvip_oci_whole_verbs, cloudvip_openstack_cloud,
+  [cloudvip_absent_nodes, cloudvip_aws_ca_bundle, cloudvip_aws_config_file, cloudvip_aws_iam,
+   cloudvip_aws_metadata_url, cloudvip_aws_node_endpoint, cloudvip_aws_profile,
+   cloudvip_aws_route_tables, cloudvip_aws_security, cloudvip_checks, cloudvip_cloud,
+   cloudvip_cluster, cloudvip_elector, cloudvip_elector_tls, cloudvip_engine, cloudvip_fence_device,
+   cloudvip_fencing, cloudvip_fencing_cloud, cloudvip_fencing_tag, cloudvip_linger, cloudvip_metrics,
+   cloudvip_metrics_directory, cloudvip_nodes, cloudvip_notify, cloudvip_oci_auth_type,
+   cloudvip_oci_ca_bundle, cloudvip_oci_cli, cloudvip_oci_config_file, cloudvip_oci_config_profile,
+   cloudvip_oci_domain, cloudvip_oci_endpoint, cloudvip_oci_identity_endpoint,
+   cloudvip_oci_metadata_url, cloudvip_oci_region, cloudvip_oci_security, cloudvip_oci_timeout,
+   cloudvip_oci_whole_verbs, cloudvip_openstack_access_rules, cloudvip_openstack_cloud,
    cloudvip_openstack_config_file, cloudvip_openstack_metadata_url, cloudvip_openstack_region,
    cloudvip_openstack_security, cloudvip_pods, cloudvip_profile, cloudvip_quorum_device,
-   cloudvip_secure_logging, cloudvip_services, cloudvip_vips, cloudvip_virtual_router_ids]
+   cloudvip_secure_logging, cloudvip_services, cloudvip_sync_connections, cloudvip_vips,
+   cloudvip_virtual_router_ids]
 playbooks:
   [site.yml, playbooks/doctor.yml, playbooks/drill.yml, playbooks/fence_agent.yml,
-   playbooks/history.yml, playbooks/remove_node.yml, playbooks/site.yml, playbooks/status.yml,
-   playbooks/teardown.yml, playbooks/update.yml, playbooks/vips.yml]
+   playbooks/history.yml, playbooks/move.yml, playbooks/remove_node.yml, playbooks/site.yml,
+   playbooks/status.yml, playbooks/teardown.yml, playbooks/update.yml, playbooks/vips.yml]
+# What a playbook is told with -e.
+extra_variables:
+  drill.yml:
+    [drill_connections, drill_flows, drill_group, drill_kind, drill_port, drill_prober, drill_report,
+     drill_server]
+  move.yml: [move_group, move_to]
+  remove_node.yml: [cloudvip_removed_node]
+  teardown.yml: [cloudvip_teardown]
 plugins: [callback/summary.py, lookup/template.py]
 roles:
+  aws:
+    main:
+      optional:
+        [aws_model, aws_nodes, aws_absent_nodes, aws_profile, aws_config_file, aws_ca_bundle,
+         aws_timeout, aws_route_tables, aws_security, aws_iam]
+    references:
+      optional: [aws_nodes, aws_absent_nodes]
+    absent:
+      optional:
+        [aws_model, aws_nodes, aws_absent_nodes, aws_profile, aws_config_file, aws_ca_bundle,
+         aws_timeout, aws_route_tables]
+    permissions:
+      optional: [aws_iam]
+    remove:
+      optional:
+        [aws_model, aws_nodes, aws_absent_nodes, aws_profile, aws_config_file, aws_ca_bundle,
+         aws_timeout, aws_security, aws_iam]
+    assumptions:
+      required: [aws_free_address]
+      optional:
+        [aws_nodes, aws_absent_nodes, aws_profile, aws_config_file, aws_ca_bundle, aws_timeout]
   external:
     main:
       optional: [external_model]
@@ -26,13 +60,13 @@ roles:
     main:
       optional:
         [firewall_model, firewall_provider, firewall_provider=auto, firewall_provider=firewalld,
-         firewall_provider=nftables, firewall_provider=iptables, firewall_provider=none,
-         firewall_pcs]
+         firewall_provider=nftables, firewall_provider=iptables, firewall_provider=none, firewall_pcs,
+         firewall_provider=ufw]
     close:
       optional:
         [firewall_model, firewall_provider, firewall_provider=auto, firewall_provider=firewalld,
-         firewall_provider=nftables, firewall_provider=iptables, firewall_provider=none,
-         firewall_pcs]
+         firewall_provider=nftables, firewall_provider=iptables, firewall_provider=none, firewall_pcs,
+         firewall_provider=ufw]
     remove: {}
   keepalived:
     main:
@@ -57,20 +91,22 @@ roles:
         [node_cluster, node_nodes, node_absent_nodes, node_vips, node_pods, node_engine, node_cloud,
          node_profile, node_fencing, node_fencing_cloud, node_fencing_tag, node_quorum_device,
          node_elector, node_checks, node_notify, node_services, node_virtual_router_ids,
-         node_metadata_url, node_openstack_metadata_url]
+         node_metadata_url, node_openstack_metadata_url, node_linger, node_sync_connections,
+         node_fence_device, node_elector_tls]
     fit:
       optional:
         [node_cluster, node_nodes, node_absent_nodes, node_vips, node_pods, node_engine, node_cloud,
          node_profile, node_fencing, node_fencing_cloud, node_fencing_tag, node_quorum_device,
          node_elector, node_checks, node_notify, node_services, node_virtual_router_ids,
-         node_leaving_node]
+         node_leaving_node, node_linger, node_sync_connections, node_fence_device, node_elector_tls]
     only_vips:
       optional: [node_cluster, node_nodes, node_absent_nodes]
     model:
       optional:
         [node_cluster, node_nodes, node_absent_nodes, node_vips, node_pods, node_engine, node_cloud,
          node_profile, node_fencing, node_fencing_cloud, node_fencing_tag, node_quorum_device,
-         node_elector, node_checks, node_notify, node_services, node_virtual_router_ids]
+         node_elector, node_checks, node_notify, node_services, node_virtual_router_ids, node_linger,
+         node_sync_connections, node_fence_device, node_elector_tls]
     neighbours:
       optional: [node_nodes, node_absent_nodes, node_model]
     forwarding:
@@ -130,25 +166,23 @@ roles:
   openstack:
     main:
       optional:
-        [openstack_model, openstack_nodes, openstack_absent_nodes, openstack_cluster,
-         openstack_cloud, openstack_config_file, openstack_region, openstack_timeout,
-         openstack_security, openstack_security_group, openstack_fencing_cloud,
-         openstack_secure_logging, openstack_external_network]
+        [openstack_model, openstack_nodes, openstack_absent_nodes, openstack_cluster, openstack_cloud,
+         openstack_config_file, openstack_region, openstack_timeout, openstack_security,
+         openstack_security_group, openstack_fencing_cloud, openstack_secure_logging,
+         openstack_external_network, openstack_access_rules]
     references:
       optional:
-        [openstack_model, openstack_nodes, openstack_absent_nodes, openstack_cluster,
-         openstack_cloud, openstack_config_file, openstack_region, openstack_timeout,
-         openstack_external_network]
+        [openstack_model, openstack_nodes, openstack_absent_nodes, openstack_cluster, openstack_cloud,
+         openstack_config_file, openstack_region, openstack_timeout, openstack_external_network]
     absent:
       optional:
-        [openstack_model, openstack_nodes, openstack_absent_nodes, openstack_cluster,
-         openstack_cloud, openstack_config_file, openstack_region, openstack_timeout,
-         openstack_security_group]
+        [openstack_model, openstack_nodes, openstack_absent_nodes, openstack_cluster, openstack_cloud,
+         openstack_config_file, openstack_region, openstack_timeout, openstack_security_group]
     permissions:
       optional:
-        [openstack_nodes, openstack_absent_nodes, openstack_cluster, openstack_vips,
-         openstack_engine, openstack_cloud, openstack_config_file, openstack_region,
-         openstack_timeout, openstack_security, openstack_security_group]
+        [openstack_nodes, openstack_absent_nodes, openstack_cluster, openstack_vips, openstack_engine,
+         openstack_cloud, openstack_config_file, openstack_region, openstack_timeout,
+         openstack_security, openstack_security_group]
     remove:
       optional:
         [openstack_absent_nodes, openstack_cluster, openstack_model, openstack_nodes,
@@ -162,18 +196,20 @@ roles:
       optional:
         [pacemaker_model, pacemaker_nodes, pacemaker_absent_nodes, pacemaker_revisions,
          pacemaker_profile, pacemaker_profile=fast, pacemaker_profile=balanced,
-         pacemaker_profile=tolerant, pacemaker_fencing, pacemaker_fencing=none,
-         pacemaker_fencing=oci, pacemaker_fencing=openstack, pacemaker_dc_deadtime,
-         pacemaker_properties, pacemaker_resource_defaults, pacemaker_wait_timeout, pacemaker_shell,
-         pacemaker_shell=pcs, pacemaker_shell=crmsh, pacemaker_pcs_password,
-         pacemaker_quorum_address, pacemaker_token, pacemaker_consensus, pacemaker_secure_logging]
+         pacemaker_profile=tolerant, pacemaker_fencing, pacemaker_fencing=none, pacemaker_fencing=oci,
+         pacemaker_fencing=openstack, pacemaker_dc_deadtime, pacemaker_properties,
+         pacemaker_resource_defaults, pacemaker_wait_timeout, pacemaker_shell, pacemaker_shell=pcs,
+         pacemaker_shell=crmsh, pacemaker_pcs_password, pacemaker_quorum_address, pacemaker_token,
+         pacemaker_consensus, pacemaker_secure_logging, pacemaker_fencing=aws,
+         pacemaker_fencing=devices]
     vips:
       optional:
         [pacemaker_model, pacemaker_nodes, pacemaker_absent_nodes, pacemaker_revisions,
          pacemaker_profile, pacemaker_profile=fast, pacemaker_profile=balanced,
-         pacemaker_profile=tolerant, pacemaker_fencing, pacemaker_fencing=none,
-         pacemaker_fencing=oci, pacemaker_fencing=openstack, pacemaker_dc_deadtime,
-         pacemaker_properties, pacemaker_resource_defaults, pacemaker_wait_timeout]
+         pacemaker_profile=tolerant, pacemaker_fencing, pacemaker_fencing=none, pacemaker_fencing=oci,
+         pacemaker_fencing=openstack, pacemaker_dc_deadtime, pacemaker_properties,
+         pacemaker_resource_defaults, pacemaker_wait_timeout, pacemaker_fencing=aws,
+         pacemaker_fencing=devices]
     retire:
       optional:
         [pacemaker_model, pacemaker_absent_nodes, pacemaker_shell, pacemaker_shell=pcs,
@@ -182,6 +218,15 @@ roles:
       optional:
         [pacemaker_model, pacemaker_absent_nodes, pacemaker_shell, pacemaker_shell=pcs,
          pacemaker_shell=crmsh, pacemaker_pcs_password]
+    rejoin: {}
+    devices:
+      optional: [pacemaker_model, pacemaker_absent_nodes]
+    leave:
+      optional: [pacemaker_model]
+  router:
+    main:
+      optional: [router_model]
+    remove: {}
   vip_agent:
     main:
       optional:
@@ -189,13 +234,16 @@ roles:
          vip_agent_oci_federation_endpoint, vip_agent_oci_notification_endpoint,
          vip_agent_oci_ca_bundle, vip_agent_oci_metadata_url, vip_agent_python, vip_agent_metrics,
          vip_agent_metrics_directory, vip_agent_notify, vip_agent_fencing_credential,
-         vip_agent_secure_logging, vip_agent_private_ips]
+         vip_agent_secure_logging, vip_agent_private_ips, vip_agent_absent_nodes,
+         vip_agent_prove_timeout]
     vips:
       optional:
         [vip_agent_model, vip_agent_node, vip_agent_vnic, vip_agent_oci_endpoint,
          vip_agent_oci_federation_endpoint, vip_agent_oci_notification_endpoint,
          vip_agent_oci_ca_bundle, vip_agent_oci_metadata_url, vip_agent_notify,
-         vip_agent_fencing_credential, vip_agent_secure_logging, vip_agent_private_ips]
+         vip_agent_fencing_credential, vip_agent_secure_logging, vip_agent_private_ips,
+         vip_agent_absent_nodes, vip_agent_prove_timeout, vip_agent_python, vip_agent_metrics,
+         vip_agent_metrics_directory]
     fence:
       optional: [vip_agent_python]
     try:
@@ -215,25 +263,66 @@ roles:
         [vip_agent_metrics_directory, vip_agent_model, vip_agent_node, vip_agent_oci_ca_bundle,
          vip_agent_oci_endpoint, vip_agent_oci_federation_endpoint, vip_agent_oci_metadata_url,
          vip_agent_private_ips, vip_agent_vnic]
+    networks:
+      optional: [vip_agent_model, vip_agent_vnic]
 modules:
+  aws_assumptions:
+    required: [address, interfaces]
+    optional: [profile, config_file, ca_bundle, region, timeout]
+    returns: [facts, move_ms]
+  aws_instance_policy:
+    required: [cluster, name, instances]
+    optional:
+      [profile, config_file, ca_bundle, region, timeout, purge, state, state=present, state=absent,
+       statements, stoppable]
+    returns: [roles, leftovers]
+  aws_instance_policy_info:
+    required: [name, instances]
+    optional: [profile, config_file, ca_bundle, region, timeout]
+    returns: [profiles, policies]
+  aws_security_group:
+    required: [cluster, name, interfaces, rules.direction, rules.protocol, rules.peer]
+    optional:
+      [profile, config_file, ca_bundle, region, timeout, purge, state, state=present, state=absent,
+       rules, rules.direction=ingress, rules.direction=egress, rules.ports, rules.description]
+    returns: [security_group, leftovers]
+  aws_security_group_info:
+    required: [name, interfaces]
+    optional: [profile, config_file, ca_bundle, region, timeout]
+    returns: [security_group]
+  aws_vip:
+    required: [cluster, interfaces, vips.address, vips.routes.table, vips.routes.destination]
+    optional:
+      [profile, config_file, ca_bundle, region, timeout, purge, state, state=present, state=absent,
+       route_tables, forwarding, vips, vips.interfaces, vips.group, vips.display_name, vips.tags,
+       vips.public_ip, vips.routes, vips.state, vips.state=present, vips.state=absent, vips.label]
+    returns: [vips, existing, ranges, unlisted, leftovers]
+  aws_vip_info:
+    required: [cluster, interfaces]
+    optional: [profile, config_file, ca_bundle, region, timeout]
+    returns: [vips]
+  ec2_facts:
+    optional: [metadata_url]
+    returns: [ansible_facts]
   files:
     required: [files, files.path, files.content, programs.path, programs.sources, programs.python]
-    optional: [files.mode, programs, programs.uncompiled, exact, absent]
+    optional: [files.mode, programs, programs.uncompiled, exact, absent, record]
     returns: [files]
   firewalld_policies:
     required: [policies]
-    optional: [interfaces]
-    returns: [commands]
+    optional: [interfaces, unload]
+    returns: [commands, left]
   keepalived_features:
     required: [keywords]
     returns: [version, keywords]
   neighbour_info:
     required: [addresses]
-    optional: [expected, seconds]
+    optional: [expected, seconds, interfaces]
     returns: [strangers]
   node_info:
     optional: [package_manager, units, files, settings]
-    returns: [packages, lists_age, started, stopped, states, files, in_force]
+    returns:
+      [packages, lists_age, started, stopped, states, files, in_force, has_apt, file_states]
   oci_assumptions:
     required: [vnic_ids, address]
     optional:
@@ -396,27 +485,25 @@ modules:
       [cloud, config_file, region_name, timeout, pairs.ports.instance_id, pairs.ports.mac_address,
        pairs.state, pairs.state=present, pairs.state=absent, pairs.label]
     returns:
-      [ports, ports.instance_id, ports.addresses, ports.network_id, ports.port_security,
-       ports.pairs, ports.added, ports.removed]
+      [ports, ports.instance_id, ports.addresses, ports.network_id, ports.port_security, ports.pairs,
+       ports.added, ports.removed, notices]
   openstack_address_pair_info:
     required: [ports, ports.address]
     optional: [cloud, config_file, region_name, timeout, ports.instance_id, ports.mac_address]
     returns:
-      [ports, ports.instance_id, ports.addresses, ports.network_id, ports.port_security,
-       ports.pairs]
+      [ports, ports.instance_id, ports.addresses, ports.network_id, ports.port_security, ports.pairs]
   openstack_credential_info:
     required: [servers]
-    optional: [cloud, config_file, region_name, timeout]
+    optional: [cloud, config_file, region_name, timeout, require_access_rules]
     returns:
       [credential, credential.auth_url, credential.endpoint, credential.id, credential.secret,
        credential.ca, problems]
   openstack_floating_ip:
     required: [cluster, ports.address, floating_ips, floating_ips.name]
     optional:
-      [cloud, config_file, region_name, timeout, network, ports, ports.instance_id,
-       ports.mac_address, floating_ips.address, floating_ips.port_id, floating_ips.subnet_id,
-       floating_ips.state, floating_ips.state=present, floating_ips.state=absent,
-       floating_ips.label]
+      [cloud, config_file, region_name, timeout, network, ports, ports.instance_id, ports.mac_address,
+       floating_ips.address, floating_ips.port_id, floating_ips.subnet_id, floating_ips.state,
+       floating_ips.state=present, floating_ips.state=absent, floating_ips.label]
     returns:
       [floating_ips, floating_ips.id, floating_ips.address, floating_ips.port_id,
        floating_ips.network_id, floating_ips.tags]
@@ -458,7 +545,7 @@ modules:
        locations.state=absent, locations.resource, locations.node, locations.score, groups,
        colocations, orders, alerts, alerts.events=nodes, alerts.events=fencing,
        alerts.events=resources, purge_prefix, purge_agent, nodes, purge_nodes, end_maintenance,
-       wait_timeout, patience]
+       wait_timeout, patience, protected_agent]
     returns: [awaited, departed, interrupted, patch]
   pacemaker_info:
     optional: [corosync, cib]
@@ -469,8 +556,8 @@ modules:
     required: [services.protocol]
     optional:
       [provider, provider=auto, provider=iptables, provider=nftables, peers, services,
-       services.protocol=tcp, services.protocol=udp, services.protocol=vrrp, services.ports,
-       forward, state, state=present, state=absent]
+       services.protocol=tcp, services.protocol=udp, services.protocol=vrrp, services.ports, forward,
+       state, state=present, state=absent, provider=ufw]
     returns: [provider]
   probe:
     required: [addresses, token]
@@ -482,19 +569,20 @@ modules:
       [ansible_facts, ansible_facts.cloudvip_vnic, ansible_facts.cloudvip_vnic.instance_id,
        ansible_facts.cloudvip_vnic.tenancy_id, ansible_facts.cloudvip_vnic.compartment_id,
        ansible_facts.cloudvip_vnic.region, ansible_facts.cloudvip_vnic.realm_domain,
-       ansible_facts.cloudvip_vnic.availability_domain,
-       ansible_facts.cloudvip_vnic.network_managers, ansible_facts.cloudvip_vnic.health_checks,
-       ansible_facts.cloudvip_vnic.site, ansible_facts.cloudvip_vnic.vips,
-       ansible_facts.cloudvip_vnic.vnics, ansible_facts.cloudvip_vnic.vnics.vnic_id,
-       ansible_facts.cloudvip_vnic.vnics.mac, ansible_facts.cloudvip_vnic.vnics.private_ip,
-       ansible_facts.cloudvip_vnic.vnics.subnet_cidr,
+       ansible_facts.cloudvip_vnic.availability_domain, ansible_facts.cloudvip_vnic.network_managers,
+       ansible_facts.cloudvip_vnic.health_checks, ansible_facts.cloudvip_vnic.site,
+       ansible_facts.cloudvip_vnic.vips, ansible_facts.cloudvip_vnic.vnics,
+       ansible_facts.cloudvip_vnic.vnics.vnic_id, ansible_facts.cloudvip_vnic.vnics.mac,
+       ansible_facts.cloudvip_vnic.vnics.private_ip, ansible_facts.cloudvip_vnic.vnics.subnet_cidr,
        ansible_facts.cloudvip_vnic.vnics.ipv6_subnet_cidr,
        ansible_facts.cloudvip_vnic.vnics.virtual_router_ip,
        ansible_facts.cloudvip_vnic.vnics.ipv6_virtual_router_ip,
        ansible_facts.cloudvip_vnic.vnics.interface, ansible_facts.cloudvip_vnic.vnics.addressed,
        ansible_facts.cloudvip_vnic.vnics.network_file, ansible_facts.cloudvip_vnic.vnics.permanent,
        ansible_facts.cloudvip_vnic.vnics.owned, ansible_facts.cloudvip_vnic.vnics.table,
-       ansible_facts.cloudvip_vnic.vnics.way_out]
+       ansible_facts.cloudvip_vnic.vnics.way_out,
+       ansible_facts.cloudvip_vnic.vnics.answers_for_others,
+       ansible_facts.cloudvip_vnic.vnics.other_addresses]
   vrrp_info:
     required: [addresses]
     returns: [running]
@@ -551,10 +639,12 @@ filters:
   drill_plan:
     required: [_input, hostvars, answers]
     optional:
-      [kind, kind=move, kind=stop, kind=freeze, kind=reboot, kind=assumptions, group, prober, flows]
+      [kind, kind=move, kind=stop, kind=freeze, kind=reboot, kind=assumptions, group, prober, flows,
+       connections, server]
     positional: [_input, hostvars, answers]
   drill_result:
     required: [_input, hostvars, answers, journals, plan, measured, began]
+    optional: [survival]
     positional: [_input, hostvars, answers, journals, plan, measured, began]
   file_tree:
     required: [_input, to]
@@ -782,6 +872,16 @@ commands:
     - cloudvip notify
     - cloudvip vrrp --interfaces
     - cloudvip elector
+    - cloudvip move
+    - cloudvip move main --to n2 --wait 5
+    - cloudvip move main --stand-aside
+    - cloudvip move --at-shutdown
+    - cloudvip notify --test
+    - cloudvip router apply
+    - cloudvip router remove
+    - cloudvip router watch
+    - cloudvip router sync
+    - cloudvip trial /run/trial
   lab:
     - lab up --topology pair --release bookworm
     - lab up --image debian:12
@@ -829,7 +929,12 @@ commands:
     - lab drill kill --report /tmp/drill.html
     - lab campaign --report /tmp/campaign.html --play '-i inventory/lab'
     - lab api add --effect slow_power --delay 15
+    - lab api add --effect slow_turn --delay 0.2
+    - lab api add --effect stale_reads
+    - lab drill kill --connections 100
+    - lab up --cloud aws --topology nat
 # The keys of what is printed with --json; [] stands for each entry of a list, * for each VIP group.
+# Those that need an engine or a router's kernel are compared on real nodes, by tests/lab/test_release.py.
 answers:
   cloudvip status --json:
     [clock_skew_seconds, failing_checks, groups, 'groups.*', 'groups.*.audit', 'groups.*.claimed',
@@ -840,15 +945,24 @@ answers:
      'groups.*.vips[].name', 'groups.*.vips[].pending', 'groups.*.vips[].wanted', instance_id,
      interfaces_problem, token_age_seconds, token_seconds_left, engine, engine_problem,
      would_take_over, obstacles, quorum, quorum_problem, 'groups.*.services',
-     'groups.*.vips[].cloud_node', 'groups.*.vips[].rival']
+     'groups.*.vips[].cloud_node', 'groups.*.vips[].rival', agents, 'groups.*.lingering',
+     hearing_remedy, master_of, program_version, quorum_survives_loss, reasons, 'reasons[].text',
+     'reasons[].remedy', 'reasons[].temporary', 'reasons[].kind', unheard, warnings, fencing]
   cloudvip doctor --json:
     ['[].level', '[].subject', '[].text', '[].remedy', '[].temporary', '[].operation',
-     '[].permissions']
+     '[].permissions', '[].kind']
+  cloudvip history --json:
+    ['[].at', '[].claim_seconds', '[].event', '[].group', '[].id', '[].node', '[].outage_seconds',
+     '[].reason', '[].vips']
+  cloudvip check --json --file {checks}: [failing, serves]
 metrics:
   [cloudvip_audit_success, cloudvip_audit_timestamp_seconds, cloudvip_build_info,
    cloudvip_check_success, cloudvip_claim_duration_seconds,
    cloudvip_group_claimed_timestamp_seconds, cloudvip_group_held, cloudvip_quorum,
-   cloudvip_quorum_device, cloudvip_standby, cloudvip_takeover_ready, cloudvip_vip_held]
+   cloudvip_quorum_device, cloudvip_standby, cloudvip_takeover_ready, cloudvip_vip_held,
+   cloudvip_connections_known, cloudvip_connections_synchronized, cloudvip_group_lingering]
+# Those of a cloud that asks for a token.
+token_metrics: [cloudvip_token_issued_timestamp_seconds, cloudvip_token_expiry_timestamp_seconds]
 # A cluster that uses every key there is.
 inventory:
   vips:
@@ -890,6 +1004,42 @@ clusters:
   - {cloud: none, engine: keepalived, services: [{name: web, unit: nginx}]}
   - {cloud: none, engine: external, elector: "http://127.0.0.1:8008/primary"}
   - {cloud: oci, engine: external, elector: ""}
+# Clusters with what 00ddd675 has added: the variables of both nodes without `cloudvip_`, and those of each.
+later_clusters:
+  - cloud: aws
+    fencing: aws
+    linger: false
+    vips: [{name: web, address: 192.0.2.50/24, public_ip: true}]
+  - cloud: aws
+    engine: keepalived
+    sync_connections: true
+    vips:
+      - name: nat
+        address: 10.99.0.10/32
+        public_ip: true
+        snat: true
+        routes: [{route_table_id: rtb-0ba2f0030d1bbdaf7, destination: 0.0.0.0/0}]
+  - cloud: oci
+    sync_connections: true
+    vips:
+      - {name: transit, address: 192.0.2.50/24}
+      - name: pod1
+        address: 10.0.0.4/28
+        snat: true
+        isolated: true
+        networks: [{name: customer1, destination: 172.16.1.0/24, via: 10.0.0.2}]
+  - cloud: none
+    fencing: devices
+    vips: [{name: web, address: 192.0.2.50/24}]
+    services:
+      - {name: web, unit: nginx, check: {type: tcp, port: 80, timeout: 5, fall: 2, start_period: 60}}
+    n1: {fence_device: {agent: fence_ipmilan, options: {ip: 192.0.2.111, lanplus: true}}}
+    n2: {fence_device: {agent: "stonith:fence_pve", options: {ip: 192.0.2.112, plug: 102}}}
+  - cloud: none
+    engine: external
+    vips: [{name: db, address: 192.0.2.50/24}]
+    elector: https://localhost:8008/primary
+    elector_tls: {cafile: /etc/ca.pem, certfile: /etc/own.pem, keyfile: /etc/own.key, server_name: db}
 # What a node of d1d1889 has, here one with Pacemaker that serves a VIP.
 files:
   /etc/cloudvip/config.json:

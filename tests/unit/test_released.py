@@ -11,6 +11,7 @@ import importlib
 import io
 import json
 import os
+import re
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
@@ -19,7 +20,9 @@ from typing import Any, NoReturn
 import pytest
 import typer
 import yaml
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import vip_problems
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.inputs import settings_of
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import review, vip_problems
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._settings import TABLE
 from cloudvip import cli as cloudvip
 from cloudvip.base.state import State
 from cloudvip.core import checks
@@ -94,6 +97,15 @@ def test_a_released_cluster_is_accepted(cluster):
     assert vip_problems(vips, cluster="shop", nodes=["n1", "n2"], **cluster) == []
 
 
+@pytest.mark.parametrize("cluster", RELEASED["later_clusters"])
+def test_a_released_cluster_whose_nodes_may_differ_is_accepted(cluster):
+    nodes = {node: {**cluster, **cluster.get(node, {})} for node in ("n1", "n2")}
+    hostvars = {node: {f"cloudvip_{name}": value for name, value in own.items()} for node, own in nodes.items()}
+    given = {f"node_{name}": nodes["n1"].get(name, row.default) for name, row in TABLE.items()}
+
+    assert review(cluster["vips"], settings_of(given.get, "shop", list(nodes), hostvars))["problems"] == []
+
+
 @pytest.mark.parametrize(("role", "entry"), [(r, e) for r, entries in RELEASED["roles"].items() for e in entries])
 def test_a_released_role_takes_the_same_inputs(role: str, entry: str) -> None:
     entries = reference.specs(ROOT / "roles" / role)
@@ -136,6 +148,15 @@ def test_a_released_playbook_is_there(name: str) -> None:
     assert (ROOT / name).exists(), f"the playbook {name} was released and is gone"
 
 
+@pytest.mark.parametrize("name", RELEASED["extra_variables"])
+def test_a_released_playbook_reads_the_same_variables(name):
+    files = [ROOT / "playbooks" / name, *ROOT.glob("playbooks/tasks/*.yml")]
+    # Without the comments, which may name a variable that nothing reads.
+    words = set(re.findall(r"\w+", str([yaml.safe_load(file.read_text(encoding="utf-8")) for file in files])))
+
+    assert [variable for variable in RELEASED["extra_variables"][name] if variable not in words] == []
+
+
 @pytest.mark.parametrize("line", RELEASED["commands"]["cloudvip"])
 def test_a_released_call_of_cloudvip_is_understood(line: str, monkeypatch: pytest.MonkeyPatch) -> None:
     parse = argparse.ArgumentParser.parse_args
@@ -167,12 +188,16 @@ def test_a_released_call_of_lab_is_understood(line: str) -> None:
 
 @pytest.fixture(scope="module")
 def holder(topology: Topology, keys: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    """A node that holds the VIPs of an emulated cloud."""
+    """A node that holds the VIPs of an emulated cloud, with a fence device and a failing check, which add keys."""
     with running(topology, keys, tls=True) as cloud:
         reserve(cloud)
         allow(cloud)
         node = Node(cloud, "vr1", tmp_path_factory.mktemp("holder"))
         node.mover.claim("main", 20)
+        file = node.checks_file.with_name("vr1.json")
+        file.write_text(json.dumps({**json.loads(file.read_text()), "fence_agents": {"vr2": "fence_ipmilan"}}))
+        failing = {"name": "no", "type": "script", "command": "/bin/false", "interval": 2, "timeout": 1}
+        node.checks_file.write_text(json.dumps({"checks": [{**failing, "fall": 1, "rise": 1}]}))
         yield node
 
 
@@ -180,7 +205,7 @@ def holder(topology: Topology, keys: Path, tmp_path_factory: pytest.TempPathFact
 def test_an_answer_has_the_released_keys(holder: Node, line: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0)
 
-    _, output, _ = holder.run(*shlex.split(line)[1:])
+    _, output, _ = holder.run(*shlex.split(line.format(checks=holder.checks_file))[1:])
 
     today = set(paths(json.loads(output)))
     assert [f"{key} was released and is gone" for key in RELEASED["answers"][line] if key not in today] == []
@@ -203,6 +228,14 @@ def test_the_released_metrics_are_there():
     source = (ROOT / "roles/vip_agent/files/lib/cloudvip/report/metrics.py").read_text(encoding="utf-8")
 
     assert [name for name in RELEASED["metrics"] if f'"{name}"' not in source or name not in documented] == []
+
+
+def test_the_released_metrics_of_the_token_are_there(holder, monkeypatch):
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+
+    _, output, _ = holder.run("metrics")
+
+    assert [name for name in RELEASED["token_metrics"] if f"# TYPE {name} " not in output] == []
 
 
 def test_the_history_of_a_released_node_is_whole(tmp_path):
