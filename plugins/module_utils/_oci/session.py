@@ -13,6 +13,7 @@ from typing import Any, Protocol
 
 from ansible.module_utils.basic import AnsibleModule, env_fallback, missing_required_lib
 
+from .._authorities import accept_plain_authorities
 from .._cloud_errors import reported as reported
 from .._garbage import collect_rarely
 from .._retry import Patience
@@ -122,6 +123,7 @@ class Session:
             # The SDK's HTTP library prefers this variable to a client's setting, and federation reads only the
             # variable.
             os.environ["REQUESTS_CA_BUNDLE"] = params["ca_bundle"]
+            accept_plain_authorities()
         try:
             self._config, self._signer = self._principal()
         except Exception as error:  # The SDK raises a dozen unrelated types here, including ValueError and OSError.

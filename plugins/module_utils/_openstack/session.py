@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
+from .._authorities import accept_plain_authorities
 from .._cloud_errors import ModuleError
 from .._garbage import collect_rarely
 from .._retry import Patience
@@ -92,4 +93,6 @@ def _region(params: Mapping[str, Any]) -> Any:
         logging.getLogger("openstack.config").removeHandler(handler)
     if region.config.get("api_timeout") is None:
         region.config["api_timeout"] = _ANSWER_SECONDS
+    if region.config.get("cacert"):
+        accept_plain_authorities()
     return region

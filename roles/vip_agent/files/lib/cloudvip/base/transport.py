@@ -254,9 +254,14 @@ class Endpoint:
 def _trusting(ca_bundle: Optional[str]) -> ssl.SSLContext:
     """Raises CloudError."""
     try:
-        return ssl.create_default_context(cafile=ca_bundle)
+        context = ssl.create_default_context(cafile=ca_bundle)
     except OSError as error:
         raise CloudError(ErrorKind.FATAL, f"the certificates in {ca_bundle} cannot be read: {error}") from error
+    if ca_bundle:
+        # From 3.13 on, Python refuses an authority without a key usage, which is what `openssl req -x509` makes and
+        # curl accepts (python/cpython, issue 107361). Signatures, names and dates are checked all the same.
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    return context
 
 
 def _showing(context: ssl.SSLContext, client: Client) -> ssl.SSLContext:
