@@ -79,18 +79,29 @@ def program(device: Mapping[str, Any]) -> str:
     return str(local(f"/usr/sbin/{device['agent']}"))
 
 
+def is_off_by_default(name: str, metadata: str) -> bool:
+    """Tell whether an option is a flag that is off unless it is given, as the agent's `clouds/flags.py` does."""
+    content = re.search(f'<parameter name="{re.escape(name)}".*?<content ([^>]*)', metadata, re.DOTALL)
+    if not content:
+        return name in ("ssl_insecure", "missing_as_off")
+    return 'type="boolean"' in content[1] and not re.search('default="(1|yes|on|true)"', content[1], re.IGNORECASE)
+
+
 def ask(device: Mapping[str, Any]) -> Dict[str, Any]:
     """Return what is found out about one device."""
     agent = program(device)
     answer: Dict[str, Any] = {"missing": "", "options": [], "unknown": [], "power": "", "said": ""}
     if not os.access(agent, os.X_OK):
         return {**answer, "missing": agent}
-    names = re.findall(r'<parameter name="([^"]+)"', run(agent, {"action": "metadata"})[1].replace("-", "_"))
+    metadata = run(agent, {"action": "metadata"})[1].replace("-", "_")
+    names = re.findall(r'<parameter name="([^"]+)"', metadata)
     # An agent ignores an option that it does not know, and logs its value.
     unknown = [name for name in device["options"] if names and name.replace("-", "_") not in names]
     if unknown:
         return {**answer, "options": names, "unknown": unknown}
-    status, said = run(agent, {**device["options"], "action": "status"})
+    left_out = [name for name in device.get("switched_off", ()) if is_off_by_default(name.replace("-", "_"), metadata)]
+    options = {name: value for name, value in device["options"].items() if name not in left_out}
+    status, said = run(agent, {**options, "action": "status"})
     power = "on" if status == 0 else "off" if status == 2 and "status: off" in said.lower() else "unknown"
     for secret in device["secrets"]:
         said = said.replace(secret, "…")

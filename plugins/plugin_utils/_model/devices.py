@@ -13,6 +13,7 @@ from ...module_utils._secrets import masked_key
 from .._problems import Problems, check_keys
 from .._settings import Settings
 from .._values import structure, text
+from .device_targets import have_one_target
 
 # The value of cloudvip_fencing.
 DEVICES = "devices"
@@ -23,6 +24,7 @@ _EXAMPLE = "{agent: fence_ipmilan, options: {ip: 192.0.2.111, username: fence, p
 # They cut off storage, or only listen. None of them can tell whether a node has power.
 _WITHOUT_POWER = ("sbd", "scsi", "mpath", "kdump", "watchdog", "heuristics_ping", "ack_manual", "cloudvip")
 _OPTION = re.compile(r"[A-Za-z][\w-]*")
+_FALSE = ("0", "no", "off", "false")
 _SECRET = re.compile(r"pass|secret|token|key|kg|community", re.IGNORECASE)
 
 
@@ -36,11 +38,11 @@ def parse_devices(settings: Settings, problems: Problems) -> dict[str, dict[str,
     devices: dict[str, dict[str, Any]] = {}
     for node, raw in given.items():
         device = _parse(raw, settings.label("fence_device", node), problems)
-        twin = next((other for other, known in devices.items() if known == device), None)
+        twin = next((other for other, known in devices.items() if device and have_one_target(known, device)), None)
         if twin:
             problems.say(
-                f"cloudvip_fence_device is the same for {twin} and {node}: expected each node's own address, or its "
-                "own `plug`. Otherwise the cluster would switch off the wrong machine"
+                f"cloudvip_fence_device is the same for {twin} and {node}: expected each node's own `ip`, or with a "
+                "hypervisor or a power switch its own `plug`. Otherwise the cluster would switch off the wrong machine"
             )
         elif device:
             devices[node] = device
@@ -68,7 +70,11 @@ def _parse(raw: object, label: str, problems: Problems) -> dict[str, Any] | None
     options = _options(entry.get("options") or {}, f"{label}.options", problems)
     # What the agent says is shown to people without these.
     secrets = [value for name, value in options.items() if value and _SECRET.search(name) and "script" not in name]
-    return {"agent": agent, "options": options, "secrets": secrets} if len(problems.messages) == before else None
+    device = {"agent": agent, "options": options, "secrets": secrets}
+    # The proof leaves out the flags among these. A node whose file lacks this list has proved the device with them.
+    if switched_off := sorted(name for name, value in options.items() if value.strip('" ').lower() in _FALSE):
+        device["switched_off"] = switched_off
+    return device if len(problems.messages) == before else None
 
 
 def _options(given: object, label: str, problems: Problems) -> dict[str, str]:

@@ -8,6 +8,7 @@ import sys
 import pytest
 from ansible_collections.cloudvip.ha.plugins.modules import fence_device_info
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.devices import problems
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.devices import fence_devices
 from cloudvip.base.clock import Deadline
 from cloudvip.base.findings import Level
 from cloudvip.base.state import State
@@ -27,7 +28,8 @@ AGENT = """#!{python} -IS
 import pathlib, sys
 given = dict(line.rstrip("\\n").split("=", 1) for line in sys.stdin)
 if given["action"] == "metadata":
-    sys.exit(print('<parameter name="plug"/><parameter name="password"/><parameter name="ssl-insecure"/>'))
+    sys.exit(print(pathlib.Path(sys.argv[0]).with_name("metadata").read_text()))
+pathlib.Path(sys.argv[0]).with_name("given").write_text(" ".join(given))
 machine = pathlib.Path(sys.argv[0]).with_name(given["plug"])
 with machine.with_name("calls").open("a") as calls:
     print(given["action"], given["plug"], *sys.argv[1:], file=calls)
@@ -40,6 +42,14 @@ elif machine.read_text() == "off":
     print("Status: OFF")
     sys.exit(2)
 """
+METADATA = """<resource-agent><parameters>
+<parameter name="plug"><content type="string"  /></parameter>
+<parameter name="password"><content type="string"  /></parameter>
+<parameter name="ssl-insecure" unique="0"><getopt mixed="--ssl-insecure" /><content type="boolean"  /></parameter>
+<parameter name="lanplus"><content type="boolean" default="1"  /></parameter>
+<parameter name="power_wait"><content type="second" default="2"  /></parameter>
+<parameter name="quick"><content default="0" type="boolean"  /></parameter>
+</parameters></resource-agent>"""
 
 
 class Time(FakeClock):
@@ -58,6 +68,7 @@ class Rack:
         self.sbin.mkdir(parents=True)
         (self.sbin / "fence_toy").write_text(AGENT.format(python=sys.executable, password=PASSWORD))
         (self.sbin / "fence_toy").chmod(0o755)
+        (self.sbin / "metadata").write_text(METADATA)
         self.file = directory / "devices.json"
         self.configure()
         for node in ("n1", "n2"):
@@ -185,3 +196,46 @@ def test_a_password_that_is_part_of_the_agents_answer_does_not_hide_that_a_node_
     rack.configure(password="a")
 
     assert rack.run("off") == (0, "")
+
+
+def from_inventory(**options):
+    hostvars = {
+        node: {"cloudvip_fence_device": {"agent": "fence_toy", "options": {"plug": node, **options}}}
+        for node in ("n1", "n2")
+    }
+    return fence_devices(list(hostvars), hostvars)
+
+
+def given(rack):
+    return set((rack.sbin / "given").read_text().split()) - {"action", "plug", "password"}
+
+
+@pytest.mark.parametrize("word", [False, 0, "no", "Off", "false"])
+def test_an_agent_gets_no_flag_that_is_off_unless_it_is_on_by_default(rack, word):
+    found = from_inventory(password=PASSWORD, **dict.fromkeys(("ssl_insecure", "quick", "lanplus", "power_wait"), word))
+    rack.file.write_text(json.dumps(found))
+
+    assert fence_device_info.ask(found["n2"])["power"] == "on"
+    in_the_proof = given(rack)
+    assert rack.run("off") == (0, "")
+
+    assert in_the_proof == given(rack) == {"lanplus", "power_wait"}
+
+
+@pytest.mark.parametrize("metadata", [METADATA, ""], ids=["described", "without metadata"])
+def test_nor_does_it_from_a_file_that_an_older_version_has_written(rack, metadata):
+    (rack.sbin / "metadata").write_text(metadata)
+    rack.configure(ssl_insecure="0", quick="1", power_wait="0")
+
+    assert rack.run("off") == (0, "")
+
+    assert given(rack) == {"quick", "power_wait"}
+
+
+@pytest.mark.parametrize(("flag", "is_proved"), [("0", False), ("1", True)])
+def test_an_upgrade_proves_a_device_again_whose_flag_no_longer_acts_as_true(rack, flag, is_proved):
+    rack.configure(ssl_insecure=flag)
+    (rack.directory / "etc/cloudvip").mkdir(parents=True)
+    rack.file.rename(rack.directory / "etc/cloudvip/fence-devices.json")
+
+    assert fence_device_info.is_in_force(from_inventory(password=PASSWORD, ssl_insecure=flag)) == is_proved

@@ -57,3 +57,57 @@ def test_what_cannot_work_is_refused_without_its_secrets(second, shared, expecte
 
     assert expected in problem
     assert "canary" not in problem
+
+
+def problems_of(agent, first, second):
+    n1, n2 = ({"fence_device": {"agent": f"fence_{agent}", "options": options}} for options in (first, second))
+    return reviewed(n1, n2, fencing="devices")["problems"]
+
+
+@pytest.mark.parametrize(
+    ("agent", "first", "second"),
+    [
+        ("ipmilan", {"ip": "192.0.2.1", "password": "canary"}, {"ip": "192.0.2.1", "password": "canary2"}),
+        ("ipmilan", {"ip": "BMC.example.com."}, {"ipaddr": "bmc.example.com", "ipport": 623}),
+        ("ipmilan", {"ip": "192.0.2.1", "plug": "n1"}, {"ip": "192.0.2.1", "plug": "n2"}),
+        ("ipmilan", {"ip": "192.0.2.1"}, {"port-as-ip": True, "port": "192.0.2.1"}),
+        ("redfish", {"ip": "2001:db8::1"}, {"ip": "[2001:DB8:0::1]"}),
+        ("redfish", {"ip": "bmc", "systems_uri": "/Systems/1"}, {"ip": "bmc", "systems-uri": "/Systems/1/"}),
+        ("pve", {"ip": "pve", "plug": 101}, {"ipaddr": "pve", "port": "101", "delay": 5}),
+        ("apc", {"ip": "pdu", "plug": "1,2"}, {"ip": "pdu", "plug": "02,3"}),
+        ("aws", {"plug": "i-1"}, {"port": "i-1", "power_timeout": 60}),
+        ("own", {"machine": "a"}, {"machine": "a"}),
+    ],
+)
+def test_two_nodes_cannot_have_one_device(agent, first, second):
+    (problem,) = problems_of(agent, first, second)
+
+    assert "the same for n1 and n2" in problem
+    assert "canary" not in problem
+
+
+def test_nor_through_two_agents():
+    (problem,) = review({"agent": "fence_redfish", "options": {"ip": "192.0.2.1"}})["problems"]
+
+    assert "the same for n1 and n2" in problem
+
+
+@pytest.mark.parametrize(
+    ("agent", "shared", "option", "values"),
+    [
+        ("ipmilan", {}, "ip", ("192.0.2.1", "192.0.2.10")),
+        ("ipmilan", {"ip": "192.0.2.1"}, "ipport", (623, 624)),
+        ("ipmilan", {"ip": "192.0.2.1"}, "target", ("0x82", "0x84")),
+        ("ipmilan", {"port_as_ip": True}, "plug", ("192.0.2.1", "192.0.2.2")),
+        ("redfish", {"ip": "chassis"}, "systems_uri", ("/Systems/1", "/Systems/2")),
+        ("virsh", {"ip": "host"}, "port", ("web", "Web")),
+        ("virsh", {"plug": "web"}, "ip", ("host1", "host2")),
+        ("vmware_soap", {"ip": "vcenter"}, "uuid", ("4221-1", "4221-2")),
+        ("apc", {"ip": "pdu", "plug": 1}, "switch", (1, 2)),
+        ("lpar", {"ip": "hmc", "plug": "db"}, "managed", ("one", "two")),
+        ("azure_arm", {"plug": "web"}, "resourceGroup", ("east", "west")),
+        ("own", {}, "machine", ("a", "b")),
+    ],
+)
+def test_one_device_may_switch_several_machines(agent, shared, option, values):
+    assert problems_of(agent, *({**shared, option: value} for value in values)) == []

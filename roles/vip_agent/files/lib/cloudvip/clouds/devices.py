@@ -6,7 +6,7 @@ the agent's command line have no password.
 """
 
 import os
-from typing import Callable, Dict, NamedTuple, Optional, Tuple
+from typing import Callable, Dict, Mapping, NamedTuple, Optional, Tuple
 
 from cloudvip.base import process
 from cloudvip.base.clock import Clock, Deadline
@@ -14,6 +14,7 @@ from cloudvip.base.config import Config, Reader, read
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.state import State
 from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver
+from cloudvip.clouds.flags import is_off_by_default, switched_off
 from cloudvip.clouds.power import Goal, Power
 from cloudvip.clouds.slots import TimedTieBreaker
 
@@ -34,11 +35,21 @@ class Device(NamedTuple):
     secrets: Tuple[str, ...]
 
 
+def _call(agent: str, options: Mapping[str, str], deadline: Deadline) -> Tuple[int, str]:
+    """The exit status of an agent, and what it says. Raises CloudError."""
+    lines = "".join(f"{name}={value}\n" for name, value in options.items())
+    try:
+        return process.attempt([agent], lines.encode("utf-8"), max(1.0, deadline.remaining()))
+    except process.ProcessError as error:
+        raise CloudError(ErrorKind.RETRYABLE, str(error)) from error
+
+
 class Devices(Power):
     """The power of the nodes, each by its name. Raises ConfigError."""
 
     def __init__(self, clock: Clock, file: str = FILE) -> None:
         super().__init__(clock, Goal(OFF, (OFF,), ()), Goal(ON, (ON,), ()), ON)
+        self._metadata: Dict[str, str] = {}
         top = Reader(read(file), file)
         self.devices = {
             node: Device(
@@ -72,12 +83,14 @@ class Devices(Power):
     def _run(self, node: str, action: str, seconds: float) -> Tuple[int, str]:
         if node not in self.devices:
             raise CloudError(ErrorKind.FATAL, f"there is no fence device for {node}")
-        device = self.devices[node]
-        lines = "".join(f"{name}={value}\n" for name, value in dict(device.options, action=action).items())
-        try:
-            return process.attempt([device.agent], lines.encode("utf-8"), max(1.0, seconds))
-        except process.ProcessError as error:
-            raise CloudError(ErrorKind.RETRYABLE, str(error)) from error
+        device, deadline = self.devices[node], Deadline(self.clock, seconds)
+        options = dict(device.options, action=action)
+        for name in switched_off(device.options):
+            if device.agent not in self._metadata:
+                self._metadata[device.agent] = _call(device.agent, {"action": "metadata"}, deadline)[1]
+            if is_off_by_default(name, self._metadata[device.agent]):
+                del options[name]
+        return _call(device.agent, options, deadline)
 
     def _failure(self, node: str, status: int, said: str) -> CloudError:
         """What an agent has said, without the secrets."""
