@@ -9,6 +9,7 @@ action_groups:
     - aws_plan
     - aws_security_group
     - aws_security_group_info
+    - aws_stop_info
     - aws_vip
     - aws_vip_info
   oci:

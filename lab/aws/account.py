@@ -15,6 +15,8 @@ from lab.topology import REGION, Topology
 
 OWNER = "123456789012"
 INSTANCE_TYPE, ADDRESSES = "m6i.4xlarge", 30
+# The same with local disks.
+TYPE_WITH_STORE = "m6id.4xlarge"
 # The kinds of objects, by the beginning of their IDs: what an ARN calls one, and the error for one that is not there.
 KINDS = {
     "eipalloc": ("elastic-ip", "InvalidAllocationID.NotFound"),
@@ -23,8 +25,11 @@ KINDS = {
     "rtb": ("route-table", "InvalidRouteTableID.NotFound"),
     "scr": ("subnet-cidr-reservation", "InvalidSubnetCidrReservationID.NotFound"),
     "sg": ("security-group", "InvalidGroup.NotFound"),
+    "sir": ("spot-instances-request", "InvalidSpotInstanceRequestID.NotFound"),
     "subnet": ("subnet", "InvalidSubnetID.NotFound"),
+    "vol": ("volume", "InvalidVolume.NotFound"),
     "vpc": ("vpc", "InvalidVpcID.NotFound"),
+    "vpce": ("vpc-endpoint", "InvalidVpcEndpointId.NotFound"),
 }
 
 
@@ -42,7 +47,10 @@ VPC, GATEWAY = stable_id("vpc", "lab"), stable_id("igw", "lab")
 
 @dataclass
 class Account:
-    """addresses: the private ones of each interface, its primary one first. roles: the policies of each by name."""
+    """addresses: the private ones of each interface, its primary one first. roles: the policies of each by name.
+
+    denied: patterns of the actions that the administrator is not permitted. keys: who manages each key in KMS.
+    """
 
     objects: dict[str, Object] = field(default_factory=dict)
     addresses: dict[str, list[str]] = field(default_factory=dict)
@@ -50,6 +58,8 @@ class Account:
     profiles: dict[str, list[str]] = field(default_factory=dict)
     profile_tags: dict[str, list[Object]] = field(default_factory=dict)
     instance_profiles: dict[str, str] = field(default_factory=dict)
+    denied: list[str] = field(default_factory=list)
+    keys: dict[str, str] = field(default_factory=dict)
 
     def all(self, kind: str) -> list[Object]:
         return [found for key, found in self.objects.items() if key.startswith(f"{kind}-")]

@@ -3,13 +3,14 @@
 
 from __future__ import annotations
 
+import json
 import time
 from collections.abc import Awaitable, Callable
 from typing import Any
 from urllib.parse import parse_qsl
 
 from starlette.requests import ClientDisconnect, Request
-from starlette.responses import Response
+from starlette.responses import JSONResponse, Response
 from starlette.types import ASGIApp, Receive, Scope, Send
 
 from lab.aws import addresses, iam, instances, reads, wire
@@ -76,6 +77,9 @@ class Ec2:
         return by_action
 
     async def _serve(self, scope: Scope, receive: Receive, send: Send) -> None:
+        if Request(scope).headers.get("x-amz-target") == "TrentService.DescribeKey":
+            await self._describe_key(json.loads(scope["body"])["KeyId"])(scope, receive, send)
+            return
         action = scope["path"][1:]
         service = "iam" if action in iam.ACTIONS else "ec2"
         try:
@@ -83,6 +87,13 @@ class Ec2:
         except AwsError as error:
             status, body = error.status, wire.refusal(service, error.code, error.message)
         await Response(body, status, media_type="text/xml")(scope, receive, send)
+
+    def _describe_key(self, key: str) -> Response:
+        """All that there is of KMS, which speaks JSON."""
+        account = self.history.now
+        if key not in account.keys or iam.matches(account.denied, "kms:DescribeKey"):
+            return JSONResponse({"__type": "AccessDeniedException", "message": "Not authorized"}, 400)
+        return JSONResponse({"KeyMetadata": {"KeyId": key, "KeyManager": account.keys[key]}})
 
     async def _act(self, service: str, action: str, scope: Scope) -> Object:
         key = self.keys.check(service, Request(scope).headers, scope["body"], time.time() + scope["state"][SHIFT])
@@ -93,6 +104,9 @@ class Ec2:
         self._throttle(action)
         if key.role:
             iam.authorize(self.history.ago(self._faults.lag()), key.role, key.instance, f"{service}:{action}", asked)
+        elif iam.matches(self.history.now.denied, f"{service}:{action}"):
+            code = "AccessDenied" if service == "iam" else "UnauthorizedOperation"
+            raise AwsError(code, f"You are not authorized to perform this operation: {service}:{action}.", 403)
         if asked.get("DryRun"):
             raise AwsError("DryRunOperation", "Request would have succeeded, but DryRun flag is set.", 412)
         if action in reads.READS:

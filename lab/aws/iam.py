@@ -106,7 +106,7 @@ ACTIONS: Mapping[str, Callable[[Account, Object], Object]] = {
 }
 
 
-def _matches(patterns: str | Iterable[str], text: str) -> bool:
+def matches(patterns: str | Iterable[str], text: str) -> bool:
     return any(fnmatchcase(text, pattern) for pattern in ([patterns] if isinstance(patterns, str) else patterns))
 
 
@@ -122,9 +122,9 @@ def authorize(account: Account, role: str, instance: str, action: str, asked: Ob
         effects = {
             each["Effect"]
             for each in statements
-            if _matches(each["Action"], action) and _matches(each["Resource"], resource)
+            if matches(each["Action"], action) and matches(each["Resource"], resource)
             if all(
-                (test, key) == ("ArnEquals", "ec2:SourceInstanceARN") and _matches(values, arn(instance))
+                (test, key) == ("ArnEquals", "ec2:SourceInstanceARN") and matches(values, arn(instance))
                 for test, tested in each.get("Condition", {}).items()
                 for key, values in tested.items()
             )

@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from lab.aws.account import ADDRESSES, INSTANCE_TYPE, OWNER, Account
+from lab.aws.account import ADDRESSES, INSTANCE_TYPE, OWNER, TYPE_WITH_STORE, Account
 from lab.aws.wire import AwsError, Object
 
 # The values of an object that each filter compares, by a path through lists and mappings.
@@ -28,6 +28,10 @@ _FILTERS = {
 }
 
 
+# Some kinds have another path for a filter of the same name.
+_OF_KIND = {("vol", "attachment.instance-id"): "Attachments.InstanceId"}
+
+
 def _values(found: Any, path: list[str]) -> list[Any]:
     if isinstance(found, list):
         return [value for each in found for value in _values(each, path)]
@@ -41,15 +45,20 @@ def _chosen(account: Account, objects: Iterable[Object], asked: Object, kind: st
     for wanted in asked.get("Filters", ()):
         if wanted["Name"] not in _FILTERS:
             raise AwsError("InvalidParameterValue", f"The filter '{wanted['Name']}' is invalid")
-        path = _FILTERS[wanted["Name"]].split(".")
+        path = _OF_KIND.get((kind, wanted["Name"]), _FILTERS[wanted["Name"]]).split(".")
         chosen = [each for each in chosen if set(_values(each, path)) & set(wanted["Values"])]
     return chosen
 
 
 def _interface(account: Account, found: Object) -> Object:
     addresses = account.addresses[found["NetworkInterfaceId"]]
-    listed = [{"PrivateIpAddress": address, "Primary": address == addresses[0]} for address in addresses]
-    return {**{key: value for key, value in found.items() if key != "Tags"}, "PrivateIpAddresses": listed}
+    # An interface that has an `Association` of its own has got its public address automatically.
+    public = {addresses[0]: {"Association": found["Association"]}} if "Association" in found else {}
+    for each in (each for each in account.all("eipalloc") if "AssociationId" in each):
+        public[each["PrivateIpAddress"]] = {"Association": {"PublicIp": each["PublicIp"], "IpOwnerId": OWNER}}
+    listed = [{"PrivateIpAddress": each, "Primary": each == addresses[0], **public.get(each, {})} for each in addresses]
+    described = {key: value for key, value in found.items() if key != "Tags"}
+    return {**described, **public.get(addresses[0], {}), "PrivateIpAddresses": listed}
 
 
 def _interfaces(account: Account, asked: Object) -> Object:
@@ -106,7 +115,14 @@ def _plain(name: str, kind: str, key: str) -> Callable[[Account, Object], Object
     return lambda account, asked: {name: _chosen(account, account.all(kind), asked, kind, key)}
 
 
-_TYPE = {"InstanceType": INSTANCE_TYPE, "NetworkInfo": {"Ipv4AddressesPerInterface": ADDRESSES}}
+_TYPES = [
+    {
+        "InstanceType": name,
+        "InstanceStorageSupported": name == TYPE_WITH_STORE,
+        "NetworkInfo": {"Ipv4AddressesPerInterface": ADDRESSES},
+    }
+    for name in (INSTANCE_TYPE, TYPE_WITH_STORE)
+]
 
 READS: Mapping[str, Callable[[Account, Object], Object]] = {
     "DescribeAddresses": _elastic_ips,
@@ -114,12 +130,15 @@ READS: Mapping[str, Callable[[Account, Object], Object]] = {
     "DescribeInstanceAttribute": lambda account, asked: {
         "DisableApiStop": {"Value": account.get("i", asked["InstanceId"]).get("DisableApiStop", False)}
     },
-    "DescribeInstanceTypes": lambda account, asked: {"InstanceTypes": _chosen(account, [_TYPE], asked)},
+    "DescribeInstanceTypes": lambda account, asked: {"InstanceTypes": _chosen(account, _TYPES, asked)},
     "DescribeInstances": _instances,
     "DescribeNetworkInterfaces": _interfaces,
     "DescribeRouteTables": _tables,
     "DescribeSecurityGroups": _plain("SecurityGroups", "sg", "GroupId"),
+    "DescribeSpotInstanceRequests": _plain("SpotInstanceRequests", "sir", "SpotInstanceRequestId"),
     "DescribeSubnets": _plain("Subnets", "subnet", "SubnetId"),
+    "DescribeVolumes": _plain("Volumes", "vol", "VolumeId"),
+    "DescribeVpcEndpoints": _plain("VpcEndpoints", "vpce", "VpcEndpointId"),
     "DescribeVpcs": _plain("Vpcs", "vpc", "VpcId"),
     "GetSubnetCidrReservations": lambda account, asked: {
         "SubnetIpv4CidrReservations": [each for each in account.all("scr") if each["SubnetId"] == asked["SubnetId"]]

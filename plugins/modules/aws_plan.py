@@ -35,6 +35,19 @@ options:
     description: The role's input C(aws_iam).
     type: bool
     default: true
+  disposable_instance_store:
+    description: The role's input C(aws_disposable_instance_store).
+    type: bool
+    default: false
+  node_endpoint:
+    description: The role's input C(aws_node_endpoint).
+    type: str
+    default: ""
+  disk_keys:
+    description: What V(main) has returned by this name.
+    type: list
+    elements: str
+    default: []
   created:
     description: What M(cloudvip.ha.aws_vip) has returned.
     type: dict
@@ -66,6 +79,10 @@ vips:
   description: By address, the subnet of each VIP, or the VPC of a routed one, as C(subnet_id).
   returned: for V(main)
   type: dict
+disk_keys:
+  description: The keys in KMS without which a fenced node does not start.
+  returned: for V(main)
+  type: list
 changes:
   description: The kinds that have to be created or changed.
   returned: for V(main)

@@ -3,11 +3,13 @@
 
 import asyncio
 import contextlib
+import functools
 import socket
 import threading
 from dataclasses import replace
 from ipaddress import IPv4Network
 
+import botocore.loaders
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._aws.session import Aws
 
@@ -26,6 +28,8 @@ OWN_TABLE, PRIVATE_TABLE = stable_id("rtb", "app"), stable_id("rtb", "private")
 SUBNET = stable_id("subnet", "app")
 _PAIR = topology.load("pair")
 SHAPE = replace(_PAIR, subnets=(*_PAIR.subnets, topology.Subnet("private", IPv4Network("10.10.2.0/24"), (), ())))
+# Each session would read the model of EC2 anew, which takes longer than most tests.
+_LOADER = functools.cache(botocore.loaders.create_loader)
 
 
 class Account:
@@ -95,6 +99,7 @@ def served_account(tmp_path_factory):
 def account(served_account, monkeypatch):
     for name in ("AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_EC2", "AWS_ENDPOINT_URL_IAM", "HTTPS_PROXY", "https_proxy"):
         monkeypatch.delenv(name, raising=False)
+    monkeypatch.setattr("botocore.session.create_loader", _LOADER)
     served_account.ec2.reset(History(furnish(SHAPE)))
     served_account.faults.clear()
     served_account.events.clear()

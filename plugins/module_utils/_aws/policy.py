@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 from .._cloud_errors import PlanError
 from .session import Aws, Object, as_tags, tags_of
 from .steps import CLUSTER_TAG, Plan, Step
+from .stops import Reader
 
 _VERSION = "2012-10-17"
 # IAM's changes take a while to reach IAM's other servers, and EC2.
@@ -71,16 +72,11 @@ def read(aws: Aws, name: str, nodes: Sequence[str]) -> Seen:
 
 def unstoppable(aws: Aws, seen: Seen) -> list[str]:
     """Return why fencing could not stop these instances."""
-    problems = []
-    for instance, found in seen.instances.items():
-        said = aws.call("ec2:DescribeInstanceAttribute", {"InstanceId": instance, "Attribute": "disableApiStop"})
-        for is_so, what in (
-            (said["DisableApiStop"]["Value"], "has stop protection"),
-            (found["RootDeviceType"] != "ebs", "has its root on an instance store"),
-            ("aws:autoscaling:groupName" in tags_of(found), "is in an Auto Scaling group, which would replace it"),
-        ):
-            problems += [f"{instance}: expected an instance that fencing can stop; this one {what}"] * is_so
-    return problems
+    return [
+        f"{instance}: expected an instance that fencing can stop; this one {obstacle}"
+        for instance, found in seen.instances.items()
+        for obstacle in Reader(aws).obstacles(found)
+    ]
 
 
 def plan_policy(params: Mapping[str, Any], seen: Seen) -> Plan:

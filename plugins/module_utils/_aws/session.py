@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
-from typing import Any
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any, TypeVar
 
 from ansible.module_utils.basic import missing_required_lib
 
@@ -24,8 +24,10 @@ else:
     HAS_BOTO3 = True
 
 Object = dict[str, Any]
+T = TypeVar("T")
 
 _BUSY = ("RequestLimitExceeded", "EC2ThrottledException", "Throttling", "ConcurrentModification")
+_DENIED = ("UnauthorizedOperation", "AccessDenied", "AccessDeniedException")
 _LOG_IN = "Log in as for the AWS CLI: with AWS_PROFILE, `aws sso login`, or AWS_ACCESS_KEY_ID and its secret."
 
 
@@ -51,6 +53,16 @@ def as_tags(tags: Mapping[str, str]) -> list[dict[str, str]]:
     return [{"Key": key, "Value": value} for key, value in tags.items()]
 
 
+def permitted(read: Callable[[], T]) -> T | None:
+    """Return the result of a read that a controller can do without; None if it is not permitted."""
+    try:
+        return read()
+    except CloudError as error:
+        if error.code not in _DENIED:
+            raise
+    return None
+
+
 class Aws:
     """One account in one region. Raises ModuleError."""
 
@@ -74,7 +86,7 @@ class Aws:
         :param later: further error codes after which the call is repeated
         """
         return Patience(self.timeout).call(
-            lambda: self._send(action, parameters), lambda error: error.kind == "retryable" or error.code in later
+            lambda: self.send(action, parameters), lambda error: error.kind == "retryable" or error.code in later
         )
 
     def get(self, action: str, **parameters: Any) -> Object | None:
@@ -101,7 +113,8 @@ class Aws:
         """Return the instances that pass the filters."""
         return [each for launch in self.find("Instances", filters, "Reservations") for each in launch["Instances"]]
 
-    def _send(self, action: str, parameters: Mapping[str, Any]) -> Object:
+    def send(self, action: str, parameters: Mapping[str, Any]) -> Object:
+        """Make a call once. Raises CloudError."""
         service, name = action.split(":")
         try:
             if service not in self._clients:

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from ipaddress import IPv4Address, IPv4Network, ip_address
 from typing import Any, NamedTuple
@@ -112,9 +112,7 @@ class Vpc:
 
     def table_of(self, interface: str) -> str:
         """Return the route table of an interface's subnet."""
-        links = [(link, key) for key, table in self.tables.items() for link in table["Associations"]]
-        own = [key for link, key in links if link.get("SubnetId") == self.interfaces[interface]["SubnetId"]]
-        return next(iter(own + [key for link, key in links if link.get("Main")]))
+        return str(table_of(self.tables.values(), self.interfaces[interface]["SubnetId"])["RouteTableId"])
 
     def route(self, table: str, destination: str) -> Object | None:
         """Return a route of a table."""
@@ -142,6 +140,13 @@ class Vpc:
         mark, ordered = f"{self.id}/{cluster}/", sorted(self.elastic_ips, key=lambda each: "AssociationId" not in each)
         tagged = ((tags_of(each).get(VIP_TAG, ""), each) for each in ordered)
         return [(tag.removeprefix(mark), each) for tag, each in tagged if tag.startswith(mark)]
+
+
+def table_of(tables: Iterable[Object], subnet: str) -> Object:
+    """Return the route table of a subnet, among all of its VPC."""
+    links = [(link, table) for table in tables for link in table["Associations"]]
+    own = [table for link, table in links if link.get("SubnetId") == subnet]
+    return next(iter(own + [table for link, table in links if link.get("Main")]))
 
 
 def read(aws: Aws, interfaces: Sequence[str]) -> Vpc:

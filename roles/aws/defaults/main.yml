@@ -21,5 +21,11 @@ aws_security: "{{ cloudvip_aws_security | default(true) }}"
 # Whether to write the nodes' policy
 aws_iam: "{{ cloudvip_aws_iam | default(true) }}"
 
+# Whether fencing may stop nodes that have an instance store, which a stop erases
+aws_disposable_instance_store: "{{ cloudvip_aws_disposable_instance_store | default(false) }}"
+
+# The URL of EC2 for the nodes, if not the region's public one
+aws_node_endpoint: "{{ cloudvip_aws_node_endpoint | default('', true) }}"
+
 # What `tasks_from: assumptions` moves. It has no default.
 # aws_free_address:

@@ -46,6 +46,14 @@ argument_specs:
         description: Whether to write the nodes' policy. If not, a run that finds a permission missing shows the policy.
         type: bool
         default: true
+      aws_disposable_instance_store:
+        description: Whether fencing may stop nodes that have an instance store. A stop erases it.
+        type: bool
+        default: false
+      aws_node_endpoint:
+        description: The URL of EC2 for the nodes, if not the region's public one. They then need no public address.
+        type: str
+        default: ""
   references:
     short_description: Say which public address each VIP has
     description:

@@ -22,6 +22,7 @@
   cloudvip.ha.aws_plan:
     step: options
     model: "{{ aws_model }}"
+    disk_keys: "{{ __aws_planned.disk_keys }}"
     created: "{{ __aws_created }}"
   register: __aws_completed
 

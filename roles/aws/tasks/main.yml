@@ -16,6 +16,8 @@
         route_tables: "{{ aws_route_tables }}"
         security: "{{ aws_security | bool }}"
         iam: "{{ aws_iam | bool }}"
+        disposable_instance_store: "{{ aws_disposable_instance_store | bool }}"
+        node_endpoint: "{{ aws_node_endpoint }}"
       register: __aws_planned
 
     - name: Refuse a VIP that two clusters have

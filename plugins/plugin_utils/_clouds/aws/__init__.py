@@ -60,7 +60,7 @@ CLOUD = Cloud(
         *("aws_ca_bundle", "aws_config_file", "aws_metadata_url", "aws_node_endpoint"),
         *("aws_profile", "aws_route_tables"),
     ),
-    switches=("aws_iam", "aws_security"),
+    switches=("aws_disposable_instance_store", "aws_iam", "aws_security"),
     exclusive=True,
     has_ports=True,
     routes_addresses=True,

@@ -5,17 +5,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 # By the domain of a region's endpoints, or the beginning of its name.
 _PARTITIONS = {"amazonaws.com.cn": "aws-cn", "amazonaws.eu": "aws-eusc", "us-gov-": "aws-us-gov"}
 
 
-def statements(model: Mapping[str, Any], objects: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
+def statements(
+    model: Mapping[str, Any], objects: Iterable[Mapping[str, Any]], disk_keys: Sequence[str]
+) -> list[dict[str, Any]]:
     """Return its statements.
 
     :param objects: what leads to each VIP, as the module `aws_vip` returns it
+    :param disk_keys: the keys in KMS without which a fenced node does not start
     """
     first, objects = model["members"][model["nodes"][0]], list(objects)
     region = first["region"]
@@ -41,7 +44,7 @@ def statements(model: Mapping[str, Any], objects: Iterable[Mapping[str, Any]]) -
         (["AssociateAddress"], moved and moved + interfaces),
         (["StopInstances", "StartInstances"], fenced),
     )
-    return [
+    found = [
         {
             "Effect": "Allow",
             "Action": [f"ec2:{action}" for action in actions],
@@ -52,3 +55,10 @@ def statements(model: Mapping[str, Any], objects: Iterable[Mapping[str, Any]]) -
         for actions, resources in permitted
         if resources
     ]
+    if disk_keys:
+        # EC2 creates the grant in the caller's name. The condition keeps a node from creating one itself.
+        only_by_ec2 = {"Bool": {"kms:GrantIsForAWSResource": "true"}}
+        found.append(
+            {"Effect": "Allow", "Action": ["kms:CreateGrant"], "Resource": list(disk_keys), "Condition": only_by_ec2}
+        )
+    return found

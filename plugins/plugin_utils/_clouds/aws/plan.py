@@ -15,6 +15,7 @@ from ....module_utils._peers import peer_rules
 from ..._engines import traffic_of
 from ..._model import complete
 from ..preview import Preview, Result
+from . import stops
 from .permissions import statements
 
 _PREDICTED = "known-after-creation"
@@ -36,6 +37,7 @@ def plan_main(given: Mapping[str, Any], cloud: Preview) -> Result:
                 f"cloudvip_vips ({vip['name']}).address = '{vip['address']}/{vip['prefix']}': expected an address in a "
                 "subnet that all nodes are in, or one outside of the VPC's ranges with /32"
             )
+    given = {**given, "disk_keys": _judge_stops(given, cloud)}
     vips = cloud.check("aws_vip", **_requests(given, {})["vips"], purge=False)
     requests, results = _requests(given, vips), {"vips": vips}
     for kind, module, switch in (
@@ -49,6 +51,7 @@ def plan_main(given: Mapping[str, Any], cloud: Preview) -> Result:
     leftovers = [kind for kind, result in results.items() if result.get("leftovers")]
     return {
         **plan_options({**given, "created": vips}, cloud),
+        "disk_keys": given["disk_keys"],
         "vips": {address: {"subnet_id": own["subnet_id"] or _vpc(model)} for address, own in vips["vips"].items()},
         # The policy names the objects of the VIPs.
         "changes": changes + ["policy"] * ("vips" in changes and given["iam"]),
@@ -57,6 +60,33 @@ def plan_main(given: Mapping[str, Any], cloud: Preview) -> Result:
             f"- {{name: old{n}, address: {each}, state: absent}}" for n, each in enumerate(vips["unlisted"], 1)
         ],
     }
+
+
+def _judge_stops(given: Mapping[str, Any], cloud: Preview) -> list[str]:
+    """Note what a stop would cost the nodes, and return the keys in KMS that a start after fencing needs."""
+    model = given["model"]
+    is_fenced, nodes = model["fencing"] == "aws", {each["instance_id"]: n for n, each in model["members"].items()}
+    has_elastic_vip = any(vip["public_ip"] for group in model["groups"] for vip in group["vips"])
+    if not (is_fenced or has_elastic_vip or any(len(each["vnics"]) > 1 for each in model["members"].values())):
+        return []
+    found = cloud.ask("aws_stop_info", instances=list(nodes))
+    for instance, stop in found["stops"].items():
+        node, why = nodes[instance], "" if given["node_endpoint"] else stops.why_no_new_address(stop, has_elastic_vip)
+        stranded = [stops.stranded(node, stop, why)] if why else []
+        if is_fenced:
+            problems = [*stops.fencing_problems(node, stop, given["disposable_instance_store"]), *stranded]
+            cloud.problems += [f"cloudvip_fencing = 'aws': {problem}" for problem in problems]
+            cloud.warnings += stops.fencing_warnings(node, stop, given["iam"])
+        else:
+            cloud.warnings += stranded
+    if not is_fenced:
+        return []
+    if found["denied"]:
+        cloud.warnings.append(
+            f"Permit the controller {', '.join(found['denied'])}. Without that, the run cannot tell whether fencing "
+            "could stop the nodes and start them again."
+        )
+    return sorted({key for stop in found["stops"].values() for key in stop["disk_keys"]})
 
 
 def plan_options(given: Mapping[str, Any], _cloud: Preview) -> Result:
@@ -94,8 +124,7 @@ def _requests(given: Mapping[str, Any], created: Mapping[str, Any]) -> dict[str,
             "cluster": cluster,
             "name": f"cloudvip-{cluster}"[: _LONGEST - len(vpc) - 1] + f"-{vpc}",
             "instances": [member["instance_id"] for member in members],
-            "statements": statements(model, objects),
-            "stoppable": model["fencing"] == "aws",
+            "statements": statements(model, objects, given["disk_keys"]),
         },
     }
 

@@ -34,8 +34,9 @@ OBJECTS = {
 def planned(vip, existing=None):
     found = review([vip], Settings("nat", list(FACTS), FACTS, cloud="aws"))
     result = {"vips": {"10.99.0.10": OBJECTS}, "ranges": ["10.0.0.0/16"], "existing": existing or {}, "unlisted": []}
+    result["stops"] = {}
     cloud = Preview(lambda *_: {**result, "diff": {"before": {}, "after": {}}}, problems=found["problems"])
-    given = {"model": found["model"], "route_tables": [], "security": True, "iam": True}
+    given = {"model": found["model"], "route_tables": [], "security": True, "iam": True, "node_endpoint": ""}
     return {} if cloud.problems else plan_main(given, cloud), "\n".join(cloud.problems)
 
 
