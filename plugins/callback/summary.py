@@ -88,7 +88,9 @@ class CallbackModule(Default):
         """Store the changes and messages for the end."""
         host, task, outcome = _parts(result)
         if outcome.get("changed"):
-            _note(self._changes, _name(task), _target(task, host))
+            # One task changes all kinds of objects in a cloud, and says which.
+            for change in outcome.get("cloud_changes") or [_name(task)]:
+                _note(self._changes, change, _target(task, host))
         self._planned += outcome.get("cluster_changes", [])
         if task.action in SAYING and "msg" in outcome and not task.loop and not self._display.verbosity:
             # A message of a task with `run_once` is about no host.

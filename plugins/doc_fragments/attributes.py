@@ -27,3 +27,19 @@ attributes:
     description: There is nothing that could differ.
     support: none
 """
+
+    # The options of the module behind each cloud's role.
+    CLUSTER = r"""
+options:
+  step:
+    description:
+      - V(members) only refuses machines that are not the cluster's, and V(plan) all that is wrong.
+      - The others add what is missing, lead to the VIPs, and take away what is not wanted.
+    type: str
+    choices: [members, plan, steps, references, leftovers]
+    required: true
+  cluster:
+    description: The cluster, as M(cloudvip.ha.cloud_objects) describes it.
+    type: dict
+    required: true
+"""

@@ -35,8 +35,8 @@ class Patience:
         chance: Callable[[], float] = random.random,
     ) -> None:
         self.timeout = timeout
-        self._clock = clock
-        self._sleep = sleep
+        self.clock = clock
+        self.sleep = sleep
         self._chance = chance
 
     def _pauses(self) -> Iterator[float]:
@@ -48,26 +48,26 @@ class Patience:
 
     def call(self, function: Callable[[], T], worth_it: Callable[[CloudError], bool]) -> T:
         """Call `function` until it raises no error that is `worth_it`. Raises the last CloudError."""
-        deadline = self._clock() + self.timeout
+        deadline = self.clock() + self.timeout
         pauses = self._pauses()
         while True:
             pause = next(pauses)
             try:
                 return function()
             except CloudError as error:
-                if not worth_it(error) or self._clock() + pause > deadline:
+                if not worth_it(error) or self.clock() + pause > deadline:
                     raise
-            self._sleep(pause)
+            self.sleep(pause)
 
     def until(self, what: str, read: Callable[[], T], done: Callable[[T], bool]) -> T:
         """Read until `done` accepts the result, and return it. Raises WaitError."""
-        deadline = self._clock() + self.timeout
+        deadline = self.clock() + self.timeout
         pauses = self._pauses()
         while True:
             pause = next(pauses)
             value = read()
             if done(value):
                 return value
-            if self._clock() + pause > deadline:
+            if self.clock() + pause > deadline:
                 raise WaitError(what, self.timeout)
-            self._sleep(pause)
+            self.sleep(pause)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, field
 from ipaddress import ip_network
 from typing import Any, NamedTuple, TypeVar
 
@@ -37,6 +38,34 @@ class Written(NamedTuple):
     peer: str
     ports: Ports
     description: str
+
+
+@dataclass(frozen=True)
+class Rule:
+    """A rule as the option `rules` has it. Two rules are equal if only their descriptions differ.
+
+    :param protocol: `all` or a number
+    :param peer: a network, SELF, or the ID of another group
+    :param more: names and values of what else tells rules apart in a cloud
+    """
+
+    direction: str
+    protocol: str
+    peer: str
+    ports: Ports = None
+    description: str = field(default="", compare=False)
+    more: tuple[tuple[str, Any], ...] = ()
+
+    def shown(self) -> dict[str, Any]:
+        """Return the rule in the form of the option `rules`."""
+        return {
+            "direction": self.direction,
+            "protocol": _NAMES.get(self.protocol, self.protocol),
+            "peer": self.peer,
+            "ports": port_range(self.ports),
+            "description": self.description,
+            **dict(self.more),
+        }
 
 
 R = TypeVar("R")

@@ -10,7 +10,7 @@ from typing import Any
 
 from ...module_utils._cloud_errors import PlanError
 from .._action import Action, fragment_options
-from .preview import Preview, Result
+from .preview import Preview, Result, succeeded
 
 # A module prints nothing while it runs. So it gives up after this many seconds, and the action reports and repeats it.
 _MODULE_TIMEOUT = 10
@@ -38,6 +38,19 @@ class CloudAction(Action):
 
         self.wait(attempt, timeout)
         return attempts
+
+    def repeat(self, module: str, options: Mapping[str, Any], check_mode: bool) -> Result:
+        """Run a module until the cloud is no longer busy or its `timeout` is up. Raises RefusalError."""
+        timeout, attempts = int(options["timeout"]), []
+
+        def attempt() -> str:
+            brief = {**options, "timeout": min(timeout, _MODULE_TIMEOUT)}
+            attempts.append(self.module(f"cloudvip.ha.{module}", brief, check_mode))
+            return str(attempts[-1].get("awaited", ""))
+
+        self.wait(attempt, timeout)
+        # The last attempt may only have waited for what an earlier one began.
+        return {**succeeded(attempts[-1]), "changed": attempts[-1]["changed"] or (len(attempts) > 1 and not check_mode)}
 
     def plan(self, planner: Callable[[Preview], Result], timeout: int) -> Result:
         """Return a plan as the task's result, which fails with all problems that the planner has noted."""

@@ -14,6 +14,7 @@ from .._settings import Settings
 
 # Returns the value of a variable by its name.
 Inputs = Callable[[str], Any]
+Data = Mapping[str, Any]
 # The tags of each VIP that is present, by the VIP's name.
 Tags = Mapping[str, Mapping[str, str]]
 
@@ -44,9 +45,13 @@ class Cloud:
     :param fences: whether nodes can fence each other
     :param fencing_credential: whether they need the fact `NAME_fencing_credential` of the cloud's role for that
     :param standby_is_blind: whether only the controller can see what a standby lacks in the cloud
-    :param checks_removal: whether the role has the entry point `removable`, which may refuse a teardown
+    :param checks_removal: whether the role has the entry points `members` and `removable`, which may refuse the removal
+        of a node and a teardown
     :param tries_assumptions: whether the role has the entry point `assumptions`, which a drill may play
     :param objects: what teardown deletes there, for the person who confirms it; `{cluster}` is the cluster's name
+    :param kinds: the kinds of objects that its role makes or changes. The contract suite tries each
+    :param of_vips: returns the model, and what the nodes need of each VIP's objects by address, from the model and the
+        result of the module `NAME_cluster`
     """
 
     title: str
@@ -73,3 +78,5 @@ class Cloud:
     checks_removal: bool = False
     tries_assumptions: bool = False
     objects: str = ""
+    kinds: tuple[str, ...] = ()
+    of_vips: Callable[[Data, Data], tuple[Data, Mapping[str, Data]]] = lambda model, _result: (model, {})

@@ -31,7 +31,7 @@ CHOICES = {
 SWITCHES = ("metrics", "secure_logging", *(name for cloud in CLOUDS.values() for name in cloud.switches))
 # All that it may set.
 VARIABLES = (
-    *("absent_nodes", "cluster", "nodes", "vips", "metrics_directory"),
+    *("absent_nodes", "former_nodes", "cluster", "nodes", "vips", "metrics_directory"),
     *TABLE,
     *SWITCHES,
     *(name for cloud in CLOUDS.values() for name in cloud.variables),

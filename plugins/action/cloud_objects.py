@@ -1,0 +1,30 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Action cloud_objects; its documentation is in the module of that name."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ..plugin_utils._clouds.action import CloudAction
+from ..plugin_utils._clouds.objects import Request, do_step
+
+
+class ActionModule(CloudAction):
+    """Does a step of a cloud's role."""
+
+    def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
+        """Return the result of the step."""
+        # What is null is left to the environment.
+        connection = {name: value for name, value in arguments["connection"].items() if value not in (None, "")}
+
+        def run(module: str, options: Mapping[str, Any], reads: bool) -> dict[str, Any]:
+            if reads:
+                return self.repeat(module, {**connection, **options}, check_mode=True)
+            return self.ask(f"cloudvip.ha.{module}", {**connection, **options})
+
+        facts = self.vnics(arguments["nodes"])
+        request = Request(arguments["cloud"], arguments["model"], facts, arguments["settings"], arguments["former"])
+        always = bool(self.variable("__cloudvip_assume_drift"))
+        return do_step(request, arguments["step"], arguments["earlier"], run, always)
