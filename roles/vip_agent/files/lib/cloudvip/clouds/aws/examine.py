@@ -16,6 +16,8 @@ from cloudvip.clouds.fencing import examine_fencing
 _SECONDS = 20.0
 # The assignment has no dry run. EC2 checks the permission before it finds that this address is in no subnet.
 _NOWHERE = "198.51.100.1"
+# What it answers then. The second is for a full interface, and AWS does not say which of the two it checks first.
+_PERMITTED = ("InvalidParameterValue", "PrivateIpAddressLimitExceeded")
 
 
 def examine(client: Client, node: NodeView, holders: Callable[[], Dict[str, Location]]) -> Iterator[Finding]:
@@ -81,7 +83,7 @@ def _permissions(client: Client, node: NodeView, deadline: Deadline) -> Iterator
             if error.kind is ErrorKind.PERMISSION:
                 yield refused(f"{action} in {place}", error)
                 continue
-            if action != ASSIGN or "InvalidParameterValue" not in str(error):
+            if action != ASSIGN or not any(code in str(error) for code in _PERMITTED):
                 raise
         yield ok(f"{action} in {place}", "allowed")
 
