@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from functools import cache
 from itertools import cycle
 from pathlib import Path
@@ -30,6 +30,14 @@ from tests.unit.roles.vip_agent.tapped import TappedCloud
 def engine(monkeypatch: pytest.MonkeyPatch) -> None:
     """An engine that would have the node take over, whatever runs on this machine."""
     monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: EngineStatus("pacemaker"))
+
+
+@pytest.fixture(autouse=True)
+def after_fencing(monkeypatch: pytest.MonkeyPatch) -> list[Callable[[], object]]:
+    """What the fence agent leaves to a process of its own."""
+    left: list[Callable[[], object]] = []
+    monkeypatch.setattr("cloudvip.core.fencing.detach", left.append, raising=False)
+    return left
 
 
 class Bench:

@@ -14,12 +14,15 @@ from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.findings import Level
 from cloudvip.base.netdev import Netdev
 from cloudvip.base.state import State
 from cloudvip.clouds.aws.client import signed
 from cloudvip.clouds.aws.credentials import Credential
 from cloudvip.clouds.aws.driver import Aws
+from cloudvip.clouds.aws.fencing import AwsFenceDriver
 from cloudvip.core.audit import audit
+from cloudvip.core.fencing import Fencing
 from cloudvip.core.mover import Mover
 from cloudvip.report import doctor
 
@@ -37,7 +40,7 @@ DEFAULT = {"table": PRIVATE_TABLE, "destination": "0.0.0.0/0"}
 class Node:
     """n2, while n1 has everything."""
 
-    def __init__(self, account, directory):
+    def __init__(self, account, directory, fencing="none"):
         admin, self.account = account.admin, account
         vips = [
             vpc.Vip(a, [N1, N2], "main", a, {}, a == ADDRESSES[2], [DEFAULT] * (a == ADDRESSES[2]), "present", a)
@@ -51,7 +54,7 @@ class Node:
             "members": {index: {**place, "instance_id": each} for index, each in enumerate(INSTANCES)},
             "groups": [{"vips": [{"bindings": {0: {"vnic_id": N1}, 1: {"vnic_id": N2}}}]}],
             "absent": [],
-            "fencing": "none",
+            "fencing": fencing,
         }
         options = {"name": "web", "cluster": "web", "instances": INSTANCES, "state": "present"}
         options["statements"] = statements(model, objects.values())
@@ -69,7 +72,10 @@ class Node:
         ]
         settings = {"instance_id": INSTANCES[1], "region": REGION, "endpoint": account.endpoint}
         settings |= {"metadata_url": account.metadata_url, "ca_bundle": account.login["ca_bundle"]}
+        if fencing == "aws":
+            settings["instances"] = dict(zip(("n1", "n2"), INSTANCES, strict=True))
         config = {"version": 1, "cloud": "aws", "aws": settings, "groups": {"main": {"revision": "r", "vips": own}}}
+        config |= {"node": "n2", "nodes": {N1: "n1", N2: "n2"}}
         (directory / "config.json").write_text(json.dumps(config))
         self.clock, self.ip = FakeClock(), FakeIp()
         self.clock.sleep(time.time() - self.clock.now())
@@ -85,6 +91,12 @@ class Node:
 
     def has_all(self):
         return all(any(address in own for own in self.ip.addresses.values()) for address in ADDRESSES)
+
+    def examined(self):
+        """What doctor finds wrong in the cloud."""
+        config = self.mover.config()
+        view = doctor.Node(self.mover, config, Deadline(self.clock, 60))
+        return [finding for finding in self.mover.cloud(config).examine(view) if finding.level is not Level.OK]
 
     def audits(self, count):
         for _ in range(count):
@@ -172,3 +184,54 @@ def test_the_status_does_not_remember_a_permission_that_doctor_has_found_missing
 
     assert len(found) == 1
     assert refused(doctor.cached_node(mover, config)) == found
+
+
+def test_doctor_takes_a_full_interface_for_a_permission(node, account):
+    account.fault(effect="status", status=400, code="PrivateIpAddressLimitExceeded", path="Assign")
+
+    assert node.examined() == []
+
+
+def test_doctor_warns_of_a_node_that_could_be_stopped_and_not_started(account, tmp_path):
+    node = Node(account, tmp_path, fencing="aws")
+    assert node.examined() == []
+    account.fault(effect="status", status=403, path="StartInstances")
+
+    found = node.examined()
+
+    assert [(each.level, each.subject) for each in found] == [(Level.WARNING, f"fencing of n{n}") for n in (1, 2)]
+    assert "would stay off" in found[0].text
+
+
+@pytest.mark.parametrize(
+    ("states", "is_said"),
+    [
+        (["pending", "stopped"], True),
+        (["stopped"], True),
+        (["running", "stopping", "stopped", "pending", "stopped"], True),
+        (["pending", "running"], False),
+        (["running", "stopping", "stopped", "pending", "running"], False),
+    ],
+    ids=["falls back", "falls back at once", "falls back and reads lag", "boots", "boots and reads lag"],
+)
+def test_the_journal_says_if_a_fenced_instance_does_not_come_to_run(account, tmp_path, after_fencing, states, is_said):
+    node = Node(account, tmp_path, fencing="aws")
+    mover, victim, config = node.mover, account.now.objects[INSTANCES[0]], node.mover.config()
+    victim["State"] = {"Name": "stopped"}
+    account.ec2.history.keep()
+    Fencing(mover, config, AwsFenceDriver(config, mover.state, node.clock)).switch_off(INSTANCES[0], "n1", start=True)
+    assert victim["State"] == {"Name": "pending"}
+    left, sleep = list(states), node.clock.sleep
+
+    def go_on(seconds):
+        victim["State"] = {"Name": left.pop(0) if left else states[-1]}
+        account.ec2.history.keep()
+        sleep(20 * seconds)
+
+    go_on(0)
+    node.clock.sleep = go_on
+    for work in after_fencing:
+        work()
+
+    warnings = [line for line in mover.log.lines if line.startswith("warning")]
+    assert ["it is stopped" in line and "kms:CreateGrant" in line for line in warnings] == ([True] if is_said else [])

@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """How other programs are started (arguments, no shell, a fixed environment, a time limit), and how ours ends."""
 
+import contextlib
 import os
 import select
 import signal
 import sys
 import time
 from types import MappingProxyType
-from typing import Mapping, NoReturn, Optional, Sequence, Tuple
+from typing import Callable, Mapping, NoReturn, Optional, Sequence, Tuple
 
 _ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C"}
 # As much as the kernel keeps of what a program says and nobody has read.
@@ -132,6 +133,30 @@ def _spawn(argv: Sequence[str], output: int, errors: int) -> int:
         except FileNotFoundError as error:
             missing = error
     raise missing
+
+
+def detach(work: Callable[[], object]) -> None:
+    """Do something in a process of its own, for which nobody waits and which has no file of this one open."""
+    child = os.fork()
+    if child:
+        os.waitpid(child, 0)
+        return
+    try:
+        os.setsid()
+        # The child must not inherit the consumer's reload on SIGHUP.
+        signal.signal(signal.SIGHUP, signal.SIG_DFL)
+        null = os.open("/dev/null", os.O_RDWR)
+        for stream in range(3):
+            os.dup2(null, stream)
+        # Before the parent goes on: among them is the group's lock.
+        for descriptor in os.listdir("/proc/self/fd"):
+            if int(descriptor) > 2:
+                with contextlib.suppress(OSError):
+                    os.close(int(descriptor))
+        if not os.fork():
+            work()
+    finally:
+        os._exit(0)
 
 
 def leave(status: int) -> NoReturn:

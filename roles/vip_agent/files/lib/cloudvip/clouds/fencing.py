@@ -5,7 +5,7 @@ import abc
 from typing import Dict, Iterator, Optional
 
 from cloudvip.base.clock import Deadline
-from cloudvip.base.errors import CloudError
+from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
 from cloudvip.clouds.power import Instances, Power
 
@@ -67,7 +67,7 @@ class FenceDriver(abc.ABC):
 
 
 def examine_fencing(instances: Instances, nodes: Dict[str, str], deadline: Deadline) -> Iterator[Finding]:
-    """Read the state of each node's instance, and try the permission to stop it. Stops and starts nothing."""
+    """Read the state of each node's instance, and try the permissions to stop and start it. Does neither."""
     for name, instance_id in nodes.items():
         subject = "fencing of " + name
         try:
@@ -85,4 +85,15 @@ def examine_fencing(instances: Instances, nodes: Dict[str, str], deadline: Deadl
         elif state in instances.off.done:
             yield warning(subject, f"{instance_id} is {state}", f"start it, or if it was replaced, {PLAYBOOK}")
         else:
-            yield ok(subject, f"allowed; {instance_id} is {state}")
+            yield _start(instances, subject, instance_id, deadline) or ok(subject, f"allowed; {instance_id} is {state}")
+
+
+def _start(instances: Instances, subject: str, instance_id: str, deadline: Deadline) -> Optional[Finding]:
+    """A warning if this node may not start the instance. The fencing itself would work."""
+    try:
+        instances.ask_to_start(instance_id, deadline)
+    except CloudError as error:
+        refusal = instances.refused(subject, error) if error.kind is ErrorKind.PERMISSION else None
+        if refusal:
+            return warning(subject, f"{instance_id} would stay off after a fencing: {error}", refusal.remedy)
+    return None

@@ -12,6 +12,7 @@ from cloudvip.base.findings import Finding
 # Seconds between two looks at an instance. An API that fails is asked less and less often.
 _PAUSE = 1.0
 _LONGEST_PAUSE = 5.0
+_BOOT_PAUSE = 2.0
 
 
 class Goal(NamedTuple):
@@ -35,6 +36,9 @@ class Power(abc.ABC):
     off, on: what proves that an instance is. booting: what is enough for whoever need not wait for the boot.
     asked, answered: for time slots, the uptime of the last look at a state, and the time of day of its answer.
     """
+
+    # Why a start that was accepted may come to nothing, where a usual reason is known.
+    start_advice = ""
 
     def __init__(self, clock: Clock, off: Goal, on: Goal, booting: str) -> None:
         self.clock = clock
@@ -106,6 +110,31 @@ class Power(abc.ABC):
             self.clock.sleep(max(0.0, min(pause, deadline.remaining())))
         raise problem
 
+    def failed_start(self, instance_id: str, deadline: Deadline) -> str:
+        """Watch an instance whose start was accepted, and return why it does not run. Empty if it does.
+
+        Reads may lag, and show how it ran and stopped before the start. So only the order of the states tells.
+        """
+        problem, was_down, was_booting = "", False, False
+        while deadline.remaining() > 0:
+            try:
+                found = self.state(instance_id, deadline)
+            except CloudError as error:
+                problem = problem or f"its state is unknown: {error}"
+            else:
+                is_on, is_off = found in self.on.done, found in self.off.done
+                if is_on and was_down:
+                    return ""
+                problem = "" if is_on else f"it is {found}"
+                if is_off and self.start_advice:
+                    problem += f"; {self.start_advice}"
+                if is_off and was_booting:
+                    break
+                was_down = was_down or not is_on
+                was_booting = was_booting or (found in self.started.done and not is_on)
+            self.clock.sleep(_BOOT_PAUSE)
+        return problem
+
 
 class Instances(Power):
     """The power of a cloud's instances, where a permission can be tried without using it."""
@@ -113,6 +142,10 @@ class Instances(Power):
     @abc.abstractmethod
     def ask_to_stop(self, instance_id: str, deadline: Deadline) -> None:
         """Raise CloudError if this node may not stop an instance that runs. Does not stop it."""
+
+    def ask_to_start(self, instance_id: str, deadline: Deadline) -> None:
+        """The same for a start, in a cloud that has a permission of its own for that."""
+        del instance_id, deadline
 
     @abc.abstractmethod
     def refused(self, subject: str, error: CloudError) -> Optional[Finding]:

@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What the fence agent does, whichever the cloud."""
 
-from typing import Dict, Optional
+import contextlib
+from typing import Dict, List, Optional
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.errors import CloudError
+from cloudvip.base.process import detach
 from cloudvip.clouds import CLOUDS
 from cloudvip.clouds.devices import DeviceFenceDriver
 from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver, TieBreaker
@@ -15,6 +17,8 @@ from cloudvip.core.mover import LET_GO, Mover
 _POWER_SECONDS = 150.0
 _END_SECONDS = 3.0
 _CLAIM_SECONDS = 10.0
+# For how long a node is watched after its start. A read of EC2 may be five minutes old.
+_BOOT_SECONDS = 360.0
 # Seconds for which the neighbours are told where the VIPs are, once the node is off that has told them otherwise.
 _ANNOUNCED = 5.0
 
@@ -69,13 +73,30 @@ class Fencing:
             log.warning(f"fencing {name}: not known to be off: {error}")
             raise CloudError(error.kind, f"not known to be off: {error}") from error
         log.info(f"fencing {name}: it is off")
-        if start:
-            try:
-                power.reach(instance_id, power.started, self.within(self._driver.start_seconds))
-            except CloudError as error:
-                log.warning(f"fencing {name}: it is off and stays off, start it yourself: {error}")
+        is_booting = start and self._start(instance_id, name)
         if turn:
             turn.end(self.within(_END_SECONDS))
+        if is_booting:
+            # The cluster waits for this process before it starts what ran on the node.
+            with contextlib.suppress(OSError):
+                detach(lambda: self._watch_boot(instance_id, name))
+
+    def _start(self, instance_id: str, name: str) -> bool:
+        """Start an instance that is off. Returns whether that was accepted, and is not known to be done."""
+        power = self._power
+        states: List[str] = []
+        try:
+            power.reach(instance_id, power.started, self.within(self._driver.start_seconds), tell=states.append)
+        except CloudError as error:
+            self.mover.log.warning(f"fencing {name}: it is off and stays off, start it yourself: {error}")
+            return False
+        return states[-1] not in power.on.done
+
+    def _watch_boot(self, instance_id: str, name: str) -> None:
+        """Say so if the instance does not come to run: a cloud may accept a start, and then give it up."""
+        problem = self._power.failed_start(instance_id, self.within(_BOOT_SECONDS))
+        if problem:
+            self.mover.log.warning(f"fencing {name}: it was started and does not run, start it yourself: {problem}")
 
     def _take_back(self, instance_id: str, state: str) -> None:
         """Take back the VIPs that a node has taken from this one. It is being switched off, and is in this state.

@@ -29,6 +29,8 @@ def refused(subject: str, error: CloudError) -> Finding:
 class Ec2Instances(Instances):
     """A read may say `stopped` of an instance that runs again. So only the answer to a stop proves that it is off."""
 
+    start_advice = "if a volume is encrypted with a KMS key of your own, the nodes need kms:CreateGrant for that key"
+
     def __init__(self, client: Client) -> None:
         super().__init__(client.clock, _OFF, _ON, "pending")
         self._client = client
@@ -66,6 +68,10 @@ class Ec2Instances(Instances):
     def ask_to_stop(self, instance_id: str, deadline: Deadline) -> None:
         """A dry run."""
         self._client.call(_STOP, {"InstanceId.1": instance_id, "DryRun": "true", **_AT_ONCE}, deadline)
+
+    def ask_to_start(self, instance_id: str, deadline: Deadline) -> None:
+        """A dry run."""
+        self._client.call(_ON.action, {"InstanceId.1": instance_id, "DryRun": "true"}, deadline)
 
     def refused(self, subject: str, error: CloudError) -> Optional[Finding]:
         """Only the policy refuses for good."""

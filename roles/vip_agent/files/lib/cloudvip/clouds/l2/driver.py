@@ -7,11 +7,8 @@ died does not. A device that is no node of the cluster moves nothing; it is repo
 """
 
 import contextlib
-import os
-import signal
 from typing import (
     TYPE_CHECKING,
-    Any,
     Callable,
     Collection,
     Dict,
@@ -28,6 +25,7 @@ from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import LOOPBACK, Interface, Netdev, NetdevError, find
+from cloudvip.base.process import detach
 from cloudvip.base.state import State
 from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView
 from cloudvip.clouds.l2.neighbours import Heard, Question, announce, ask
@@ -183,7 +181,7 @@ class L2(Driver):
         if seconds:
             # If the process cannot be started, the first announcement has to do.
             with contextlib.suppress(OSError):
-                _detach(lambda: self._repeat(vips, held, seconds))
+                detach(lambda: self._repeat(vips, held, seconds))
 
     def _where_they_are(self, vips: Sequence[Vip]) -> Sequence[Vip]:
         """The VIPs that have an interface, each with the name and the MAC address that this has now."""
@@ -226,27 +224,3 @@ class L2(Driver):
                     return
                 last = now
             self._announce_once(vips)
-
-
-def _detach(work: Callable[[], Any]) -> None:
-    """Do something in a process of its own, for which nobody waits and which has no file of this one open."""
-    child = os.fork()
-    if child:
-        os.waitpid(child, 0)
-        return
-    try:
-        os.setsid()
-        # The child must not inherit the consumer's reload on SIGHUP.
-        signal.signal(signal.SIGHUP, signal.SIG_DFL)
-        null = os.open("/dev/null", os.O_RDWR)
-        for stream in range(3):
-            os.dup2(null, stream)
-        # Before the parent goes on: among them is the group's lock.
-        for descriptor in os.listdir("/proc/self/fd"):
-            if int(descriptor) > 2:
-                with contextlib.suppress(OSError):
-                    os.close(int(descriptor))
-        if not os.fork():
-            work()
-    finally:
-        os._exit(0)
