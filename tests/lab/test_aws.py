@@ -25,10 +25,10 @@ ELASTIC_IP = "198.51.100.129"
 
 
 class Pair:
-    def __init__(self, lab, directory, kind, engine):
+    def __init__(self, lab, directory, kind, engine, checkout=ROOT):
         self.lab, self.kind, self.engine = lab, kind, engine
         self.topology, name, self.cluster = KINDS[kind]
-        self.inventory = shutil.copytree(ROOT / "inventory" / name, directory / "inventory")
+        self.inventory = shutil.copytree(checkout / "inventory" / name, directory / "inventory")
         self._file = self.inventory / f"group_vars/{self.cluster}.yml"
         self.settings = yaml.safe_load(self._file.read_text()) | {
             "cloudvip_engine": engine,
@@ -38,9 +38,9 @@ class Pair:
         files = {"config_file": str(paths.STATE / "aws/config"), "ca_bundle": str(paths.STATE / "pki/ca.pem")}
         self._login = {"profile": "lab", "region": None, "timeout": 30, **files}
 
-    def run(self, playbook, *arguments):
+    def run(self, playbook, *arguments, checkout=ROOT):
         self._file.write_text(yaml.safe_dump(self.settings))
-        return self.lab.converge(str(self.inventory), *arguments, playbook=playbook)
+        return self.lab.converge(str(self.inventory), *arguments, playbook=playbook, checkout=checkout)
 
     @property
     def holder(self):

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
 import subprocess
@@ -13,8 +14,12 @@ import pytest
 
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.probe import Probe, plan_targets
-from tests.lab.conftest import ROOT, Lab, wait_until
+from tests.lab.conftest import ROOT, Lab, other, wait_until
+from tests.lab.inventories import extra
+from tests.lab.test_aws import Pair, ask
+from tests.lab.test_routers import OURS, Routers, with_the_vendor
 from tests.lab.web import WANTED, install_service, listening, pid
+from tests.unit.test_released import paths
 
 TOPOLOGY = str(Path(__file__).with_name("pairs.yml"))
 # One cluster for each engine, with some of everything that leaves something on nodes and in the cloud. On a busy
@@ -55,12 +60,17 @@ NODES = ("n1", "n2", "n3", "n4")
 SERVED = ("10.10.1.50", "10.10.1.60")
 
 
-def released(commit: str, checkout: Path) -> str:
-    """Put a released version into a directory, and return its inventory for the lab, with these clusters."""
+def unpack(commit: str, checkout: Path) -> None:
+    """Put a released version into a directory."""
     done = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=False)
     if done.returncode != 0:
         pytest.skip(f"the released version, commit {commit}, is not in this clone: {done.stderr.decode().strip()}")
     subprocess.run(["tar", "--extract", "--directory", checkout], input=done.stdout, check=True)
+
+
+def released(commit: str, checkout: Path) -> str:
+    """Unpack a released version, and return its inventory for the lab, with these clusters."""
+    unpack(commit, checkout)
     (checkout / "inventory/lab-pair/hosts.yml").write_text(CLUSTERS, encoding="utf-8")
     return str(checkout / "inventory/lab-pair")
 
@@ -78,8 +88,8 @@ def objects(lab: Lab) -> set[str]:
     return set(re.findall(r"ocid1\.[\w.-]+", str(listed)))
 
 
-def take_over(lab: Lab, inventory: str, in_cloud: bool = True) -> None:
-    """Run today's version twice, and insist that no VIP moves or loses a packet."""
+def take_over(lab: Lab, inventory: str, in_cloud: bool = True, vips: int = 5) -> None:
+    """Run today's version twice, and insist that no VIP moves or loses a packet. in_cloud: in that of Oracle."""
     holders, since = lab.holders(), time.monotonic_ns()
     before = objects(lab) if in_cloud else set()
     targets = plan_targets(lab.control.status())
@@ -88,7 +98,7 @@ def take_over(lab: Lab, inventory: str, in_cloud: bool = True) -> None:
         lab.converge(inventory)
     measured = {target.name: probe.measure(target) for target in targets}
 
-    assert len(holders) == 5 <= len(targets)
+    assert len(holders) == vips <= len(targets)
     assert all(m.sent > 500 for m in measured.values())
     assert {name: m.lost for name, m in measured.items() if m.lost} == {}
     assert [event for event in lab.control.events(since) if event["kind"] == "moved"] == []
@@ -158,3 +168,108 @@ def test_so_are_those_with_a_service_a_hook_fencing_and_a_history(lab: Lab, tmp_
         lab.control.nemesis("kill", old)
         wait_until("the service on the other node", lambda: pid(lab, new), 90)
         wait_until("the hook to hear of it", lambda: f"moved {new}" in hook.words())
+
+
+@contextlib.contextmanager
+def answers_keep_their_keys(lab, nodes):
+    def keys():
+        said = {
+            (node, word): lab.sh(node, f"cloudvip {word} --json") for node in nodes for word in ("status", "history")
+        }
+        return {(*asked, key) for asked, answer in said.items() for key in paths(json.loads(answer))}
+
+    before = keys()
+    yield
+    assert before - keys() == set()
+
+
+def leftovers(lab, nodes):
+    """What the nodes have of ours."""
+    files = "find /etc /run /usr/sbin /var/lib -iname '*cloudvip*' -not -iname '*-lab*' -not -path '/run/systemd/*'"
+    return "".join(lab.sh(node, f"{OURS}; {files}", check=False) for node in nodes)
+
+
+@pytest.mark.thorough
+def test_so_are_routers_with_customers_routes_and_a_public_ip(lab, tmp_path):
+    unpack("00ddd675", tmp_path)
+    routers = Routers(lab, tmp_path / "own", 2, "keepalived", tmp_path)
+    routers.settings["cloudvip_vips"][0]["public_ip"] = True
+    everybody = with_the_vendor("customer1", "customer2", "customer3")
+
+    def routes():
+        tables = [lab.network().get_route_table(table).data for table in routers.settings["route_tables"].values()]
+        return {(table.id, rule.destination, rule.network_entity_id) for table in tables for rule in table.route_rules}
+
+    def public_ips():
+        found = lab.network().list_public_ips("REGION", COMPARTMENT_ID).data
+        return {(each.id, each.ip_address, each.assigned_entity_id) for each in found}
+
+    lab.down()
+    lab.run("up", "--topology", "customers", "--nodes", "2")
+    at_first = objects(lab)
+    routers.run("site.yml", checkout=tmp_path)
+    made = routes(), public_ips()
+    assert [len(each) for each in made] == [4, 1]
+
+    with routers.held(100) as connections:
+        routers.wait_until_known(100)
+        with answers_keep_their_keys(lab, routers.nodes):
+            take_over(lab, str(routers.inventory), vips=3)
+            routers.wait_until_known(100)
+        assert routers.reached() == everybody
+        old = routers.cut_the_power()
+        assert connections.survival().survived == 100
+    assert routers.reached() == everybody
+    assert (routes(), public_ips()) == made
+    lab.control.nemesis("start", old)
+    routers.wait_until_known(0)
+
+    teardown = routers.run("playbooks/teardown.yml", *extra(cloudvip_teardown="vrouters"))
+
+    # Nothing proves that the release has made the public IP. If it stays, it is free, and the user is told.
+    left = public_ips()
+    assert [(address in teardown.output, assigned) for _, address, assigned in left] == [(True, None)] * len(left)
+    assert objects(lab) - {ocid for ocid, _, _ in left} == at_first
+    assert (routes(), lab.holders(), leftovers(lab, routers.nodes)) == (set(), {}, "")
+
+
+@pytest.mark.thorough
+def test_so_is_a_pair_in_aws_with_fencing_an_elastic_ip_and_a_routed_vip(lab, tmp_path):
+    unpack("00ddd675", tmp_path)
+    pair, nodes = Pair(lab, tmp_path / "own", "address", "pacemaker", tmp_path), ("n1", "n2")
+    pair.settings["cloudvip_fencing"] = "aws"
+    pair.vips[0]["public_ip"] = True
+    pair.vips.append({"name": "far", "address": "198.18.7.7/32"})
+
+    def ids():
+        return set(re.findall(r"\b[a-z-]+-[0-9a-f]{17}\b", str(pair.everything())))
+
+    def elastic_ips():
+        addresses = pair.everything()[0]["Addresses"]
+        return [(each["AllocationId"], each.get("PrivateIpAddress")) for each in addresses]
+
+    def answering():
+        return {ask("client", address) for address in ("10.10.1.50", "198.18.7.7")}
+
+    lab.down()
+    lab.run("up", "--cloud", "aws", "--topology", pair.topology)
+    at_first = pair.everything()
+    pair.run("site.yml", checkout=tmp_path)
+    pair.wait_until_well()
+    old, made, elastic = pair.holder, ids(), elastic_ips()
+    assert ([address for _, address in elastic], answering()) == (["10.10.1.50"], {old})
+
+    with answers_keep_their_keys(lab, nodes):
+        take_over(lab, str(pair.inventory), in_cloud=False, vips=2)
+    assert made - ids() == set()
+    assert "allowed" in lab.sh("n1", "cloudvip doctor --verbose | grep 'fencing of n2'")
+    lab.control.nemesis("kill", old)
+    wait_until("both VIPs on the other node", lambda: answering() == {other(old)}, 90)
+    wait_until("the Elastic IP to follow", lambda: elastic_ips() == elastic)
+    lab.control.nemesis("start", old)
+    pair.wait_until_well()
+
+    pair.run("playbooks/teardown.yml", *extra(cloudvip_teardown=pair.cluster))
+
+    wait_until("an account as it was", lambda: pair.everything() == at_first)
+    assert leftovers(lab, nodes) == ""

@@ -28,9 +28,9 @@ OURS = (
 
 
 class Routers:
-    def __init__(self, lab, directory, count, engine):
+    def __init__(self, lab, directory, count, engine, checkout=ROOT):
         self.lab, self.nodes = lab, ["vr1", "vr2", "vr3"][:count]
-        self.inventory = shutil.copytree(ROOT / "inventory/lab-customers", directory / "inventory")
+        self.inventory = shutil.copytree(checkout / "inventory/lab-customers", directory / "inventory")
         hosts = self.inventory / "hosts.yml"
         hosts.write_text("".join(line for line in hosts.read_text().splitlines(True) if count > 2 or "vr3" not in line))
         self._file = self.inventory / "group_vars/vrouters.yml"
@@ -39,12 +39,12 @@ class Routers:
         self.settings["cloudvip_profile"] = "balanced"
         self.networks = self.settings["cloudvip_vips"][1]["networks"]
 
-    def play(self, playbook, *arguments):
+    def play(self, playbook, *arguments, checkout=ROOT):
         self._file.write_text(yaml.safe_dump(self.settings))
-        return self.lab.play(str(self.inventory), *arguments, playbook=playbook)
+        return self.lab.play(str(self.inventory), *arguments, playbook=playbook, checkout=checkout)
 
-    def run(self, playbook, *arguments):
-        play = self.play(playbook, *arguments)
+    def run(self, playbook, *arguments, checkout=ROOT):
+        play = self.play(playbook, *arguments, checkout=checkout)
         assert play.returncode == 0, play.story
         return play
 
