@@ -26,10 +26,10 @@
         # The status relies on what the cloud has answered in the last minutes.
         - name: Try all that a takeover needs on the targets
           ansible.builtin.command:
-            argv: [/usr/sbin/cloudvip, doctor]
+            argv: [/usr/sbin/cloudvip, doctor, --json]
           register: move_examined
           changed_when: false
-          failed_when: false
+          failed_when: move_examined.stdout | default('') | length == 0
           check_mode: false
           delegate_to: "{{ move_node }}"
           become: true
@@ -39,10 +39,14 @@
 
         - name: Refuse a target that would not take over
           ansible.builtin.fail:
-            msg: "{{ move_unfit[0].move_node }} would not take over. Nothing was moved.\n{{ move_unfit[0].stdout }}"
+            msg: "{{ move_answer.move_node }} would not take over. Nothing was moved.\n{{ move_failures | cloudvip.ha.doctor_report }}"
           vars:
-            move_unfit: "{{ move_examined.results | default([]) | rejectattr('rc', 'eq', 0) | list }}"
-          when: move_unfit | length > 0
+            move_failures: "{{ move_answer.stdout | from_json | selectattr('level', 'eq', 'failure') | list }}"
+          loop: "{{ move_examined.results | default([]) }}"
+          loop_control:
+            loop_var: move_answer
+            label: "{{ move_answer.move_node }}"
+          when: move_failures | length > 0
 
         - name: Say what moves
           ansible.builtin.debug:

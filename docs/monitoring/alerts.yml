@@ -36,6 +36,16 @@ groups:
           description: >-
             If a node is lost meanwhile, all VIPs of cluster {{ $labels.vip_cluster }} stop. `cloudvip doctor` on the node says where to look.
 
+      - alert: CloudvipVipPending
+        expr: cloudvip_group_pending_vips > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} cannot serve all VIPs of group {{ $labels.group }}"
+          description: >-
+            Usually somebody has deleted an address or a route. `cloudvip status` on the node says which, and the playbook creates it again.
+
       # The time of the claim counts until the first audit.
       - alert: CloudvipAuditTooOld
         expr: time() - (cloudvip_audit_timestamp_seconds or cloudvip_group_claimed_timestamp_seconds) > 600

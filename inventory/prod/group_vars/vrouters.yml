@@ -82,7 +82,7 @@ cloudvip_vips:
 #   - url: "https://hooks.example.com/x"     # gets JSON, which Slack and Mattermost show
 #   - topic: ocid1.onstopic.oc1.iad.bbbb     # OCI Notifications: mail, PagerDuty and others
 #   - command: /usr/local/bin/after-move     # runs on the node, as the user cloudvip-notify
-#     "on": [moved, released, let_go, lost]  # by default [moved, lost]
+#     "on": [moved, released, let_go, lost]  # by default all but released and let_go
 
 # keepalived only: the id of a group's virtual router. Needed only if an error says that the
 # automatic one is taken.

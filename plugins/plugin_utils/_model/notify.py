@@ -15,8 +15,8 @@ from .._clouds import cloud_named
 from .._problems import Problems, given_values, read_entries, suggest
 from .._values import one_of, structure
 
-EVENTS = ("moved", "released", "let_go", "lost", "left", "fenced", "returned")
-DEFAULT = ["moved", "lost", "left", "fenced", "returned"]
+EVENTS = ("moved", "released", "let_go", "taken", "missing", "restored", "lost", "left", "fenced", "returned")
+DEFAULT = ["moved", "taken", "missing", "restored", "lost", "left", "fenced", "returned"]
 TOPIC = re.compile(r"ocid1\.onstopic\.\S+")
 _EXPECTED = {
     "command": "the absolute path of a program, with its arguments in the same text",

@@ -87,7 +87,7 @@ def drill_plan(
         "engine": engine,
         "what": _WHAT[kind].format(group=group, holder=holder, engine=engine),
         "pinged": {
-            **{vip["address"]: vip["name"] for vip in statuses[holder]["groups"][group]["vips"] if vip["claimed"]},
+            **{vip["address"]: vip["name"] for vip in statuses[holder]["groups"][group]["vips"] if _is_served(vip)},
             **dict.fromkeys(flows, f"{prober} →"),
         },
         **({"connections": {"count": connections, "address": flows[0]}} if connections else {}),
@@ -103,6 +103,10 @@ def _connection_problems(count: int, server: str, flows: Sequence[str], others: 
         yield f"drill_server = {server!r}: expected the host of the inventory beyond the routers, for drill_connections"
     if count and (not flows or ":" in flows[0]):
         yield "drill_flows: expected the IPv4 address of drill_server as its first entry, for drill_connections"
+
+
+def _is_served(vip: Mapping[str, Any]) -> bool:
+    return bool(vip["claimed"]) and not vip.get("gone")
 
 
 def _is_address(text: str) -> bool:

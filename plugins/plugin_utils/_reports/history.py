@@ -17,6 +17,7 @@ SHOWN = 100
 # node may be quicker than the one that lets go, and clocks differ a little.
 TOGETHER = 10.0
 WORDS = {"moved": "moved to", "released": "released by", "let_go": "let go by"}
+OF_VIPS = {"taken": "taken by somebody from", "missing": "cannot be served in full by", "restored": "is back on"}
 CLAIM = "CLAIM is the time in which a node took the addresses. Clients also waited for failure detection and services."
 
 
@@ -95,6 +96,8 @@ def _peer(event: Mapping[str, Any]) -> str:
 def _what(event: Mapping[str, Any]) -> str:
     if _peer(event):
         return f"{_peer(event)} {event['event']}"
+    if event["event"] in OF_VIPS:
+        return f"{event['addresses']} of {event['group']} {OF_VIPS[event['event']]} {event['node']}"
     return f"{event['group']} {WORDS[event['event']]} {event['node']}"
 
 

@@ -111,10 +111,15 @@ def judge(cluster: Cluster) -> Verdict:
         addresses = ", ".join(_holders(cluster))
         problem = Problem(f"nobody serves {addresses}: the elector has chosen no node", False)
         result = f"No node of cluster '{cluster.name}' has the VIPs yet. This is expected until a leader is elected."
-        return Verdict(cluster, [problem, *(p._replace(is_temporary=False) for p in _of_nodes(cluster))], False, result)
+        others = dict.fromkeys(p._replace(is_temporary=False) for p in (*_of_cloud(cluster), *_of_nodes(cluster)))
+        return Verdict(cluster, [problem, *others], False, result)
     serving = list(_of_serving(cluster))
-    problems = [*serving, *_of_revisions(cluster), *_of_hearing(cluster), *_of_nodes(cluster), *_of_services(cluster)]
+    problems = [*serving, *_of_cloud(cluster), *_of_revisions(cluster), *_of_hearing(cluster)]
+    problems += [*_of_nodes(cluster), *_of_services(cluster)]
     harm = ["does not have exactly one holder for each VIP"] if serving else []
+    lacking = {vip["address"] for status in cluster.statuses.values() for vip in _vips(status) if vip.get("missing")}
+    if lacking:
+        harm.append(f"cannot serve all clients of {', '.join(sorted(lacking))}")
     holders = [node for node in cluster.nodes if any(node in nodes for nodes in _holders(cluster).values())]
     if idle := [h for h in holders if any(r["kind"] == _NOT_FORWARDING for r in _reasons(cluster.statuses[h]))]:
         harm.append(f"routes nothing: {idle[0]} has the VIPs and does not forward")
@@ -212,6 +217,12 @@ def _of_serving(cluster: Cluster) -> Iterator[Problem]:
             yield Problem(f"nobody serves {address}")
 
 
+def _of_cloud(cluster: Cluster) -> Iterator[Problem]:
+    """Return what the cloud lacks. Every node says the same, and would take the rest over."""
+    for status in cluster.statuses.values():
+        yield from (Problem(each["text"], False, each["remedy"]) for each in status.get("missing", ()))
+
+
 def _of_revisions(cluster: Cluster) -> Iterator[Problem]:
     alike: dict[frozenset[tuple[str, str]], list[str]] = {}
     for node, status in cluster.statuses.items():
@@ -262,6 +273,9 @@ def of_node(status: Status) -> Iterator[Problem]:
         if vip["cloud"] == "unknown":
             if not status.get("reasons"):
                 yield Problem(f"who has {vip['address']} is unknown: {vip['detail']}")
+        elif vip.get("missing"):
+            # That is no matter of this node.
+            continue
         elif vip["pending"]:
             yield Problem(f"{vip['address']} is not served yet: {vip['pending']}")
         elif vip["claimed"] and (vip["cloud"], vip["local"]) != ("here", "here"):
@@ -305,7 +319,7 @@ def _vip_rows(cluster: Cluster) -> list[tuple[str, ...]]:
     for status in cluster.statuses.values():
         for vip in _vips(status):
             name, address = vip["name"], vip["address"]
-            if vip["claimed"]:
+            if vip["claimed"] and not vip.get("gone"):
                 found[address] = (name, address, ", ".join(holders[address]), _duration(vip["claimed_seconds_ago"]))
             else:
                 is_unasked = vip.get("cloud_node") in set(cluster.nodes) - set(cluster.statuses)

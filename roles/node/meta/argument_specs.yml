@@ -114,7 +114,8 @@ argument_specs:
           description: >-
             Whom the nodes tell of VIPs that have moved. Each entry has C(command), an absolute path with arguments, C(url), to which the node
             sends JSON, or C(topic), the OCID of a topic of OCI Notifications. C(on) lists the events, some of C(moved), C(released),
-            C(let_go), C(lost), C(left), C(fenced) and C(returned). By default all but C(released) and C(let_go).
+            C(let_go), C(taken), C(missing), C(restored), C(lost), C(left), C(fenced) and C(returned). By default all but C(released) and
+            C(let_go).
           type: raw
           default: []
         node_services:

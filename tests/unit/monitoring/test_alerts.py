@@ -132,6 +132,10 @@ CAUSES: dict[str, tuple[dict[str, str | None], set[tuple[str, str]]]] = {
         {series("cloudvip_quorum_device", "n1"): always(0)},
         {("CloudvipQuorumDeviceSilent", "n1")},
     ),
+    "a pending VIP": (
+        {series("cloudvip_group_pending_vips", "n1", group="main"): always(1)},
+        {("CloudvipVipPending", "n1")},
+    ),
     "an audit that is too old": ({AUDIT: recent(700)}, {("CloudvipAuditTooOld", "n1")}),
     "no audit since the claim": ({AUDIT: None}, {("CloudvipAuditTooOld", "n1")}),
     "a claim that is yet to be audited": ({AUDIT: None, CLAIM: recent(60)}, set()),

@@ -125,5 +125,5 @@ def _held(status: Mapping[str, Any]) -> list[str]:
     return [
         name
         for name, group in status["groups"].items()
-        if group["claimed"] and not any(vip["cloud"] == "elsewhere" for vip in group["vips"])
+        if group["claimed"] and not any(vip["cloud"] == "elsewhere" and not vip.get("gone") for vip in group["vips"])
     ]

@@ -100,11 +100,13 @@ class TappedCloud:
         """The VNIC that has a VIP."""
         return self._object(vip).vnic_id
 
-    def create(self, vip: dict[str, Any], vnic_id: str | None = None) -> None:
+    def create(self, vip: dict[str, Any], vnic_id: str | None = None, is_primary: bool = False) -> None:
         """Make the object of a VIP, with the OCID that the VIP names."""
         kind = Ipv6 if ":" in vip["address"] else PrivateIp
         place = {"address": ip_address(vip["address"]), "subnet_id": vip["subnet_id"], "vnic_id": vnic_id}
         names = {"id": vip["private_ip_id"], "display_name": vip["name"]}
+        if is_primary:
+            place["is_primary"] = True
         self._store(vip, kind(**place, **names, lifetime="RESERVED", time_created="2026-01-01T00:00:00.000Z"))
 
     def move(self, vip: dict[str, Any], vnic_id: str | None) -> None:

@@ -9,6 +9,7 @@ from cloudvip.core.audit import audit
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, VNICS, vip
+from tests.unit.roles.vip_agent.tapped import Fault
 
 POD1_ID = POD1["private_ip_id"]
 ADDED = vip("pod9", "10.0.0.9", "ens5")
@@ -46,6 +47,7 @@ def test_apply_releases_what_is_gone_without_asking_the_cloud(bench: Bench) -> N
 def test_apply_leaves_an_address_pending_that_cannot_be_claimed(bench: Bench) -> None:
     bench.mover.claim("main", 50)
     bench.configure(TRANSIT, POD1, ADDED)
+    bench.cloud.faults.append(Fault("PUT", ADDED["private_ip_id"], 400, {"code": "LimitExceeded", "message": "x"}))
 
     result = bench.mover.apply("main", 20)
 

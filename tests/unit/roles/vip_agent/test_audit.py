@@ -212,6 +212,8 @@ def test_what_is_with_nobody_is_no_matter_of_a_split(bench: Bench) -> None:
     bench.mover.claim("main", 50)
     for address in (TRANSIT, POD1):
         bench.cloud.move(address, None)
+    # It is let go only if this node cannot take it back.
+    bench.cloud.faults.append(Fault("PUT", "", 400, {"code": "X", "message": "y"}, count=2))
     assert audit(bench.mover, "main", 25, True, lambda: {"vr2": 1}).outcome is Outcome.NOT_RUNNING
 
     assert bench.mover.claim("main", 50, lambda: {"vr2": 1}).outcome is Outcome.SUCCESS

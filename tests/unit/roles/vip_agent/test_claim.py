@@ -217,6 +217,7 @@ def test_claiming_a_held_group_again_does_not_disturb_a_monitor(bench: Bench) ->
 def test_a_failed_second_claim_takes_off_only_what_is_new(bench: Bench) -> None:
     bench.mover.claim("main", 50)
     bench.configure(TRANSIT, POD1, ADDED)
+    bench.cloud.faults.append(Fault("PUT", ADDED["private_ip_id"], 400, {"code": "LimitExceeded", "message": "x"}))
 
     assert bench.mover.claim("main", 20).outcome is Outcome.FAILED
     assert bench.has(POD1["address"])

@@ -473,7 +473,9 @@ def test_a_missing_object_is_not_taken_for_a_missing_permission(node: Node) -> N
 
     findings = doctor(node.mover, wait=300)
 
-    assert {f.subject for f in findings if f.level is Level.FAILURE} == {"GetPrivateIp", f"holder of {POD1_ADDRESS}"}
+    assert [(f.subject, f.kind) for f in findings if f.level is not Level.OK] == [
+        (f"holder of {POD1_ADDRESS}", "missing")
+    ]
     assert not any(f.operation or f.permissions for f in findings)
     assert node.clock.sleeps == []
 
@@ -624,10 +626,9 @@ def test_an_object_that_was_made_anew(node: Node) -> None:
     node.lab.do(node.lab.cloud.delete_private_ip(node.vips[1]["private_ip_id"]))
     node.lab.do(node.lab.cloud.create_private_ip(vnic_id=ocid("vnic", "vr2/ens5"), address=POD1_ADDRESS))
 
-    read, holder = trouble(node)
+    (holder,) = trouble(node)
 
-    assert (read.level, read.subject) == (Level.FAILURE, "GetPrivateIp")
-    assert (holder.level, holder.subject) == (Level.FAILURE, f"holder of {POD1_ADDRESS}")
+    assert (holder.kind, holder.subject) == ("missing", f"holder of {POD1_ADDRESS}")
     assert private_ip(node.lab, POD1).id in holder.text
 
 

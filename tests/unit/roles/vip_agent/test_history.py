@@ -146,10 +146,10 @@ def test_a_group_that_was_taken_away_is_let_go(bench: Bench, history: Kept) -> N
     bench.lose(TRANSIT, POD1)
     bench.audits(1)
 
-    event = history.events()[-1]
+    reasons = {event["event"]: event["reason"] for event in history.events()}
 
-    assert event["event"] == "let_go"
-    assert "the cloud delivers elsewhere" in event["reason"]
+    assert "the cloud delivers elsewhere" in reasons["let_go"]
+    assert "the cloud delivers 10.0.0.4 to" in reasons["taken"]
 
 
 def test_a_lost_node_is_kept_everywhere_and_told_by_one(bench: Bench, history: Kept) -> None:

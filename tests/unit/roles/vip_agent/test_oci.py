@@ -305,8 +305,8 @@ def test_a_storm_of_one_kind_uses_up_no_attempts_of_another(client: Client, clou
 
     assert result.error is None
     assert result.attempts == 9
-    # The conflict is looked into; nothing is looked up for want of an object.
-    assert [c.path for c in cloud.of("GET", OBJECTS)] == [f"{OBJECTS}/{VIP_ID}"]
+    # The conflict is looked into, and the address is looked up after the 404.
+    assert [c.path for c in cloud.of("GET", OBJECTS)] == [f"{OBJECTS}/{VIP_ID}", OBJECTS]
 
 
 def test_an_object_that_was_made_anew_is_found_by_its_address_and_moved(client: Client, cloud: TappedCloud) -> None:
@@ -336,9 +336,7 @@ def test_an_object_that_does_not_exist_is_never_made(client: Client, cloud: Tapp
 
     (result,) = client.claim(VIP)
 
-    assert result.error
-    assert result.error.kind is ErrorKind.FATAL
-    assert str(result.error) == (f"no private IP object for 10.0.0.4 exists in subnet {SUBNET_ID}; run the playbook")
+    assert (result.error, result.missing) == (None, f"the private IP 10.0.0.4 does not exist in {SUBNET_ID}")
     assert {c.path for c in cloud.of("POST", "")} == {"/v1/x509"}
     assert [c.path for c in cloud.of("GET", OBJECTS)] == [OBJECTS, f"{OBJECTS}/{VIP_ID}"]
 

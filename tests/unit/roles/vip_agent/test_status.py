@@ -140,7 +140,7 @@ def test_the_note_says_who_holds_it_and_what_is_odd(node: Node, tmp_path: Path) 
     assert columns(node)[1]["NOTE"] == f"held by {other.vnic('ens5')}"
 
     node.lab.do(node.lab.cloud.delete_private_ip(private_ip(node.lab, POD1).id))
-    assert "does not exist; run the playbook" in columns(node)[1]["NOTE"]
+    assert "does not exist" in columns(node)[1]["NOTE"]
 
     node.lab.do(node.lab.cloud.create_private_ip(vnic_id=node.vnic("ens5"), address=POD1["address"]))
     assert columns(node)[1]["CLOUD"] == "here"
@@ -235,7 +235,7 @@ def test_a_vip_that_is_no_longer_configured_and_one_that_is_pending(node: Node) 
     node.configure()
     claim = node.state.claim("main")
     assert claim
-    node.state.write_claim(claim._replace(pending={TRANSIT["address"]: "404 no such object"}))
+    node.state.write_claim(claim._replace(vips=claim.vips[1:], pending={TRANSIT["address"]: "404 no such object"}))
 
     pending, old = columns(node)
 

@@ -175,3 +175,16 @@ def test_the_status_says_which_version_the_nodes_run() -> None:
 
     assert same[-2] == "The nodes run cloudvip 0.2.0."
     assert mixed[-3:-1] == ["cloudvip 0.1.0 runs on n2.", "cloudvip 0.2.0 runs on n1."]
+
+
+def test_what_the_cloud_lacks_is_said_once_and_is_not_taken_for_a_cluster_that_cannot_fail_over() -> None:
+    lacks = [{"text": "it does not exist", "remedy": "run the playbook"}]
+    statuses = [node(holds=True, missing=lacks), node(missing=lacks)]
+    for status in statuses:
+        status["groups"]["a"]["vips"][0].update(missing="it does not exist", gone=True, cloud="elsewhere")
+
+    verdict = judge(cluster(*statuses))
+
+    assert verdict.fails(strict=False)
+    assert verdict.lines() == ["it does not exist", "  -> run the playbook"]
+    assert verdict.result == "Cluster 'web' cannot serve all clients of 192.0.2.50."

@@ -5,6 +5,9 @@ import enum
 from typing import NamedTuple, Tuple
 
 PLAYBOOK = "run the playbook again"
+# The kind of a warning that the cloud lacks what the configuration names. No other node is better off, so it keeps none
+# from taking over. But not all is well.
+MISSING = "missing"
 
 
 class Level(enum.Enum):

@@ -132,7 +132,8 @@ class Claim(NamedTuple):
 
     complete: False from the moment a claim begins until it has succeeded, so that one cut short is not taken for one
     that holds.
-    pending: for each VIP that a changed configuration brought and that could not be claimed yet, by address, why.
+    pending: why a VIP could not be claimed yet, or not all of it, by address. One for which the cloud lacks something
+    is among `vips` and on its interface, so that services can bind to it. Any other is neither.
     since: when each VIP was claimed, by address, in seconds of wall-clock time.
     """
 
@@ -147,7 +148,8 @@ class Claim(NamedTuple):
 class Observation(NamedTuple):
     """One VIP: what should be, and where the cloud and the interface (`local`) each have it.
 
-    doubtful: that the cloud has it elsewhere does not show that another node has taken it over.
+    doubtful: that the cloud has it elsewhere does not show that another node has taken it over. gone: the cloud has
+    nothing that a node could claim. free: it is elsewhere, and no node has claimed it there.
     """
 
     vip: Vip
@@ -157,6 +159,8 @@ class Observation(NamedTuple):
     local: Presence
     link: Link
     doubtful: bool = False
+    gone: bool = False
+    free: bool = False
 
 
 class Decision(NamedTuple):
@@ -255,12 +259,14 @@ def _audit(
     if local.outcome is not Outcome.SUCCESS:
         return local
     claimed = [s for s in observations if s.claimed]
-    lost = [s for s in claimed if s.cloud is Presence.ELSEWHERE]
+    existing = [s for s in claimed if not s.gone]
+    lost = [s for s in existing if s.cloud is Presence.ELSEWHERE]
     if not lost:
         return local
     doubt = ", or its answer is out of date" * any(s.doubtful for s in lost)
     reason = f"{'the cloud delivers elsewhere' + doubt if exclusive else 'another node has'}: {_names(lost)}"
-    if len(lost) == len(claimed) and not any(s.doubtful for s in lost):
+    is_unrivalled = any(s.cloud is Presence.HERE or s.doubtful for s in existing) or all(s.free for s in existing)
+    if len(lost) == len(existing) and not is_unrivalled:
         # Another node has taken the group over (a split cluster, or this node was frozen), or a person has. Taking it
         # back would make it flap, so this node lets go and the cluster decides. Pacemaker treats "not running" and
         # "failed" alike here: with migration-threshold=1 it stops the group on this node, which has no effect any more,
@@ -269,9 +275,10 @@ def _audit(
         reason = f"the whole group was moved away; {reason} (cloudvip status shows where)"
         return Decision(Outcome.NOT_RUNNING, reason, remove=tuple(s.vip for s in claimed) if repair else ())
     # A part elsewhere was moved by mistake or by a lost change, and a restart would interrupt the rest. It is
-    # taken back only while the cloud still delivers something here: that is what tells it from a takeover.
+    # taken back only while the cloud still delivers something here, or nothing to anybody: that is what tells it from
+    # a takeover.
     # Where the cloud is not exclusive, nobody can take it from the other node.
-    held = repair and exclusive and any(s.cloud is Presence.HERE or s.doubtful for s in claimed)
+    held = repair and exclusive and is_unrivalled
     assign = tuple(s.vip for s in lost if held and s.vip.address not in not_again)
     return Decision(Outcome.SUCCESS, reason, assign=assign)
 

@@ -14,6 +14,8 @@ RUN_DIRECTORY = "/run/cloudvip"
 FAILURES = "checks-"
 # The file that says what was wrong with a group, until it is released.
 TROUBLE = "trouble-"
+# The file of a group that says which VIPs the history has as taken or missing.
+LOSSES = "losses-"
 
 
 class BusyError(Exception):
@@ -180,3 +182,4 @@ class State:
         self.remove("audit-" + group)
         self.remove(FAILURES + group)
         self.remove(TROUBLE + group)
+        self.remove(LOSSES + group)

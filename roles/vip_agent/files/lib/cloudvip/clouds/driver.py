@@ -33,8 +33,8 @@ if TYPE_CHECKING:
 class Assigned(NamedTuple):
     """How the move of one VIP ended.
 
-    seconds: how long it took. error: None if the cloud delivers it here now. note: what a person should know although
-    it worked; empty if there is nothing.
+    seconds: how long it took. error: None if this node has all of it that any node could get. note: what a person
+    should know although it worked. missing: what no node could get, in the words of Location.missing.
     """
 
     vip: Vip
@@ -43,6 +43,7 @@ class Assigned(NamedTuple):
     request_id: str
     error: Optional[CloudError]
     note: str = ""
+    missing: str = ""
 
 
 class Location(NamedTuple):
@@ -51,7 +52,9 @@ class Location(NamedTuple):
     detail: why that is unknown, or what is odd about it. owner: the interface that gets it, as the cloud calls it.
     refused: it is unknown because a permission is missing. rival: who else answers for it, in words; empty where the
     cloud is exclusive. contested: that is a node. lasting: it is unknown for a reason that waiting does not fix.
-    doubtful: that it is elsewhere may be out of date, or holds for only a part of what leads to it.
+    doubtful: that it is elsewhere may be out of date. unseen: no read has shown this node's last claim of it yet.
+    partly: it is elsewhere, but a part of what leads to it is here. free: it is elsewhere, and nobody has it.
+    missing: what leads to it and no node could get, in words; `presence` is that of the rest. gone: there is no rest.
     """
 
     presence: Presence
@@ -62,6 +65,16 @@ class Location(NamedTuple):
     contested: bool = False
     lasting: bool = False
     doubtful: bool = False
+    unseen: bool = False
+    partly: bool = False
+    free: bool = False
+    missing: str = ""
+    gone: bool = False
+
+
+def nowhere(missing: str) -> Location:
+    """The location of a VIP of which no node could get anything."""
+    return Location(Presence.ELSEWHERE, missing, missing=missing, gone=True)
 
 
 class NodeView:
@@ -109,10 +122,14 @@ class Driver(abc.ABC):
         """Where the cloud delivers each VIP, by address. A cloud that does not answer makes it UNKNOWN."""
 
     def others(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, str]:
-        """The VIPs that another machine is known to have, by address, each with its interface as the cloud calls it."""
-        located = self.locate(vips, deadline).items()
+        """The VIPs that another machine is known to have, by address, each with its interface as the cloud calls it.
+
+        Those that are gone are among them, with an empty text.
+        """
         return {
-            address: place.owner for address, place in located if place.presence is Presence.ELSEWHERE and place.owner
+            address: place.owner or ""
+            for address, place in self.locate(vips, deadline).items()
+            if place.presence is Presence.ELSEWHERE and (place.owner or place.gone)
         }
 
     def announce(self, vips: Sequence[Vip], held: Callable[[], Collection[str]], seconds: float) -> None:

@@ -11,7 +11,7 @@ from cloudvip.core.mover import Mover, observations
 def adopt(mover: Mover, name: str, seconds: float) -> bool:
     """Claim a group that this node serves already without a claim, as before a cluster was there. Moves nothing.
 
-    Only if every address is on its interface and the cloud delivers every one here: a cluster that finds the claim
+    Only if every address is on its interface and the cloud delivers here all that exist: a cluster that finds the claim
     takes the group for running and leaves it where it is. Without such a group the cloud is not asked.
     seconds: how long it may take. Returns whether there is a claim now that was not. Raises ConfigError, OSError,
     NetdevError, and CloudError if the cloud does not say: then the cluster must not be started for the group.
@@ -31,10 +31,12 @@ def adopt(mover: Mover, name: str, seconds: float) -> bool:
         if unknown:
             raise CloudError(ErrorKind.RETRYABLE, f"group {name} is served here, but {'; '.join(unknown)}")
         # Whatever has served it may have let go while the cloud was asked.
-        if any(place.presence is not Presence.HERE for place in located.values()) or not _is_served(mover, group):
+        presences = {place.presence for place in located.values() if not place.gone}
+        if presences != {Presence.HERE} or not _is_served(mover, group):
             return False
         since = dict.fromkeys([vip.address for vip in group.vips], mover.clock.now())
-        mover.state.write_claim(Claim(name, group.revision, True, group.vips, {}, since))
+        pending = {address: place.missing for address, place in located.items() if place.missing}
+        mover.state.write_claim(Claim(name, group.revision, True, group.vips, pending, since))
         if lock.released():
             mover.state.remove_claim(name)
             return False

@@ -6,15 +6,17 @@ it from there: see history.py.
 """
 
 import contextlib
-from typing import Any, Dict, Optional
+from typing import Any, Dict, Iterable, Mapping, Optional, Sequence
 
 from cloudvip.base.clock import Clock
-from cloudvip.base.state import TROUBLE, State
+from cloudvip.base.state import LOSSES, TROUBLE, State
 
 # The directory of State that the service empties.
 BOX = "events"
 
 MOVED, RELEASED, LET_GO = "moved", "released", "let_go"
+# Of some VIPs of a held group: somebody has moved them away, the cloud lacks something of them, they are served again.
+TAKEN, MISSING, RESTORED = "taken", "missing", "restored"
 # What Pacemaker reports of other nodes, and what a person sends to try the hooks.
 LOST, LEFT, FENCED, RETURNED = "lost", "left", "fenced", "returned"
 TEST = "test"
@@ -29,11 +31,12 @@ def note(
     reason: str = "",
     seconds: Optional[float] = None,
     linger: int = 0,
+    addresses: Sequence[str] = (),
 ) -> None:
     """Write one event down. What cannot be written fails nothing.
 
     seconds: how long the claim took. Clients have also waited until the failure was noticed and services had started.
-    linger: for how many seconds a released group lingers.
+    linger: for how many seconds a released group lingers. addresses: the VIPs, if it is not about all of them.
     """
     now = clock.now()
     event: Dict[str, Any] = {"event": kind, "at": round(now, 3), "group": group, "vips": vips, "reason": reason}
@@ -42,8 +45,31 @@ def note(
         event["claim_seconds"] = event["outage_seconds"] = round(seconds, 3)
     if linger:
         event["linger_seconds"] = linger
+    if addresses:
+        event["addresses"] = ", ".join(addresses)
     with contextlib.suppress(OSError):
         state.put(BOX, f"{now * 1000:.0f}-{kind}-{group}", event)
+
+
+def note_loss(state: State, clock: Clock, kind: str, group: str, reasons: Mapping[str, str]) -> None:
+    """Write down that VIPs are taken or missing, each with its reason by address. Once, however long it lasts."""
+    known = state.read(LOSSES + group) or {}
+    new = {address: reason for address, reason in reasons.items() if known.get(address) != kind}
+    if new:
+        note(state, clock, kind, group, len(new), "; ".join(new.values()), addresses=list(new))
+        with contextlib.suppress(OSError):
+            state.write(LOSSES + group, {**known, **dict.fromkeys(new, kind)})
+
+
+def note_served(state: State, clock: Clock, group: str, addresses: Iterable[str]) -> None:
+    """Write down which of these VIPs are served again after a loss."""
+    known = state.read(LOSSES + group) or {}
+    back = [address for address in addresses if address in known]
+    if back:
+        reason = "somebody had taken it" if all(known[address] == TAKEN for address in back) else "it exists again"
+        note(state, clock, RESTORED, group, len(back), reason, addresses=back)
+        with contextlib.suppress(OSError):
+            state.write(LOSSES + group, {address: kind for address, kind in known.items() if address not in back})
 
 
 def record_failure(state: State, group: str, reason: str) -> None:

@@ -11,7 +11,7 @@ from cloudvip.base.process import detach
 from cloudvip.clouds import CLOUDS
 from cloudvip.clouds.devices import DeviceFenceDriver
 from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver, TieBreaker
-from cloudvip.core.mover import LET_GO, Mover
+from cloudvip.core.mover import HAS_FENCED, LET_GO, Mover
 
 # Seconds for one action. Less than the timeout in the cluster's configuration, so that the reason is reported.
 _POWER_SECONDS = 150.0
@@ -73,6 +73,8 @@ class Fencing:
             log.warning(f"fencing {name}: not known to be off: {error}")
             raise CloudError(error.kind, f"not known to be off: {error}") from error
         log.info(f"fencing {name}: it is off")
+        with contextlib.suppress(OSError):
+            self.mover.state.write(HAS_FENCED, {"at": self.mover.clock.now()})
         is_booting = start and self._start(instance_id, name)
         if turn:
             turn.end(self.within(_END_SECONDS))

@@ -25,8 +25,10 @@ from cloudvip.clouds import connect
 from cloudvip.clouds.driver import Assigned, Driver
 from cloudvip.core import linger
 from cloudvip.core.config_file import load
-from cloudvip.core.events import MOVED, RELEASED, note, record_failure
+from cloudvip.core.events import MISSING, MOVED, RELEASED, note, note_loss, note_served, record_failure
 
+# The state file that says when this node has last switched another one off.
+HAS_FENCED = "has-fenced"
 # The state files of what an audit saw, of its having let a group go, and of an apply() that has not been done yet.
 AUDITED = "audit-"
 CLAIMS = "claims-"
@@ -46,6 +48,13 @@ class Result(NamedTuple):
 
     outcome: Outcome
     reason: str = ""
+
+
+class Unmoved(NamedTuple):
+    """Why VIPs were not moved, by address. failed: another node may do better. missing: none could."""
+
+    failed: Dict[str, str]
+    missing: Dict[str, str]
 
 
 # What is done under the group's lock: with its name, the deadline, may_send of Driver.assign() and the fields to log.
@@ -100,8 +109,9 @@ class Mover:
         split: Callable[[], Dict[str, int]] = dict,
         superseded: Callable[[], str] = _nothing,
     ) -> Result:
-        """Make the cloud deliver the group's addresses here and put them on the interfaces. All of them, or none.
+        """Make the cloud deliver the group's addresses here and put them on the interfaces.
 
+        It fails as a whole if another node might do better. What no node could get stays pending.
         seconds: how long it may take. split: says which nodes of the cluster are unreachable, if any, and how often
         each had joined; as long as that is the same, a group that an audit has let go is not claimed again for a while.
         superseded: says why nothing more is to be sent, if so.
@@ -115,11 +125,19 @@ class Mover:
         before = self.state.claim(name)
         left = seconds - (self.clock.monotonic() - began)
         result = self._with_lock(Operation.CLAIM, name, left, self._claim, superseded)
+        claim = self.state.claim(name)
         if result.outcome is Outcome.SUCCESS and not (before and before.complete):
-            claim = self.state.claim(name)
             count = len(claim.vips) if claim else 0
             note(self.state, self.clock, MOVED, name, count, self.reason, self.clock.monotonic() - began)
+        if result.outcome is Outcome.SUCCESS and claim:
+            self._note_moved(name, claim.vips, Unmoved({}, claim.pending))
         return result
+
+    def _note_moved(self, name: str, vips: Sequence[Vip], unmoved: Unmoved) -> None:
+        """Tell the history which of the VIPs that the cloud was asked for are missing, and which are back."""
+        note_loss(self.state, self.clock, MISSING, name, unmoved.missing)
+        left = {*unmoved.failed, *unmoved.missing}
+        note_served(self.state, self.clock, name, [vip.address for vip in vips if vip.address not in left])
 
     def _hold_down(self, name: str, split: Callable[[], Dict[str, int]]) -> str:
         """Why not to reclaim a group during a split brain, in which both nodes have quorum. Empty if it may be."""
@@ -362,7 +380,8 @@ class Mover:
             # as it is, because a monitor may look at it, and a release finds what is new in the configuration.
             self.state.write_claim(Claim(name, group.revision, False, _union(group, before), {}, {}))
         try:
-            problems = list(self.move(decision, interfaces, config, deadline, may_send, fields).values())
+            unmoved = self.move(decision, interfaces, config, deadline, may_send, fields)
+            problems = list(unmoved.failed.values())
             if not config.exclusive and may_send():
                 # A plain network has no request that could be held back, so fail the claim here.
                 problems.append(may_send())
@@ -370,7 +389,8 @@ class Mover:
                 if decision.remove:
                     self.netdev.change(self.netdev.read(), remove=self._own(name, decision.remove))
                 since = dict.fromkeys([vip.address for vip in group.vips], self.clock.now())
-                self.state.write_claim(Claim(name, group.revision, True, group.vips, {}, since))
+                self.state.write_claim(Claim(name, group.revision, True, group.vips, unmoved.missing, since))
+                fields["problem"] = _pending(unmoved.missing)
                 self.lingering.note(name, None)
                 if not config.exclusive:
                     self.announce(name, _ANNOUNCED)
@@ -403,29 +423,33 @@ class Mover:
         except (ConfigError, NetdevError) as error:
             return Result(Outcome.SUCCESS, f"nothing is changed: {error}")
         decision = decide(Operation.APPLY, observations(group, claim, interfaces))
-        pending = {vip.address: reason for vip, reason in decision.refused}
-        pending.update(self.move(decision, interfaces, config, deadline, may_send, fields))
+        # What the cloud has lacked is asked for again, and stays on its interface whatever comes of that.
+        again = tuple(vip for vip in claim.vips if vip.address in claim.pending and any(map(vip.is_same, group.vips)))
+        asked = decision.assign + again
+        unmoved = self.move(decision._replace(assign=asked), interfaces, config, deadline, may_send, fields)
+        gone = [vip for vip in decision.assign if vip.address in unmoved.failed]
+        left_out = {vip.address for vip in gone} | {vip.address for vip, _ in decision.refused}
+        pending = {**{vip.address: reason for vip, reason in decision.refused}, **unmoved.failed, **unmoved.missing}
         # What is not claimed goes off again. Only when all is as it should be the new claim is written: until then the
         # old one and the configuration together name every address that a release has to look for.
-        gone = [vip for vip in decision.assign if vip.address in pending]
         dropped = self._own(name, decision.remove)
         self.netdev.change(self.netdev.read(), remove=[*gone, *dropped])
-        self._write_applied_claim(group, claim, pending)
+        self._write_applied_claim(group, claim, [vip for vip in group.vips if vip.address not in left_out], pending)
+        self._note_moved(name, asked, unmoved)
         self.state.remove(APPLY_LATER + name)
         if not config.exclusive and decision.assign and not may_send():
             self.announce(name, _ANNOUNCED)
         fields.update(vips=len(decision.assign), removed=len(dropped) or "")
         if pending != claim.pending:
-            fields["problem"] = "; ".join("pending: " + reason for reason in pending.values())
+            fields["problem"] = _pending(pending)
         return Result(Outcome.SUCCESS)
 
-    def _write_applied_claim(self, group: Group, before: Claim, pending: Dict[str, str]) -> None:
+    def _write_applied_claim(self, group: Group, before: Claim, held: Sequence[Vip], pending: Dict[str, str]) -> None:
         """Write the claim down as it is after an apply()."""
         now = self.clock.now()
-        held = tuple(vip for vip in group.vips if vip.address not in pending)
         known = {vip.address: vip for vip in before.vips}
         since = {v.address: before.since.get(v.address, now) if v.is_same(known.get(v.address)) else now for v in held}
-        self.state.write_claim(Claim(group.name, group.revision, True, held, pending, since))
+        self.state.write_claim(Claim(group.name, group.revision, True, tuple(held), pending, since))
 
     def move(
         self,
@@ -435,10 +459,10 @@ class Mover:
         deadline: Deadline,
         may_send: Callable[[], str],
         fields: Dict[str, Any],
-    ) -> Dict[str, str]:
+    ) -> Unmoved:
         """Assign and add what was decided, in the cloud and on the interfaces at the same time.
 
-        fields: gets what the log should know. Returns why VIPs could not be moved, by address.
+        fields: gets what the log should know.
         """
         import threading
 
@@ -480,7 +504,9 @@ class Mover:
                 problems[result.vip.address] = _explain(result)
             elif not broken:
                 del problems[result.vip.address]
-        return problems
+        return Unmoved(
+            problems, {r.vip.address: r.missing for r in moved if r.missing and r.vip.address not in problems}
+        )
 
     def _announce_new_macs(self, claim: Claim, interfaces: Sequence[Interface]) -> None:
         """Tell the neighbours when a bond or a bridge has another MAC address. They would use the old one for long."""
@@ -560,6 +586,10 @@ def _union(group: Optional[Group], claim: Optional[Claim]) -> Tuple[Vip, ...]:
     wanted = group.vips if group else ()
     addresses = {vip.address for vip in wanted}
     return wanted + tuple(vip for vip in (claim.vips if claim else ()) if vip.address not in addresses)
+
+
+def _pending(reasons: Dict[str, str]) -> str:
+    return "; ".join("pending: " + reason for reason in reasons.values())
 
 
 def _explain(result: Assigned) -> str:

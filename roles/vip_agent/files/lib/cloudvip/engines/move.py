@@ -26,12 +26,13 @@ def delivered_to(mover: Mover, config: Config, group: str) -> Set[str]:
         raise MoveError(
             f"the cloud does not say where group {group} is, so no node could claim it: {unknown[0].rstrip('.')}"
         )
-    return {config.node if place.presence is Presence.HERE else config.holder(place.owner) for place in places}
+    existing = (place for place in places if not place.gone)
+    return {config.node if place.presence is Presence.HERE else config.holder(place.owner) for place in existing}
 
 
 def _is_served_by(mover: Mover, config: Config, group: str, node: str) -> bool:
     try:
-        return delivered_to(mover, config, group) == {node}
+        return delivered_to(mover, config, group) <= {node}
     except MoveError:
         return False
 

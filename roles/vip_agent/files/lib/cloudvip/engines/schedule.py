@@ -118,7 +118,7 @@ class Schedule:
             self._planned.setdefault(Task.CLAIM, now)
 
     def audited(self, now: float, held: bool) -> None:
-        """The cloud was compared with the claim. held: whether it still stands, or was let go for another node's."""
+        """The cloud was compared with the claim. held: it still stands, and no other node seems to have the group."""
         self._planned[Task.AUDIT] = now + AUDIT_EVERY
         if not held:
             self._take_back(now)

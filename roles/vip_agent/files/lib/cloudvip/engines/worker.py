@@ -8,7 +8,7 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.config import ConfigError
 from cloudvip.base.model import HOLD_DOWN, Outcome, Presence
 from cloudvip.base.process import leave
-from cloudvip.core.audit import audit
+from cloudvip.core.audit import audit, is_in_doubt
 from cloudvip.core.events import record_failure
 from cloudvip.core.mover import Mover
 from cloudvip.engines.schedule import Schedule, Task
@@ -150,11 +150,14 @@ class GroupWorker:
                 record_failure(mover.state, name, "one of its services has failed")
                 self._step_down_for_service()
         else:
-            audit(mover, name, _AUDIT_SECONDS, repair=True)
+            audit(mover, name, _AUDIT_SECONDS, repair=True, may_be_split=True)
             if not self._held() and not mover.exclusive() and self.schedule.generation == generation:
                 self._let_go = self._now()
                 # The next monitor finds it gone and has it claimed again, as soon as nobody else answers.
                 return True
+            if is_in_doubt(mover, name):
+                # The schedule claims it again, and so rarely that two masters do not take it in turns.
+                return False
         return self._held()
 
     def _presences(self) -> Set[Presence]:
@@ -166,7 +169,8 @@ class GroupWorker:
             located = self._mover.cloud(config).locate(vips, Deadline(self._mover.clock, _CHECK_SECONDS))
         except (ConfigError, OSError):
             return set()
-        return {place.presence for place in located.values()}
+        # What is gone is no better off on any other node.
+        return {Presence.HERE if place.gone else place.presence for place in located.values()}
 
     def _defer_to_holder(self) -> bool:
         """Whether to leave the group to other nodes that still serve it, although this one was elected."""

@@ -10,7 +10,20 @@ from typing import Any, Callable, Dict, List, Optional, Sequence
 from cloudvip.base import process
 from cloudvip.base.config import Config, ConfigError, read
 from cloudvip.base.state import BusyError, State
-from cloudvip.core.events import BOX, FENCED, LEFT, LET_GO, LOST, MOVED, RELEASED, RETURNED, TEST
+from cloudvip.core.events import (
+    BOX,
+    FENCED,
+    LEFT,
+    LET_GO,
+    LOST,
+    MISSING,
+    MOVED,
+    RELEASED,
+    RESTORED,
+    RETURNED,
+    TAKEN,
+    TEST,
+)
 from cloudvip.core.mover import Mover
 from cloudvip.core.services import states
 from cloudvip.engines.keepalived.worker import last_state
@@ -25,6 +38,7 @@ USER = "cloudvip-notify"
 _FILE = "history"
 _KEPT = 1000
 _WORDS = {MOVED: "moved to", RELEASED: "released by", LET_GO: "let go by"}
+_OF_VIPS = {TAKEN: "taken by somebody from", MISSING: "cannot be served in full by", RESTORED: "is back on"}
 _OF_PEER = {LOST: "is lost", LEFT: "has left the cluster", FENCED: "was fenced", RETURNED: "is back"}
 
 
@@ -73,7 +87,7 @@ class HistoryWriter:
         except ConfigError:
             config = None
         node = (config and config.node) or os.uname().nodename
-        known_events = [event for event in noted.values() if event and event.get("event") in _WORDS]
+        known_events = [event for event in noted.values() if event and event.get("event") in (*_WORDS, *_OF_VIPS)]
         events = [self._explained(event, members, config) for event in known_events]
         before = stored(self._history)
         events += alerts.events(alerted, before, self._ask)
@@ -160,6 +174,8 @@ def sentence(event: Dict[str, Any]) -> str:
         return f"Test from {event['node']}: this hook works; nothing has moved"
     if event["event"] in _OF_PEER:
         text = f"{alerts.about(event)} {_OF_PEER[event['event']]}"
+    elif event["event"] in _OF_VIPS:
+        text = f"{event['addresses']} of {event['group']} {_OF_VIPS[event['event']]} {event['node']}"
     else:
         text = f"{event['group']} {_WORDS[event['event']]} {event['node']}"
     if event.get("reason"):

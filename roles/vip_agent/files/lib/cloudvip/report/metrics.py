@@ -133,6 +133,9 @@ def _groups(mover: Mover, config: Config) -> Iterator[Family]:
             if seen.local is not Presence.UNKNOWN
         ],
     )
+    text = "How many VIPs of a group that this node holds are pending: it cannot serve them, or not in full."
+    pending = [Sample(len(claim.pending), {"group": n}) for n, claim in held.items()]
+    yield Family("cloudvip_group_pending_vips", "gauge", text, pending)
     yield from _audits(mover, held)
     text = "How long the claims of a group took on this node since it booted, by their outcome."
     durations = [sample for name in names for sample in _durations(mover, name)]

@@ -6,7 +6,7 @@ from typing import Any, Dict, Optional, Tuple
 from cloudvip import VERSION
 from cloudvip.base.config import Config
 from cloudvip.base.findings import Level
-from cloudvip.base.model import Claim, Group, Observation
+from cloudvip.base.model import Claim, Group, Observation, Presence
 from cloudvip.base.netdev import NetdevError
 from cloudvip.clouds.driver import Location
 from cloudvip.core.mover import Mover, observations
@@ -47,6 +47,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], Verdict]:
         "obstacles": [reason["text"] for reason in verdict.reasons() if reason["kind"] not in (CHECK, UNKNOWN)],
         "reasons": verdict.reasons(),
         "warnings": [f"{finding.subject}: {finding.text}" for finding in warnings],
+        "missing": [{"text": f"{f.subject}: {f.text}", "remedy": f.remedy} for f in verdict.missing],
         "engine_problem": engine.unknown,
         "master_of": list(engine.master_of),
         "unheard": list(engine.unheard),
@@ -108,6 +109,13 @@ def _audit(mover: Mover, name: str, now: float) -> Optional[Dict[str, Any]]:
     return {"age_seconds": round(now - found["at"]), "problem": str(found.get("problem", ""))}
 
 
+def _pending(seen: Observation, claim: Optional[Claim], holder: Location) -> Optional[str]:
+    """Why the holder does not serve a VIP, or not all of it. The cloud's answer is newer than the last audit."""
+    if seen.claimed and (holder.missing or holder.presence is Presence.HERE):
+        return holder.missing or None
+    return claim.pending.get(seen.vip.address) if claim else None
+
+
 def _vip(seen: Observation, claim: Optional[Claim], holder: Location, now: float, config: Config) -> Dict[str, Any]:
     vip = seen.vip
     since = claim.since.get(vip.address) if claim else None
@@ -119,7 +127,9 @@ def _vip(seen: Observation, claim: Optional[Claim], holder: Location, now: float
         "claimed": seen.claimed,
         "claimed_at": since,
         "claimed_seconds_ago": None if since is None else round(now - since),
-        "pending": claim.pending.get(vip.address) if claim else None,
+        "pending": _pending(seen, claim, holder),
+        "missing": holder.missing or None,
+        "gone": holder.gone,
         "local": seen.local.value,
         "link": seen.link.value,
         "cloud": holder.presence.value,

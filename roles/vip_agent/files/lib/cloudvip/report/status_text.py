@@ -23,7 +23,7 @@ def disagreements(group: Dict[str, Any]) -> Tuple[List[str], List[str]]:
             wrong.append(f"{address} is claimed, but {interface} has no carrier")
         if vip["cloud"] == Presence.UNKNOWN.value:
             unknown.append(f"{address}: {vip['detail']}")
-        elif vip["claimed"] and vip["cloud"] == Presence.ELSEWHERE.value:
+        elif vip["claimed"] and vip["cloud"] == Presence.ELSEWHERE.value and not vip["pending"]:
             wrong.append(f"{address} is claimed, but {_note(vip)}")
         elif vip["claimed"] and vip["rival"]:
             wrong.append(f"{address}: {vip['rival']}")
@@ -93,6 +93,7 @@ def table(data: Dict[str, Any], verdict: Verdict) -> str:
         side = "behind" if skew > 0 else "ahead of"
         lines.append(f"clock: {duration(abs(skew))} {side} the cloud's, which is corrected for; is time synchronised?")
     lines += [f"warning: {text}" for text in data["warnings"]]
+    lines += [f"warning: {finding.subject}: {finding.text}\n  -> {finding.remedy}" for finding in verdict.missing]
     lines += [f"{verdict.sentence()}: {reason['text']}" for reason in verdict.reasons()] or [verdict.sentence()]
     widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
     cells = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in rows]

@@ -3,7 +3,7 @@
 
 from typing import Any, Dict, List, NamedTuple, Optional
 
-from cloudvip.base.findings import Finding, Level
+from cloudvip.base.findings import MISSING, Finding, Level
 
 # The subject of what the engine says. During a run it may not be there yet, or the run may be about to start it.
 ENGINE = "cluster"
@@ -23,6 +23,11 @@ class Verdict(NamedTuple):
         return [finding for finding in self.findings if finding.level is Level.FAILURE]
 
     @property
+    def missing(self) -> List[Finding]:
+        """What the cloud lacks, for this node as for any other."""
+        return [finding for finding in self.findings if finding.kind == MISSING]
+
+    @property
     def would_take_over(self) -> Optional[bool]:
         """None if nothing is known against it, but there is no engine yet or it does not answer."""
         if any(finding.kind != UNKNOWN for finding in self.failures):
@@ -32,10 +37,12 @@ class Verdict(NamedTuple):
     @property
     def exit_status(self) -> int:
         """That of `cloudvip status` and `cloudvip doctor`."""
-        return 1 if self.failures else 0
+        return 1 if self.failures or self.missing else 0
 
     def sentence(self) -> str:
         """The last line of both commands."""
+        if self.would_take_over and self.missing:
+            return "this node would take over, but the cloud lacks something that the configuration names"
         if self.would_take_over:
             return "this node would take over"
         if self.would_take_over is False:

@@ -2,6 +2,7 @@
 """Move VIPs in AWS, and find out where they are."""
 
 import collections
+import contextlib
 from typing import TYPE_CHECKING, Any, Callable, Dict, Iterator, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base.clock import Clock, Deadline
@@ -11,8 +12,8 @@ from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import at_once, delay
 from cloudvip.base.state import State
 from cloudvip.clouds.aws.client import Client, text_of
-from cloudvip.clouds.aws.parts import ASSIGN, OWNERS, Part, interface_of, parameters, parts_of
-from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView
+from cloudvip.clouds.aws.parts import ASSIGN, OWNERS, Part, interface_of, missing, parameters, parts_of, says_missing
+from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView, nowhere
 
 if TYPE_CHECKING:
     from cloudvip.base.findings import Finding
@@ -21,6 +22,8 @@ if TYPE_CHECKING:
 _BURST, _PER_SECOND = 40, 5.0
 # Seconds after a change for which a read may not show it. AWS tells its users to allow for five minutes.
 _STALE = 360.0
+# The state file of an address that says when this node has moved it, until a read shows that.
+_UNSEEN = "unseen-"
 # How often a call tries to get credentials if the node has none. Another node may well have some.
 _CREDENTIAL_ATTEMPTS = 2
 
@@ -32,6 +35,7 @@ class _Moved(NamedTuple):
     attempts: int = 0
     request_id: str = ""
     error: Optional[CloudError] = CloudError(ErrorKind.RETRYABLE, "EC2 did not answer in time")
+    is_missing: bool = False
 
 
 class Aws(Client, Driver):
@@ -68,7 +72,10 @@ class Aws(Client, Driver):
         for vip in vips:
             results = [moved.get(part, _Moved()) for part in parts_of(vip)]
             last = max(results, key=lambda result: (result.error is not None, result.seconds))
-            done(Assigned(vip, last.seconds, last.attempts, last.request_id, last.error))
+            gone = missing(part for part, result in zip(parts_of(vip), results) if result.is_missing)
+            with contextlib.suppress(OSError):
+                self._state.write(_UNSEEN + vip.address, {"at": self.clock.now()})
+            done(Assigned(vip, last.seconds, last.attempts, last.request_id, last.error, missing=gone))
 
     def _move(
         self,
@@ -87,11 +94,24 @@ class Aws(Client, Driver):
                 return _Moved(self.clock.monotonic() - began, attempts, text_of(response, "requestId"), None)
             except CloudError as error:
                 failures[error.kind] += 1
+                if len(parts) == 1 and not may_send() and self._is_missing(parts[0], error, deadline):
+                    return _Moved(self.clock.monotonic() - began, attempts, "", None, is_missing=True)
                 wait = delay(error, failures[error.kind], left(), self.clock.uniform)
                 is_hopeless = attempts >= _CREDENTIAL_ATTEMPTS and not self.credentials.cached()
                 if wait is None or wait >= deadline.remaining() or is_hopeless:
                     return _Moved(self.clock.monotonic() - began, attempts, "", error)
             self.clock.sleep(wait)
+
+    def _is_missing(self, part: Part, error: CloudError, deadline: Deadline) -> bool:
+        """Whether no other node could do better with a part. If the error does not tell, a read has to."""
+        if says_missing(error):
+            return True
+        if error.kind not in (ErrorKind.FATAL, ErrorKind.PERMISSION):
+            return False
+        try:
+            return part not in dict(OWNERS[part.action](self, [part], deadline))
+        except CloudError:
+            return False
 
     def locate(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, Location]:
         """One read for each kind of part, all at the same time."""
@@ -113,9 +133,18 @@ class Aws(Client, Driver):
         ages = {address: self.clock.now() - at for claim in claims for address, at in claim.since.items()}
         return {
             vip.address: next((failed[part.action] for part in parts_of(vip) if part.action in failed), None)
-            or _location(vip, owners, abs(ages.get(vip.address, _STALE)) < _STALE)
+            or self._with_doubts(vip, _location(vip, owners), ages.get(vip.address, _STALE))
             for vip in vips
         }
+
+    def _with_doubts(self, vip: Vip, place: Location, age: float) -> Location:
+        """The location, and whether the read may be older than this node's claim. age: that of the claim."""
+        if place.presence is Presence.HERE:
+            with contextlib.suppress(OSError):
+                self._state.remove(_UNSEEN + vip.address)
+            return place
+        moved = (self._state.read(_UNSEEN + vip.address) or {}).get("at", 0.0)
+        return place._replace(doubtful=abs(age) < _STALE, unseen=abs(self.clock.now() - moved) < _STALE)
 
     def renew(self, vips: Sequence[Vip], seconds: float, only_if_due: bool = False) -> bool:
         """Fetch the role's credentials, and the addresses of EC2. Raises CloudError."""
@@ -144,11 +173,14 @@ class Aws(Client, Driver):
         return examine(self, node, lambda: self.holders(node.vips, node.at_most(20.0)))
 
 
-def _location(vip: Vip, owners: Dict[Part, Optional[str]], is_just_claimed: bool) -> Location:
+def _location(vip: Vip, owners: Dict[Part, Optional[str]]) -> Location:
     own, parts = interface_of(vip), parts_of(vip)
-    away = [part for part in parts if owners.get(part) != own]
+    existing = [owners[part] for part in parts if part in owners]
+    gone = missing(part for part in parts if part not in owners)
+    if gone and not existing:
+        return nowhere(gone)
+    away = [owner for owner in existing if owner != own]
     if not away:
-        return Location(Presence.HERE, owner=own)
-    missing = [f"{part} does not exist" for part in away if part not in owners]
-    doubtful = is_just_claimed or len(away) < len(parts)
-    return Location(Presence.ELSEWHERE, "; ".join(missing), owners.get(away[0]), doubtful=doubtful)
+        return Location(Presence.HERE, gone, own, missing=gone)
+    owner = next(filter(None, away), None)
+    return Location(Presence.ELSEWHERE, gone, owner, partly=own in existing, free=owner is None, missing=gone)

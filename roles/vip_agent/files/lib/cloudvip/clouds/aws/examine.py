@@ -9,7 +9,7 @@ from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
 from cloudvip.clouds.aws.client import Client
 from cloudvip.clouds.aws.credentials import Metadata
 from cloudvip.clouds.aws.fencing import Ec2Instances, refused
-from cloudvip.clouds.aws.parts import ASSIGN, Part, filters, interface_of, parameters, parts_of
+from cloudvip.clouds.aws.parts import ASSIGN, Part, filters, interface_of, missing, parameters, parts_of, says_missing
 from cloudvip.clouds.driver import Location, NodeView
 from cloudvip.clouds.fencing import examine_fencing
 
@@ -69,7 +69,11 @@ def _metadata(client: Client) -> Iterator[Finding]:
 def _permissions(client: Client, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
     """Try one call for each object that the policy has to name. Raises CloudError."""
     tried: Dict[Tuple[str, str, str], Part] = {
-        (interface_of(vip), part.action, part.place): part for vip in node.vips for part in parts_of(vip)
+        (interface_of(vip), part.action, part.place): part
+        for vip in node.vips
+        for part in parts_of(vip)
+        # That is a finding of its own.
+        if missing([part]) not in node.held[vip.address].missing
     }
     for (interface, action, place), part in tried.items():
         harmless = dict(parameters([part], interface), DryRun="true")
@@ -80,6 +84,8 @@ def _permissions(client: Client, node: NodeView, deadline: Deadline) -> Iterator
                 deadline,
             )
         except CloudError as error:
+            if says_missing(error):
+                continue
             if error.kind is ErrorKind.PERMISSION:
                 yield refused(f"{action} in {place}", error)
                 continue

@@ -5,10 +5,23 @@ from typing import Callable, Dict, Iterable, Iterator, List, NamedTuple, Optiona
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Reader
+from cloudvip.base.errors import CloudError
 from cloudvip.base.model import Vip
 from cloudvip.clouds.aws.client import Client
 
 ASSIGN, REPLACE, ASSOCIATE = "AssignPrivateIpAddresses", "ReplaceRoute", "AssociateAddress"
+_MISSING = {
+    ASSIGN: "{1} is the primary address of a network interface",
+    REPLACE: "the route to {1} in {0} does not exist",
+    ASSOCIATE: "the Elastic IP {0} does not exist",
+}
+# The last is the message of an InvalidParameterValue, which has many other causes.
+_NOT_FOUND = (
+    "InvalidRouteTableID.NotFound",
+    "InvalidRoute.NotFound",
+    "InvalidAllocationID.NotFound",
+    "There is no route defined",
+)
 
 
 class Part(NamedTuple):
@@ -22,10 +35,15 @@ class Part(NamedTuple):
     place: str
     value: str
 
-    def __str__(self) -> str:
-        return {ASSIGN: "the address {1}", REPLACE: "the route to {1} in {0}", ASSOCIATE: "the Elastic IP {0}"}[
-            self.action
-        ].format(self.place, self.value)
+
+def missing(parts: Iterable[Part]) -> str:
+    """That no node could get these parts, in words."""
+    return "; ".join(_MISSING[part.action].format(part.place, part.value) for part in parts)
+
+
+def says_missing(error: CloudError) -> bool:
+    """Whether EC2 has refused to move a part because it does not exist."""
+    return any(words in str(error) for words in _NOT_FOUND)
 
 
 def interface_of(vip: Vip) -> str:
@@ -70,19 +88,21 @@ def filters(*wanted: Tuple[str, Iterable[str]]) -> Dict[str, str]:
     return found
 
 
-# For each part that exists, its network interface; None if it has none, or else what a route leads to.
+# For each part that a node could get, its network interface; None if it has none, or else what a route leads to.
 Owners = Iterator[Tuple[Part, Optional[str]]]
 
 
 def _addresses(client: Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
     asked = filters(("subnet-id", (p.place for p in parts)), ("addresses.private-ip-address", (p.value for p in parts)))
+    items = client.read("DescribeNetworkInterfaces", asked, deadline).findall("networkInterfaceSet/item")
     found = {
         (item.findtext("subnetId"), address.text): item.findtext("networkInterfaceId")
-        for item in client.read("DescribeNetworkInterfaces", asked, deadline).iterfind("networkInterfaceSet/item")
+        for item in items
         for address in item.iterfind("privateIpAddressesSet/item/privateIpAddress")
     }
+    primary = {(item.findtext("subnetId"), item.findtext("privateIpAddress")) for item in items}
     # A claim creates one that no interface has.
-    return ((part, found.get((part.place, part.value))) for part in parts)
+    return ((part, found.get((part.place, part.value))) for part in parts if (part.place, part.value) not in primary)
 
 
 def _routes(client: Client, parts: Sequence[Part], deadline: Deadline) -> Owners:

@@ -49,6 +49,7 @@ class PrivateIp(NamedTuple):
     id: str
     address: str
     vnic_id: Optional[str]
+    is_primary: bool = False
 
 
 def canonical(address: str) -> str:
@@ -61,7 +62,9 @@ def as_private_ip(data: Any) -> PrivateIp:
     try:
         vnic_id = data["vnicId"]
         address = canonical(str(data["ipAddress"]))
-        return PrivateIp(str(data["id"]), address, None if vnic_id is None else str(vnic_id))
+        return PrivateIp(
+            str(data["id"]), address, None if vnic_id is None else str(vnic_id), bool(data.get("isPrimary"))
+        )
     except (KeyError, TypeError, OSError) as error:
         raise CloudError(ErrorKind.RETRYABLE, "the answer is not a private IP") from error
 
@@ -74,6 +77,14 @@ def ids(vip: Vip) -> Ids:
 def kind_of(vip: Vip) -> Kind:
     """The kind of object that has the VIP's address."""
     return _IPV6 if vip.ipv6 else _IPV4
+
+
+def missing(vip: Vip, found: Optional[PrivateIp]) -> str:
+    """Why no node could get a VIP; empty if one could. found: the object that has its address, if there is one."""
+    if found is None:
+        return f"the {'IPv6' if vip.ipv6 else 'private IP'} {vip.address} does not exist in {ids(vip).subnet_id}"
+    # Oracle gives a free address to any new VNIC, and never moves that.
+    return f"{vip.address} is the primary address of {found.vnic_id}" if found.is_primary else ""
 
 
 def quote(text: str) -> str:
@@ -148,6 +159,23 @@ class Client:
             if not page:
                 return found
             query["page"] = page
+
+    def look_up(
+        self, vip: Vip, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
+    ) -> Optional[PrivateIp]:
+        """The object that has a VIP's address now, whatever its OCID; None if there is none. Raises CloudError.
+
+        A 404 also means "not allowed". It only counts as "not there" after a list that this node was allowed to read.
+        """
+        known, kind = ids(vip), kind_of(vip)
+        found = self.find(kind, {"subnetId": known.subnet_id, "ipAddress": vip.address}, deadline, may_send)
+        try:
+            # A list may leave out what no VNIC has.
+            return found[0] if found else self.get(kind, known.private_ip_id, deadline, may_send)
+        except CloudError as error:
+            if error.kind is not ErrorKind.PERMISSION:
+                raise
+        return None
 
     def call(
         self, operation: str, method: str, path: str, deadline: Deadline, body: Any = None, if_match: str = ""

@@ -13,6 +13,7 @@ from typing import (
     Dict,
     FrozenSet,
     Iterator,
+    Optional,
     Sequence,
     Tuple,
 )
@@ -21,8 +22,19 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import at_once, delay
-from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView
-from cloudvip.clouds.oci.client import Client, Kind, as_private_ip, canonical, explained, ids, kind_of, quote
+from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView, nowhere
+from cloudvip.clouds.oci.client import (
+    Client,
+    Kind,
+    PrivateIp,
+    as_private_ip,
+    canonical,
+    explained,
+    ids,
+    kind_of,
+    missing,
+    quote,
+)
 from cloudvip.clouds.oci.token import Credential
 
 if TYPE_CHECKING:
@@ -116,23 +128,35 @@ class Oci(Client, Driver):
                 located[vip.address] = Location(Presence.HERE if here else Presence.ELSEWHERE)
             else:
                 located[vip.address] = Location(Presence.UNKNOWN, problems.get(key, _LATE))
-        missing = [vip for vip in vips if located[vip.address].presence is Presence.ELSEWHERE]
-        located.update((vip.address, Location(Presence.UNKNOWN, _LATE)) for vip in missing)
+        away = [vip for vip in vips if located[vip.address].presence is Presence.ELSEWHERE]
+        located.update((vip.address, Location(Presence.UNKNOWN, _LATE)) for vip in away)
 
         def confirm(vip: Vip) -> None:
-            # A list may lag behind the move that has just been made, and a group is let go of for what is said here:
-            # so read the object itself. A deleted one counts as elsewhere.
             try:
-                vnic_id = self.get(kind_of(vip), ids(vip).private_ip_id, deadline).vnic_id
-                presence = Presence.HERE if vnic_id == ids(vip).vnic_id else Presence.ELSEWHERE
-                found = Location(presence, "" if vnic_id else "no VNIC has it", vnic_id)
+                located[vip.address] = self._confirmed(vip, deadline)
             except CloudError as error:
-                gone = error.kind is ErrorKind.PERMISSION
-                found = Location(Presence.ELSEWHERE if gone else Presence.UNKNOWN, str(error))
-            located[vip.address] = found
+                located[vip.address] = Location(Presence.UNKNOWN, str(error))
 
-        at_once(confirm, missing, deadline)
+        at_once(confirm, away, deadline)
         return located
+
+    def _confirmed(self, vip: Vip, deadline: Deadline) -> Location:
+        """Where a VIP is that the list of this node's VNIC does not have. Raises CloudError.
+
+        A list may lag behind the move that has just been made, and a group is let go of for what is said here: so read
+        the object itself.
+        """
+        try:
+            found: Optional[PrivateIp] = self.get(kind_of(vip), ids(vip).private_ip_id, deadline)
+        except CloudError as error:
+            if error.kind is not ErrorKind.PERMISSION:
+                raise
+            found = self._find_again(vip, error, deadline, str)
+        if found is None or missing(vip, found):
+            return nowhere(missing(vip, found))
+        if found.vnic_id is None:
+            return Location(Presence.ELSEWHERE, "no VNIC has it", free=True)
+        return Location(Presence.HERE if found.vnic_id == ids(vip).vnic_id else Presence.ELSEWHERE, "", found.vnic_id)
 
     def _assign(self, vip: Vip, deadline: Deadline, may_send: Callable[[], str], left: Callable[[], int]) -> Assigned:
         began = self.clock.monotonic()
@@ -160,14 +184,22 @@ class Oci(Client, Driver):
                 if failure.kind is ErrorKind.AUTH and credential:
                     self.session.replace(credential)
                     continue
-                if failure.kind is ErrorKind.PERMISSION and wait is None and not note:
-                    object_id = self._find_again(vip, failure, deadline, may_send)
-                    note = f"the object of {vip.address} is {object_id} now; run the playbook"
-                    continue
+                # At once, because the group's services wait for the claim; and once more before giving up.
+                if failure.kind is ErrorKind.PERMISSION and (wait is None or failures[failure.kind] == 1) and not note:
+                    found = self._find_again(vip, failure, deadline, may_send)
+                    if found is None or missing(vip, found):
+                        took = self.clock.monotonic() - began
+                        return Assigned(vip, took, attempts, "", None, missing=missing(vip, found))
+                    if found.id != object_id:
+                        object_id, note = found.id, f"the object of {vip.address} is {found.id} now; run the playbook"
+                        continue
+                    text = f"{failure}; the object exists, so it is the permission or this node's VNIC"
+                    failure = CloudError(failure.kind, f"{text} {ids(vip).vnic_id}")
             except CloudError as error:
-                failure = error
-                failures[failure.kind] += 1
-                wait = delay(failure, failures[failure.kind], left(), self.clock.uniform)
+                if error is not failure:
+                    failure = error
+                    failures[failure.kind] += 1
+                    wait = delay(failure, failures[failure.kind], left(), self.clock.uniform)
             if wait is None or wait >= deadline.remaining():
                 return Assigned(vip, self.clock.monotonic() - began, attempts, "", failure, note)
             self.clock.sleep(wait)
@@ -192,26 +224,13 @@ class Oci(Client, Driver):
                 raise
             raise explained(error, operation) from error
 
-    def _find_again(self, vip: Vip, failure: CloudError, deadline: Deadline, may_send: Callable[[], str]) -> str:
-        """The OCID of the object that has the VIP's address now. Raises CloudError: `failure` if it is the same one."""
-        known, kind = ids(vip), kind_of(vip)
-        if not known.subnet_id:
+    def _find_again(
+        self, vip: Vip, failure: CloudError, deadline: Deadline, may_send: Callable[[], str]
+    ) -> Optional[PrivateIp]:
+        """look_up() after a refused update. Raises CloudError: `failure` if this node may not look either."""
+        if not ids(vip).subnet_id:
             raise failure
-        query = {"subnetId": known.subnet_id, "ipAddress": vip.address}
         try:
-            found = self.find(kind, query, deadline, may_send)
+            return self.look_up(vip, deadline, may_send)
         except CloudError as error:
             raise failure if error.kind is ErrorKind.PERMISSION else error from error
-        if not found:
-            # A list may leave out what no VNIC has.
-            try:
-                found = [self.get(kind, known.private_ip_id, deadline, may_send)]
-            except CloudError as error:
-                if error.kind is not ErrorKind.PERMISSION:
-                    raise
-                text = "no private IP object for {} exists in subnet {}; run the playbook"
-                raise CloudError(ErrorKind.FATAL, text.format(vip.address, known.subnet_id)) from error
-        if found[0].id == known.private_ip_id:
-            text = "{}; the object exists, so it is the permission or this node's VNIC {}"
-            raise CloudError(failure.kind, text.format(failure, known.vnic_id))
-        return found[0].id

@@ -77,7 +77,8 @@ def examine(client: Client, node: NodeView) -> Iterator[Finding]:
     deadline = Deadline(client.clock, node.at_most(_SECONDS))
     node.held = holders(client, node.vips, node.at_most(_SECONDS))
     places: Dict[Tuple[Kind, str], Vip] = {}
-    for vip in node.vips:
+    # The calls are tried on an object that the cloud has as it is configured, if there is one.
+    for vip in sorted(node.vips, key=lambda vip: bool(node.held[vip.address].detail)):
         places.setdefault((kind_of(vip), ids(vip).subnet_id), vip)
     for vip in places.values():
         yield from _allowed(client, vip, node.held[vip.address], deadline)
@@ -206,9 +207,8 @@ def _allowed(client: Client, vip: Vip, holder: Location, deadline: Deadline) -> 
     else:
         yield ok(listing, f"allowed in the subnet of {address}")
     if isinstance(read, CloudError):
-        if holder.detail and not holder.refused:
-            yield failure(reading, f"{address}: {read}", PLAYBOOK)
-        else:
+        # An object that was deleted is a finding of its own.
+        if holder.refused or not holder.detail:
             yield _failed(client, reading, address, read)
         return
     try:

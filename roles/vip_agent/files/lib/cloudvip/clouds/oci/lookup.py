@@ -7,8 +7,8 @@ from typing import Callable, Dict, List, Sequence, Tuple, TypeVar
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Presence, Vip
-from cloudvip.clouds.driver import Location
-from cloudvip.clouds.oci.client import Client, Kind, PrivateIp, ids, kind_of
+from cloudvip.clouds.driver import Location, nowhere
+from cloudvip.clouds.oci.client import Client, Kind, PrivateIp, ids, kind_of, missing
 
 _T = TypeVar("_T")
 
@@ -63,12 +63,11 @@ def _match(vip: Vip, items: Sequence[PrivateIp]) -> List[PrivateIp]:
 
 def _holder(vip: Vip, items: Sequence[PrivateIp]) -> Location:
     known = ids(vip)
-    found = _match(vip, items)
-    if not found:
-        return Location(Presence.ELSEWHERE, f"{known.private_ip_id} does not exist; run the playbook")
-    object_id, _, vnic_id = found[0]
-    detail = "" if object_id == known.private_ip_id else f"its object is {object_id} now; run the playbook"
-    return Location(Presence.HERE if vnic_id == known.vnic_id else Presence.ELSEWHERE, detail, vnic_id)
+    found = next(iter(_match(vip, items)), None)
+    if found is None or missing(vip, found):
+        return nowhere(missing(vip, found))
+    detail = "" if found.id == known.private_ip_id else f"its object is {found.id} now; run the playbook"
+    return Location(Presence.HERE if found.vnic_id == known.vnic_id else Presence.ELSEWHERE, detail, found.vnic_id)
 
 
 def refresh_token(client: Client, vips: Sequence[Vip], seconds: float) -> None:

@@ -146,8 +146,8 @@ class ElectorService:
         # In a cloud, a part that is elsewhere was moved by mistake, and this node still serves the rest.
         enough = all if config.exclusive else any
         for claim in claims:
-            if enough(vip.address in owners for vip in claim.vips):
-                names = {config.holder(owners[vip.address]) for vip in claim.vips if vip.address in owners}
+            names = {config.holder(owners[vip.address]) for vip in claim.vips if owners.get(vip.address)}
+            if names and enough(vip.address in owners for vip in claim.vips):
                 mover.reason = f"the elector is silent, and {', '.join(sorted(names))} has the VIPs"
                 mover.log.warning(f"elector {claim.group}: {mover.reason}")
                 self._worker(claim.group).demote()

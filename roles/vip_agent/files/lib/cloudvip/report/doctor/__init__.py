@@ -6,7 +6,7 @@ from typing import Callable, Dict, Iterator, List, Optional, Tuple
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
-from cloudvip.base.findings import PLAYBOOK, Finding, Level, failure, ok, warning
+from cloudvip.base.findings import MISSING, PLAYBOOK, Finding, Level, failure, ok, warning
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import LOOPBACK, NetdevError, find, sysctl
 from cloudvip.base.systemd import RUNNING
@@ -28,6 +28,7 @@ _CACHED_SECONDS = 40.0
 # Between two rounds.
 _PAUSE = 3.0
 _HOLDER = "holder of "
+_RECREATE = "run the playbook, which creates what is missing; or set the VIP absent"
 # The kernel may take so many seconds longer to end a linger, and doctor has read the interfaces a while ago.
 _KERNEL_LATE = 5.0 + _CACHED_SECONDS
 
@@ -244,7 +245,7 @@ def _holders(node: Node) -> Iterator[Finding]:
                 text = f"cannot be read, so any other node or instance may have it: {holder.detail}"
                 yield warning(subject, text, "see the findings above")
             elif holder.detail:
-                yield failure(subject, holder.detail, PLAYBOOK)
+                yield Finding(Level.WARNING, subject, holder.detail, _RECREATE, kind=MISSING)
             elif holder.rival:
                 # One that no node has would be answered by two as soon as one has it.
                 finding = warning if mine or holder.owner in node.config.nodes else failure
