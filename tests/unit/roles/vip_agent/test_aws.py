@@ -57,7 +57,7 @@ class Node:
             "fencing": fencing,
         }
         options = {"name": "web", "cluster": "web", "instances": INSTANCES, "state": "present"}
-        options["statements"] = statements(model, objects.values())
+        options["statements"] = statements(model, objects.values(), ())
         steps.settle(admin, lambda: policy.plan_policy(options, policy.read(admin, "web", INSTANCES)), True, False)
         where = {key: TRANSIT[key] for key in ("interface", "mac")}
         own = [
