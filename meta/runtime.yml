@@ -4,12 +4,11 @@ requires_ansible: ">=2.16.0"
 action_groups:
   aws:
     - aws_assumptions
+    - aws_cluster
     - aws_instance_policy
     - aws_instance_policy_info
-    - aws_plan
     - aws_security_group
     - aws_security_group_info
-    - aws_stop_info
     - aws_vip
     - aws_vip_info
   oci:

@@ -198,7 +198,7 @@ def shared(roles: list[Path]) -> list[str]:
             found.update(SHARED.findall(str(before.get("when"))) if role.isidentifier() else ())
     for record in ROOT.glob("plugins/plugin_utils/_clouds/*/__init__.py"):
         found.update(re.findall(r'inputs\("(cloudvip_\w+)"\)', record.read_text(encoding="utf-8")))
-    return sorted(found - {"cloudvip_model", "cloudvip_vnic"})
+    return sorted(found - {"cloudvip_model", "cloudvip_removed_node", "cloudvip_vnic"})
 
 
 def model(module: str, table: str) -> Any:

@@ -17,6 +17,8 @@ OWNER = "123456789012"
 INSTANCE_TYPE, ADDRESSES = "m6i.4xlarge", 30
 # The same with local disks.
 TYPE_WITH_STORE = "m6id.4xlarge"
+# A Local Zone, which is a network border group of its own.
+LOCAL_ZONE = f"{REGION}-far-1a"
 # The kinds of objects, by the beginning of their IDs: what an ARN calls one, and the error for one that is not there.
 KINDS = {
     "eipalloc": ("elastic-ip", "InvalidAllocationID.NotFound"),
@@ -50,6 +52,7 @@ class Account:
     """addresses: the private ones of each interface, its primary one first. roles: the policies of each by name.
 
     denied: patterns of the actions that the administrator is not permitted. keys: who manages each key in KMS.
+    most_groups: the quota of security groups for each interface. released: public addresses, which do not come back.
     """
 
     objects: dict[str, Object] = field(default_factory=dict)
@@ -60,6 +63,8 @@ class Account:
     instance_profiles: dict[str, str] = field(default_factory=dict)
     denied: list[str] = field(default_factory=list)
     keys: dict[str, str] = field(default_factory=dict)
+    most_groups: int = 5
+    released: set[str] = field(default_factory=set, compare=False)
 
     def all(self, kind: str) -> list[Object]:
         return [found for key, found in self.objects.items() if key.startswith(f"{kind}-")]
@@ -76,6 +81,11 @@ class Account:
 
     def subnet(self, identifier: str) -> IPv4Network:
         return IPv4Network(self.get("subnet", identifier)["CidrBlock"])
+
+    def require_own(self, kind: str, identifier: str) -> None:
+        """In a shared VPC, only the owner may change a subnet or a table. Raises AwsError."""
+        if self.get(kind, identifier).get("OwnerId", OWNER) != OWNER:
+            raise AwsError("UnauthorizedOperation", f"You are not the owner of {identifier}.", 403)
 
     def instance_of(self, interface: str) -> str:
         return str(self.objects[interface]["Attachment"]["InstanceId"])
@@ -95,10 +105,11 @@ def furnish(shape: Topology) -> Account:
     for subnet in inside:
         key, table, group = (stable_id(kind, subnet.name) for kind in ("subnet", "rtb", "sg"))
         is_public = any(vnic.subnet == subnet.name for node in shape.nodes for vnic in node.vnics)
-        routes = local + [{"DestinationCidrBlock": "0.0.0.0/0", "GatewayId": GATEWAY}] * is_public
+        routes = [*local, {"DestinationCidrBlock": "0.0.0.0/0", "GatewayId": GATEWAY}] if is_public else local
         links = [{"SubnetId": key, "RouteTableId": table, "Main": False}]
-        named = {"VpcId": VPC, "Tags": [{"Key": "Name", "Value": subnet.name}]}
+        named = {"VpcId": VPC, "OwnerId": OWNER, "Tags": [{"Key": "Name", "Value": subnet.name}]}
         objects[key] = {"SubnetId": key, "CidrBlock": str(subnet.cidr), **named}
+        objects[key] |= {"SubnetArn": arn(key), "AvailabilityZone": f"{REGION}a"}
         objects[table] = {"RouteTableId": table, "Routes": copy.deepcopy(routes), "Associations": links, **named}
         rules = [
             {
@@ -127,6 +138,7 @@ def furnish(shape: Topology) -> Account:
             objects[interface] = {
                 "NetworkInterfaceId": interface,
                 "VpcId": VPC,
+                "OwnerId": OWNER,
                 "SubnetId": stable_id("subnet", vnic.subnet),
                 "MacAddress": vnic.mac,
                 "PrivateIpAddress": str(vnic.address),
@@ -135,6 +147,10 @@ def furnish(shape: Topology) -> Account:
                 "Attachment": {"InstanceId": key, "DeviceIndex": index},
             }
     return account
+
+
+def border_group(zone: str) -> str:
+    return zone[:-1]
 
 
 def new_group(key: str, name: str) -> Object:

@@ -7,8 +7,9 @@ import secrets
 from collections.abc import Callable, Mapping
 from ipaddress import IPv4Network
 
-from lab.aws.account import ADDRESSES, Account, stable_id
+from lab.aws.account import ADDRESSES, Account, border_group, stable_id
 from lab.aws.wire import AwsError, Object
+from lab.topology import REGION
 
 # The upper half of the topologies' internet.
 _PUBLIC = IPv4Network("198.51.100.128/25")
@@ -59,6 +60,7 @@ def _unassign(account: Account, asked: Object) -> Object:
 
 
 def _reserve(account: Account, asked: Object) -> Object:
+    account.require_own("subnet", asked["SubnetId"])
     wanted = _network(asked["Cidr"])
     if not wanted.subnet_of(account.subnet(asked["SubnetId"])) or any(
         wanted.overlaps(_network(each["Cidr"])) for each in account.all("scr")
@@ -77,8 +79,9 @@ def _allocate(account: Account, asked: Object) -> Object:
     taken = {each["PublicIp"] for each in account.all("eipalloc")}
     if len(taken) >= _MOST_ELASTIC_IPS:
         raise AwsError("AddressLimitExceeded", "The maximum number of addresses has been reached.")
-    address = next(str(each) for each in _PUBLIC.hosts() if str(each) not in taken)
-    found = create(account, "eipalloc", "AllocationId", asked, {"PublicIp": address, "Domain": "vpc"})
+    address = next(str(each) for each in _PUBLIC.hosts() if str(each) not in taken | account.released)
+    new = {"PublicIp": address, "Domain": "vpc", "NetworkBorderGroup": asked.get("NetworkBorderGroup", REGION)}
+    found = create(account, "eipalloc", "AllocationId", asked, new)
     return {key: value for key, value in found.items() if key != "Tags"}
 
 
@@ -87,6 +90,8 @@ def _associate(account: Account, asked: Object) -> Object:
     private = str(asked.get("PrivateIpAddress", interface["PrivateIpAddress"]))
     if account.owner(private) != asked["NetworkInterfaceId"]:
         raise AwsError("InvalidParameterValue", f"The address {private} is not assigned to the interface")
+    if found["NetworkBorderGroup"] != border_group(account.objects[interface["SubnetId"]]["AvailabilityZone"]):
+        raise AwsError("OperationNotPermitted", "Cannot associate addresses across network border groups")
     if found.get("PrivateIpAddress", private) != private and not asked.get("AllowReassociation"):
         raise AwsError("Resource.AlreadyAssociated", f"resource {asked['AllocationId']} is already associated")
     _free(account, "PrivateIpAddress", private)
@@ -109,13 +114,17 @@ def _disassociate(account: Account, asked: Object) -> Object:
 
 
 def _release(account: Account, asked: Object) -> Object:
-    if "AssociationId" in account.get("eipalloc", asked["AllocationId"]):
+    found = account.get("eipalloc", asked["AllocationId"])
+    if found["NetworkBorderGroup"] != asked.get("NetworkBorderGroup", REGION):
+        raise AwsError("InvalidAddress.NotFound", "The address is not in this network border group.")
+    if "AssociationId" in found:
         raise AwsError("InvalidIPAddress.InUse", "The address is in use.")
-    del account.objects[asked["AllocationId"]]
+    account.released.add(account.objects.pop(asked["AllocationId"])["PublicIp"])
     return {}
 
 
 def _take_route(account: Account, asked: Object) -> bool:
+    account.require_own("rtb", asked["RouteTableId"])
     routes = account.get("rtb", asked["RouteTableId"])["Routes"]
     found = [each for each in routes if each["DestinationCidrBlock"] == asked["DestinationCidrBlock"]]
     return bool(found) and not routes.remove(found[0])

@@ -100,6 +100,11 @@ ACTIONS: Mapping[str, Callable[[Account, Object], Object]] = {
         "PolicyDocument": quote(_get(_policies(account, asked), asked["PolicyName"]))
     },
     "ListAttachedRolePolicies": lambda _account, _asked: {"AttachedPolicies": []},
+    "ListInstanceProfilesForRole": lambda account, asked: {
+        "InstanceProfiles": [
+            {"InstanceProfileName": name} for name, roles in account.profiles.items() if asked["RoleName"] in roles
+        ]
+    },
     "ListRolePolicies": lambda account, asked: {"PolicyNames": list(_policies(account, asked))},
     "PutRolePolicy": _put_policy,
     "RemoveRoleFromInstanceProfile": _remove_role,

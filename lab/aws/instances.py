@@ -6,18 +6,18 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from functools import partial
 
-from lab.aws.account import Account, new_group
+from lab.aws.account import VPC, Account, new_group
 from lab.aws.addresses import create
 from lab.aws.wire import AwsError, Object
 
-_MOST_GROUPS, _MOST_TAGS = 5, 50
+_MOST_TAGS = 50
 
 
 def _modify(account: Account, asked: Object) -> Object:
     found = account.get("eni", asked["NetworkInterfaceId"])
     if "SourceDestCheck" in asked:
         found["SourceDestCheck"] = asked["SourceDestCheck"]["Value"]
-    if len(asked.get("Groups", ())) > _MOST_GROUPS:
+    if len(asked.get("Groups", ())) > account.most_groups:
         raise AwsError("SecurityGroupsPerInterfaceLimitExceeded", "The maximum number of groups has been reached.")
     if "Groups" in asked:
         found["Groups"] = [{"GroupId": account.get("sg", each)["GroupId"]} for each in asked["Groups"]]
@@ -27,12 +27,16 @@ def _modify(account: Account, asked: Object) -> Object:
 def _create_group(account: Account, asked: Object) -> Object:
     if any(each["GroupName"] == asked["GroupName"] for each in account.all("sg")):
         raise AwsError("InvalidGroup.Duplicate", f"The security group '{asked['GroupName']}' already exists")
-    return {"GroupId": create(account, "sg", "GroupId", asked, new_group("", asked["GroupName"]))["GroupId"]}
+    group = new_group("", asked["GroupName"])
+    if account.objects[VPC].get("Ipv6CidrBlockAssociationSet"):
+        group["IpPermissionsEgress"].append({"IpProtocol": "-1", "Ipv6Ranges": [{"CidrIpv6": "::/0"}]})
+    return {"GroupId": create(account, "sg", "GroupId", asked, group)["GroupId"]}
 
 
 def _delete_group(account: Account, asked: Object) -> Object:
     group = account.get("sg", asked["GroupId"])["GroupId"]
-    if any({"GroupId": group} in each["Groups"] for each in account.all("eni")):
+    is_named = any(group in str(each) for each in account.all("sg") if each["GroupId"] != group)
+    if is_named or any({"GroupId": group} in each["Groups"] for each in account.all("eni")):
         raise AwsError("DependencyViolation", f"resource {group} has a dependent object")
     del account.objects[group]
     return {}
@@ -41,8 +45,8 @@ def _delete_group(account: Account, asked: Object) -> Object:
 def _rules(side: str, is_added: bool, account: Account, asked: Object) -> Object:
     def bare(rule: Object) -> object:
         peers = [
-            each.get("CidrIp") or each["GroupId"]
-            for key in ("IpRanges", "UserIdGroupPairs")
+            each.get("CidrIp") or each.get("CidrIpv6") or each["GroupId"]
+            for key in ("IpRanges", "Ipv6Ranges", "UserIdGroupPairs")
             for each in rule.get(key, ())
         ]
         return rule["IpProtocol"], rule.get("FromPort", -1), rule.get("ToPort", -1), peers
@@ -52,16 +56,18 @@ def _rules(side: str, is_added: bool, account: Account, asked: Object) -> Object
         others = [each for each in rules if bare(each) != bare(rule)]
         if is_added != (others == rules):
             raise AwsError(f"InvalidPermission.{'Duplicate' if is_added else 'NotFound'}", f"the rule {bare(rule)}")
-        rules[:] = others + [rule] * is_added
+        rules[:] = [*others, rule] if is_added else others
     return {"Return": True}
 
 
 def _tags(is_added: bool, account: Account, asked: Object) -> Object:
     for identifier in asked["Resources"]:
-        found = account.get(identifier.partition("-")[0], identifier)
-        keys = {tag["Key"] for tag in asked["Tags"]}
-        found["Tags"] = [tag for tag in found.get("Tags", ()) if tag["Key"] not in keys] + asked["Tags"] * is_added
-        if len(found["Tags"]) > _MOST_TAGS:
+        kind, keys = identifier.partition("-")[0], {tag["Key"] for tag in asked["Tags"]}
+        account.require_own(kind, identifier)
+        found = account.objects[identifier]
+        others = [tag for tag in found.get("Tags", ()) if tag["Key"] not in keys]
+        found["Tags"] = others + asked["Tags"] if is_added else others
+        if sum(not tag["Key"].startswith("aws:") for tag in found["Tags"]) > _MOST_TAGS:
             raise AwsError("TagLimitExceeded", "The maximum number of Tags for a resource has been reached.")
     return {}
 

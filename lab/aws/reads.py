@@ -6,8 +6,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from lab.aws.account import ADDRESSES, INSTANCE_TYPE, OWNER, TYPE_WITH_STORE, Account
+from lab.aws.account import ADDRESSES, INSTANCE_TYPE, LOCAL_ZONE, OWNER, TYPE_WITH_STORE, Account, border_group
 from lab.aws.wire import AwsError, Object
+from lab.topology import REGION
 
 # The values of an object that each filter compares, by a path through lists and mappings.
 _FILTERS = {
@@ -25,6 +26,7 @@ _FILTERS = {
     "state": "State",
     "subnet-id": "SubnetId",
     "vpc-id": "VpcId",
+    "zone-name": "ZoneName",
 }
 
 
@@ -82,6 +84,8 @@ def _tables(account: Account, asked: Object) -> Object:
     def described(route: Object) -> Object:
         if "NetworkInterfaceId" not in route:
             return {**route, "State": "active"}
+        if route["NetworkInterfaceId"] not in account.objects:
+            return {**route, "State": "blackhole"}
         instance = account.instance_of(route["NetworkInterfaceId"])
         is_up = account.objects[instance]["State"]["Name"] == "running"
         return {**route, "InstanceId": instance, "State": "active" if is_up else "blackhole"}
@@ -115,6 +119,14 @@ def _plain(name: str, kind: str, key: str) -> Callable[[Account, Object], Object
     return lambda account, asked: {name: _chosen(account, account.all(kind), asked, kind, key)}
 
 
+def _quotas(account: Account, _: Object) -> Object:
+    values = [{"AttributeValue": str(account.most_groups)}]
+    return {
+        "AccountAttributes": [{"AttributeName": "vpc-max-security-groups-per-interface", "AttributeValues": values}]
+    }
+
+
+_ZONES = [{"ZoneName": zone, "NetworkBorderGroup": border_group(zone)} for zone in (f"{REGION}a", LOCAL_ZONE)]
 _TYPES = [
     {
         "InstanceType": name,
@@ -125,7 +137,9 @@ _TYPES = [
 ]
 
 READS: Mapping[str, Callable[[Account, Object], Object]] = {
+    "DescribeAccountAttributes": _quotas,
     "DescribeAddresses": _elastic_ips,
+    "DescribeAvailabilityZones": lambda account, asked: {"AvailabilityZones": _chosen(account, _ZONES, asked)},
     "DescribeIamInstanceProfileAssociations": _profiles,
     "DescribeInstanceAttribute": lambda account, asked: {
         "DisableApiStop": {"Value": account.get("i", asked["InstanceId"]).get("DisableApiStop", False)}

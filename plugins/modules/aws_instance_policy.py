@@ -60,7 +60,9 @@ leftovers:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._aws import policy, session, steps
+from ..module_utils._aws import policy, session, steps, stops
+from ..module_utils._aws.vpc import by_id
+from ..module_utils._cloud.steps import Plan
 
 
 def main() -> None:
@@ -77,10 +79,16 @@ def main() -> None:
     )
     params = module.params
 
-    def plan(aws: session.Aws) -> steps.Plan:
-        seen = policy.read(aws, params["name"], params["instances"])
-        planned = policy.plan_policy(params, seen)
-        planned.problems += policy.unstoppable(aws, seen) if params["stoppable"] else []
+    def plan(aws: session.Aws) -> Plan:
+        name, ids = params["name"], params["instances"]
+        instances = by_id(aws.instances({"instance-id": ids}), "Instance")
+        session.require(ids, instances)
+        nodes = ids if params["state"] == "present" else []
+        request = policy.Request(name, params["cluster"], nodes, params["statements"])
+        planned = policy.plan_policy(aws, request, policy.read(aws, name, ids))
+        for key, found in instances.items() if params["stoppable"] else ():
+            for obstacle in stops.Reader(aws).obstacles(found):
+                planned.problems.append(f"{key}: expected an instance that fencing can stop; this one {obstacle}")
         return planned
 
     steps.run(module, plan)

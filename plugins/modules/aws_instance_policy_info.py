@@ -58,7 +58,9 @@ def main() -> None:
     module = AnsibleModule(argument_spec=session.argument_spec(**options), supports_check_mode=True)
     params = module.params
     with reported(module):
-        seen = policy.read(session.Aws(params), params["name"], params["instances"])
+        aws, ids = session.Aws(params), params["instances"]
+        session.require(ids, (each["InstanceId"] for each in aws.instances({"instance-id": ids})))
+        seen = policy.read(aws, params["name"], ids)
         module.exit_json(changed=False, profiles=seen.profiles, policies=seen.policies)
 
 

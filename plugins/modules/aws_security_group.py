@@ -13,7 +13,7 @@ author: The cloudvip authors
 description:
   - Creates a security group, and adds it to the groups that the interfaces have. So it can only add to what these
     allow.
-  - Removes the rule with which a new group lets everything out. Rules for networks that somebody has added stay.
+  - Removes the rules with which a new group lets everything out. Rules for networks that somebody has added stay.
   - If a group has this name and not the tag C(cloudvip-cluster), the module fails and does not change it.
 extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.aws.changes, cloudvip.ha.attributes]
 options:
@@ -76,11 +76,32 @@ leftovers:
   elements: str
 """
 
+from collections.abc import Mapping
+from typing import Any
+
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._aws import session, steps
-from ..module_utils._aws.security_group import plan_group, read
+from ..module_utils._aws.security_group import SecurityGroups, parse_rules
+from ..module_utils._cloud.security_group import Request
+from ..module_utils._cloud.steps import Plan
+from ..module_utils._peers import SELF
 from ..module_utils._security_rules import OPTIONS
+
+
+def plan(aws: session.Aws, params: Mapping[str, Any]) -> Plan:
+    """Return the plan for the options."""
+    name, cluster, members = params["name"], params["cluster"], params["interfaces"]
+    is_wanted = params["state"] == "present"
+    groups, planned = SecurityGroups.around(aws, name, members), Plan()
+    mark = groups.group and groups.group.mark
+    if not groups.group or (mark and mark.is_made and mark.cluster == cluster):
+        rules = parse_rules(params["rules"]) if is_wanted else ()
+        planned = groups.plan(Request(name, cluster, is_wanted, rules, members, lambda r: r.peer == SELF, evicts=True))
+    elif is_wanted:
+        planned.problems.append(f"The security group {name}: expected the tag cloudvip-cluster={cluster}")
+    planned.result = {"security_group": groups.describe()}
+    return planned
 
 
 def main() -> None:
@@ -95,8 +116,7 @@ def main() -> None:
         ),
         supports_check_mode=True,
     )
-    params = module.params
-    steps.run(module, lambda aws: plan_group(params, read(aws, params["name"], params["interfaces"])))
+    steps.run(module, lambda aws: plan(aws, module.params))
 
 
 if __name__ == "__main__":

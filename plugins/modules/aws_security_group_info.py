@@ -54,8 +54,8 @@ def main() -> None:
     module = AnsibleModule(argument_spec=session.argument_spec(**options), supports_check_mode=True)
     params = module.params
     with reported(module):
-        seen = security_group.read(session.Aws(params), params["name"], params["interfaces"])
-        module.exit_json(changed=False, security_group=security_group.describe(seen))
+        groups = security_group.SecurityGroups.around(session.Aws(params), params["name"], params["interfaces"])
+        module.exit_json(changed=False, security_group=groups.describe())
 
 
 if __name__ == "__main__":

@@ -15,6 +15,7 @@ description:
     VPC's ranges is a route in each of O(route_tables).
   - Creates what is missing, for the node that has the rest of the VIP's group. Never moves an address or a route.
   - Switches the source/destination check off where routes lead, and on again when none does any more.
+  - Gives back the addresses, routes and Elastic IPs that it has not made, and leaves those that serve others alone.
   - Reports every problem of every entry at once, before it changes anything.
 extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.aws.changes, cloudvip.ha.attributes]
 options:
@@ -61,7 +62,7 @@ options:
       public_ip:
         description:
           - Whether it has an Elastic IP. Without this option, it keeps the one that it has.
-          - If a free Elastic IP has the name O(vips[].display_name), the module uses that one, and never releases it.
+          - The module uses one that is on the address, or free and named O(vips[].display_name), and never releases it.
         type: bool
       routes:
         description: The routes that follow it. One that exists must lead to one of its interfaces.
@@ -123,7 +124,9 @@ leftovers:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._aws import session, steps, vpc
+from ..module_utils._aws.request import Request
 from ..module_utils._aws.vips import plan_vips
+from ..module_utils._cloud.steps import Plan
 
 _IDS = {"type": "list", "elements": "str", "default": []}
 _ROUTE = {"table": {"type": "str", "required": True}, "destination": {"type": "str", "required": True}}
@@ -153,9 +156,9 @@ def main() -> None:
         supports_check_mode=True,
     )
 
-    def plan(aws: session.Aws) -> steps.Plan:
-        request = vpc.Request.of(module.params)
-        return plan_vips(request, vpc.read(aws, request.interfaces))
+    def plan(aws: session.Aws) -> Plan:
+        request = Request.of(module.params)
+        return plan_vips(aws, request, vpc.read(aws, request.interfaces))
 
     steps.run(module, plan)
 

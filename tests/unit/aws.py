@@ -50,6 +50,9 @@ class Account:
                 ("127.0.0.1", 0)
             ),
         }
+        for each in self.servers.values():
+            # Otherwise each answer waits 40 ms for an acknowledgement.
+            each.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         api, metadata = (f"127.0.0.1:{each.getsockname()[1]}" for each in self.servers.values())
         self.endpoint, self.metadata_url = f"https://{api}", f"http://{metadata}/latest"
         keys.write_config(directory / "config", self.endpoint)
@@ -75,7 +78,7 @@ class Account:
 
 
 @contextlib.contextmanager
-def _serving(account):
+def serving(account):
     async def serve():
         await asyncio.gather(*(each.serve([listener]) for each, listener in account.servers.items()))
 
@@ -90,13 +93,16 @@ def _serving(account):
 
 
 @pytest.fixture(scope="module")
-def served_account(tmp_path_factory):
-    with _serving(Account(tmp_path_factory.mktemp("aws"))) as account:
-        yield account
+def served_account(aws_account):
+    return aws_account
 
 
 @pytest.fixture
 def account(served_account, monkeypatch):
+    return emptied(served_account, monkeypatch)
+
+
+def emptied(served_account, monkeypatch):
     for name in ("AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_EC2", "AWS_ENDPOINT_URL_IAM", "HTTPS_PROXY", "https_proxy"):
         monkeypatch.delenv(name, raising=False)
     monkeypatch.setattr("botocore.session.create_loader", _LOADER)

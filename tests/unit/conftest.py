@@ -16,6 +16,7 @@ from tests.unit.interpreter import UNPROVED
 
 if typing.TYPE_CHECKING:
     from lab.openstack.plane import Plane
+    from tests.unit.aws import Account
     from tests.unit.hypervisor import Hypervisor
 
 
@@ -38,6 +39,15 @@ def keys(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(serialization, "load_pem_private_key", UNPROVED)
         yield tmp_path_factory.mktemp("lab")
+
+
+@pytest.fixture(scope="session")
+def aws_account(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Account]:
+    """Made once; tests use `account` of tests/unit/aws.py."""
+    from tests.unit.aws import Account, serving
+
+    with serving(Account(tmp_path_factory.mktemp("aws"))) as account:
+        yield account
 
 
 @pytest.fixture(scope="session")

@@ -1,79 +1,146 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Plan the VIPs that are secondary addresses, and the reservations that keep other interfaces from getting them."""
+"""Plan the VIPs that are secondary addresses, and the reservations that keep other interfaces from getting them.
+
+An address has no tags, so its reservation has the mark. In a subnet of another account, the nodes' interfaces have it.
+"""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from ipaddress import IPv4Address, IPv4Network
+from typing import NamedTuple
 
-from .session import as_tags, tags_of
-from .steps import CLUSTER_TAG, Plan, Step
-from .vpc import ADDRESS_TAG, Request, Vip, Vpc
+from .._cloud.ownership import CLUSTER_TAG, Mark, let_go
+from .._cloud.steps import Step
+from .request import Request, Vip
+from .session import as_tags
+from .steps import AwsPlan
+from .vpc import Vpc, marks
 
+# Followed by the address. The value is the cluster's name and, for a brought address, the interface that had it. A
+# reservation that the cluster has made needs this tag only for a brought one.
+ADDRESS_TAG = "cloudvip-address:"
 # AWS keeps the first addresses of each subnet for itself.
 KEPT_BY_AWS = 4
 
 
-def assignment(address: str, interface: str) -> Step:
-    """Return the step that gives an interface an address. It fails if another one has the address by then."""
-    parameters = {"NetworkInterfaceId": interface, "PrivateIpAddresses": [address], "AllowReassignment": False}
-    return Step(f"address {address}", None, interface, "ec2:AssignPrivateIpAddresses", parameters)
+class Marked(NamedTuple):
+    """An address of a cluster.
+
+    :param origin: the interface on which a person has brought it; empty if the cluster has made it
+    :param carriers: the objects that have its mark
+    """
+
+    origin: str
+    carriers: Sequence[str]
 
 
-def removal(address: str, interface: str) -> Step:
+def marked(vpc: Vpc, cluster: str) -> dict[str, Marked]:
+    """Return the secondary addresses of a cluster."""
+    found = {
+        each["Cidr"].removesuffix("/32"): Marked("", [key])
+        for key, each in vpc.reservations.items()
+        if vpc.tags(key).get(CLUSTER_TAG) == cluster
+    }
+    for carrier, address, value in marks({**vpc.reservations, **vpc.interfaces}, ADDRESS_TAG):
+        owner, _, origin = value.partition(" ")
+        if owner == cluster:
+            found[address] = Marked(origin, sorted({carrier, *(found[address].carriers if address in found else ())}))
+    return found
+
+
+def assignment(plan: AwsPlan, address: str, interface: str, moves: bool = False) -> Step:
+    """Return the step that gives an interface an address. Without `moves`, it fails if another one has that by then."""
+    where = {"NetworkInterfaceId": interface, "PrivateIpAddresses": [address], "AllowReassignment": moves}
+    return plan.adding(f"the address {address}", interface, "ec2:AssignPrivateIpAddresses", (), **where)
+
+
+def removal(plan: AwsPlan, address: str, interface: str) -> Step:
     """Return the step that takes an address from an interface."""
-    parameters = {"NetworkInterfaceId": interface, "PrivateIpAddresses": [address]}
-    return Step(f"address {address}", interface, None, "ec2:UnassignPrivateIpAddresses", parameters)
+    where = {"NetworkInterfaceId": interface, "PrivateIpAddresses": [address]}
+    return plan.removing(f"the address {address}", interface, "ec2:UnassignPrivateIpAddresses", (), **where)
 
 
-def add(plan: Plan, request: Request, vpc: Vpc, vip: Vip, subnet: str, holder: str) -> None:
+def _reservation(vpc: Vpc, address: str) -> str:
+    """Return the reservation that covers an address, if one does."""
+    return next((k for k, each in vpc.reservations.items() if IPv4Address(address) in IPv4Network(each["Cidr"])), "")
+
+
+def _problem(request: Request, vpc: Vpc, vip: Vip, subnet: str, is_marked: bool) -> str:
+    owner, reservation = vpc.owner(vip.address), _reservation(vpc, vip.address)
+    tags = vpc.tags(reservation)
+    rival = tags.get(CLUSTER_TAG) or tags.get(ADDRESS_TAG + vip.address, "").partition(" ")[0]
+    if IPv4Address(vip.address) < vpc.networks[subnet][KEPT_BY_AWS]:
+        return "AWS keeps the first four for itself"
+    if rival not in ("", request.cluster):
+        return f"this one is a VIP of the cluster {rival}"
+    if reservation and vpc.reservations[reservation]["ReservationType"] != "explicit":
+        return f"{reservation} keeps this one for prefixes"
+    if owner and (vpc.is_primary(vip.address) or not (is_marked or owner in vip.interfaces)):
+        return f"the network interface {owner} has this one"
+    if owner and request.is_stranger(owner):
+        return f"it now serves {owner}, which is of no node. Take it off there, or leave it there with `state: absent`"
+    return ""
+
+
+def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, subnet: str, holder: str) -> None:
     """Reserve a VIP, and put it on the holder's interface if no interface has it."""
-    address, owner = IPv4Address(vip.address), vpc.owner(vip.address)
-    own = vpc.reservations_of(request.cluster).get(vip.address)
-    other = next((each for each in vpc.reservations if address in IPv4Network(each["Cidr"]) and each is not own), None)
-    mark, reservation = ADDRESS_TAG + vip.address, own or other
-    rival = other and (tags_of(other).get(CLUSTER_TAG) or tags_of(other).get(mark))
-    wrong = f"{vip.label}.address = {vip.address!r}: expected a free address of {vpc.subnets[subnet]}: "
-    # A former node may still have an address that is reserved for the cluster.
-    is_taken = owner and (vpc.addresses(owner)[0] == vip.address or not (own or owner in vip.interfaces))
-    if address < vpc.subnets[subnet][KEPT_BY_AWS]:
-        plan.problems.append(f"{wrong}AWS keeps the first four for itself")
-    elif rival:
-        plan.problems.append(f"{wrong}this one is a VIP of the cluster {rival}")
-    elif other and other["ReservationType"] != "explicit":
-        plan.problems.append(f"{wrong}{other['SubnetCidrReservationId']} keeps this one for prefixes")
-    elif is_taken:
-        plan.problems.append(f"{wrong}the network interface {owner} has this one")
-    if reservation:
-        tags = request.tags(vip) if CLUSTER_TAG in tags_of(reservation) else {mark: request.cluster}
-        plan.tag(reservation["SubnetCidrReservationId"], tags_of(reservation), tags)
+    address, key = vip.address, ADDRESS_TAG + vip.address
+    own, owner, reservation = marked(vpc, request.cluster).get(address), vpc.owner(address), _reservation(vpc, address)
+    if problem := _problem(request, vpc, vip, subnet, bool(own)):
+        expected = f"a free address of {vpc.networks[subnet]}"
+        plan.problems.append(f"{vip.label}.address = {address!r}: expected {expected}: {problem}")
+    origin, tags = (own.origin if own else owner) if owner else "", vpc.tags(reservation)
+    if CLUSTER_TAG in tags:
+        plan.tag(reservation, tags, request.tags(vip))
+        carriers = [reservation] if origin or key in tags else []
+    elif vpc.subnets[subnet]["OwnerId"] != vpc.account:
+        carriers = list(vip.interfaces)
+    elif reservation:
+        carriers = [reservation]
     else:
+        carriers, tags = [], {**request.tags(vip), **({key: f"{request.cluster} {origin}"} if origin else {})}
         parameters = {
             "SubnetId": subnet,
             "Cidr": f"{address}/32",
             "ReservationType": "explicit",
-            "TagSpecifications": [{"ResourceType": "subnet-cidr-reservation", "Tags": as_tags(request.tags(vip))}],
+            "TagSpecifications": [{"ResourceType": "subnet-cidr-reservation", "Tags": as_tags(tags)}],
         }
-        plan.steps.append(
-            Step(f"reservation of {address}", None, subnet, "ec2:CreateSubnetCidrReservation", parameters)
-        )
+        subject = f"the reservation of {address}"
+        plan.steps.append(plan.adding(subject, subnet, "ec2:CreateSubnetCidrReservation", (), **parameters))
+    for carrier in carriers:
+        plan.mark(carrier, vpc.tags(carrier), key, request.cluster, origin)
     if not owner:
-        plan.steps.append(assignment(vip.address, holder))
+        plan.steps.append(assignment(plan, address, holder))
 
 
-def remove(plan: Plan, request: Request, vpc: Vpc) -> None:
-    """Take absent VIPs from the nodes' interfaces, and then give up their reservations. Only these prove them ours."""
-    staying = {vip.address for vip in request.present}
-    for address, reservation in vpc.reservations_of(request.cluster).items():
-        if address in staying or not request.governs(address):
+def remove(plan: AwsPlan, request: Request, vpc: Vpc) -> None:
+    """Let go of absent VIPs, and then of their marks. Former nodes lose the marks of the others."""
+    found, staying = marked(vpc, request.cluster), {vip.address: vip for vip in request.present}
+    for address in dict.fromkeys([*found, *(vip.address for vip in request.vips)]):
+        own, owner = found.get(address), vpc.owner(address)
+        origin, carriers = own or Marked("", [])
+        if address in staying:
+            carriers = [key for key in carriers if key in vpc.interfaces and key not in staying[address].interfaces]
+        elif not request.governs(address):
             continue
-        owner, key = vpc.owner(address), reservation["SubnetCidrReservationId"]
-        if owner and owner in request.interfaces and vpc.addresses(owner)[0] != address:
-            plan.leftovers.append(removal(address, owner))
-        if CLUSTER_TAG in tags_of(reservation):
-            subject, subnet = f"reservation of {address}", reservation["SubnetId"]
-            parameters = {"SubnetCidrReservationId": key}
-            plan.leftovers.append(Step(subject, subnet, None, "ec2:DeleteSubnetCidrReservation", parameters))
-        else:
-            plan.untag(key, ADDRESS_TAG + address, request.cluster)
+        elif owner:
+            is_displaced = origin != owner and origin in vpc.interfaces and request.owns(origin)
+            let_go(
+                plan,
+                request.cluster,
+                f"the address {address}",
+                own and Mark(request.cluster, not origin),
+                delete=[removal(plan, address, owner)],
+                give_back=[assignment(plan, address, origin, True)._replace(before=owner)] if is_displaced else [],
+                user="" if request.owns(owner) and not vpc.is_primary(address) else owner,
+            )
+        for key in carriers:
+            if key in vpc.reservations and CLUSTER_TAG in vpc.tags(key):
+                subject, action = f"the reservation of {address}", "ec2:DeleteSubnetCidrReservation"
+                subnet = vpc.reservations[key]["SubnetId"]
+                plan.leftovers.append(plan.removing(subject, subnet, action, SubnetCidrReservationId=key))
+            else:
+                plan.leftovers += plan.untagging(key, vpc.tags(key), [ADDRESS_TAG + address])

@@ -31,9 +31,9 @@ class Trial:
     def run(self) -> None:
         """Try it as a secondary address, or as a route if it is outside of the VPC. Raises ModuleError."""
         seen, address = vpc.read(self._aws, self._interfaces), ip_address(self._address)
-        subnets = {seen.subnets[seen.interfaces[each]["SubnetId"]] for each in self._interfaces}
+        subnets = {seen.networks[seen.interfaces[each]["SubnetId"]] for each in self._interfaces}
         table = seen.table_of(self._interfaces[0])
-        is_kept = any(each["Cidr"] == f"{address}/32" for each in seen.reservations)
+        is_kept = any(each["Cidr"] == f"{address}/32" for each in seen.reservations.values())
         if seen.owner(self._address) or seen.route(table, f"{address}/32") or is_kept:
             raise PlanError([f"address = {self._address!r}: expected one that nothing uses"])
         if all(address in subnet for subnet in subnets):
@@ -53,7 +53,7 @@ class Trial:
         return ""
 
     def _shows(self, condition: Callable[[], bool]) -> bool:
-        deadline = time.monotonic() + self._aws.timeout
+        deadline = time.monotonic() + self._aws.patience.timeout
         while not (holds := condition()) and time.monotonic() < deadline:
             time.sleep(0.2)
         return holds

@@ -1,115 +1,145 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Plan the Elastic IPs of VIPs.
-
-That of a secondary address follows it. For a routed VIP, each node has a private address of its own, its anchor, with
-which it associates the Elastic IP: on the primary address, it would displace the node's own public one.
-"""
+"""Plan the Elastic IPs of VIPs. That of a secondary address follows it; the nodes move that of a routed VIP."""
 
 from __future__ import annotations
 
-from collections.abc import Collection
-from ipaddress import IPv4Network
+from collections.abc import Mapping
 
-from .addresses import KEPT_BY_AWS, assignment, removal
+from .._cloud.ownership import CLUSTER_TAG, Mark, let_go
+from . import addresses, anchors
+from .anchors import VIP_TAG
+from .request import Request, Vip
 from .session import Object, as_tags, tags_of
-from .steps import CLUSTER_TAG, Plan, Step
-from .vpc import VIP_TAG, Request, Vip, Vpc
+from .steps import AwsPlan
+from .vpc import Vpc
 
-ANCHOR_TAG = "cloudvip-anchor:"
+# On one that was the VIP's before the cluster was, with the VIP's address. It stays associated when the VIP goes.
+_ORIGIN_TAG = "cloudvip-origin"
+
+
+def marked(vpc: Vpc, cluster: str) -> list[tuple[str, Object]]:
+    """Return the Elastic IPs of a cluster, each with the address of its VIP. Those in use come first."""
+    ordered = sorted(vpc.elastic_ips.values(), key=lambda each: "AssociationId" not in each)
+    tagged = ((tags_of(each).get(VIP_TAG, "").rpartition("/"), each) for each in ordered)
+    return [(address, each) for (owner, _, address), each in tagged if owner == f"{vpc.id}/{cluster}"]
 
 
 def find(request: Request, vpc: Vpc, vip: Vip) -> Object | None:
-    """Return the Elastic IP of a VIP: the one with its tag, or else one that somebody has given the VIP's name."""
-    own = [each for address, each in vpc.elastic_ips_of(request.cluster) if address == vip.address]
-    named = [each for each in vpc.elastic_ips if tags_of(each).get("Name") == vip.display_name]
-    free = [each for each in named if vip.public_ip and VIP_TAG not in tags_of(each)]
-    return None if vip.public_ip is False else next(iter(own + free), None)
+    """Return the Elastic IP of a VIP: the one with its mark, the one on its address, or one with its name."""
+    ours = marked(vpc, request.cluster)
+    found = [each for address, each in ours if address == vip.address and vip.public_ip is not False]
+    if vip.public_ip:
+        unmarked = [each for each in vpc.elastic_ips.values() if VIP_TAG not in tags_of(each)]
+        found += [each for each in unmarked if _is_on(each, vip)]
+        # If the address of a VIP is edited, its Elastic IP goes with it.
+        spare = [each for address, each in ours if all(address != other.address for other in request.present)]
+        found += [each for each in spare + unmarked if tags_of(each).get("Name") == vip.display_name]
+    return next(iter(found), None)
 
 
-def anchors_of(found: Object) -> dict[str, str]:
-    """Return the anchors that the tags of an Elastic IP name, by interface."""
-    return {key.removeprefix(ANCHOR_TAG): tag for key, tag in tags_of(found).items() if key.startswith(ANCHOR_TAG)}
+def _is_on(found: Object, vip: Vip) -> bool:
+    return found.get("PrivateIpAddress") == vip.address and found.get("NetworkInterfaceId") in vip.interfaces
 
 
-def add(plan: Plan, request: Request, vpc: Vpc, vip: Vip, holder: str, taken: set[str]) -> dict[str, str]:
-    """Give a VIP its Elastic IP, and return its anchors.
+def _user(request: Request, vpc: Vpc, found: Object) -> str:
+    """Return what an Elastic IP serves, unless that is a VIP of the cluster."""
+    private, interface = found.get("PrivateIpAddress"), found.get("NetworkInterfaceId", "")
+    anchored = {(anchor, key) for (_, key), anchor in anchors.marked(vpc, request.cluster).items()}
+    is_vip = private in addresses.marked(vpc, request.cluster) or any(private == vip.address for vip in request.vips)
+    if not private or (private, interface) in anchored or (is_vip and request.owns(interface)):
+        return ""
+    return f"{private} on {interface}"
 
-    :param taken: the addresses that no new anchor may get; gets those of this VIP
+
+def _problem(request: Request, vpc: Vpc, vip: Vip, found: Object, groups: set[str]) -> str:
+    if len(groups) > 1:
+        return f"nodes in one network border group, which an Elastic IP cannot leave: {', '.join(sorted(groups))}"
+    if groups and found.get("NetworkBorderGroup") not in (None, *groups):
+        return f"an Elastic IP of {min(groups)}: {found['PublicIp']} is one of {found['NetworkBorderGroup']}"
+    user = _user(request, vpc, found)
+    if VIP_TAG not in tags_of(found):
+        if "AssociationId" in found and not _is_on(found, vip):
+            where = f"{found['PublicIp']} is in use by {found.get('NetworkInterfaceId')}; disassociate it first"
+            return f"a free Elastic IP named {vip.display_name}: {where}"
+    elif user and (found["PrivateIpAddress"] != vip.address or request.is_stranger(found["NetworkInterfaceId"])):
+        return (
+            f"an Elastic IP that is free: {found['PublicIp']} now serves {user}. Disassociate it, or leave it there "
+            "with `public_ip: false`"
+        )
+    return ""
+
+
+def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, holder: str, anchored: Mapping[str, str]) -> None:
+    """Give a VIP its Elastic IP.
+
+    :param anchored: its anchors by interface
     """
-    found, mark = find(request, vpc, vip), {VIP_TAG: f"{vpc.id}/{request.cluster}/{vip.address}"}
-    subject, tags = f"Elastic IP of {vip.address}", tags_of(found or {})
-    if found is None:
-        specification = {"ResourceType": "elastic-ip", "Tags": as_tags({**request.tags(vip), **mark})}
-        parameters = {"Domain": "vpc", "TagSpecifications": [specification]}
-        plan.steps.append(Step(subject, None, "allocated", "ec2:AllocateAddress", parameters))
-    elif VIP_TAG not in tags and found.get("NetworkInterfaceId", holder) not in vip.interfaces:
-        where = f"{found['PublicIp']} is in use by {found['NetworkInterfaceId']}"
-        plan.problems.append(f"{vip.label}.public_ip: expected a free Elastic IP named {vip.display_name}: {where}")
+    found, mark = find(request, vpc, vip) or {}, {VIP_TAG: f"{vpc.id}/{request.cluster}/{vip.address}"}
+    subject, tags = f"the Elastic IP of {vip.address}", tags_of(found)
+    zones = {vpc.subnets[vpc.interfaces[each]["SubnetId"]]["AvailabilityZone"] for each in vip.interfaces}
+    groups = {group for zone, group in vpc.border_groups.items() if zone in zones}
+    if problem := _problem(request, vpc, vip, found, groups):
+        plan.problems.append(f"{vip.label}.public_ip: expected {problem}")
+    if not found:
+        parameters = {
+            "Domain": "vpc",
+            "TagSpecifications": [{"ResourceType": "elastic-ip", "Tags": as_tags({**request.tags(vip), **mark})}],
+            **({"NetworkBorderGroup": min(groups)} if groups else {}),
+        }
+        plan.steps.append(plan.adding(subject, "allocated", "ec2:AllocateAddress", (), **parameters))
+    elif CLUSTER_TAG in tags:
+        plan.tag(found["AllocationId"], tags, {**request.tags(vip), **mark})
     else:
-        plan.tag(found["AllocationId"], tags, {**(request.tags(vip) if CLUSTER_TAG in tags else {}), **mark})
-    anchors = {} if vpc.subnet_of(vip) else _anchors(plan, vpc, vip, found or {}, taken)
-    private = anchors.get(holder, vip.address)
-    if found and found.get("PrivateIpAddress") in (vip.address, *anchors.values()):
-        return anchors
-    if found and VIP_TAG not in tags and found.get("PrivateIpAddress"):
-        where = f"{found['PublicIp']} is that of {found['PrivateIpAddress']}; disassociate it first"
-        plan.problems.append(f"{vip.label}.public_ip: expected a free Elastic IP named {vip.display_name}: {where}")
-    if not (found and anchors and "AssociationId" in found):
-        owner, allocation = vpc.owner(private), (found or {}).get("AllocationId")
-        where_to = {"AllocationId": allocation, "NetworkInterfaceId": owner, "PrivateIpAddress": private}
-        step = Step(f"association of the {subject}", None, private, "ec2:AssociateAddress", where_to)
-        plan.steps.append(step._replace(is_ready=bool(found and owner), later=("InvalidAllocationID.NotFound",)))
-    return anchors
+        origin = {_ORIGIN_TAG: vip.address} if VIP_TAG not in tags and _is_on(found, vip) else {}
+        plan.tag(found["AllocationId"], tags, {**mark, **origin})
+    now, private = found.get("PrivateIpAddress"), anchored.get(holder, vip.address)
+    if now in (vip.address, *anchored.values()):
+        return
+    step = plan.adding(
+        f"the association of {subject}",
+        private,
+        "ec2:AssociateAddress",
+        ("InvalidAllocationID.NotFound",),
+        AllocationId=found.get("AllocationId"),
+        NetworkInterfaceId=vpc.owner(private),
+        PrivateIpAddress=private,
+        AllowReassociation=bool(now),
+    )
+    # It leaves a former address or a former node only when a node serves the VIP.
+    (plan.references if now else plan.steps).append(step._replace(before=now))
 
 
-def _anchors(plan: Plan, vpc: Vpc, vip: Vip, found: Object, taken: set[str]) -> dict[str, str]:
-    """A tag names the address before it is assigned, so that an interrupted run leaves none that nobody knows."""
-    known, anchors = anchors_of(found), {}
-    for interface in vip.interfaces:
-        address = known.get(interface)
-        if address is None or vpc.owner(address) not in (None, interface):
-            address = _free(vpc, interface, taken)
-        if address is None:
-            plan.problems.append(f"{vip.label}.public_ip: expected a free address in the subnet of {interface}")
+def remove(plan: AwsPlan, request: Request, vpc: Vpc) -> None:
+    """Let go of the Elastic IPs that are not wanted."""
+    used = [find(request, vpc, vip) for vip in request.present]
+    for address, found in marked(vpc, request.cluster):
+        if found in used or not request.governs(address):
             continue
-        taken.add(address)
-        anchors[interface] = address
-        if not vpc.owner(address):
-            plan.steps.append(assignment(address, interface)._replace(is_ready=known.get(interface) == address))
-    tags = {ANCHOR_TAG + interface: address for interface, address in anchors.items()}
-    plan.tag(found.get("AllocationId", f"the Elastic IP of {vip.address}"), tags_of(found), tags, bool(found))
-    return anchors
+        key, tags, private = found["AllocationId"], tags_of(found), found.get("PrivateIpAddress")
+        subject, off = f"the Elastic IP {found['PublicIp']}", []
+        if private:
+            link, action = f"the association of {subject}", "ec2:DisassociateAddress"
+            off.append(plan.removing(link, private, action, AssociationId=found["AssociationId"]))
+        release = plan.removing(subject, address, "ec2:ReleaseAddress", ("InvalidIPAddress.InUse",), **_named(found))
+        is_as_it_was = tags.get(_ORIGIN_TAG) == private and all(vip.address != private for vip in request.present)
+        let_go(
+            plan,
+            request.cluster,
+            subject,
+            Mark(request.cluster, CLUSTER_TAG in tags),
+            delete=[*off, release],
+            give_back=[] if is_as_it_was else off,
+            user=_user(request, vpc, found),
+            forget=plan.untagging(key, tags, [each for each in tags if _is_mark(each)]),
+        )
 
 
-def _free(vpc: Vpc, interface: str, taken: Collection[str]) -> str | None:
-    subnet = vpc.subnets[vpc.interfaces[interface]["SubnetId"]]
-    kept = [IPv4Network(each["Cidr"]) for each in vpc.reservations]
-    kept += [IPv4Network(p["Ipv4Prefix"]) for each in vpc.interfaces.values() for p in each.get("Ipv4Prefixes", ())]
-    used = {*taken, *(address for each in vpc.interfaces for address in vpc.addresses(each))}
-    addresses = (subnet[index] for index in range(subnet.num_addresses - 2, KEPT_BY_AWS - 1, -1))
-    return next((str(each) for each in addresses if str(each) not in used and not any(each in n for n in kept)), None)
+def _named(found: Object) -> Object:
+    """Outside of the region's own border group, a release has to name the group."""
+    return {key: found[key] for key in ("AllocationId", "NetworkBorderGroup") if key in found}
 
 
-def remove(plan: Plan, request: Request, vpc: Vpc) -> None:
-    """Give up Elastic IPs that are not wanted, and the anchors of former nodes. One that a person has made stays."""
-    users = {found["AllocationId"]: vip for vip in request.present if (found := find(request, vpc, vip))}
-    for address, found in vpc.elastic_ips_of(request.cluster):
-        allocation, tags = found["AllocationId"], tags_of(found)
-        if not request.governs(address):
-            continue
-        vip, subject = users.get(allocation), f"Elastic IP {found['PublicIp']}"
-        if vip is None and "AssociationId" in found:
-            link = {"AssociationId": found["AssociationId"]}
-            old = found["PrivateIpAddress"]
-            plan.leftovers.append(Step(f"association of the {subject}", old, None, "ec2:DisassociateAddress", link))
-        for interface, anchor in anchors_of(found).items():
-            if vip is None or interface not in vip.interfaces:
-                plan.leftovers += [removal(anchor, interface)] * (vpc.owner(anchor) == interface)
-                plan.untag(allocation, ANCHOR_TAG + interface, anchor)
-        if vip is None and CLUSTER_TAG in tags:
-            step = Step(subject, address, None, "ec2:ReleaseAddress", {"AllocationId": allocation})
-            plan.leftovers.append(step._replace(later=("InvalidIPAddress.InUse",)))
-        elif vip is None:
-            plan.untag(allocation, VIP_TAG, tags[VIP_TAG])
+def _is_mark(key: str) -> bool:
+    return key in (CLUSTER_TAG, VIP_TAG, _ORIGIN_TAG) or key.startswith(anchors.ANCHOR_TAG)

@@ -6,52 +6,67 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping, Sequence
-from typing import Any, NamedTuple
+import re
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import NamedTuple
 
-from .._cloud_errors import PlanError
-from .session import Aws, Object, as_tags, tags_of
-from .steps import CLUSTER_TAG, Plan, Step
-from .stops import Reader
+from .._cloud.ownership import CLUSTER_TAG, Mark, let_go
+from .._cloud.steps import Plan, Step
+from .permissions import PREDICTED, SOURCE
+from .session import Aws, Object, as_tags, permitted, tags_of
+from .steps import AwsPlan
 
 _VERSION = "2012-10-17"
 # IAM's changes take a while to reach IAM's other servers, and EC2.
 _NOT_YET = ("NoSuchEntity", "InvalidParameterValue", "DeleteConflict")
+# All inline policies of a role together, without white space.
+_MOST_CHARACTERS = 10240
+
+
+class Request(NamedTuple):
+    """The wanted policy. The cluster's own role and instance profile have its name.
+
+    :param nodes: the instances that need it
+    :param own: the instances of nodes and former nodes. With None, the policy and the profile are the caller's wherever
+        they are
+    :param final: the statements once the leftovers have gone, if they are fewer
+    """
+
+    name: str
+    cluster: str
+    nodes: Sequence[str]
+    statements: Sequence[Object]
+    own: Collection[str] | None = None
+    final: Sequence[Object] | None = None
 
 
 class Seen(NamedTuple):
     """What there is.
 
-    :param profiles: the name of the profile of each node, and of each other instance that has the cluster's
+    :param profiles: the name of the profile of each instance asked for, and of each other one that has the cluster's
     :param roles: the role of each of these profiles, and of the cluster's; empty if it has none
     :param policies: the policy by that name on each of these roles, if it has one
-    :param own: the cluster's role, if there is one
-    :param own_profile: the cluster's instance profile, if there is one
-    :param is_shared: whether somebody has given that role further policies
+    :param role: the role by that name, if there is one
+    :param profile: the instance profile by that name, if there is one
+    :param additions: the policies and profiles that somebody has given that role
     """
 
-    instances: Mapping[str, Object]
     profiles: Mapping[str, str]
     associations: Mapping[str, str]
     roles: Mapping[str, str]
     policies: Mapping[str, Object]
-    own: Object | None
-    own_profile: Object | None
-    is_shared: bool
+    role: Object | None
+    profile: Object | None
+    additions: Sequence[str]
 
 
-def read(aws: Aws, name: str, nodes: Sequence[str]) -> Seen:
-    """Return what there is. Raises PlanError."""
-    instances = {each["InstanceId"]: each for each in aws.instances({"instance-id": nodes})}
-    if missing := sorted(set(nodes) - set(instances)):
-        raise PlanError(
-            [f"{', '.join(missing)}: expected in the account and region that the controller has logged in to"]
-        )
+def read(aws: Aws, name: str, instances: Collection[str], further_roles: Iterable[str] = ()) -> Seen:
+    """Return what there is."""
     links = [
         (link["InstanceId"], link["IamInstanceProfile"]["Arn"].rpartition("/")[2], link["AssociationId"])
         for link in aws.find("IamInstanceProfileAssociations", {"state": ["associating", "associated"]})
     ]
-    links = [link for link in links if link[0] in nodes or link[1] == name]
+    links = [link for link in links if link[0] in instances or link[1] == name]
     described = {
         profile: found["InstanceProfile"]
         for profile in sorted({name, *(link[1] for link in links)})
@@ -60,88 +75,155 @@ def read(aws: Aws, name: str, nodes: Sequence[str]) -> Seen:
     roles = {profile: next((role["RoleName"] for role in each["Roles"]), "") for profile, each in described.items()}
     policies = {
         role: found["PolicyDocument"]
-        for role in sorted({name, *roles.values()} - {""})
+        for role in sorted({name, *roles.values(), *further_roles} - {""})
         if (found := aws.get("GetRolePolicy", RoleName=role, PolicyName=name))
     }
-    own = (aws.get("GetRole", RoleName=name) or {}).get("Role")
-    inline = own and set((aws.get("ListRolePolicies", RoleName=name) or {}).get("PolicyNames", ())) - {name}
-    attached = own and (aws.get("ListAttachedRolePolicies", RoleName=name) or {}).get("AttachedPolicies")
+    role = (aws.get("GetRole", RoleName=name) or {}).get("Role")
     profiles, associations = ({link[0]: link[index] for link in links} for index in (1, 2))
-    return Seen(instances, profiles, associations, roles, policies, own, described.get(name), bool(inline or attached))
+    return Seen(
+        profiles, associations, roles, policies, role, described.get(name), _additions(aws, name) if role else []
+    )
 
 
-def unstoppable(aws: Aws, seen: Seen) -> list[str]:
-    """Return why fencing could not stop these instances."""
+def _additions(aws: Aws, name: str) -> list[str]:
+    inline = (aws.get("ListRolePolicies", RoleName=name) or {}).get("PolicyNames", ())
+    attached = (aws.get("ListAttachedRolePolicies", RoleName=name) or {}).get("AttachedPolicies", ())
+    profiles = (permitted(lambda: aws.get("ListInstanceProfilesForRole", RoleName=name)) or {}).get(
+        "InstanceProfiles", ()
+    )
     return [
-        f"{instance}: expected an instance that fencing can stop; this one {obstacle}"
-        for instance, found in seen.instances.items()
-        for obstacle in Reader(aws).obstacles(found)
+        *(f"the policy {each}" for each in inline if each != name),
+        *(f"the policy {each['PolicyName']}" for each in attached),
+        *(f"the profile {each['InstanceProfileName']}" for each in profiles if each["InstanceProfileName"] != name),
     ]
 
 
-def plan_policy(params: Mapping[str, Any], seen: Seen) -> Plan:
-    """Return the plan for the options of the module."""
-    name, cluster = params["name"], params["cluster"]
-    nodes = params["instances"] if params["state"] == "present" else []
-    roles = {seen.roles.get(seen.profiles.get(node, name)) or name for node in nodes}
-    plan = Plan(result={"roles": sorted(roles)})
-    for kind, found in (("role", seen.own), ("instance profile", seen.own_profile)):
-        if found and tags_of(found).get(CLUSTER_TAG) != cluster:
-            plan.problems.append(f"The {kind} {name}: expected the tag {CLUSTER_TAG}={cluster}")
-    for profile in sorted({seen.profiles.get(node, name) for node in nodes} - {name}):
-        plan.problems += [f"The instance profile {profile}: expected a role in it"] * (not seen.roles.get(profile))
-    if name in roles:
-        _create(plan, name, cluster, seen)
-    document = {"Version": _VERSION, "Statement": params["statements"]}
-    for role in sorted(roles):
-        if seen.policies.get(role) != document:
-            change = {"RoleName": role, "PolicyName": name, "PolicyDocument": json.dumps(document)}
-            step = Step(f"policy of the role {role}", seen.policies.get(role), document, "iam:PutRolePolicy", change)
-            plan.steps.append(step._replace(later=_NOT_YET))
-    for node in (node for node in nodes if node not in seen.profiles):
-        link = {"InstanceId": node, "IamInstanceProfile": {"Name": name}}
+def named_instances(policy: Object) -> list[str]:
+    """Return the instances for which a policy holds. That it names them so shows that a cluster has written it."""
+    conditions = re.findall(rf'"{SOURCE}": (\[.*?\]|".*?")', json.dumps(policy))
+    return re.findall(r":instance/([\w-]+)", " ".join(conditions))
+
+
+def plan_policy(aws: Aws, request: Request, seen: Seen) -> Plan:
+    """Return the plan. Its result has the `roles` with the policy."""
+    name, plan = request.name, AwsPlan(aws)
+    roles = sorted({seen.roles.get(seen.profiles.get(node, name)) or name for node in request.nodes})
+    plan.result = {"roles": roles}
+    for profile in sorted({seen.profiles.get(node, name) for node in request.nodes} - {name}):
+        if not seen.roles.get(profile):
+            plan.problems.append(f"The instance profile {profile}: expected a role in it")
+    bare = [node for node in request.nodes if node not in seen.profiles]
+    if bare or (name in roles and not seen.roles.get(name) and name in seen.profiles.values()):
+        _create(plan, request, seen)
+    for role in roles:
+        _write(plan, request, seen, role)
+    for node in bare:
+        link: Object = {"InstanceId": node, "IamInstanceProfile": {"Name": name}}
         plan.steps.append(
-            Step(f"profile of {node}", None, name, "ec2:AssociateIamInstanceProfile", link, later=_NOT_YET)
+            plan.adding(f"the profile of {node}", name, "ec2:AssociateIamInstanceProfile", _NOT_YET, **link)
         )
     for role in sorted(seen.policies.keys() - roles):
-        key = {"RoleName": role, "PolicyName": name}
-        plan.leftovers.append(
-            Step(f"policy of the role {role}", seen.policies[role], None, "iam:DeleteRolePolicy", key)
-        )
-    if not seen.is_shared:
-        _delete(plan, name, nodes, seen)
+        subject = f"the policy {name} of the role {role}"
+        step = plan.removing(subject, seen.policies[role], "iam:DeleteRolePolicy", RoleName=role, PolicyName=name)
+        mark = Mark(request.cluster, True) if _is_ours(request, seen, role) else None
+        let_go(plan, request.cluster, subject, mark, delete=[step])
+    _let_go(
+        plan, request, seen, is_needed=name in roles or any(seen.profiles.get(n, name) == name for n in request.nodes)
+    )
     return plan
 
 
-def _create(plan: Plan, name: str, cluster: str, seen: Seen) -> None:
-    tags, profile = as_tags({CLUSTER_TAG: cluster}), {"InstanceProfileName": name}
+def _mark(found: Object | None) -> Mark | None:
+    cluster = tags_of(found or {}).get(CLUSTER_TAG)
+    return Mark(cluster, True) if cluster else None
+
+
+def _is_ours(request: Request, seen: Seen, role: str) -> bool:
+    """An inline policy has no tags."""
+    is_on_our_role = role == request.name and _mark(seen.role) == Mark(request.cluster, True)
+    return request.own is None or is_on_our_role or bool(named_instances(seen.policies[role]))
+
+
+def _create(plan: AwsPlan, request: Request, seen: Seen) -> None:
+    name, tags = request.name, as_tags({CLUSTER_TAG: request.cluster})
+    for kind, found in (("role", seen.role), ("instance profile", seen.profile)):
+        if found and _mark(found) != Mark(request.cluster, True):
+            plan.problems.append(f"The {kind} {name}: expected the tag {CLUSTER_TAG}={request.cluster}")
     trust = {"Effect": "Allow", "Principal": {"Service": "ec2.amazonaws.com"}, "Action": "sts:AssumeRole"}
-    role = {"RoleName": name, "AssumeRolePolicyDocument": json.dumps({"Version": _VERSION, "Statement": [trust]})}
+    role: Object = {
+        "RoleName": name,
+        "AssumeRolePolicyDocument": json.dumps({"Version": _VERSION, "Statement": [trust]}),
+    }
+    profile: Object = {"InstanceProfileName": name}
     for is_there, subject, action, parameters in (
-        (seen.own, "role", "CreateRole", {**role, "Tags": tags}),
-        (name in seen.roles, "instance profile", "CreateInstanceProfile", {**profile, "Tags": tags}),
-        (
-            seen.roles.get(name),
-            "role in the instance profile",
-            "AddRoleToInstanceProfile",
-            {**profile, "RoleName": name},
-        ),
+        (seen.role, "the role", "CreateRole", {**role, "Tags": tags}),
+        (seen.profile, "the instance profile", "CreateInstanceProfile", {**profile, "Tags": tags}),
+        (seen.roles.get(name), "the role in the profile", "AddRoleToInstanceProfile", {**profile, "RoleName": name}),
     ):
-        plan.steps += [Step(subject, None, name, f"iam:{action}", parameters, later=_NOT_YET)] * (not is_there)
+        if not is_there:
+            plan.steps.append(plan.adding(f"{subject} {name}", name, f"iam:{action}", _NOT_YET, **parameters))
 
 
-def _delete(plan: Plan, name: str, nodes: Sequence[str], seen: Seen) -> None:
-    users = [instance for instance, profile in seen.profiles.items() if profile == name]
-    for instance in (instance for instance in users if instance not in nodes):
-        link = {"AssociationId": seen.associations[instance]}
-        plan.leftovers.append(Step(f"profile of {instance}", name, None, "ec2:DisassociateIamInstanceProfile", link))
-    if name in plan.result["roles"]:
+def _write(plan: AwsPlan, request: Request, seen: Seen, role: str) -> None:
+    old, subject = seen.policies.get(role), f"the policy {request.name} of the role {role}"
+
+    def writing(statements: Sequence[Object]) -> list[Step]:
+        new = {"Version": _VERSION, "Statement": statements}
+        text = None if PREDICTED in json.dumps(new) else json.dumps(new)
+        where: Object = {"RoleName": role, "PolicyName": request.name, "PolicyDocument": text}
+        step = plan.adding(subject, new, "iam:PutRolePolicy", _NOT_YET, **where)
+        return [] if new == old else [step._replace(before=old)]
+
+    if old and not _is_ours(request, seen, role):
+        plan.problems.append(f"The role {role}: expected no policy {request.name} but the cluster's. Rename that one")
+    for step in writing(request.statements):
+        plan.steps.append(step)
+        others = permitted(lambda: _other_policies(plan.aws, role, request.name)) or []
+        plan.problems += filter(None, [too_large(role, step.after, others)])
+    if request.final is not None and request.final != request.statements:
+        plan.leftovers += writing(request.final)
+
+
+def _other_policies(aws: Aws, role: str, name: str) -> list[Object]:
+    names = set((aws.get("ListRolePolicies", RoleName=role) or {}).get("PolicyNames", ())) - {name}
+    return [
+        found["PolicyDocument"] for each in names if (found := aws.get("GetRolePolicy", RoleName=role, PolicyName=each))
+    ]
+
+
+def too_large(role: str, policy: Object, others: Iterable[Object]) -> str:
+    """Say why a policy does not fit on a role beside these others; nothing if it does."""
+    own, *rest = (len("".join(json.dumps(each, ensure_ascii=False).split())) for each in (policy, *others))
+    if own + sum(rest) <= _MOST_CHARACTERS:
+        return ""
+    return (
+        f"The inline policies of the role {role} would have {own + sum(rest)} characters, {own} of them the cluster's: "
+        f"IAM permits {_MOST_CHARACTERS}. Give the nodes a role of their own, or set cloudvip_aws_iam: false and "
+        "attach what the run then shows as managed policies"
+    )
+
+
+def _let_go(plan: AwsPlan, request: Request, seen: Seen, is_needed: bool) -> None:
+    """Take the cluster's profile from former nodes, and let go of it and its role when no node needs them."""
+    name, ours = request.name, Mark(request.cluster, True)
+    holders = [each for each, profile in seen.profiles.items() if profile == name and each not in request.nodes]
+    strangers = [each for each in holders if request.own is not None and each not in request.own]
+    # The instances may need what somebody has added to the role.
+    if _mark(seen.profile) == ours and not seen.additions:
+        for each in (each for each in holders if each not in strangers):
+            action, link = "ec2:DisassociateIamInstanceProfile", seen.associations[each]
+            plan.leftovers.append(plan.removing(f"the profile of {each}", name, action, AssociationId=link))
+    if is_needed:
         return
-    profile, role = {"InstanceProfileName": name}, {"RoleName": name}
-    for is_there, subject, action, parameters in (
-        (seen.roles.get(name), "role in the instance profile", "RemoveRoleFromInstanceProfile", {**profile, **role}),
-        (name in seen.roles, "instance profile", "DeleteInstanceProfile", profile),
-        (seen.own, "role", "DeleteRole", role),
-    ):
-        step = Step(subject, name, None, f"iam:{action}", parameters, later=("DeleteConflict",))
-        plan.leftovers += [step] * bool(is_there)
+    user, later, inner = ", ".join([*strangers, *seen.additions]), ("DeleteConflict",), seen.roles.get(name)
+    if seen.profile:
+        subject = f"the instance profile {name}"
+        steps = [plan.removing(subject, name, "iam:DeleteInstanceProfile", later, InstanceProfileName=name)]
+        if inner:
+            both: Object = {"InstanceProfileName": name, "RoleName": inner}
+            steps.insert(0, plan.removing(f"the role in {subject}", inner, "iam:RemoveRoleFromInstanceProfile", **both))
+        if not let_go(plan, request.cluster, subject, _mark(seen.profile), delete=steps, user=user) and inner == name:
+            user = user or subject
+    if seen.role:
+        step = plan.removing(f"the role {name}", name, "iam:DeleteRole", later, RoleName=name)
+        let_go(plan, request.cluster, step.subject, _mark(seen.role), delete=[step], user=user)

@@ -6,18 +6,41 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from ipaddress import IPv4Network
+from typing import NamedTuple
 
-from .session import Object, tags_of
-from .steps import Plan, Step
-from .vpc import ROUTE_TAG, Request, Vip, Vpc
+from .._cloud.ownership import Mark, let_go
+from .request import Request, Vip
+from .session import Object
+from .steps import AwsPlan
+from .vpc import Vpc, marks
 
+# A route has no tags, so its table has this one, followed by the destination. The value is `CLUSTER/ADDRESS` of its VIP
+# and, for a brought route, the interface to which it led.
+ROUTE_TAG = "cloudvip-route:"
 # AWS lets an account change 50 routes at once, and then five each second. More would outlast a claim.
 MOST_ROUTES = 200
-_MOST_TAGS = 50
 
 Route = tuple[str, str]
+
+
+class Marked(NamedTuple):
+    """The mark of a route. `origin` is empty if the cluster has made it."""
+
+    cluster: str
+    address: str
+    origin: str
+
+
+def marked(vpc: Vpc) -> dict[Route, Marked]:
+    """Return the routes of all clusters."""
+    found = {}
+    for table, destination, value in marks(vpc.tables, ROUTE_TAG):
+        owner, _, origin = value.partition(" ")
+        cluster, _, address = owner.rpartition("/")
+        found[table, destination] = Marked(cluster, address, origin)
+    return found
 
 
 def wanted(request: Request, vpc: Vpc, vip: Vip) -> list[Route]:
@@ -34,65 +57,94 @@ def target(route: Object) -> str:
     return str(route.get("NetworkInterfaceId") or next((route[key] for key in route if key.endswith("Id")), "nothing"))
 
 
-def add(plan: Plan, request: Request, vpc: Vpc, vip: Vip, holder: str) -> None:
+def _user(request: Request, vpc: Vpc, route: Object) -> str:
+    """Return what a route leads to, unless that is a node or has been deleted."""
+    interface = route.get("NetworkInterfaceId")
+    is_dead = route.get("State") == "blackhole" and interface not in vpc.interfaces
+    return "" if is_dead or request.owns(interface or "") else target(route)
+
+
+def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, holder: str) -> None:
     """Mark the routes of a VIP as the cluster's, and create those that are missing."""
+    known = marked(vpc)
     for table, destination in wanted(request, vpc, vip):
-        if problem := _problem(request, vpc, vip, table, IPv4Network(destination)):
-            plan.problems.append(f"{vip.label}: the route to {destination} in {table}: expected {problem}")
+        route, mark, subject = vpc.route(table, destination), known.get((table, destination)), _name(table, destination)
+        problem = _problem(vpc, vip, table, IPv4Network(destination))
+        if problem := problem or _not_free(request, vpc, vip, (table, destination), mark):
+            plan.problems.append(f"{vip.label}: {subject}: expected {problem}")
             continue
-        plan.tag(table, tags_of(vpc.tables[table]), {ROUTE_TAG + destination: f"{request.cluster}/{vip.address}"})
-        if not vpc.route(table, destination):
-            parameters = {"RouteTableId": table, "DestinationCidrBlock": destination, "NetworkInterfaceId": holder}
-            plan.steps.append(Step(f"route to {destination} in {table}", None, holder, "ec2:CreateRoute", parameters))
+        origin = (mark.origin if mark else target(route)) if route else ""
+        plan.mark(table, vpc.tags(table), ROUTE_TAG + destination, f"{request.cluster}/{vip.address}", origin)
+        if not route:
+            where = {"RouteTableId": table, "DestinationCidrBlock": destination, "NetworkInterfaceId": holder}
+            plan.steps.append(plan.adding(subject, holder, "ec2:CreateRoute", (), **where))
 
 
-def _problem(request: Request, vpc: Vpc, vip: Vip, table: str, destination: IPv4Network) -> str:
+def _name(table: str, destination: str) -> str:
+    return f"the route to {destination} in {table}"
+
+
+def _problem(vpc: Vpc, vip: Vip, table: str, destination: IPv4Network) -> str:
     if table not in vpc.tables:
         return f"a route table of {vpc.id}: {', '.join(vpc.tables)}"
     inside = next((each for each in vpc.ranges if destination.subnet_of(each)), None)
-    if inside and destination not in vpc.subnets.values():
+    if inside and destination not in vpc.networks.values():
         if destination == IPv4Network(vip.address):
             return f"a VIP in a subnet that all nodes are in, or outside of {inside}, the range of the VPC"
         return f"a whole subnet, or a network outside of {inside}, the range of the VPC"
+    if (owner := vpc.tables[table]["OwnerId"]) != vpc.account:
+        return (
+            f"a table of the nodes' account: in a shared VPC, only its owner {owner} may change routes. Take a VIP in "
+            "the nodes' subnet, without `routes`"
+        )
     is_public = destination.prefixlen < 8 or (destination.is_global and destination != IPv4Network(vip.address))
     if is_public and table in map(vpc.table_of, vip.interfaces):
         return "another table than that of the nodes: they would need this route to reach EC2 and repair it"
-    cluster = tags_of(vpc.tables[table]).get(f"{ROUTE_TAG}{destination}", "").rpartition("/")[0]
-    if cluster not in ("", request.cluster):
-        return f"one that is free: it belongs to the cluster {cluster}"
-    route = vpc.route(table, str(destination))
-    if route and not cluster and target(route) not in vip.interfaces:
+    return ""
+
+
+def _not_free(request: Request, vpc: Vpc, vip: Vip, key: Route, mark: Marked | None) -> str:
+    if mark and mark.cluster != request.cluster:
+        return f"one that is free: it belongs to the cluster {mark.cluster}"
+    if (route := vpc.route(*key)) is None:
+        return ""
+    is_led_away = request.is_stranger(target(route)) and _user(request, vpc, route)
+    if is_led_away if mark else target(route) not in vip.interfaces:
         return (
             f"one that is free: it leads to {target(route)}. To hand it over, delete it, or run `aws ec2 replace-route "
-            f"--route-table-id {table} --destination-cidr-block {destination} "
-            f"--network-interface-id {vip.interfaces[0]}`"
+            f"--route-table-id {key[0]} --destination-cidr-block {key[1]} --network-interface-id {vip.interfaces[0]}`"
         )
     return ""
 
 
-def check_limits(plan: Plan, vpc: Vpc, routes: Mapping[str, Sequence[Route]]) -> None:
-    """Refuse more routes than a takeover can move, or than their tables can have tags.
-
-    :param routes: those of each VIP
-    """
-    every = [route for own in routes.values() for route in own]
-    if len(every) > MOST_ROUTES:
-        plan.problems.append(f"The VIPs have {len(every)} routes: expected at most {MOST_ROUTES}, as AWS throttles")
-    for (table, destination), count in Counter(every).items():
-        plan.problems += [f"The route to {destination} in {table}: expected it for one VIP only"] * (count > 1)
-    for table, found in vpc.tables.items():
-        tags = {*tags_of(found), *(ROUTE_TAG + destination for key, destination in every if key == table)}
-        if len(tags) > _MOST_TAGS:
-            plan.problems.append(f"{table} would have {len(tags)} tags, one for each route: AWS permits {_MOST_TAGS}")
+def limits(vpc: Vpc, routes: Sequence[Route]) -> Iterator[str]:
+    """Refuse more routes than a takeover can move, or than their tables can have tags."""
+    if len(routes) > MOST_ROUTES:
+        yield f"The VIPs have {len(routes)} routes: expected at most {MOST_ROUTES}, as AWS throttles"
+    for (table, destination), count in Counter(routes).items():
+        if count > 1:
+            yield f"The route to {destination} in {table}: expected it for one VIP only"
+    for table in vpc.tables:
+        new = [ROUTE_TAG + destination for key, destination in routes if key == table]
+        yield from vpc.too_many_tags(table, new, "route")
 
 
-def remove(plan: Plan, request: Request, vpc: Vpc, routes: Mapping[str, Sequence[Route]]) -> None:
-    """Delete the cluster's routes that are not wanted any more. One that somebody has led elsewhere stays."""
-    for table, destination, address in vpc.routes_of(request.cluster):
-        if request.governs(address) and not any((table, destination) in own for own in routes.values()):
-            route = vpc.route(table, destination)
-            if route and (target(route) in request.interfaces or route.get("State") == "blackhole"):
-                subject = f"route to {destination} in {table}"
-                parameters = {"RouteTableId": table, "DestinationCidrBlock": destination}
-                plan.leftovers.append(Step(subject, target(route), None, "ec2:DeleteRoute", parameters))
-            plan.untag(table, ROUTE_TAG + destination, f"{request.cluster}/{address}")
+def remove(plan: AwsPlan, request: Request, vpc: Vpc, routes: Sequence[Route]) -> None:
+    """Let go of the cluster's routes that are not among these."""
+    for (table, destination), (cluster, address, origin) in marked(vpc).items():
+        if cluster != request.cluster or not request.governs(address) or (table, destination) in routes:
+            continue
+        if route := vpc.route(table, destination):
+            subject, now = _name(table, destination), target(route)
+            where: Object = {"RouteTableId": table, "DestinationCidrBlock": destination}
+            back = plan.adding(subject, origin, "ec2:ReplaceRoute", **where, NetworkInterfaceId=origin)
+            let_go(
+                plan,
+                cluster,
+                subject,
+                Mark(cluster, not origin),
+                delete=[plan.removing(subject, now, "ec2:DeleteRoute", **where)],
+                give_back=[back._replace(before=now)] if origin != now and origin in vpc.interfaces else [],
+                user=_user(request, vpc, route),
+            )
+        plan.leftovers += plan.untagging(table, vpc.tags(table), [ROUTE_TAG + destination])

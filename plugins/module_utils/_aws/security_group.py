@@ -1,128 +1,203 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Plan the security group in which the nodes of a cluster talk to each other."""
+"""The security groups of EC2, for the planner that the clouds share. A group cannot be renamed."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, NamedTuple
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cached_property, partial
+from typing import Any
 
-from .._cloud_errors import PlanError
+from .._cloud.ownership import CLUSTER_TAG, Mark
+from .._cloud.security_group import Group, Request, plan_group
+from .._cloud.steps import Plan, Step
 from .._peers import SELF
-from .._security_rules import Written, parse, shown
-from .session import Aws, Object, as_tags, tags_of
-from .steps import CLUSTER_TAG, Plan, Step
+from .._security_rules import Rule, parse
+from .session import Aws, Object, as_tags, permitted, require, tags_of
+from .vpc import by_id
 
+# A brought group has the first in place of the cluster's tag. The second has the details of the mark.
+_USED_TAG, _DETAILS_TAG = "cloudvip-used-by", "cloudvip-details"
 _MOST_RULES = 60
 _SIDES = {"ingress": "IpPermissions", "egress": "IpPermissionsEgress"}
 _NAMES = {"all": "-1", "1": "icmp", "6": "tcp", "17": "udp"}
-# Each new group has this rule. It would add to what the nodes' own groups let out.
-_ALL_OUT = Written("egress", "all", "0.0.0.0/0", None, "")
+_ALL_PORTS = {"6": (0, 65535), "17": (0, 65535)}
+# Each new group has these rules, the second in a VPC with IPv6. They would add to what the nodes' own groups let out.
+_ALL_OUT = (Rule("egress", "all", "0.0.0.0/0"), Rule("egress", "all", "::/0"))
 _NOT_YET = ("InvalidGroup.NotFound",)
 
 
-class Seen(NamedTuple):
-    """The group if there is one, and the interfaces that are in it or are to be."""
-
-    vpc: str
-    group: Object | None
-    interfaces: Sequence[Object]
+def parse_rules(options: Iterable[Mapping[str, Any]]) -> Sequence[Rule]:
+    """Read the option `rules`. Raises PlanError."""
+    return parse(options, lambda r: _rule(r.direction, r.protocol, r.peer, r.ports, r.description), _MOST_RULES)
 
 
-def read(aws: Aws, name: str, interfaces: Sequence[str]) -> Seen:
-    """Return what there is in the VPC of the interfaces. Raises PlanError."""
-    found = aws.find("NetworkInterfaces", {"network-interface-id": interfaces})
-    if len(found) != len(set(interfaces)) or not found:
-        raise PlanError(
-            [f"{', '.join(interfaces)}: expected in the account and region that the controller has logged in to"]
-        )
-    groups = aws.find("SecurityGroups", {"vpc-id": [found[0]["VpcId"]], "group-name": [name]})
-    members = aws.find("NetworkInterfaces", {"group-id": [group["GroupId"] for group in groups]})
-    others = [each for each in members if each["NetworkInterfaceId"] not in interfaces]
-    return Seen(found[0]["VpcId"], next(iter(groups), None), found + others)
+def _rule(direction: str, protocol: str, peer: str, ports: tuple[int, int] | None, description: str) -> Rule:
+    return Rule(direction, protocol, peer, None if ports == _ALL_PORTS.get(protocol, ports) else ports, description)
 
 
-def rules_of(group: Object) -> Iterator[Written]:
-    """Yield the rules of a group for IPv4 networks and for itself."""
+def _rules_of(group: Object) -> Iterator[Rule]:
+    """Yield the rules of a group for networks and for itself."""
     numbers = {name: number for number, name in _NAMES.items()}
-    for direction, key in _SIDES.items():
-        for rule in group.get(key, ()):
-            protocol = numbers.get(rule["IpProtocol"], rule["IpProtocol"])
-            ports = (rule["FromPort"], rule["ToPort"]) if protocol in ("6", "17") else None
-            peers = [each["CidrIp"] for each in rule.get("IpRanges", ())]
-            peers += [SELF for each in rule.get("UserIdGroupPairs", ()) if each["GroupId"] == group["GroupId"]]
-            yield from (Written(direction, protocol, peer, ports, "") for peer in peers)
+    for direction, side in _SIDES.items():
+        for rule in group.get(side, ()):
+            protocol, ports = (
+                numbers.get(rule["IpProtocol"], rule["IpProtocol"]),
+                (rule.get("FromPort"), rule.get("ToPort")),
+            )
+            for each in (each for key in ("IpRanges", "Ipv6Ranges", "UserIdGroupPairs") for each in rule.get(key, ())):
+                peer = SELF if each.get("GroupId") == group["GroupId"] else each.get("CidrIp") or each.get("CidrIpv6")
+                if peer:
+                    yield _rule(direction, protocol, peer, ports, each.get("Description", ""))
 
 
-def describe(seen: Seen) -> dict[str, Any] | None:
-    """Return the group as the modules return it."""
-    if (group := seen.group) is None:
-        return None
-    members = [each["NetworkInterfaceId"] for each in seen.interfaces if group["GroupId"] in _groups(each)]
-    return {"id": group["GroupId"], "rules": [shown(rule) for rule in rules_of(group)], "interfaces": members}
-
-
-def _groups(interface: Object) -> list[str]:
-    return [group["GroupId"] for group in interface["Groups"]]
-
-
-def _rule(verb: str, group: str, rule: Written) -> Step:
-    low, high = rule.ports or ((0, 65535) if rule.protocol in ("6", "17") else (-1, -1))
-    said = {"Description": rule.description} if rule.description else {}
-    own = {"UserIdGroupPairs": [{"GroupId": group, **said}]}
-    permission = {
+def _permission(group: str, rule: Rule) -> Object:
+    low, high = rule.ports or _ALL_PORTS.get(rule.protocol, (-1, -1))
+    key, peer = "IpRanges", {"CidrIp": rule.peer}
+    if rule.peer == SELF:
+        key, peer = "UserIdGroupPairs", {"GroupId": group}
+    elif ":" in rule.peer:
+        key, peer = "Ipv6Ranges", {"CidrIpv6": rule.peer}
+    return {
         "IpProtocol": _NAMES.get(rule.protocol, rule.protocol),
         **({} if rule.protocol == "all" else {"FromPort": low, "ToPort": high}),
-        **(own if rule.peer == SELF else {"IpRanges": [{"CidrIp": rule.peer, **said}]}),
+        key: [{**peer, **({"Description": rule.description} if rule.description else {})}],
     }
-    subject = " ".join(
-        filter(None, ("rule", *(shown(rule)[key] for key in ("direction", "protocol", "ports", "peer"))))
-    )
-    before, after = (None, "allowed") if verb == "Authorize" else ("allowed", None)
-    action, parameters = (
-        f"ec2:{verb}SecurityGroup{rule.direction.title()}",
-        {"GroupId": group, "IpPermissions": [permission]},
-    )
-    return Step(subject, before, after, action, parameters, bool(group), _NOT_YET)
 
 
-def plan_group(params: Mapping[str, Any], seen: Seen) -> Plan:
-    """Return the plan for the options of the module. Raises PlanError."""
-    name, cluster, is_wanted = params["name"], params["cluster"], params["state"] == "present"
-    plan, group = Plan(result={"security_group": describe(seen)}), (seen.group or {}).get("GroupId", "")
-    if seen.group and tags_of(seen.group).get(CLUSTER_TAG) != cluster:
-        plan.problems += [f"The security group {name}: expected the tag {CLUSTER_TAG}={cluster}"] * is_wanted
+def _tags(mark: Mark | None) -> dict[str, str]:
+    if mark is None:
+        return {}
+    details = {_DETAILS_TAG: " ".join(mark.details)} if mark.details else {}
+    return {CLUSTER_TAG if mark.is_made else _USED_TAG: mark.cluster, **details}
+
+
+class SecurityGroups:
+    """The group with a name, as one read shows it. It has the methods of `Groups`.
+
+    :param interfaces: all of the VPC, by ID
+    """
+
+    def __init__(self, aws: Aws, name: str, interfaces: Mapping[str, Object]) -> None:
+        self._aws, self._interfaces = aws, interfaces
+        self._vpc = next(iter(interfaces.values()))["VpcId"]
+        self._all = aws.find("SecurityGroups", {"vpc-id": [self._vpc]})
+        self.group = next((self._read(each) for each in self._all if each["GroupName"] == name), None)
+
+    @classmethod
+    def around(cls, aws: Aws, name: str, interfaces: Sequence[str]) -> SecurityGroups:
+        """Read the group in the VPC of these interfaces. Raises PlanError."""
+        own = by_id(aws.find("NetworkInterfaces", {"network-interface-id": interfaces}), "NetworkInterface")
+        require(interfaces or ["interfaces"], own)
+        every = aws.find("NetworkInterfaces", {"vpc-id": [own[interfaces[0]]["VpcId"]]})
+        return cls(aws, name, {**own, **by_id(every, "NetworkInterface")})
+
+    def _read(self, found: Object) -> Group:
+        tags, key = tags_of(found), found["GroupId"]
+        cluster = tags.get(CLUSTER_TAG) or tags.get(_USED_TAG)
+        mark = Mark(cluster, CLUSTER_TAG in tags, tuple(tags.get(_DETAILS_TAG, "").split())) if cluster else None
+        members = [each for each in self._interfaces if key in self._groups(each)]
+        return Group(key, found["GroupName"], {repr(rule): rule for rule in _rules_of(found)}, members, mark)
+
+    def _groups(self, interface: str) -> list[str]:
+        return [group["GroupId"] for group in self._interfaces[interface]["Groups"]]
+
+    def describe(self) -> dict[str, Any] | None:
+        """Return the group as the modules do."""
+        if (group := self.group) is None:
+            return None
+        rules = [{**rule.shown(), "description": ""} for rule in group.rules.values() if ":" not in rule.peer]
+        return {"id": group.id, "rules": rules, "interfaces": group.members}
+
+    def plan(self, request: Request) -> Plan:
+        """Return the plan."""
+        group = self.group
+        plan = plan_group(self, request, [group] if group else [])
+        if group is None or not (group.mark and group.mark.is_made):
+            return plan
+        subject = f"the security group {group.name}"
+        wide = {
+            key: rule.shown() for key, rule in group.rules.items() if rule in _ALL_OUT and rule not in request.rules
+        }
+        users = [each["GroupId"] for each in self._all if each["GroupId"] != group.id and _names(each, group.id)]
+        if request.is_wanted and wide:
+            # Before any node joins.
+            revoke = partial(self.remove_rules, group, list(wide))
+            plan.steps.insert(0, Step(f"the default rules of {subject}", list(wide.values()), None, revoke))
+        elif not request.is_wanted and users:
+            plan.leftovers = [step for step in plan.leftovers if step.subject != subject]
+            plan.notes.append(f"The run leaves {subject} ({group.id}) alone: rules of {', '.join(users)} name it.")
         return plan
-    if is_wanted and not group:
+
+    def create(self, name: str, mark: Mark | None) -> object:
+        """Create a group."""
         parameters = {
             "GroupName": name,
             "Description": "The traffic between the nodes of a cluster",
-            "VpcId": seen.vpc,
-            "TagSpecifications": [{"ResourceType": "security-group", "Tags": as_tags({CLUSTER_TAG: cluster})}],
+            "VpcId": self._vpc,
+            "TagSpecifications": [{"ResourceType": "security-group", "Tags": as_tags(_tags(mark))}],
         }
-        plan.steps.append(Step(f"security group {name}", None, seen.vpc, "ec2:CreateSecurityGroup", parameters))
-    present = list(rules_of(seen.group or {}))
-    if is_wanted:
-        wanted = {rule._replace(description=""): rule for rule in parse(params["rules"], lambda r: r, _MOST_RULES)}
-        plan.steps += [_rule("Revoke", group, _ALL_OUT)] * (_ALL_OUT in present and _ALL_OUT not in wanted)
-        plan.steps += [_rule("Authorize", group, rule) for key, rule in wanted.items() if key not in present]
-        plan.leftovers += [_rule("Revoke", group, r) for r in present if r not in wanted and r.peer == SELF]
-    for found in seen.interfaces:
-        interface, old = found["NetworkInterfaceId"], _groups(found)
-        is_member = is_wanted and interface in params["interfaces"]
-        # The call replaces the whole list.
-        new = [*old, group or name] if is_member else [each for each in old if each != group]
-        change = {"NetworkInterfaceId": interface, "Groups": new}
-        step = Step(
-            f"groups of {interface}", old, new, "ec2:ModifyNetworkInterfaceAttribute", change, bool(group), _NOT_YET
-        )
-        if is_member and group not in old:
-            plan.steps.append(step)
-        elif not is_member and group in old:
-            plan.leftovers.append(step)
-            plan.problems += [f"{interface}: expected another security group beside {name}"] * (not new)
-    if group and not is_wanted:
-        step = Step(f"security group {name}", group, None, "ec2:DeleteSecurityGroup", {"GroupId": group})
-        plan.leftovers.append(step._replace(later=("DependencyViolation",)))
-    return plan
+        return self._aws.call("ec2:CreateSecurityGroup", parameters)
+
+    def set_mark(self, group: Group, mark: Mark | None) -> object:
+        """Replace or remove the mark of a group."""
+        action, tags = ("ec2:CreateTags", _tags(mark)) if mark else ("ec2:DeleteTags", _tags(group.mark))
+        return self._aws.call(action, {"Resources": [group.id], "Tags": as_tags(tags)})
+
+    def add_rules(self, group: Group, rules: Sequence[Rule]) -> None:
+        """Add rules."""
+        self._change_rules("Authorize", group, rules)
+
+    def remove_rules(self, group: Group, rule_ids: Sequence[str]) -> None:
+        """Remove rules."""
+        self._change_rules("Revoke", group, [group.rules[key] for key in rule_ids])
+
+    def _change_rules(self, verb: str, group: Group, rules: Sequence[Rule]) -> None:
+        for side in _SIDES:
+            if permissions := [_permission(group.id, rule) for rule in rules if rule.direction == side]:
+                parameters = {"GroupId": group.id, "IpPermissions": permissions}
+                self._aws.call(f"ec2:{verb}SecurityGroup{side.title()}", parameters, _NOT_YET)
+
+    def join(self, group: Group, member: str) -> object:
+        """Put an interface into a group."""
+        return self._set_groups(member, [*self._groups(member), group.id])
+
+    def leave(self, group: Group, member: str) -> object:
+        """Take an interface out of a group."""
+        return self._set_groups(member, [each for each in self._groups(member) if each != group.id])
+
+    def _set_groups(self, member: str, groups: Sequence[str]) -> object:
+        change = {"NetworkInterfaceId": member, "Groups": groups}
+        return self._aws.call("ec2:ModifyNetworkInterfaceAttribute", change, _NOT_YET)
+
+    def delete(self, group: Group) -> object:
+        """Delete a group without members."""
+        return self._aws.call("ec2:DeleteSecurityGroup", {"GroupId": group.id}, ("DependencyViolation",))
+
+    def obstacle(self, member: str, joins: bool) -> str:
+        """Say why an interface cannot join one more group, or cannot leave one."""
+        count = len(self._groups(member))
+        if joins and self._most_groups and count >= self._most_groups:
+            return (
+                f"{member} has {count} security groups: expected room for one more. Take one off, have AWS raise the "
+                "quota, or let the nodes reach each other in a group of yours and set cloudvip_aws_security: false"
+            )
+        if not joins and count == 1 and self.group:
+            return f"{member}: expected another security group beside {self.group.name}"
+        return ""
+
+    @cached_property
+    def _most_groups(self) -> int | None:
+        """The account's quota for each interface, if the controller may read it."""
+        said = permitted(lambda: self._aws.call("ec2:DescribeAccountAttributes", {})) or {}
+        for each in said.get("AccountAttributes", ()):
+            if each["AttributeName"] == "vpc-max-security-groups-per-interface":
+                return int(each["AttributeValues"][0]["AttributeValue"])
+        return None
+
+
+def _names(group: Object, other: str) -> bool:
+    """Tell whether a rule of a group names another, which EC2 then does not delete."""
+    rules = (rule for side in _SIDES.values() for rule in group.get(side, ()))
+    return any(pair.get("GroupId") == other for rule in rules for pair in rule.get("UserIdGroupPairs", ()))

@@ -10,7 +10,7 @@ from typing import Any, TypeVar
 
 from ansible.module_utils.basic import missing_required_lib
 
-from .._cloud_errors import CloudError, ModuleError
+from .._cloud_errors import CloudError, ModuleError, PlanError
 from .._retry import Patience
 
 try:
@@ -63,13 +63,19 @@ def permitted(read: Callable[[], T]) -> T | None:
     return None
 
 
+def require(wanted: Iterable[str], found: Iterable[str]) -> None:
+    """Raise PlanError unless all of these IDs were found."""
+    if missing := ", ".join(sorted(set(wanted) - set(found))):
+        raise PlanError([f"{missing}: expected in the account and region that the controller has logged in to"])
+
+
 class Aws:
     """One account in one region. Raises ModuleError."""
 
     def __init__(self, params: Mapping[str, Any]) -> None:
         if not HAS_BOTO3:
             raise ModuleError(missing_required_lib("boto3"))
-        self.timeout: float = params["timeout"]
+        self.patience = Patience(params["timeout"])
         self._ca_bundle = params["ca_bundle"]
         self._clients: dict[str, Any] = {}
         core = botocore.session.Session(profile=params["profile"])
@@ -85,7 +91,7 @@ class Aws:
 
         :param later: further error codes after which the call is repeated
         """
-        return Patience(self.timeout).call(
+        return self.patience.call(
             lambda: self.send(action, parameters), lambda error: error.kind == "retryable" or error.code in later
         )
 
@@ -101,26 +107,27 @@ class Aws:
     def find(self, kind: str, filters: Mapping[str, Iterable[str]], key: str = "") -> list[Object]:
         """Return all objects of EC2 that pass the filters. Unlike IDs, filters do not fail if an object has gone."""
         asked = [{"Name": name, "Values": sorted(set(values))} for name, values in filters.items()]
-        found: list[Object] = []
-        more: dict[str, str] | None = {} if all(each["Values"] for each in asked) else None
-        while more is not None:
-            page = self.call(f"ec2:Describe{kind}", {"Filters": asked, **more})
-            found += page.get(key or kind, [])
-            more = {"NextToken": page["NextToken"]} if page.get("NextToken") else None
-        return found
+        if not all(each["Values"] for each in asked):
+            return []
+        return list(self.call(f"ec2:Describe{kind}", {"Filters": asked}).get(key or kind, ()))
 
     def instances(self, filters: Mapping[str, Iterable[str]]) -> list[Object]:
         """Return the instances that pass the filters."""
         return [each for launch in self.find("Instances", filters, "Reservations") for each in launch["Instances"]]
 
     def send(self, action: str, parameters: Mapping[str, Any]) -> Object:
-        """Make a call once. Raises CloudError."""
+        """Make a call once, and return all pages of the answer. Raises CloudError."""
         service, name = action.split(":")
         try:
             if service not in self._clients:
                 once = botocore.config.Config(retries={"total_max_attempts": 1}, connect_timeout=5, read_timeout=30)
                 self._clients[service] = self._session.client(service, verify=self._ca_bundle, config=once)
-            answer: Object = getattr(self._clients[service], botocore.xform_name(name))(**parameters)
+            client, method = self._clients[service], botocore.xform_name(name)
+            answer: Object = (
+                client.get_paginator(method).paginate(**parameters).build_full_result()
+                if client.can_paginate(method)
+                else getattr(client, method)(**parameters)
+            )
         except botocore.exceptions.ClientError as error:
             said, meta = error.response.get("Error", {}), error.response["ResponseMetadata"]
             status, code = meta["HTTPStatusCode"], said.get("Code", "")

@@ -1,118 +1,86 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""A plan as a list of calls, and how a module carries it out although reads lag behind changes."""
+"""Steps that are calls of AWS, and how the public modules carry them out."""
 
 from __future__ import annotations
 
-import time
-from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
-from typing import Any, NamedTuple
+from collections.abc import Callable, Iterable, Mapping
+from functools import partial
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from .._cloud_errors import CloudError, PlanError, WaitError, reported
+from .._cloud.steps import PHASES, Plan, Step, settle
+from .._cloud_errors import CloudError, reported
 from .session import Aws, as_tags
-
-CLUSTER_TAG = "cloudvip-cluster"
-_PAUSE = 0.5
-
-
-class Step(NamedTuple):
-    """One call.
-
-    :param subject: what it changes, for the diff
-    :param is_ready: whether it can be made now; otherwise a later plan has it again
-    :param later: the error codes that mean that an earlier step has not taken effect everywhere
-    """
-
-    subject: str
-    before: Any
-    after: Any
-    action: str
-    parameters: Mapping[str, Any]
-    is_ready: bool = True
-    later: tuple[str, ...] = ()
-
-
-@dataclass
-class Plan:
-    """What a module has to do, and what it returns.
-
-    :param leftovers: the steps that remove what is not wanted any more
-    """
-
-    steps: list[Step] = field(default_factory=list)
-    leftovers: list[Step] = field(default_factory=list)
-    problems: list[str] = field(default_factory=list)
-    result: dict[str, Any] = field(default_factory=dict)
-
-    def tag(self, resource: str, present: Mapping[str, str], wanted: Mapping[str, str], is_ready: bool = True) -> None:
-        """Give an object the tags that it lacks."""
-        if new := {key: value for key, value in wanted.items() if present.get(key) != value}:
-            old = {key: present[key] for key in new if key in present}
-            parameters = {"Resources": [resource], "Tags": as_tags(new)}
-            subject = f"tags {', '.join(new)} of {resource}"
-            self.steps.append(Step(subject, old or None, new, "ec2:CreateTags", parameters, is_ready))
-
-    def untag(self, resource: str, key: str, value: str) -> None:
-        """Remove a tag. It has to follow the removal of what it marks, so that an interrupted run can be repeated."""
-        parameters = {"Resources": [resource], "Tags": as_tags({key: value})}
-        self.leftovers.append(Step(f"tag {key} of {resource}", value, None, "ec2:DeleteTags", parameters))
-
-
-def settle(aws: Aws, make: Callable[[], Plan], purge: bool, check_mode: bool) -> dict[str, Any]:
-    """Carry out plans until a read shows every change, and return the module's result. No step is taken twice."""
-
-    def steps_of(plan: Plan) -> list[Step]:
-        return plan.steps + plan.leftovers * purge
-
-    first = latest = make()
-    if first.problems:
-        raise PlanError(list(dict.fromkeys(first.problems)))
-    taken: set[str] = set()
-    deadline = time.monotonic() + aws.timeout
-    while not check_mode and (steps := steps_of(latest)):
-        due = [step for step in steps if step.is_ready and repr(step[3:5]) not in taken and not latest.problems]
-        for step in due:
-            _take(aws, step)
-            taken.add(repr(step[3:5]))
-            deadline = time.monotonic() + aws.timeout
-        if not due and time.monotonic() > deadline:
-            raise WaitError("; ".join(latest.problems) or f"AWS to show the change of {steps[0].subject}", aws.timeout)
-        time.sleep(0 if due else _PAUSE)
-        latest = make()
-    steps = steps_of(first)
-    return {
-        **latest.result,
-        "changed": bool(steps),
-        "diff": {
-            "before": {step.subject: step.before for step in steps if step.before is not None},
-            "after": {step.subject: step.after for step in steps if step.after is not None},
-        },
-        "leftovers": [step.subject for step in latest.leftovers if not purge],
-    }
-
-
-def _take(aws: Aws, step: Step) -> None:
-    try:
-        aws.call(step.action, step.parameters, step.later)
-    except CloudError as error:
-        error.subject = step.subject
-        raise
-
-
-def run(module: AnsibleModule, plan: Callable[[Aws], Plan]) -> None:
-    """Run a module that has the options `purge` and `state`."""
-    with reported(module):
-        aws = Aws(module.params)
-        purge = module.params["purge"] or module.params["state"] == "absent"
-        module.exit_json(**settle(aws, lambda: plan(aws), purge, module.check_mode))
-
 
 OPTIONS = {
     "cluster": {"type": "str", "required": True},
     "purge": {"type": "bool", "default": True},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
 }
+
+
+class AwsPlan(Plan):
+    """A plan that can make its steps."""
+
+    def __init__(self, aws: Aws) -> None:
+        super().__init__()
+        self.aws = aws
+
+    def adding(self, subject: str, after: Any, action: str, later: tuple[str, ...] = (), **parameters: Any) -> Step:
+        """Return a step that makes something. It waits while a parameter is None.
+
+        :param later: the error codes that mean that an earlier step has not taken effect everywhere
+        """
+        is_ready = None not in parameters.values()
+        return Step(subject, None, after, partial(self.aws.call, action, parameters, later) if is_ready else None)
+
+    def removing(self, subject: str, before: Any, action: str, later: tuple[str, ...] = (), **parameters: Any) -> Step:
+        """Return a step that removes something. A stale read may have shown what has gone already."""
+
+        def take() -> None:
+            try:
+                self.aws.call(action, parameters, later)
+            except CloudError as error:
+                if not error.code.endswith((".NotFound", "NoSuchEntity")):
+                    raise
+
+        return Step(subject, before, None, take)
+
+    def tag(self, resource: str, present: Mapping[str, str], wanted: Mapping[str, str]) -> None:
+        """Give an object the tags that it lacks."""
+        if new := {key: value for key, value in wanted.items() if present.get(key) != value}:
+            old = {key: present[key] for key in new if key in present}
+            subject = f"the tags {', '.join(new)} of {resource}"
+            step = self.adding(subject, new, "ec2:CreateTags", Resources=[resource], Tags=as_tags(new))
+            self.steps.append(step._replace(before=old or None))
+
+    def mark(self, resource: str, present: Mapping[str, str], key: str, owner: str, origin: str) -> None:
+        """Tag an object for something that has no tags itself. `origin` is where a person had it, if it is brought."""
+        if present.get(key) != (value := f"{owner} {origin}".strip()):
+            # The step is known by its owner alone. A read may show what the run has made before it shows the mark, and
+            # the next plan would then mark it as brought.
+            tags = as_tags({key: value})
+            step = self.adding(f"the tag {key} of {resource}", owner, "ec2:CreateTags", Resources=[resource], Tags=tags)
+            self.steps.append(step._replace(before=present.get(key)))
+
+    def untagging(self, resource: str, present: Mapping[str, str], keys: Iterable[str]) -> list[Step]:
+        """Return the step that removes tags. It follows the removal of what they mark, so a run can be repeated."""
+        if not (old := {key: present[key] for key in keys if key in present}):
+            return []
+        subject = f"the tags {', '.join(old)} of {resource}"
+        return [self.removing(subject, old, "ec2:DeleteTags", Resources=[resource], Tags=as_tags(old))]
+
+
+def run(module: AnsibleModule, make: Callable[[Aws], Plan]) -> None:
+    """Run a module that has OPTIONS."""
+    with reported(module):
+        aws = Aws(module.params)
+        purges = module.params["purge"] or module.params["state"] == "absent"
+        settled = settle(partial(make, aws), aws.patience, module.check_mode, PHASES if purges else PHASES[:-1])
+        for note in settled.first.notes:
+            module.warn(note)
+        leftovers = [] if purges else [step.subject for step in settled.last.leftovers]
+        module.exit_json(**settled.result, leftovers=leftovers)

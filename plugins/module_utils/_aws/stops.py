@@ -1,37 +1,33 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Read whether instances can be stopped, what they lose by it, and what starting them again needs."""
+"""Judge what a stop would do to the nodes. Fencing stops them without asking, also after a mere split."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
-from typing import TypedDict, TypeVar
+from collections.abc import Callable, Iterator
+from typing import NamedTuple, TypeVar
 
+from .._cloud.cluster import Cluster
 from .._cloud_errors import CloudError
 from .session import Aws, Object, permitted, tags_of
-from .vpc import table_of
+from .vpc import Vpc
 
 T = TypeVar("T")
 
 _FLEET_TAGS = {"aws:ec2spot:fleet-request-id", "aws:ec2:fleet-id"}
 
 
-class Stop(TypedDict):
-    """What a stop means for one instance. The module `aws_stop_info` describes the keys."""
+class Findings(NamedTuple):
+    """`disk_keys` are the keys in KMS for which whoever starts a fenced node has to create a grant."""
 
-    obstacles: list[str]
-    type: str
-    instance_store: bool
-    lost_address: str | None
-    needs_address: bool
-    second_elastic_ip: bool
-    interfaces: int
+    problems: list[str]
+    warnings: list[str]
     disk_keys: list[str]
 
 
 class Reader:
-    """Reads with whatever the controller may. `denied` lists the actions that it may not."""
+    """Reads with whatever the controller may. `denied` has the actions that it may not."""
 
     def __init__(self, aws: Aws) -> None:
         self._aws = aws
@@ -42,33 +38,8 @@ class Reader:
             self.denied.add(action)
         return found
 
-    def _find(self, kind: str, name: str, *values: str) -> list[Object]:
-        return self._try(f"ec2:Describe{kind}", lambda: self._aws.find(kind, {name: values})) or []
-
-    def stops(self, ids: Sequence[str]) -> dict[str, Stop]:
-        """Return what a stop means for each of these instances that exists."""
-        instances = [each for each in self._aws.instances({"instance-id": ids}) if each.get("NetworkInterfaces")]
-        types = self._aws.find("InstanceTypes", {"instance-type": [each["InstanceType"] for each in instances]})
-        with_store = {each["InstanceType"] for each in types if each.get("InstanceStorageSupported")}
-        volumes = self._find("Volumes", "attachment.instance-id", *ids)
-        keys = set(filter(self._needs_grant, {each["KmsKeyId"] for each in volumes if each.get("KmsKeyId")}))
-        stops = {}
-        for found in instances:
-            own = [each for each in volumes if any(a["InstanceId"] == found["InstanceId"] for a in each["Attachments"])]
-            first = min(found["NetworkInterfaces"], key=lambda each: each["Attachment"]["DeviceIndex"])
-            link = first.get("Association", {})
-            lost = link["PublicIp"] if link.get("IpOwnerId") == "amazon" else None
-            stops[found["InstanceId"]] = Stop(
-                obstacles=list(self.obstacles(found)),
-                type=found["InstanceType"],
-                instance_store=found["InstanceType"] in with_store,
-                lost_address=lost,
-                needs_address=bool(lost) and self._reaches_ec2_by_the_internet(first),
-                second_elastic_ip=any("Association" in a and not a["Primary"] for a in first["PrivateIpAddresses"]),
-                interfaces=len(found["NetworkInterfaces"]),
-                disk_keys=sorted(keys & {each.get("KmsKeyId") for each in own}),
-            )
-        return stops
+    def _find(self, kind: str, name: str, value: str) -> list[Object]:
+        return self._try(f"ec2:Describe{kind}", lambda: self._aws.find(kind, {name: [value]})) or []
 
     def obstacles(self, found: Object) -> Iterator[str]:
         """Yield why fencing could not stop an instance."""
@@ -91,6 +62,16 @@ class Reader:
         elif any(each["Type"] != "persistent" for each in requests):
             yield "is a Spot instance whose request is not persistent"
 
+    def has_instance_store(self, found: Object) -> bool:
+        """Tell whether an instance has disks that a stop erases."""
+        types = self._find("InstanceTypes", "instance-type", found["InstanceType"])
+        return any(each.get("InstanceStorageSupported") for each in types)
+
+    def disk_keys(self, found: Object) -> list[str]:
+        """Return the customer's keys with which the disks of an instance are encrypted."""
+        volumes = self._find("Volumes", "attachment.instance-id", found["InstanceId"])
+        return sorted(filter(self._needs_grant, {each["KmsKeyId"] for each in volumes if each.get("KmsKeyId")}))
+
     def _needs_grant(self, key: str) -> bool:
         """Everybody may use the key that AWS manages. One that cannot be read may be a customer's."""
         try:
@@ -99,12 +80,67 @@ class Reader:
             # The controller may also have no way to KMS.
             return True
 
-    def _reaches_ec2_by_the_internet(self, interface: Object) -> bool:
-        endpoints = self._find("VpcEndpoints", "vpc-id", interface["VpcId"])
-        if any(each["ServiceName"].endswith(".ec2") and each.get("PrivateDnsEnabled") for each in endpoints):
+    def needs_public_address(self, vpc: Vpc, interface: str) -> bool:
+        """Tell whether an interface reaches EC2 through the internet gateway."""
+        if not (vpc.route(vpc.table_of(interface), "0.0.0.0/0") or {}).get("GatewayId", "").startswith("igw-"):
             return False
-        tables = self._aws.find("RouteTables", {"vpc-id": [interface["VpcId"]]})
-        routes = table_of(tables, interface["SubnetId"])["Routes"]
-        return any(
-            r.get("DestinationCidrBlock") == "0.0.0.0/0" and r.get("GatewayId", "")[:4] == "igw-" for r in routes
+        endpoints = self._find("VpcEndpoints", "vpc-id", vpc.id)
+        return not any(each["ServiceName"].endswith(".ec2") and each.get("PrivateDnsEnabled") for each in endpoints)
+
+
+def judge(aws: Aws, cluster: Cluster, vpc: Vpc) -> Findings:
+    """Return what a stop would cost the nodes of a cluster."""
+    reader, found, is_fenced = Reader(aws), Findings([], [], []), cluster.model["fencing"] == "aws"
+    for node in cluster.nodes:
+        first = vpc.interfaces[node.interfaces[0].id]
+        if (link := first.get("Association", {})).get("IpOwnerId") != "amazon":
+            continue
+        count = sum(vpc.instance(each) == node.instance_id for each in vpc.interfaces)
+        why = _why_no_new_address(first, count, any(vip.public_ip for vip in cluster.wanted))
+        if why and not cluster.settings["node_endpoint"] and reader.needs_public_address(vpc, node.interfaces[0].id):
+            (found.problems if is_fenced else found.warnings).append(
+                f"A stop releases {link['PublicIp']}, the public address by which {node.name} reaches EC2, and an "
+                f"instance with {why} gets no new one. It could then take no VIP. Give each node an Elastic IP of its "
+                "own, or the VPC an endpoint for EC2. If they have another way, set cloudvip_aws_node_endpoint"
+            )
+        elif is_fenced:
+            found.warnings.append(
+                f"Fencing releases {link['PublicIp']}, the public address of {node.name}. If the inventory or anything "
+                "else names that address, give the node an Elastic IP of its own."
+            )
+    names = {node.instance_id: node.name for node in cluster.nodes if is_fenced}
+    for instance in aws.instances({"instance-id": names}):
+        _judge_fencing(found, reader, cluster, names[instance["InstanceId"]], instance)
+    if is_fenced and reader.denied:
+        found.warnings.append(
+            f"Permit the controller {', '.join(sorted(reader.denied))}. Without that, the run cannot tell whether "
+            "fencing could stop the nodes and start them again."
+        )
+    problems = [f"cloudvip_fencing = 'aws': {problem}" for problem in found.problems]
+    return Findings(problems, found.warnings, sorted(set(found.disk_keys)))
+
+
+def _why_no_new_address(first: Object, interfaces: int, has_elastic_vip: bool) -> str:
+    if interfaces > 1:
+        return "a second interface"
+    has_another = any("Association" in each and not each["Primary"] for each in first["PrivateIpAddresses"])
+    return "an Elastic IP on a secondary address" if has_elastic_vip or has_another else ""
+
+
+def _judge_fencing(found: Findings, reader: Reader, cluster: Cluster, node: str, instance: Object) -> None:
+    for obstacle in reader.obstacles(instance):
+        found.problems.append(
+            f"{node} {obstacle}: expected one that can be stopped. Change that, or do without fencing"
+        )
+    if not cluster.settings["disposable_instance_store"] and reader.has_instance_store(instance):
+        found.problems.append(
+            f"A stop erases the instance store of {node}, the local disks of its type {instance['InstanceType']}. "
+            "Choose a type without one, or set cloudvip_aws_disposable_instance_store: true if its data may be lost"
+        )
+    keys = reader.disk_keys(instance)
+    found.disk_keys.extend(keys)
+    if keys and not cluster.settings["iam"]:
+        found.warnings.append(
+            f"{node} stays off after fencing unless the other nodes' role permits kms:CreateGrant on "
+            f"{', '.join(keys)}, with which its disks are encrypted. cloudvip_aws_iam is false, so see to that."
         )

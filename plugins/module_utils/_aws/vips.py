@@ -9,48 +9,51 @@ from collections.abc import Collection, Iterator, Mapping
 from ipaddress import ip_address
 from typing import Any
 
-from . import addresses, elastic_ips, routes
-from .session import tags_of
-from .steps import Plan, Step
-from .vpc import Request, Vip, Vpc
+from .._cloud.ownership import Mark, let_go
+from .._cloud.steps import Plan, Step
+from . import addresses, anchors, elastic_ips, routes
+from .request import Request, Vip
+from .session import Aws
+from .steps import AwsPlan
+from .vpc import Vpc
 
-# On an interface whose source/destination check was on before.
-_FORWARDING_TAG = "cloudvip-forwarding"
+# On an interface whose source/destination check was on before. The value is the cluster's name.
+FORWARDING_TAG = "cloudvip-forwarding"
 
 
-def plan_vips(request: Request, vpc: Vpc) -> Plan:
-    """Return the plan. It moves nothing that exists."""
-    plan = Plan()
+def plan_vips(aws: Aws, request: Request, vpc: Vpc) -> Plan:
+    """Return the plan. It moves no VIP that is wanted."""
+    plan = AwsPlan(aws)
     routed = {vip.address: routes.wanted(request, vpc, vip) for vip in request.present}
-    _forwarding(
-        plan,
-        request,
-        vpc,
-        {i for v in request.present if request.forwarding or routed[v.address] for i in v.interfaces},
-    )
+    forwarding = {i for vip in request.present if request.forwarding or routed[vip.address] for i in vip.interfaces}
+    _switch_checks_off(plan, request, vpc, forwarding)
     needed = {interface: set(vpc.addresses(interface)) for interface in request.interfaces}
-    taken, found = {vip.address for vip in request.vips}, {}
-    taken.update(anchor for each in vpc.elastic_ips for anchor in elastic_ips.anchors_of(each).values())
+    taken = {*(vip.address for vip in request.vips), *anchors.marked(vpc, request.cluster).values()}
+    found: dict[str, dict[str, Any]] = {}
     for vip in request.present:
         subnet, holder, public = vpc.subnet_of(vip), _holder(request, vpc, vip), elastic_ips.find(request, vpc, vip)
         if subnet:
             addresses.add(plan, request, vpc, vip, subnet, holder)
         routes.add(plan, request, vpc, vip, holder)
-        anchors = elastic_ips.add(plan, request, vpc, vip, holder, taken) if vip.public_ip or public else {}
+        anchored = anchors.add(plan, request, vpc, vip, taken) if (vip.public_ip or public) and not subnet else {}
+        if vip.public_ip or public:
+            elastic_ips.add(plan, request, vpc, vip, holder, anchored)
         for interface in vip.interfaces:
-            needed[interface].update(filter(None, [subnet and vip.address, anchors.get(interface)]))
+            needed[interface].update(filter(None, [subnet and vip.address, anchored.get(interface)]))
         found[vip.address] = {
             "subnet_id": subnet,
             "routes": [{"table": table, "destination": destination} for table, destination in routed[vip.address]],
             "allocation_id": public and public["AllocationId"],
             "public_ip": public and public["PublicIp"],
-            "anchors": anchors,
+            "anchors": anchored,
         }
-    routes.check_limits(plan, vpc, routed)
-    plan.problems += _crowded(vpc, needed)
+    every = [route for own in routed.values() for route in own]
+    plan.problems += [*routes.limits(vpc, every), *_crowded(vpc, needed)]
     elastic_ips.remove(plan, request, vpc)
-    routes.remove(plan, request, vpc, routed)
+    anchors.remove(plan, request, vpc, {address: own["anchors"] for address, own in found.items()})
+    routes.remove(plan, request, vpc, every)
     addresses.remove(plan, request, vpc)
+    _switch_checks_on(plan, request, vpc, forwarding)
     existing = describe(request.cluster, vpc)
     plan.result = {
         "vips": found,
@@ -64,19 +67,21 @@ def plan_vips(request: Request, vpc: Vpc) -> Plan:
 def describe(cluster: str, vpc: Vpc) -> dict[str, dict[str, Any]]:
     """Return the objects that a cluster has, and where each leads, by the address of their VIP."""
     found: dict[str, dict[str, Any]] = {}
-    for address, reservation in vpc.reservations_of(cluster).items():
-        found[address] = {"subnet_id": reservation["SubnetId"], "interface": vpc.owner(address)}
-    for table, destination, address in vpc.routes_of(cluster):
-        route = vpc.route(table, destination)
-        entry = {"table": table, "destination": destination, "target": route and routes.target(route)}
-        found.setdefault(address, {}).setdefault("routes", []).append(entry)
-    for address, each in reversed(vpc.elastic_ips_of(cluster)):
+    carriers = {**vpc.reservations, **vpc.interfaces}
+    for address, own in addresses.marked(vpc, cluster).items():
+        found[address] = {"subnet_id": carriers[own.carriers[0]]["SubnetId"], "interface": vpc.owner(address)}
+    for (table, destination), mark in routes.marked(vpc).items():
+        if mark.cluster == cluster:
+            route = vpc.route(table, destination)
+            entry = {"table": table, "destination": destination, "target": route and routes.target(route)}
+            found.setdefault(mark.address, {}).setdefault("routes", []).append(entry)
+    for address, each in reversed(elastic_ips.marked(vpc, cluster)):
         found.setdefault(address, {}).update(allocation_id=each["AllocationId"], public_ip=each["PublicIp"])
     return found
 
 
 def _with_prefix(vpc: Vpc, address: str) -> str:
-    return f"{address}/{next((net.prefixlen for net in vpc.subnets.values() if ip_address(address) in net), 32)}"
+    return f"{address}/{next((net.prefixlen for net in vpc.networks.values() if ip_address(address) in net), 32)}"
 
 
 def _holder(request: Request, vpc: Vpc, vip: Vip) -> str:
@@ -91,23 +96,39 @@ def _holder(request: Request, vpc: Vpc, vip: Vip) -> str:
 
 def _crowded(vpc: Vpc, needed: Mapping[str, Collection[str]]) -> Iterator[str]:
     for interface, room in vpc.room.items():
-        if len(needed[interface]) > room:
+        if len(needed.get(interface, ())) > room:
             yield (
                 f"{interface} would have {len(needed[interface])} addresses with its own: expected at most {room}, all "
                 "that its type of instance permits. Choose a larger type, or VIPs outside of the VPC's ranges"
             )
 
 
-def _forwarding(plan: Plan, request: Request, vpc: Vpc, needed: Collection[str]) -> None:
-    """Switch the source/destination check off where routes lead, and on again where the cluster has switched it off."""
+def _switching(plan: AwsPlan, interface: str, is_on: bool) -> Step:
+    subject, action = f"the source/destination check of {interface}", "ec2:ModifyNetworkInterfaceAttribute"
+    step = plan.adding(subject, is_on, action, NetworkInterfaceId=interface, SourceDestCheck={"Value": is_on})
+    return step._replace(before=not is_on)
+
+
+def _switch_checks_off(plan: AwsPlan, request: Request, vpc: Vpc, needed: Collection[str]) -> None:
+    for interface in sorted(needed):
+        if vpc.interfaces[interface]["SourceDestCheck"]:
+            plan.tag(interface, vpc.tags(interface), {FORWARDING_TAG: request.cluster})
+            plan.steps.append(_switching(plan, interface, is_on=False))
+
+
+def _switch_checks_on(plan: AwsPlan, request: Request, vpc: Vpc, needed: Collection[str]) -> None:
+    """Undo what the cluster has switched off, unless somebody else's route has come to need it."""
+    ours = {key for key, mark in routes.marked(vpc).items() if mark.cluster == request.cluster}
     for interface, found in vpc.interfaces.items():
-        is_on, tags = found["SourceDestCheck"], tags_of(found)
-        change = {"NetworkInterfaceId": interface, "SourceDestCheck": {"Value": not is_on}}
-        subject = f"source/destination check of {interface}"
-        step = Step(subject, is_on, not is_on, "ec2:ModifyNetworkInterfaceAttribute", change)
-        if interface in needed and is_on:
-            plan.tag(interface, tags, {_FORWARDING_TAG: request.cluster})
-            plan.steps.append(step)
-        elif interface not in needed and tags.get(_FORWARDING_TAG) == request.cluster:
-            plan.leftovers += [step] * (not is_on)
-            plan.untag(interface, _FORWARDING_TAG, request.cluster)
+        if interface in needed or vpc.tags(interface).get(FORWARDING_TAG) != request.cluster:
+            continue
+        others = {
+            f"a route in {table}"
+            for table, each in vpc.tables.items()
+            for route in each["Routes"]
+            if routes.target(route) == interface and (table, route.get("DestinationCidrBlock")) not in ours
+        }
+        if not found["SourceDestCheck"]:
+            step, mark = _switching(plan, interface, is_on=True), Mark(request.cluster, True)
+            let_go(plan, request.cluster, step.subject, mark, delete=[step], user=", ".join(sorted(others)))
+        plan.leftovers += plan.untagging(interface, vpc.tags(interface), [FORWARDING_TAG])

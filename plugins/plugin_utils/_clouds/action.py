@@ -63,7 +63,6 @@ class CloudAction(Action):
 
         preview = Preview(run, assume_drift=bool(self.variable("__cloudvip_assume_drift")))
         result = planner(preview)
-        warnings += preview.warnings
         if preview.problems:
             result |= {"failed": True, "msg": str(PlanError(list(dict.fromkeys(preview.problems))))}
         return {**result, "warnings": warnings} if warnings else result

@@ -21,13 +21,11 @@ class Preview:
     :param run: returns the result of a module of the collection for these options, also if the module has failed
     :param assume_drift: whether to plan every request, even those that would change nothing
     :param problems: why the run must not go on
-    :param warnings: what a person should know although it does
     """
 
     run: Callable[[str, Mapping[str, Any]], Result]
     assume_drift: bool = False
     problems: list[str] = field(default_factory=list)
-    warnings: list[str] = field(default_factory=list)
 
     def ask(self, module: str, **options: Any) -> Result:
         """Return a result without which the plan cannot go on. Raises RefusalError."""

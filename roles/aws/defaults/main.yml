@@ -3,6 +3,7 @@
 aws_model: "{{ cloudvip_model }}"
 aws_nodes: "{{ cloudvip_nodes }}"
 aws_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | regex_findall('[A-Za-z0-9_.-]+') }}"
+aws_former_nodes: "{{ [cloudvip_former_nodes | default('', true), cloudvip_removed_node | default('', true)] | string | regex_findall('[A-Za-z0-9_.-]+') }}"
 
 # How to log in. What is null here is found as by the AWS CLI. The region is that of the nodes.
 aws_profile: "{{ cloudvip_aws_profile | default(none) }}"

@@ -8,8 +8,8 @@ argument_specs:
       - Sets the facts C(aws_completed_model) and C(aws_statements), the nodes' policy, of the first node.
     author: The cloudvip authors
     version_added: "0.2.0"
-    options:
-      aws_model: &model
+    options: &options
+      aws_model:
         description: The model of the cluster's VIPs, as P(cloudvip.ha.vip_model#filter) returns it.
         type: dict
       aws_nodes: &nodes
@@ -18,6 +18,10 @@ argument_specs:
         elements: str
       aws_absent_nodes: &absent_nodes
         description: Nodes of the cluster that are down, by inventory name. The run goes on without them, and they stay members.
+        type: list
+        elements: str
+      aws_former_nodes:
+        description: Machines that have left the cluster for good although they still exist, by inventory name or instance ID.
         type: list
         elements: str
       aws_profile: &profile
@@ -33,12 +37,12 @@ argument_specs:
         description: For how many seconds a module repeats a call while AWS is busy, and waits until a read shows a change.
         type: int
         default: 60
-      aws_route_tables: &route_tables
+      aws_route_tables:
         description: The tables with a route to each VIP outside of the VPC. By default those of the nodes and of the VIP's C(routes).
         type: list
         elements: str
         default: []
-      aws_security: &security
+      aws_security:
         description: Whether to add a security group that lets the nodes talk to each other.
         type: bool
         default: true
@@ -55,29 +59,19 @@ argument_specs:
         type: str
         default: ""
   references:
-    short_description: Say which public address each VIP has
+    short_description: Lead Elastic IPs to VIPs whose address or node has changed
     description:
-      - Run it after C(tasks_from=main).
+      - Run it after C(tasks_from=main), when the nodes serve the VIPs. Runs on the controller.
     author: The cloudvip authors
     version_added: "0.2.0"
-    options:
-      aws_nodes: *nodes
-      aws_absent_nodes: *absent_nodes
+    options: *options
   absent:
     short_description: Delete what the inventory does not want any more
     description:
-      - Run it after C(tasks_from=main), when the cluster has released the absent VIPs. Runs on the controller.
+      - Run it after C(tasks_from=main), when the cluster has released the absent VIPs. Says which public address each VIP has.
     author: The cloudvip authors
     version_added: "0.2.0"
-    options:
-      aws_model: *model
-      aws_nodes: *nodes
-      aws_absent_nodes: *absent_nodes
-      aws_profile: *profile
-      aws_config_file: *config_file
-      aws_ca_bundle: *ca_bundle
-      aws_timeout: *timeout
-      aws_route_tables: *route_tables
+    options: *options
   permissions:
     short_description: Show the policy that the nodes need
     description:
@@ -86,22 +80,27 @@ argument_specs:
     version_added: "0.2.0"
     options:
       aws_iam: *iam
+  members:
+    short_description: Refuse machines that are not those of the cluster in the cloud
+    description:
+      - Changes nothing. Runs on the controller.
+    author: The cloudvip authors
+    version_added: "0.3.0"
+    options: *options
+  removable:
+    short_description: Refuse a teardown that could not be finished, or that is another cluster's
+    description:
+      - Changes nothing. Runs on the controller.
+    author: The cloudvip authors
+    version_added: "0.3.0"
+    options: *options
   remove:
     short_description: Delete everything that the role has made for a cluster
     description:
       - Run it when the nodes have released the VIPs. Runs on the controller.
     author: The cloudvip authors
     version_added: "0.2.0"
-    options:
-      aws_model: *model
-      aws_nodes: *nodes
-      aws_absent_nodes: *absent_nodes
-      aws_profile: *profile
-      aws_config_file: *config_file
-      aws_ca_bundle: *ca_bundle
-      aws_timeout: *timeout
-      aws_security: *security
-      aws_iam: *iam
+    options: *options
   assumptions:
     short_description: Try what cloudvip assumes about the API
     description:

@@ -7,7 +7,7 @@
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   module_defaults:
-    group/cloudvip.ha.aws: "{{ __aws_connection }}"
+    group/cloudvip.ha.aws: "{{ __aws_connection | dict2items | selectattr('value') | items2dict }}"
   block:
     - name: Assumptions | Move an address between two nodes
       cloudvip.ha.aws_assumptions:

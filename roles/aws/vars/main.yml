@@ -2,11 +2,16 @@
 # The controller works for the cluster on behalf of the first node that is not listed as absent.
 __aws_first_node: "{{ aws_nodes | reject('in', aws_absent_nodes) | first }}"
 
-__aws_newest: "{{ __aws_completed | default(__aws_planned) }}"
-
 __aws_connection:
-  profile: "{{ aws_profile | default(omit, true) }}"
-  config_file: "{{ aws_config_file | default(omit, true) }}"
-  ca_bundle: "{{ aws_ca_bundle | default(omit, true) }}"
+  profile: "{{ aws_profile }}"
+  config_file: "{{ aws_config_file }}"
+  ca_bundle: "{{ aws_ca_bundle }}"
   region: "{{ hostvars[__aws_first_node].ansible_facts['cloudvip_vnic'].region }}"
   timeout: "{{ aws_timeout }}"
+
+__aws_settings:
+  route_tables: "{{ aws_route_tables }}"
+  security: "{{ aws_security | bool }}"
+  iam: "{{ aws_iam | bool }}"
+  disposable_instance_store: "{{ aws_disposable_instance_store | bool }}"
+  node_endpoint: "{{ aws_node_endpoint }}"

@@ -248,7 +248,7 @@ def test_a_vip_goes_when_a_person_says_so_and_a_route_with_its_line(cloud):
     assert [key for key in cloud.snapshot() if {public, *old} & set(key.split())] == []
 
     # A teardown also finds what has left the inventory.
-    site.vips = []
+    site.vips = lines
     site.teardown()
     assert cloud.snapshot() == before
 

@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..record import Cloud, Inputs
+from .objects import of_vips
 
 
 def _metadata_url(inputs: Inputs) -> str:
@@ -72,6 +73,12 @@ CLOUD = Cloud(
     node_files=_node_files,
     units=("cloudvip-token.timer",),
     fences=True,
+    checks_removal=True,
     tries_assumptions=True,
+    kinds=(
+        *("address", "reservation", "public address", "route", "source check"),
+        *("security group", "policy", "role", "instance profile", "membership"),
+    ),
+    of_vips=of_vips,
     objects="the VIPs' addresses, routes and Elastic IPs, and the security group and the policy 'cloudvip-{cluster}'",
 )

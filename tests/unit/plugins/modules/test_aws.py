@@ -207,14 +207,15 @@ def test_a_node_keeps_the_profile_and_the_policies_that_it_has(play, account):
     assert account.now == before
 
 
-@pytest.mark.parametrize("state", ["present", "absent"])
-def test_a_profile_of_a_person_that_has_our_name_is_refused_and_stays(play, account, state):
+def test_a_profile_of_a_person_that_has_our_name_is_refused_and_stays(play, account):
     account.admin.call("iam:CreateInstanceProfile", {"InstanceProfileName": "ours"})
     before = copy.deepcopy(account.now)
 
-    said = play(aws_instance_policy, cluster="web", name="ours", instances=INSTANCES, state=state)
+    said = play(aws_instance_policy, cluster="web", name="ours", instances=INSTANCES)
+    removed = play(aws_instance_policy, cluster="web", name="ours", instances=INSTANCES, state="absent")
 
     assert said["problems"] == ["The instance profile ours: expected the tag cloudvip-cluster=web"]
+    assert not removed.get("failed")
     assert account.now == before
 
 

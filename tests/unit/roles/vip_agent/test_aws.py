@@ -5,10 +5,7 @@ import json
 import time
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._aws import policy, steps, vpc
-from ansible_collections.cloudvip.ha.plugins.module_utils._aws.vips import plan_vips
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.aws import CLOUD
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.aws.permissions import statements
 from botocore.auth import SigV4Auth
 from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
@@ -26,9 +23,10 @@ from cloudvip.core.fencing import Fencing
 from cloudvip.core.mover import Mover
 from cloudvip.report import doctor
 
-from lab.aws.account import OWNER
 from lab.topology import REGION
-from tests.unit.aws import CLIENT, INSTANCES, N1, N2, PRIVATE_TABLE, account, served_account
+from tests.unit.aws import CLIENT, INSTANCES, N1, N2, PRIVATE_TABLE, SHAPE, account, served_account
+from tests.unit.contract.aws import Aws as Tenancy
+from tests.unit.contract.tenancy import Site
 from tests.unit.roles.vip_agent.fakes import TRANSIT, FakeClock, FakeIp, FakeLog
 
 __all__ = ["account", "served_account"]
@@ -41,24 +39,20 @@ class Node:
     """n2, while n1 has everything."""
 
     def __init__(self, account, directory, fencing="none"):
-        admin, self.account = account.admin, account
-        vips = [
-            vpc.Vip(a, [N1, N2], "main", a, {}, a == ADDRESSES[2], [DEFAULT] * (a == ADDRESSES[2]), "present", a)
-            for a in ADDRESSES
-        ]
-        request = vpc.Request("web", [N1, N2], vips)
-        objects = steps.settle(admin, lambda: plan_vips(request, vpc.read(admin, [N1, N2])), True, False)["vips"]
-        place = {"region": REGION, "realm_domain": "amazonaws.com", "tenancy_id": OWNER}
-        model = {
-            "nodes": [0, 1],
-            "members": {index: {**place, "instance_id": each} for index, each in enumerate(INSTANCES)},
-            "groups": [{"vips": [{"bindings": {0: {"vnic_id": N1}, 1: {"vnic_id": N2}}}]}],
-            "absent": [],
-            "fencing": fencing,
-        }
-        options = {"name": "web", "cluster": "web", "instances": INSTANCES, "state": "present"}
-        options["statements"] = statements(model, objects.values(), ())
-        steps.settle(admin, lambda: policy.plan_policy(options, policy.read(admin, "web", INSTANCES)), True, False)
+        self.account, cloud = account, Tenancy(account, SHAPE)
+        vips = [{"name": f"v{n}", "address": f"{a}/24"} for n, a in enumerate(ADDRESSES[:2])]
+        vips.append(
+            {"name": "v2", "address": f"{ADDRESSES[2]}/32", "public_ip": True, "routes": [cloud.route("0.0.0.0/0")]}
+        )
+        site = Site(
+            cloud,
+            "web",
+            {"n1": "n1", "n2": "n2"},
+            vips,
+            {"security": False},
+            {"engine": "pacemaker", "fencing": fencing},
+        )
+        objects = site.step("main", site.model())["found"]["objects"]
         where = {key: TRANSIT[key] for key in ("interface", "mac")}
         own = [
             {

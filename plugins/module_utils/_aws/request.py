@@ -1,0 +1,84 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""What is wanted of a cluster's VIPs."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+from ipaddress import IPv4Address
+from typing import Any, NamedTuple
+
+from .._cloud.ownership import CLUSTER_TAG
+from .._cloud_errors import PlanError
+
+
+class Vip(NamedTuple):
+    """An entry of the option `vips`."""
+
+    address: str
+    interfaces: Sequence[str]
+    group: str
+    display_name: str
+    tags: Mapping[str, str]
+    public_ip: bool | None
+    routes: Sequence[Mapping[str, str]]
+    state: str
+    label: str
+
+
+@dataclass(frozen=True)
+class Request:
+    """The options of the module `aws_vip`.
+
+    :param own: all interfaces of the nodes and of former nodes; None if the caller does not know the former ones
+    """
+
+    cluster: str
+    interfaces: Sequence[str]
+    vips: Sequence[Vip] = ()
+    route_tables: Sequence[str] = ()
+    forwarding: bool = False
+    state: str = "present"
+    own: Collection[str] | None = None
+
+    @classmethod
+    def of(cls, params: Mapping[str, Any]) -> Request:
+        """Read the options. Raises PlanError."""
+        vips, problems = [], []
+        for entry in params["vips"]:
+            address = entry["address"]
+            named = {"label": entry["label"] or address, "display_name": entry["display_name"] or address}
+            vip = Vip(**{**entry, **named, "interfaces": entry["interfaces"] or params["interfaces"]})
+            try:
+                vips.append(vip._replace(address=str(IPv4Address(address))))
+            except ValueError:
+                why = ": AWS cannot move an IPv6 address in one call" if ":" in address else ""
+                if vip.state == params["state"] == "present":
+                    problems.append(f"{vip.label}.address = {address!r}: expected an IPv4 address{why}")
+        if problems:
+            raise PlanError(problems)
+        interfaces = list(dict.fromkeys([*params["interfaces"], *(each for vip in vips for each in vip.interfaces)]))
+        return cls(params["cluster"], interfaces, vips, params["route_tables"], params["forwarding"], params["state"])
+
+    @property
+    def present(self) -> list[Vip]:
+        """The VIPs that are to exist."""
+        return [vip for vip in self.vips if vip.state == self.state == "present"]
+
+    def governs(self, address: str) -> bool:
+        """Tell whether objects of this VIP may go. Those of a VIP that was merely left out stay."""
+        return self.state == "absent" or any(vip.address == address for vip in self.vips)
+
+    def owns(self, interface: str) -> bool:
+        """Tell whether an interface is known to be the cluster's."""
+        return interface in self.interfaces or interface in (self.own or ())
+
+    def is_stranger(self, interface: str) -> bool:
+        """Tell whether an interface is known not to be the cluster's."""
+        return self.own is not None and not self.owns(interface)
+
+    def tags(self, vip: Vip) -> dict[str, str]:
+        """Return the tags of an object that is made for a VIP."""
+        return {**{key: str(tag) for key, tag in vip.tags.items()}, "Name": vip.display_name, CLUSTER_TAG: self.cluster}

@@ -1,0 +1,58 @@
+#!/usr/bin/python
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The module `aws_cluster`."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: aws_cluster
+short_description: Do a step of the role aws (internal)
+version_added: "0.3.0"
+author: The cloudvip authors
+description:
+  - Internal to the collection. It may change in any release. M(cloudvip.ha.cloud_objects) calls it.
+extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.attributes, cloudvip.ha.attributes.cluster]
+"""
+
+EXAMPLES = r"""
+- name: Plan the objects of a cluster
+  cloudvip.ha.aws_cluster:
+    step: plan
+    cluster: "{{ described }}"
+"""
+
+RETURN = r"""
+objects:
+  description: What M(cloudvip.ha.aws_vip) returns as C(vips).
+  returned: except for V(members)
+  type: dict
+statements:
+  description: The policy that the nodes need.
+  returned: except for V(members)
+  type: list
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils._aws import session
+from ..module_utils._aws.provider import AwsProvider
+from ..module_utils._cloud.cluster import Cluster
+from ..module_utils._cloud.provider import OPTIONS, carry_out
+from ..module_utils._cloud_errors import reported
+
+
+def main() -> None:
+    """Run the module."""
+    module = AnsibleModule(argument_spec=session.argument_spec(**OPTIONS), supports_check_mode=True)
+    with reported(module):
+        cluster = Cluster.of(module.params["cluster"])
+        provider = AwsProvider(session.Aws(module.params), cluster)
+        result = carry_out(cluster, provider, module.params["step"], module.check_mode)
+        for warning in provider.warnings:
+            module.warn(warning)
+        module.exit_json(**result)
+
+
+if __name__ == "__main__":
+    main()
