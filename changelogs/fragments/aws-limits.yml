@@ -8,3 +8,5 @@ bugfixes:
     before anything changes. The tags of AWS no longer count against the routes of a table.
   - In AWS, ``public_ip`` works in a Local Zone, and the nodes' policy is right in every partition.
   - In AWS, the role of a former node loses the cluster's policy.
+  - In AWS, a run refuses a VIP with which a node would boot because a network file has it, and names the other secondary
+    addresses that a node would lose. Amazon's own Debian package of amazon-ec2-net-utils no longer gives a standby the VIPs.

@@ -47,7 +47,9 @@ def main() -> None:
     module = AnsibleModule(argument_spec=session.argument_spec(**OPTIONS), supports_check_mode=True)
     with reported(module):
         cluster = Cluster.of(module.params["cluster"])
-        provider = AwsProvider(session.Aws(module.params), cluster)
+        vnics = (vnic for _, fact in module.params["cluster"]["nodes"] for vnic in fact["vnics"])
+        files = {vnic["vnic_id"]: vnic.get("address_files", {}) for vnic in vnics}
+        provider = AwsProvider(session.Aws(module.params), cluster, files)
         result = carry_out(cluster, provider, module.params["step"], module.check_mode)
         for warning in provider.warnings:
             module.warn(warning)

@@ -11,6 +11,7 @@ author: The cloudvip authors
 description:
   - Asks version 2 of the instance metadata service, and returns the fact that M(cloudvip.ha.vnic_facts) describes.
   - There, C(tenancy_id) is the account, C(compartment_id) the VPC, and C(vnic_id) the ID of a network interface.
+  - Each interface also has C(address_files), the network files that configure each further address of its subnet.
 extends_documentation_fragment: cloudvip.ha.attributes.info
 attributes:
   facts:
@@ -35,17 +36,47 @@ ansible_facts:
   type: dict
 """
 
-from ipaddress import IPv4Network
-from typing import Any, Callable, Dict
+import contextlib
+import re
+from ipaddress import IPv4Address, IPv4Network
+from pathlib import Path
+from typing import Any, Callable, Dict, List
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils import _host, _vnics
 
 _MACS = "network/interfaces/macs/"
+# The files of each network manager, and the settings in them that give an interface addresses.
+_NETWORKD = r"^[ \t]*Address[ \t]*=(.*)"
+_SETTINGS = {
+    # Name servers have the same key, but no prefix length.
+    "etc/netplan/*.yaml": r"(?:^[ \t]*-|[\[,])[ \t\"']*([\d.]+)/",
+    "etc/network/interfaces": r"^[ \t]*address[ \t](.*)",
+    "etc/network/interfaces.d/*": r"^[ \t]*address[ \t](.*)",
+    "etc/NetworkManager/system-connections/*": r"^address\d*=([\d.]+)",
+    "etc/sysconfig/network-scripts/ifcfg-*": r"^IPADDR\d*=(.*)",
+    "etc/systemd/network/*.network": _NETWORKD,
+    "etc/systemd/network/*.network.d/*.conf": _NETWORKD,
+    "run/systemd/network/*.network.d/ec2net_alias.conf": _NETWORKD,
+}
 
 
-def gather(get: Callable[[str], str], host: _host.Host) -> Dict[str, Any]:
+def address_files(root: Path) -> Dict[IPv4Address, List[str]]:
+    """Return the network files that configure each address."""
+    found: Dict[IPv4Address, List[str]] = {}
+    for pattern, setting in _SETTINGS.items():
+        for path in sorted(root.glob(pattern)):
+            text = ""
+            with contextlib.suppress(OSError):
+                text = re.sub(r"#.*", "", path.read_text(encoding="utf-8", errors="replace"))
+            for address in set(re.findall(r"\d+(?:\.\d+){3}", " ".join(re.findall(setting, text, re.MULTILINE)))):
+                with contextlib.suppress(ValueError):
+                    found.setdefault(IPv4Address(address), []).append(f"/{path.relative_to(root)}")
+    return found
+
+
+def gather(get: Callable[[str], str], host: _host.Host, root: Path = Path("/")) -> Dict[str, Any]:
     """Return the fact, from a function that reads a path below meta-data/."""
     macs = sorted(
         (mac.rstrip("/") for mac in get(_MACS).split()), key=lambda mac: int(get(f"{_MACS}{mac}/device-number"))
@@ -68,7 +99,16 @@ def gather(get: Callable[[str], str], host: _host.Host) -> Dict[str, Any]:
         "regionInfo": {"regionIdentifier": get("placement/region"), "realmDomainComponent": get("services/domain")},
         "availabilityDomain": get("placement/availability-zone"),
     }
-    return _vnics.facts(instance, vnics, get(f"{_MACS}{macs[0]}/owner-id"), host)
+    fact, files = _vnics.facts(instance, vnics, get(f"{_MACS}{macs[0]}/owner-id"), host), address_files(root)
+    for vnic in fact["vnics"]:
+        up = host.addresses.get(vnic["interface"], ())
+        vnic["address_files"] = {
+            # What amazon-ec2-net-utils lists under /run may be hidden already.
+            str(address): [path for path in paths if path.startswith("/etc/") or str(address) in up]
+            for address, paths in files.items()
+            if address in IPv4Network(vnic["subnet_cidr"]) and str(address) != vnic["private_ip"]
+        }
+    return fact
 
 
 def main() -> None:

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -13,7 +13,7 @@ from .._cloud import security_group
 from .._cloud.cluster import Cluster
 from .._cloud.steps import Plan
 from .._cloud_errors import PlanError
-from . import members, permissions, policy, stops, vips, vpc
+from . import anchors, members, network_files, permissions, policy, stops, vips, vpc
 from .request import Request
 from .security_group import SecurityGroups, parse_rules
 from .session import Aws, Object, permitted
@@ -35,9 +35,13 @@ class Seen(NamedTuple):
 
 
 class AwsProvider:
-    """The `Provider` for AWS. `warnings` has what a person should know of the nodes."""
+    """The `Provider` for AWS. `warnings` has what a person should know of the nodes.
 
-    def __init__(self, aws: Aws, cluster: Cluster) -> None:
+    :param files: by interface, the `address_files` that the module `ec2_facts` returns
+    """
+
+    def __init__(self, aws: Aws, cluster: Cluster, files: Mapping[str, network_files.Files]) -> None:
+        self._files = files
         self._aws, self._cluster, self.patience = aws, cluster, aws.patience
         self._firsts = [node.interfaces[0].id for node in cluster.nodes]
         self._instances = [node.instance_id for node in cluster.nodes]
@@ -86,7 +90,7 @@ class AwsProvider:
         aws, cluster, found, plan = self._aws, self._cluster, seen.vpc, Plan()
         own = {*self._instances, *cluster.former, *seen.members}
         request = self._request(seen, own)
-        self._findings = self._findings or stops.judge(aws, cluster, found)
+        self._findings = self._findings or self._judge(found)
         of_vips = vips.plan_vips(aws, request, found)
         objects = {address: _predicted(each) for address, each in of_vips.result["vips"].items()}
         # Until the nodes have let go of a route or an Elastic IP, they have to be able to move it.
@@ -121,6 +125,20 @@ class AwsProvider:
             **{key: of_vips.result[key] for key in ("ranges", "unlisted")},
         }
         return plan
+
+    def _judge(self, found: vpc.Vpc) -> stops.Findings:
+        """Look at the nodes themselves. What a run changes makes no difference to that."""
+        cluster, findings = self._cluster, stops.judge(self._aws, self._cluster, found)
+        wanted = [vip.address for vip in cluster.wanted]
+        ours = {*(vip.address for vip in cluster.vips), *vips.describe(cluster.name, found)}
+        ours.update(anchors.marked(found, cluster.name).values())
+        for node in cluster.nodes:
+            for each in node.interfaces:
+                files = self._files.get(each.id, {})
+                others = [address for address in found.addresses(each.id) if address not in (each.address, *ours)]
+                findings.problems.extend(network_files.problems(node.name, files, wanted, others))
+                findings.warnings.extend(network_files.warnings(node.name, files, others))
+        return findings
 
     def _request(self, seen: Seen, own: Collection[str]) -> Request:
         cluster, found = self._cluster, seen.vpc

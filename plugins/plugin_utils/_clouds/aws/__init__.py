@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Mapping
 from typing import Any
 
@@ -43,10 +44,15 @@ def _on_node(vip: Mapping[str, Any], binding: Mapping[str, Any]) -> dict[str, An
 def _node_files(vnic: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Keep the programs of AWS's images from putting a released VIP back, which stays on the network interface."""
     names = [each["interface"] for each in vnic["vnics"] if each["interface"]]
+    # The number with which amazon-ec2-net-utils begins the name of its file depends on who has packaged it.
+    used = {posixpath.basename(each.get("network_file") or "") for each in vnic["vnics"]}
+    files = {f"70-{name}.network" for name in names} | {
+        file for file in used if file.partition("-")[2].removesuffix(".network") in names
+    }
     return [
         *(
-            {"src": "aws-ec2net_alias.conf.j2", "dest": f"/etc/systemd/network/70-{name}.network.d/ec2net_alias.conf"}
-            for name in names
+            {"src": "aws-ec2net_alias.conf.j2", "dest": f"/etc/systemd/network/{file}.d/ec2net_alias.conf"}
+            for file in sorted(files)
         ),
         {"src": "aws-nm-cloud-setup.conf.j2", "dest": "/etc/systemd/system/nm-cloud-setup.service.d/50-cloudvip.conf"},
         # The same setting would keep cloud-init from configuring further interfaces.

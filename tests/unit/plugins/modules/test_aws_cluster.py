@@ -6,10 +6,14 @@ import re
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils._host import Host
+from ansible_collections.cloudvip.ha.plugins.modules import ec2_facts
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import agent_config
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.aws import CLOUD
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 
 from lab.aws.account import LOCAL_ZONE, OWNER, VPC
+from lab.aws.metadata import _values
 from lab.topology import REGION
 from tests.unit.aws import OWN_TABLE, PRIVATE_TABLE, SUBNET, account, served_account
 from tests.unit.contract.aws import Aws, instance, interface
@@ -390,3 +394,71 @@ def test_what_0_2_0_has_left_is_taken_over_and_kept_from_a_namesake(pair, cloud,
     assert [change for change in site.run().changes if not re.search("the (tags|mark) ", change)] == []
     site.teardown()
     assert cloud.snapshot() == before
+
+
+@pytest.fixture
+def on_second(cloud, tmp_path, monkeypatch):
+    """Gives n2 network files and addresses, and has the plan see what `ec2_facts` says of them."""
+
+    def on_second(files, up=()):
+        for name, text in files.items():
+            (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+            (tmp_path / name).write_text(text)
+        values, none = _values(cloud.now, SECOND, cloud.account.ec2, 0), frozenset()
+        host = Host({values["mac"]: "ens3"}, {"ens3": frozenset(up)}, {}, {}, [], {}, none, {}, None, none, none)
+        fact, others = ec2_facts.gather(lambda path: values[path.strip("/")], host, tmp_path), cloud.fact
+        monkeypatch.setattr(cloud, "fact", lambda machine: fact if machine == "m2" else others(machine))
+
+    return on_second
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "is_refused"),
+    [
+        ("etc/netplan/50-cloud-init.yaml", "  addresses:\n  - 10.10.1.50/24\n", True),
+        ("etc/netplan/own.yaml", '  addresses: [10.10.1.7/24, "10.10.1.50/24"]\n', True),
+        ("etc/netplan/own.yaml", "  addresses:\n  - 10.10.1.50\n  # - 10.10.1.50/24\n  - to: 10.10.1.50/32\n", False),
+        ("etc/systemd/network/10-a.network", "[Network]\nAddress=10.10.1.50/24\n", True),
+        ("etc/systemd/network/10-a.network", "Gateway=10.10.1.50\nAddress=10.10.1.500\nAddress=\x00", False),
+        ("etc/sysconfig/network-scripts/ifcfg-ens3", 'IPADDR1="10.10.1.50"\n', True),
+        ("etc/NetworkManager/system-connections/a", "address2=10.10.1.50/24\n", True),
+        ("etc/NetworkManager/system-connections/a", "address1=10.10.1.12/24,10.10.1.50\n", False),
+        ("etc/network/interfaces.d/a", "  address 10.10.1.50/24\n", True),
+    ],
+)
+def test_a_vip_with_which_a_node_would_boot_is_refused(plan, on_second, name, text, is_refused):
+    on_second({name: text})
+
+    assert (f"/{name} on n2 configures the VIP 10.10.1.50" in plan().problems) == is_refused
+
+
+ALIASES = {"run/systemd/network/70-ens3.network.d/ec2net_alias.conf": "Address=10.10.1.77/32\nAddress=10.10.1.50/32\n"}
+
+
+@pytest.mark.parametrize(
+    ("files", "is_up", "outcome"),
+    [
+        (ALIASES, True, "refused"),
+        (ALIASES, False, "warned"),
+        ({"etc/netplan/50-cloud-init.yaml": "- 10.10.1.77/24"}, True, "warned"),
+        ({**ALIASES, "etc/netplan/own.yaml": "- 10.10.1.77/24"}, True, "accepted"),
+    ],
+)
+def test_a_secondary_address_that_a_node_would_lose_is_named(plan, cloud, on_second, files, is_up, outcome):
+    cloud.do("AssignPrivateIpAddresses", NetworkInterfaceId=N2, PrivateIpAddresses=["10.10.1.77", "10.10.1.50"])
+    on_second(files, ["10.10.1.50", "10.10.1.77"] if is_up else [])
+
+    said = plan()
+
+    if outcome == "refused":
+        assert "n2 would lose its address 10.10.1.77" in said.problems
+    else:
+        assert (said.problems, "no VIPs: 10.10.1.77." in said.warnings) == ("", outcome == "warned")
+
+
+def test_the_list_of_secondary_addresses_is_hidden_also_in_amazons_own_package():
+    fact = {"vnics": [{"interface": "ens5", "network_file": "/run/systemd/network/07-ens5.network"}]}
+
+    assert "/etc/systemd/network/07-ens5.network.d/ec2net_alias.conf" in [
+        each["dest"] for each in CLOUD.node_files(fact)
+    ]
