@@ -108,6 +108,18 @@ class Vnics(Addresses):
         ]
         self._state = replace(self._state, public_ips=added(self._state.public_ips, *orphans))
 
+    async def terminate(self, name: str) -> None:
+        """Delete the VNICs of an instance, which is TERMINATED from then on. Reserved addresses stay, on no VNIC."""
+        instance, state = self.instance_named(name), self._state
+        for vnic in [v for v in state.vnics.values() if v.instance == name]:
+            state = replace(state, private_ips=_left(state.private_ips, vnic.id), ipv6s=_left(state.ipv6s, vnic.id))
+            state = replace(state, vnics=without(state.vnics, vnic.id))
+        ended = [
+            changed(a, lifecycle_state="DETACHED") for a in state.attachments.values() if a.instance_id == instance.id
+        ]
+        await self._commit(replace(state, attachments=added(state.attachments, *ended)))
+        self.instances[instance.id] = changed(instance, lifecycle_state="TERMINATED")
+
     def settle(self, attachments: Iterable[VnicAttachment]) -> None:
         """What was seen to be under way is over: of ATTACHING becomes ATTACHED, of DETACHING DETACHED."""
         outcome = {"ATTACHING": "ATTACHED", "DETACHING": "DETACHED"}
