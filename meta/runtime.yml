@@ -14,6 +14,7 @@ action_groups:
   oci:
     - oci_assumptions
     - oci_attach
+    - oci_cluster
     - oci_dynamic_group
     - oci_dynamic_group_info
     - oci_network_security_group

@@ -24,7 +24,7 @@ OCCASIONAL = (
     ("the region is not the tenancy's home region", "ListRegionSubscriptions"),
     ("a group is in another identity domain than `Default`", "ListDomains"),
     ("`oci_policy_info` is asked what is missing, or the policy is somebody else's", "GetCompartment"),
-    ("another instance has the address of a VIP, and the message is to name it", "ListVnicAttachments"),
+    ("another instance has the address of a VIP, or is or was a node of a cluster of this name", "ListVnicAttachments"),
     ("the same", "GetInstance"),
 )
 

@@ -19,6 +19,16 @@
     rolespec_validate: false
   when: cloudvip_model.routing is defined
 
+# The role of the cloud checks this in every run, but only after fence agents, new PODs and the removal of a node.
+- name: Refuse machines that are not the cluster that the cloud knows by this name
+  ansible.builtin.include_role:
+    name: cloudvip.ha.{{ __cloudvip_cloud.role }}
+    tasks_from: members
+  when:
+    - inventory_hostname == cloudvip_present_nodes[0]
+    - __cloudvip_cloud.checks_removal
+    - cloudvip_model.addresses != ansible_facts['cloudvip_vnic'].site.addresses | default({})
+
 - name: Refuse addresses that another device uses
   ansible.builtin.include_role:
     name: cloudvip.ha.node

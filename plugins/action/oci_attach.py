@@ -17,7 +17,7 @@ class ActionModule(CloudAction):
 
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
         """Return the VNICs."""
-        options = {name: arguments[name] for name in ("compartment_id", "attachments")}
+        options = {name: arguments[name] for name in ("compartment_id", "cluster", "attachments")}
         *earlier, last = self.call("oci_vnic_attachment", options, arguments["timeout"], self.check_mode)
         vnic_ids: dict[str, list[str]] = {}
         for vnic in succeeded(last)["vnics"].values():

@@ -9,20 +9,10 @@ from functools import partial
 from typing import Any
 
 from ..plugin_utils._clouds.action import CloudAction
-from ..plugin_utils._clouds.oci import creation, identity, pods, removal
+from ..plugin_utils._clouds.oci import identity, pods
 from ..plugin_utils._clouds.oci.inputs import Inputs
 
-STEPS = {
-    "main": creation.plan_main,
-    "policies": identity.plan_policies,
-    "model": creation.plan_model,
-    "references": creation.plan_references,
-    "absent": removal.plan_absent,
-    "pods": pods.plan_pods,
-    "permissions": identity.plan_permissions,
-    "removable": removal.plan_removable,
-    "remove": removal.plan_remove,
-}
+STEPS = {"pods": pods.plan_pods, "permissions": identity.plan_permissions}
 
 
 class ActionModule(CloudAction):
@@ -36,5 +26,5 @@ class ActionModule(CloudAction):
         options = {field.name: value for field in fields(Inputs) if (value := arguments.get(field.name)) is not None}
         if step == "permissions":
             options["failures"] = [one for node in nodes for one in self.variable_of(node, "vip_agent_failures", [])]
-        given = Inputs(self.node, self.vnics(nodes), self.check_mode, **options)
+        given = Inputs(self.node, self.vnics(nodes), **options)
         return self.plan(partial(STEPS[step], given), arguments["timeout"])

@@ -17,11 +17,10 @@ from ..plugin_utils._problems import RefusalError
 _FILTERS = {
     "_agent.config": "agent_config",
     "_agent.site": "site_changes",
-    "_clouds.oci.identity": "oci_features oci_permissions oci_statements",
     "_clouds.oci.pods": "oci_new_addresses oci_new_vnics oci_old_vnics",
     "_clouds.oci.released": """
         oci_foreign_group oci_foreign_members oci_foreign_policy oci_foreign_routes oci_is_own oci_old_rules
-        oci_peer_rules oci_shared_addresses
+        oci_peer_rules oci_shared_addresses oci_features oci_permissions oci_statements
     """,
     "_clouds.oci.requests": """
         oci_foreign_references oci_forwarding_vnics oci_model oci_private_ip_requests oci_public_ip_requests

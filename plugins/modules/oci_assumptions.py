@@ -54,7 +54,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._oci import session
 from ..module_utils._oci.network import Network
-from ..module_utils._oci.private_ip import RESERVED, Create, PrivateIp
+from ..module_utils._oci.records import RESERVED, Create, PrivateIp
 
 _NAME = "cloudvip-assumptions"
 # Back and forth, without a pause, as when two nodes take an address from each other.

@@ -16,6 +16,9 @@ options:
     description: The compartment of the instances.
     type: str
     required: true
+  cluster:
+    description: The name of the cluster, which new VNICs get as their mark.
+    type: str
   attachments:
     description: The VNICs, as that module takes them.
     type: list

@@ -87,6 +87,7 @@ from collections.abc import Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._cloud.security_group import shown
 from ..module_utils._oci import session
 
 
@@ -110,7 +111,10 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         groups = cloud.security.groups(params["compartment_id"], vcn_id, params["name"])
         module.exit_json(
             changed=False,
-            network_security_groups=[{"id": g.id, "name": g.name, "vcn_id": g.vcn_id, **g.shown()} for g in groups],
+            network_security_groups=[
+                {"id": g.id, "name": g.name, "vcn_id": g.vcn_id, **shown(g.rules.values(), g.members, "vnic_ids")}
+                for g in groups
+            ],
         )
 
 

@@ -95,8 +95,9 @@ from collections.abc import Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._cloud.steps import settle
 from ..module_utils._oci import session
-from ..module_utils._oci.named import Request, keep
+from ..module_utils._oci.named import Request, plan
 from ..module_utils._oci.policy import same_statements
 
 
@@ -116,9 +117,11 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
     params = module.params
     with session.reported(module):
         fields = {"description": params["description"], "statements": params["statements"]}
-        request = Request(params["name"], params["state"], fields, {"statements": same_statements})
-        done = keep(connect(module).identity.policies(params["compartment_id"]), request, module.check_mode)
-        module.exit_json(changed=done.changed, diff=done.diff, policy=done.found)
+        request = Request("policy", params["name"], params["state"], fields, {"statements": same_statements})
+        cloud = connect(module)
+        store = cloud.identity.policies(params["compartment_id"])
+        done = settle(lambda: plan(store, request, store.find(request.name)), cloud.patience, module.check_mode)
+        module.exit_json(**done.under("policy"))
 
 
 if __name__ == "__main__":

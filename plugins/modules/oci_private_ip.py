@@ -24,7 +24,8 @@ extends_documentation_fragment: [cloudvip.ha.oci, cloudvip.ha.attributes]
 options:
   cluster:
     description:
-      - The name of the cluster that uses the addresses. The objects get it as the free-form tag C(cloudvip-cluster).
+      - The name of the cluster that uses the addresses. New objects get it as the free-form tag C(cloudvip-cluster).
+      - Only objects with that tag are deleted. Others get the tag C(cloudvip-brought), and are given back.
       - If an object has the tag of another cluster, the module fails and does not change it.
     type: str
   private_ips:

@@ -111,27 +111,13 @@ public_ips:
       tags: {}
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._cloud.steps import Plan, settle
 from ..module_utils._oci import session
-from ..module_utils._oci.errors import CloudError
-from ..module_utils._oci.network import Network
-from ..module_utils._oci.private_ip import Subnet
-from ..module_utils._oci.public_ip import (
-    Create,
-    Delete,
-    Plan,
-    PublicIp,
-    Request,
-    Update,
-    check_subnets,
-    parse,
-    plan,
-    result,
-    unknown,
-)
+from ..module_utils._oci.public_ip import parse, plan
 
 _OPTIONS = {
     "display_name": {"type": "str", "required": True},
@@ -141,30 +127,6 @@ _OPTIONS = {
     "tags": {"type": "dict"},
     "label": {"type": "str"},
 }
-
-
-def subnets_of(network: Network, requests: Sequence[Request], todo: Plan) -> list[Subnet]:
-    """Return the subnets in which an address gets a public IP."""
-    given = {name for name, action in todo.actions.items() if not isinstance(action, Delete)}
-    subnet_ids = dict.fromkeys(r.subnet_id for r in requests if r.subnet_id and r.display_name in given)
-    return [network.subnet(subnet_id) for subnet_id in subnet_ids]
-
-
-def apply(network: Network, compartment_id: str, todo: Plan) -> dict[str, PublicIp]:
-    """Carry out a plan. Returns the created and changed public IPs by name. An error names its public IP."""
-    results: dict[str, PublicIp] = {}
-    for name, action in todo.actions.items():
-        try:
-            if isinstance(action, Create):
-                results[name] = network.create_public_ip(compartment_id, action.private_ip_id, name, action.tags)
-            elif isinstance(action, Update):
-                results[name] = network.update_public_ip(action.current, action.changes)
-            else:
-                network.delete_public_ip(action.current)
-        except CloudError as error:
-            error.subject = name
-            raise
-    return results
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
@@ -179,18 +141,21 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
     compartment_id = module.params["compartment_id"]
     with session.reported(module):
         requests = parse(module.params["public_ips"], predict=module.check_mode)
-        network = connect(module).network
-        current = network.public_ips(compartment_id)
-        # The listing lacks ephemeral public IPs and those in other compartments.
-        others = [network.public_ip_of(private_ip_id) for private_ip_id in unknown(requests, current)]
-        todo = plan(requests, [*current, *filter(None, others)])
-        check_subnets(requests, subnets_of(network, requests, todo))
-        done = {} if module.check_mode else apply(network, compartment_id, todo)
-        module.exit_json(
-            changed=bool(todo.actions),
-            diff={"before": todo.before, "after": todo.results},
-            public_ips={**todo.results, **{name: result(p) for name, p in done.items()}},
-        )
+        cloud = connect(module)
+        network = cloud.network
+
+        def make() -> Plan:
+            current = network.public_ips(compartment_id)
+            # The listing lacks ephemeral public IPs and those in other compartments.
+            known = {public_ip.private_ip_id for public_ip in current}
+            others = [
+                network.public_ip_of(r.private_ip_id)
+                for r in requests
+                if r.private_ip_id and r.private_ip_id not in known
+            ]
+            return plan(network, compartment_id, requests, [*current, *filter(None, others)])
+
+        module.exit_json(**settle(make, cloud.patience, module.check_mode).under("public_ips", {}))
 
 
 if __name__ == "__main__":

@@ -72,7 +72,6 @@ from collections.abc import Callable
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._oci import session
-from ..module_utils._oci.public_ip import result
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
@@ -93,7 +92,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
             found = network.public_ips(params["compartment_id"])
         else:
             found = [p for key in params["private_ip_ids"] if (p := network.public_ip_of(key))]
-        module.exit_json(changed=False, public_ips=[result(p) for p in found])
+        module.exit_json(changed=False, public_ips=[p.shown() for p in found])
 
 
 if __name__ == "__main__":

@@ -89,25 +89,14 @@ rules:
       description: POD 1
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
+from functools import partial
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._cloud.steps import Plan, Step, settle
 from ..module_utils._oci import session
-from ..module_utils._oci.route_rule import Request, parse, plan
-
-
-def apply(cloud: session.Cloud, route_table_id: str, requests: Sequence[Request]) -> None:
-    """Write the wanted rules into a table. Start again if somebody else has changed it since it was read."""
-
-    def once() -> None:
-        table = cloud.routing.route_table(route_table_id)
-        todo = plan(requests, table.rules)
-        if todo.changed:
-            cloud.routing.set_rules(table, todo.rules)
-
-    # The VNIC of the private IP may have been allowed to forward only a moment ago.
-    cloud.patience.call(once, lambda error: error.kind == "changed" or "invalid route target" in error.message)
+from ..module_utils._oci.route_rule import merge, parse, shown
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
@@ -132,14 +121,15 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
     with session.reported(module):
         requests = parse(module.params["rules"], predict=module.check_mode)
         cloud, route_table_id = connect(module), module.params["route_table_id"]
-        todo = plan(requests, cloud.routing.route_table(route_table_id).rules)
-        if todo.changed and not module.check_mode:
-            apply(cloud, route_table_id, requests)
-        module.exit_json(
-            changed=todo.changed,
-            diff={"before": todo.before, "after": todo.after},
-            rules={r.destination: todo.after[r.destination] for r in requests if r.state == "present"},
-        )
+
+        def make() -> Plan:
+            rules = cloud.routing.route_table(route_table_id).rules
+            before, after = shown(rules, requests), shown(merge(requests, rules), requests)
+            step = Step(route_table_id, before, after, partial(cloud.routing.write, route_table_id, requests))
+            result = {r.destination: after[r.destination] for r in requests if r.state == "present"}
+            return Plan([] if before == after else [step], result=result, diff={"before": before, "after": after})
+
+        module.exit_json(**settle(make, cloud.patience, module.check_mode).under("rules", {}))
 
 
 if __name__ == "__main__":

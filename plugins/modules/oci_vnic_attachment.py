@@ -24,6 +24,10 @@ options:
     description: The OCID of the compartment of the instances.
     type: str
     required: true
+  cluster:
+    description: The name of a cluster. New VNICs get it as the free-form tag C(cloudvip-cluster).
+    type: str
+    version_added: "0.3.0"
   attachments:
     description: The VNICs, at most one for each instance and subnet.
     type: list
@@ -140,25 +144,25 @@ vnics:
       private_ip: 192.0.2.5
 """
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import partial
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._cloud.steps import Plan, Step, settle
 from ..module_utils._oci import session
 from ..module_utils._oci.compute import Compute
-from ..module_utils._oci.errors import CloudError, WaitError
-from ..module_utils._oci.network import Network
-from ..module_utils._oci.private_ip import PER_VNIC
+from ..module_utils._oci.errors import WaitError
+from ..module_utils._oci.records import PER_VNIC
 from ..module_utils._oci.vnic_attachment import (
-    Attach,
     AttachedVnic,
-    Plan,
     Request,
     VnicAttachment,
     check_subnets,
     find,
+    obstacle,
     parse,
-    plan,
     result,
 )
 
@@ -184,33 +188,31 @@ def attached(compute: Compute, compartment_id: str, requests: Sequence[Request])
     ]
 
 
-def secondary(network: Network, vnics: Iterable[AttachedVnic]) -> dict[str, list[str]]:
-    """Return the secondary addresses of VNICs, by OCID."""
-    return {
-        v.id: [p.address for family in PER_VNIC for p in network.private_ips_of_vnic(v.id, family) if not p.is_primary]
-        for v in vnics
-    }
-
-
-def apply(compute: Compute, todo: Plan) -> list[AttachedVnic]:
-    """Carry out a plan, on all instances at the same time. Returns the new VNICs. An error names its entry."""
-    requests = [action.request for action in todo.actions]
-    begun: dict[str, VnicAttachment] = {}
-    done = []
-    for action in todo.actions:
-        try:
-            if isinstance(action, Attach):
-                instance_id = action.request.instance_id
-                # The cloud attaches only one VNIC to an instance at a time.
-                if instance_id in begun:
-                    done.append(complete(compute, begun[instance_id], requests))
-                begun[instance_id] = compute.attach_vnic(action.request)
-            else:
-                compute.detach_vnic(action.vnic)
-        except CloudError as error:
-            error.subject = action.request.label
-            raise
-    return done + [complete(compute, attachment, requests) for attachment in begun.values()]
+def plan(
+    cloud: session.Cloud, compartment_id: str, requests: Sequence[Request], cidrs: Mapping[str, list[str]]
+) -> Plan:
+    """Wait for the attachments that are under way, and compare the wanted VNICs with the existing ones."""
+    vnics, busy = attached(cloud.compute, compartment_id, requests), set()
+    before: dict[str, Any] = {}
+    after: dict[str, Any] = {}
+    todo = Plan(diff={"before": before, "after": after})
+    for request in requests:
+        label, vnic = request.label, find(request, vnics)
+        shown = {key: getattr(vnic or request, key) for key in ("display_name", "private_ip")}
+        if vnic is not None:
+            before[label] = shown
+        if request.state == "present":
+            after[label], todo.result[label] = shown, result(request, vnic, cidrs[request.subnet_id])
+            if vnic is None:
+                # The cloud attaches VNICs to several instances at a time, but only one to each.
+                attach = None if request.instance_id in busy else partial(cloud.compute.attach_vnic, request)
+                todo.steps.append(Step(label, None, shown, attach))
+                busy.add(request.instance_id)
+        elif vnic is not None:
+            found = [p for kind in PER_VNIC for p in cloud.network.private_ips_of_vnic(vnic.id, kind)]
+            todo.problems += filter(None, [obstacle(request, vnic, [p.address for p in found if not p.is_primary])])
+            todo.leftovers.append(Step(label, shown, None, partial(cloud.compute.detach_vnic, vnic)))
+    return todo
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
@@ -218,6 +220,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             compartment_id={"type": "str", "required": True},
+            cluster={"type": "str"},
             attachments={
                 "type": "list",
                 "elements": "dict",
@@ -238,27 +241,16 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         supports_check_mode=True,
     )
     with session.reported(module):
-        requests = parse(module.params["attachments"])
+        requests = parse(module.params["attachments"], module.params["cluster"])
         cloud = connect(module)
         compute = cloud.compute
-        vnics = attached(compute, module.params["compartment_id"], requests)
-        going = [vnic for r in requests if r.state == "absent" and (vnic := find(r, vnics))]
-        todo = plan(requests, vnics, secondary(cloud.network, going))
         present = [r for r in requests if r.state == "present"]
         cidrs = {
             subnet_id: compute.subnet_cidrs(subnet_id) for subnet_id in dict.fromkeys(r.subnet_id for r in present)
         }
         check_subnets(present, cidrs)
-        if not module.check_mode:
-            vnics += apply(compute, todo)
-        module.exit_json(
-            changed=bool(todo.actions),
-            diff={
-                "before": {label: v for label, v in todo.before.items() if v is not None},
-                "after": {label: v for label, v in todo.after.items() if v is not None},
-            },
-            vnics={r.label: result(r, find(r, vnics), cidrs[r.subnet_id]) for r in present},
-        )
+        make = partial(plan, cloud, module.params["compartment_id"], requests, cidrs)
+        module.exit_json(**settle(make, cloud.patience, module.check_mode).under("vnics", {}))
 
 
 if __name__ == "__main__":

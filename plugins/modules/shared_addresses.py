@@ -25,8 +25,8 @@ options:
 EXAMPLES = r"""
 - name: Refuse a VIP that two clusters have
   cloudvip.ha.shared_addresses:
-    plan: __oci_planned
-    objects: private_ips
+    plan: __oci_done
+    objects: vips
   run_once: true
 """
 

@@ -144,7 +144,8 @@ class TestConverged:
         leaving = next(node for node in ("vr1", "vr2", "vr3") if node not in lab.holders().values())
         rest = sorted({"vr1", "vr2", "vr3"} - {leaving})
         lab.sh(leaving, f"crm_standby --node {leaving} --update on && systemctl disable --now pacemaker corosync")
-        lab.converge(INVENTORY, "--limit", ",".join(rest), "-e", json.dumps({"cloudvip_nodes": rest}))
+        without = json.dumps({"cloudvip_nodes": rest, "cloudvip_former_nodes": [leaving]})
+        lab.converge(INVENTORY, "--limit", ",".join(rest), "-e", without)
         assert leaving not in lab.sh(rest[0], "cibadmin --query --scope nodes")
         lab.converge(INVENTORY)
         # Not on standby any more, as the cluster has never heard of it.

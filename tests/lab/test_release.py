@@ -226,9 +226,9 @@ def test_so_are_routers_with_customers_routes_and_a_public_ip(lab, tmp_path):
 
     teardown = routers.run("playbooks/teardown.yml", *extra(cloudvip_teardown="vrouters"))
 
-    # Nothing proves that the release has made the public IP. If it stays, it is free, and the user is told.
+    # Nothing proves that the release has made the public IP. So it stays, is free, and the user is told.
     left = public_ips()
-    assert [(address in teardown.output, assigned) for _, address, assigned in left] == [(True, None)] * len(left)
+    assert [(address in teardown.output, assigned) for _, address, assigned in left] == [(True, None)]
     assert objects(lab) - {ocid for ocid, _, _ in left} == at_first
     assert (routes(), lab.holders(), leftovers(lab, routers.nodes)) == (set(), {}, "")
 

@@ -74,7 +74,8 @@ def strangers(cluster: Cluster, provider: Provider) -> list[str]:
     return [
         f"The inventory lacks {name}, a member of cluster {cluster.name!r} whose instance still exists ({instance}). "
         f"If it is only stopped, start it, or have the inventory list it and add -e cloudvip_absent_nodes={name}. "
-        f"If it is to leave the cluster for good, keep it off and add -e cloudvip_former_nodes={name}"
+        "If it is to leave the cluster for good, list it and run playbooks/remove_node.yml with "
+        f"-e cloudvip_removed_node={name}, or keep it off and add -e cloudvip_former_nodes={name}"
         for instance, name in cluster.omitted.items()
         if instance in existing
     ]

@@ -109,7 +109,8 @@ def choose(request: Request, found: Iterable[Group]) -> list[Group]:
     marked = [group for group in groups if group.mark and group.mark.cluster == request.cluster]
     # Two clusters of one name may each have a group.
     with_nodes = [group for group in marked if set(group.members) & set(request.members or ())]
-    return [group for group in named if group in with_nodes] or with_nodes or named or marked
+    own = with_nodes or [group for group in marked if not group.joined]
+    return [group for group in own if group in named] or own or named
 
 
 def plan_group(api: Groups, request: Request, found: Sequence[Group]) -> Plan:

@@ -79,6 +79,10 @@ class Settled(NamedTuple):
     last: Plan
     steps: Sequence[Step]
 
+    def under(self, key: str, nothing: Any = None) -> dict[str, Any]:
+        """Return what a module returns that has the plan's result under one key, or `nothing` if that is empty."""
+        return {"changed": bool(self.steps), "diff": self.result["diff"], key: self.last.result or nothing}
+
     @property
     def result(self) -> dict[str, Any]:
         """What a module returns."""

@@ -7,11 +7,23 @@ from __future__ import annotations
 
 import uuid
 from collections.abc import Callable
-from typing import Any
+from typing import Any, TypeVar
 
 from .._cloud_errors import CloudError
 from .._retry import Patience
 from .errors import classify
+
+T = TypeVar("T")
+
+
+def unless_absent(read: Callable[[], T]) -> T | None:
+    """Return what is read, or None if it does not exist or may not be read. The cloud does not tell which."""
+    try:
+        return read()
+    except CloudError as error:
+        if error.kind != "absent":
+            raise
+        return None
 
 
 class Caller:
@@ -65,10 +77,5 @@ class Caller:
                 raise
             # After a lost answer, "not there" means success, but "not allowed" does not. The API returns the same error
             # for both.
-            try:
-                exists(key)
-            except CloudError as gone:
-                if gone.kind == "absent":
-                    return
+            if unless_absent(lambda: exists(key)) is not None:
                 raise
-            raise

@@ -5,78 +5,37 @@
 
 from __future__ import annotations
 
-from typing import Any, Protocol
+import contextlib
+from collections.abc import Iterable
+from typing import Any
 
 from .._retry import Patience
-from .caller import Caller
+from .caller import Caller, unless_absent
 from .errors import CloudError, ModuleError
+from .network import Network
 from .vnic_attachment import AttachedVnic, Request, VnicAttachment
 
 _ATTACHING, ATTACHED, _DETACHED = "ATTACHING", "ATTACHED", "DETACHED"
 
 
-class Compute(Protocol):
-    """VNIC attachments and their VNICs. Every method raises CloudError; those that wait also raise ModuleError."""
-
-    def vnic_attachments(self, compartment_id: str, instance_id: str) -> list[VnicAttachment]:
-        """Return the attachments of an instance that exist or are being made."""
-        ...
-
-    def attached(self, attachment: VnicAttachment) -> AttachedVnic:
-        """Wait until an attachment is complete, and return its VNIC."""
-        ...
-
-    def attach_vnic(self, request: Request) -> VnicAttachment:
-        """Start to attach a new VNIC, which gets no public IP."""
-        ...
-
-    def detach_vnic(self, vnic: AttachedVnic) -> None:
-        """Detach a VNIC, which deletes it, and wait until it is gone."""
-        ...
-
-    def instance_name(self, compartment_id: str, vnic_id: str) -> str | None:
-        """Return the name of the instance that has a VNIC, or None if the compartment has no such instance."""
-        ...
-
-    def subnet_cidrs(self, subnet_id: str) -> list[str]:
-        """Return the IPv4 blocks of a subnet, starting with the first one."""
-        ...
-
-
-class VirtualNetwork(Caller):
-    """Reads the VNICs and subnets behind attachments.
-
-    :param oci: the SDK
-    :param client: its VirtualNetworkClient
-    """
-
-    def vnic(self, vnic_id: str) -> Any:
-        """Return a VNIC. Raises CloudError."""
-        return self._call("GetVnic", "get_vnic", vnic_id).data
-
-    def subnet(self, subnet_id: str) -> Any:
-        """Return a subnet. Raises CloudError."""
-        return self._call("GetSubnet", "get_subnet", subnet_id).data
-
-
-class OciCompute(Caller):
-    """`Compute` with the SDK.
+class Compute(Caller):
+    """VNIC attachments and their VNICs. Every method raises CloudError; those that wait also raise ModuleError.
 
     :param oci: the SDK
     :param client: its ComputeClient
     """
 
-    def __init__(self, oci: Any, client: Any, network: VirtualNetwork, patience: Patience) -> None:
+    def __init__(self, oci: Any, client: Any, network: Network, patience: Patience) -> None:
         super().__init__(oci, client, patience)
         self._network = network
 
     def vnic_attachments(self, compartment_id: str, instance_id: str) -> list[VnicAttachment]:
-        """See Compute."""
+        """Return the attachments of an instance that exist or are being made."""
         found = self._list("ListVnicAttachments", "list_vnic_attachments", compartment_id, instance_id=instance_id)
         return [_attachment(a) for a in found if a.lifecycle_state in (_ATTACHING, ATTACHED)]
 
     def attached(self, attachment: VnicAttachment) -> AttachedVnic:
-        """See Compute."""
+        """Wait until an attachment is complete, and return its VNIC."""
         if attachment.lifecycle_state == _ATTACHING:
             attachment = self._patience.until(
                 f"the VNIC attachment {attachment.id} to become {ATTACHED}",
@@ -85,10 +44,11 @@ class OciCompute(Caller):
             )
         if attachment.lifecycle_state != ATTACHED:
             raise ModuleError(f"The VNIC attachment {attachment.id} failed: it became {attachment.lifecycle_state}.")
-        return _vnic(attachment, self._network.vnic(str(attachment.vnic_id)))
+        vnic = self._network.vnic(str(attachment.vnic_id))
+        return AttachedVnic(**vars(vnic), attachment_id=attachment.id, instance_id=attachment.instance_id)
 
     def attach_vnic(self, request: Request) -> VnicAttachment:
-        """See Compute."""
+        """Start to attach a new VNIC, which gets no public IP."""
         models = self._oci.core.models
         details = models.AttachVnicDetails(
             instance_id=request.instance_id,
@@ -98,6 +58,7 @@ class OciCompute(Caller):
                 private_ip=request.private_ip,
                 nsg_ids=list(request.nsg_ids) or None,
                 skip_source_dest_check=request.skip_source_dest_check,
+                freeform_tags=dict(request.tags) or None,
                 # In a public subnet, the cloud would otherwise assign a public IP.
                 assign_public_ip=False,
             ),
@@ -105,7 +66,7 @@ class OciCompute(Caller):
         return _attachment(self._create("AttachVnic", "attach_vnic", details).data)
 
     def detach_vnic(self, vnic: AttachedVnic) -> None:
-        """See Compute."""
+        """Detach a VNIC, which deletes it, and wait until it is gone."""
 
         def attempt() -> VnicAttachment:
             seen = self._read(vnic.attachment_id)
@@ -123,18 +84,38 @@ class OciCompute(Caller):
             f"the VNIC {vnic.id} to be detached", attempt, lambda seen: seen.lifecycle_state == _DETACHED
         )
 
-    def instance_name(self, compartment_id: str, vnic_id: str) -> str | None:
-        """See Compute."""
-        found = self._list("ListVnicAttachments", "list_vnic_attachments", compartment_id, vnic_id=vnic_id)
-        if not found:
-            return None
-        name = self._call("GetInstance", "get_instance", found[0].instance_id).data.display_name
-        return None if name is None else str(name)
+    def detach_from(self, compartment_id: str, instance_id: str, vnic_id: str) -> None:
+        """Do the same for a VNIC of an instance, unless it is gone."""
+        for attachment in self.vnic_attachments(compartment_id, instance_id):
+            if attachment.vnic_id == vnic_id:
+                self.detach_vnic(self.attached(attachment))
+
+    def instance_of(self, vnic_id: str) -> str | None:
+        """Return the instance that has a VNIC, or None if that cannot be read."""
+
+        def read() -> list[Any]:
+            compartment_id = self._network.vnic(vnic_id).compartment_id
+            return self._list("ListVnicAttachments", "list_vnic_attachments", compartment_id, vnic_id=vnic_id)
+
+        return next((str(each.instance_id) for each in unless_absent(read) or ()), None)
+
+    def instance_names(self, vnic_ids: Iterable[str | None]) -> dict[str, str]:
+        """Return the names of the instances that have these VNICs, for a message, as far as they can be read."""
+        names = {}
+        for vnic_id in filter(None, vnic_ids):
+            with contextlib.suppress(CloudError):
+                if instance_id := self.instance_of(vnic_id):
+                    names[vnic_id] = self._call("GetInstance", "get_instance", instance_id).data.display_name
+        return names
 
     def subnet_cidrs(self, subnet_id: str) -> list[str]:
-        """See Compute."""
-        subnet = self._network.subnet(subnet_id)
-        return list(subnet.ipv4_cidr_blocks or [subnet.cidr_block])
+        """Return the IPv4 blocks of a subnet, starting with the first one."""
+        return [cidr for cidr in self._network.subnet(subnet_id).cidrs if ":" not in cidr]
+
+    def instance_state(self, instance_id: str) -> str | None:
+        """Return the state of an instance, or None if it does not exist or may not be read."""
+        found = unless_absent(lambda: self._call("GetInstance", "get_instance", instance_id).data)
+        return None if found is None else str(found.lifecycle_state)
 
     def _read(self, attachment_id: str) -> VnicAttachment:
         return _attachment(self._call("GetVnicAttachment", "get_vnic_attachment", attachment_id).data)
@@ -142,16 +123,3 @@ class OciCompute(Caller):
 
 def _attachment(data: Any) -> VnicAttachment:
     return VnicAttachment(data.id, data.instance_id, data.subnet_id, data.vnic_id, data.lifecycle_state)
-
-
-def _vnic(attachment: VnicAttachment, data: Any) -> AttachedVnic:
-    return AttachedVnic(
-        attachment_id=attachment.id,
-        id=data.id,
-        instance_id=attachment.instance_id,
-        subnet_id=data.subnet_id,
-        display_name=data.display_name or "",
-        mac_address=data.mac_address.lower(),
-        private_ip=data.private_ip,
-        is_primary=bool(data.is_primary),
-    )

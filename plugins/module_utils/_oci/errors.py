@@ -55,6 +55,7 @@ PERMISSIONS = {
     "ListNetworkSecurityGroups": "NETWORK_SECURITY_GROUP_READ",
     "GetNetworkSecurityGroup": "NETWORK_SECURITY_GROUP_READ",
     "CreateNetworkSecurityGroup": "NETWORK_SECURITY_GROUP_CREATE, VCN_ATTACH",
+    "UpdateNetworkSecurityGroup": "NETWORK_SECURITY_GROUP_UPDATE",
     "DeleteNetworkSecurityGroup": "NETWORK_SECURITY_GROUP_DELETE, VCN_DETACH",
     "ListNetworkSecurityGroupVnics": "NETWORK_SECURITY_GROUP_LIST_MEMBERS",
     "ListNetworkSecurityGroupSecurityRules": "NETWORK_SECURITY_GROUP_LIST_SECURITY_RULES",

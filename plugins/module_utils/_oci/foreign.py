@@ -16,6 +16,10 @@ from .._peers import is_peer_rule
 from .dynamic_group import covers, instances_of, instances_rule, same_rule
 from .permissions import is_statement
 
+# The role recognises the objects that it has made by these descriptions. Never change them.
+GROUP_DESCRIPTION = "The nodes of the cluster {cluster}"
+POLICY_DESCRIPTION = "Lets the nodes of the cluster {cluster} move its addresses"
+
 
 def is_own(found: Mapping[str, Any], description: str) -> bool:
     """Tell whether the role may change a dynamic group or a policy. Also true if the object does not exist.

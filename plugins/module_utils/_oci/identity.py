@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any, Protocol, TypeVar
+from typing import Any, TypeVar
 
 from .._retry import Patience
 from .caller import Caller
@@ -32,26 +32,6 @@ class Compartment:
 
     id: str
     name: str
-
-
-class Identity(Protocol):
-    """The IAM of the tenancy. Every method raises CloudError."""
-
-    def policies(self, compartment_id: str) -> Store[Policy]:
-        """The policies of a compartment. Their fields: description, statements."""
-        ...
-
-    def dynamic_groups(self, compartment_id: str, domain: str | None) -> Store[DynamicGroup]:
-        """Return the groups of an identity domain, None for the default one. Their fields: description, matching_rule.
-
-        :param compartment_id: the compartment of the domain
-        :raises ModuleError: if there is no such domain
-        """
-        ...
-
-    def lineage(self, compartment_id: str) -> list[Compartment]:
-        """Return a compartment and those above it, with the root last."""
-        ...
 
 
 @dataclass(frozen=True)
@@ -185,19 +165,23 @@ class _Policies(_Store):
         return _policy(response.data, response)
 
 
-class OciIdentity(_Service):
-    """`Identity` with the SDK."""
+class Identity(_Service):
+    """The IAM of the tenancy. Every method raises CloudError."""
 
     @property
     def _service(self) -> tuple[Any, ...]:
         return self._oci, self._client, self._patience, self._tenancy_id, self._clients
 
     def policies(self, compartment_id: str) -> Store[Policy]:
-        """See Identity."""
+        """The policies of a compartment. Their fields: description, statements."""
         return _Policies(compartment_id, *self._service)
 
     def dynamic_groups(self, compartment_id: str, domain: str | None) -> Store[DynamicGroup]:
-        """See Identity."""
+        """Return the groups of an identity domain, None for the default one. Their fields: description, matching_rule.
+
+        :param compartment_id: the compartment of the domain
+        :raises ModuleError: if there is no such domain
+        """
         if domain is None or is_default(domain):
             return _DynamicGroups(compartment_id, *self._service)
         domains = {d.display_name: d.url for d in self._list("ListDomains", "list_domains", compartment_id)}
@@ -210,7 +194,7 @@ class OciIdentity(_Service):
         return ScimDynamicGroups(self._oci, self._clients.of_domain(domains[name]), self._patience, name)
 
     def lineage(self, compartment_id: str) -> list[Compartment]:
-        """See Identity."""
+        """Return a compartment and those above it, with the root last."""
         found: list[Compartment] = []
         while not found or found[-1].id != self._tenancy_id:
             data = self._call("GetCompartment", "get_compartment", compartment_id).data

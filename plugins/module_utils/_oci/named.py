@@ -7,9 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any, Literal, Protocol, TypeVar
 
-from .errors import CloudError, PlanError
+from .._cloud.steps import Plan, Step
+from .errors import CloudError
 
 DEFAULT_DESCRIPTION = "Managed by Ansible"
 
@@ -78,37 +80,18 @@ def read(store: Store[T], name: str | None) -> list[T]:
 class Request:
     """The wanted object.
 
+    :param kind: what it is, such as "policy"
     :param fields: the fields of the object. With a description of None, an existing object keeps its own
     :param same: how to compare fields whose values can differ but mean the same
     :param ignores_case: whether the cloud ignores upper and lower case in names
     """
 
+    kind: str
     name: str
     state: Literal["present", "absent"]
     fields: Fields
     same: Mapping[str, Callable[[Any, Any], bool]] = field(default_factory=dict)
     ignores_case: bool = False
-
-
-@dataclass(frozen=True)
-class Plan:
-    """The plan: at most one of create, update and delete, and the fields before and after it."""
-
-    action: Literal["create", "update", "delete"] | None
-    changes: Fields
-    before: Fields | None
-    after: Fields | None
-
-
-def plan(request: Request, current: Fields | None) -> Plan:
-    """Compare the wanted object with the existing one; a pure function."""
-    if request.state == "absent":
-        return Plan(None if current is None else "delete", {}, current, None)
-    if current is None:
-        new = {**request.fields, "description": request.fields["description"] or DEFAULT_DESCRIPTION}
-        return Plan("create", new, None, new)
-    changes = {name: value for name, value in request.fields.items() if not _is_so(request, name, current[name])}
-    return Plan("update" if changes else None, changes, current, {**current, **changes})
 
 
 def _is_so(request: Request, name: str, current: Any) -> bool:
@@ -119,44 +102,52 @@ def _is_so(request: Request, name: str, current: Any) -> bool:
     return same(wanted, current) if same else bool(wanted == current)
 
 
-@dataclass(frozen=True)
-class Outcome:
-    """The change that was made, or that check mode predicts. `found` is the resulting object, or None."""
-
-    changed: bool
-    diff: Mapping[str, Fields]
-    found: dict[str, Any] | None
-
-
 def _text(fields: Fields) -> str:
     lists = {name: "\n    ".join(["", *value]) if isinstance(value, list) else value for name, value in fields.items()}
     return "; ".join(f"{name.replace('_', ' ')}: {text}" for name, text in lists.items())
 
 
-def keep(store: Store[T], request: Request, check_mode: bool) -> Outcome:
-    """Change the object as planned. Raises what `store` raises, and PlanError for an impossible name."""
-    current = store.find(request.name)
-    todo = plan(request, None if current is None else current.fields)
-    if todo.action == "create" and request.ignores_case:
-        twin = next((o.name for o in store.all() if o.name.lower() == request.name.lower()), None)
-        if twin is not None:
+def plan(store: Store[T], request: Request, current: T | None) -> Plan:
+    """Compare the wanted object with the existing one. The result has its ID, name and fields, if it is wanted."""
+    subject, before = f"the {request.kind} {request.name}", {} if current is None else current.fields
+    if request.state == "absent":
+        steps = (
+            [] if current is None else [Step(subject, before, None, lambda: store.delete(_unchanged(store, current)))]
+        )
+        return Plan(leftovers=steps, diff={"before": before, "after": {}})
+    todo = Plan()
+    if current is None:
+        changes = {**request.fields, "description": request.fields["description"] or DEFAULT_DESCRIPTION}
+        twins = [o.name for o in store.all() if o.name.lower() == request.name.lower()] if request.ignores_case else []
+        for twin in twins:
             problem = f"expected a name that does not differ from {twin!r}, which exists, by upper and lower case alone"
-            raise PlanError([f"name = {request.name!r}: {problem}"])
-    if current is not None and todo.action is not None and not check_mode:
-        # The listing is enough to compare the object, but has no ETag.
-        current = store.latest(current)
-        todo = plan(request, current.fields)
-    object_id = None if current is None else current.id
+            todo.problems.append(f"name = {request.name!r}: {problem}")
+    else:
+        changes = {name: value for name, value in request.fields.items() if not _is_so(request, name, before[name])}
+    after = {**before, **changes}
+    if changes:
+        todo.steps.append(Step(subject, before or None, after, partial(_write, store, request.name, current, changes)))
+    todo.result = {"id": None if current is None else current.id, "name": request.name, **after}
+    todo.diff = {"before": before, "after": after}
+    return todo
+
+
+def _unchanged(store: Store[T], listed: T) -> T:
+    """Return an object with its ETag, which the listing lacks. Raises CloudError if it is not as it was listed."""
+    latest = store.latest(listed)
+    if latest.fields != listed.fields:
+        raise CloudError(f"The change of {listed.name}", "changed", 0, "Changed", "it has changed since it was read")
+    return latest
+
+
+def _write(store: Store[T], name: str, current: T | None, changes: Fields) -> None:
     try:
-        if todo.action == "create" and not check_mode:
-            object_id = store.create(request.name, todo.changes).id
-        elif current is not None and todo.action == "update" and not check_mode:
-            store.update(current, todo.changes)
-        elif current is not None and todo.action == "delete" and not check_mode:
-            store.delete(current)
+        if current is None:
+            store.create(name, changes)
+        else:
+            store.update(_unchanged(store, current), changes)
     except CloudError as error:
-        if todo.after and (error.kind == "absent" or error.status == 403):
-            error.way_out = f"Or have somebody who may set {request.name!r} to this, and run again: {_text(todo.after)}"
+        if error.kind == "absent" or error.status == 403:
+            fields = {**(current.fields if current else {}), **changes}
+            error.way_out = f"Or have somebody who may set {name!r} to this, and run again: {_text(fields)}"
         raise
-    found = None if todo.after is None else {"id": object_id, "name": request.name, **todo.after}
-    return Outcome(todo.action is not None, {"before": todo.before or {}, "after": todo.after or {}}, found)

@@ -7,13 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from ipaddress import IPv6Network
-from typing import Any, Protocol
+from typing import Any
 
-from .caller import Caller
+from .caller import Caller, unless_absent
 from .errors import CloudError, ModuleError
-from .private_ip import RESERVED, Create, Family, PrivateIp, Reference, Route, Subnet, family
-from .public_ip import PublicIp
-from .vnic import Vnic
+from .records import RESERVED, Create, Family, PrivateIp, PublicIp, Reference, Route, Subnet, Vnic, family
 
 # IPv4 and IPv6 objects differ only in the names of operations, models and SDK methods.
 _NAMES: Mapping[Family, tuple[str, str]] = {"IPv4": ("PrivateIp", "private_ip"), "IPv6": ("Ipv6", "ipv6")}
@@ -21,125 +19,37 @@ _RENAMED = {"tags": "freeform_tags"}
 # A public IP is UNASSIGNED for a moment while it is deleted, or while it moves from one private IP to another.
 _GONE = ("UNASSIGNED", "TERMINATING", "TERMINATED")
 _IN_TRANSITION = ("PROVISIONING", "ASSIGNING", "UNASSIGNING", "UNASSIGNED")
+# The errors of regions that cannot reserve private IPs. The second one is for a region that ignores the unknown fields,
+# and then reports a missing VNIC.
+_NOT_UNDERSTOOD = ("InvalidParameter", "MissingParameter")
 
 
-class Network(Protocol):
-    """VNICs, private IPs and public IPs. Every method raises CloudError."""
-
-    def vnic(self, vnic_id: str) -> Vnic:
-        """Return a VNIC."""
-        ...
-
-    def set_skip_source_dest_check(self, vnic_id: str, skip: bool) -> Vnic:
-        """Switch the source/destination check of a VNIC on or off."""
-        ...
-
-    def private_ips(self, subnet_id: str, family: Family = "IPv4") -> list[PrivateIp]:
-        """Return all private IPs of a subnet, including the primary ones."""
-        ...
-
-    def private_ips_at(self, subnet_id: str, address: str) -> list[PrivateIp]:
-        """Return the private IP at an address, or an empty list."""
-        ...
-
-    def private_ips_of_vnic(self, vnic_id: str, family: Family = "IPv4") -> list[PrivateIp]:
-        """Return all private IPs of a VNIC, including the primary one."""
-        ...
-
-    def create_private_ip(self, wanted: Create) -> PrivateIp:
-        """Create a private IP, on a VNIC or unassigned."""
-        ...
-
-    def update_private_ip(self, private_ip: PrivateIp, changes: Mapping[str, Any]) -> PrivateIp:
-        """Change lifetime, display_name or tags, or move the private IP to the VNIC `vnic_id`."""
-        ...
-
-    def delete_private_ip(self, private_ip: PrivateIp) -> None:
-        """Unassign and delete a private IP. Succeeds if it is already gone."""
-        ...
-
-    def subnet(self, subnet_id: str) -> Subnet:
-        """Return a subnet."""
-        ...
-
-    def routes(self, vcn_id: str, compartment_id: str) -> list[Route]:
-        """Return the rules of all route tables that a VCN has in a compartment."""
-        ...
-
-    def public_ips(self, compartment_id: str) -> list[PublicIp]:
-        """Return the reserved public IPs of a compartment."""
-        ...
-
-    def public_ip_of(self, private_ip_id: str) -> PublicIp | None:
-        """Return the public IP that is assigned to a private IP."""
-        ...
-
-    def create_public_ip(
-        self, compartment_id: str, private_ip_id: str | None, display_name: str, tags: Mapping[str, str]
-    ) -> PublicIp:
-        """Create a reserved public IP and wait until it is assigned. Raises ModuleError if that fails."""
-        ...
-
-    def update_public_ip(self, public_ip: PublicIp, changes: Mapping[str, Any]) -> PublicIp:
-        """Change display_name or tags, or assign the public IP to `private_ip_id` as `create_public_ip` does."""
-        ...
-
-    def delete_public_ip(self, public_ip: PublicIp) -> None:
-        """Unassign and delete a public IP, and wait until it is gone. Succeeds if it is already gone."""
-        ...
-
-
-def in_subnets(
-    network: Network, subnet_ids: Collection[str], families: Iterable[Family], addresses: Collection[str]
-) -> list[PrivateIp]:
-    """Return the private IPs of subnets. If the listings lack an address, ask for it before it counts as missing."""
-    listed = [p for kind in families for subnet_id in subnet_ids for p in network.private_ips(subnet_id, kind)]
-    missing = set(addresses) - {p.address for p in listed}
-    return [*listed, *(p for a in sorted(missing) for s in subnet_ids for p in network.private_ips_at(s, a))]
-
-
-def references(network: Network, private_ips: Sequence[PrivateIp]) -> dict[str, list[Reference]]:
-    """Return the references to each private IP by OCID, without private IPs that have none."""
-    subnets = [network.subnet(subnet_id) for subnet_id in dict.fromkeys(p.subnet_id for p in private_ips)]
-    vcns = dict.fromkeys((s.vcn_id, s.compartment_id) for s in subnets)
-    found: dict[str, list[Reference]] = {p.id: [] for p in private_ips}
-    for route in (route for vcn_id, compartment_id in vcns for route in network.routes(vcn_id, compartment_id)):
-        if route.network_entity_id in found:
-            text = f"the rule for {route.destination} of route table {route.table!r} ({route.table_id})"
-            found[route.network_entity_id].append(Reference(route.table_id, route.destination, text))
-    for private_ip in private_ips:
-        if private_ip.family == "IPv4" and (public_ip := network.public_ip_of(private_ip.id)):
-            reference = Reference(public_ip.id, public_ip.display_name, f"the public IP {public_ip}")
-            found[private_ip.id].append(reference)
-    return {private_ip_id: users for private_ip_id, users in found.items() if users}
-
-
-class OciNetwork(Caller):
-    """`Network` with the SDK.
+class Network(Caller):
+    """VNICs, private IPs and public IPs. Every method raises CloudError.
 
     :param oci: the SDK
     :param client: its VirtualNetworkClient
     """
 
     def vnic(self, vnic_id: str) -> Vnic:
-        """See Network."""
-        return _vnic(self._call("GetVnic", "get_vnic", vnic_id).data)
+        """Return a VNIC."""
+        return _vnic(self._call("GetVnic", "get_vnic", vnic_id))
 
-    def set_skip_source_dest_check(self, vnic_id: str, skip: bool) -> Vnic:
-        """See Network."""
-        details = self._oci.core.models.UpdateVnicDetails(skip_source_dest_check=skip)
-        return _vnic(self._call("UpdateVnic", "update_vnic", vnic_id, details).data)
+    def update_vnic(self, vnic: Vnic, changes: Mapping[str, Any]) -> Vnic:
+        """Change skip_source_dest_check, tags or nsg_ids, unless somebody has changed the VNIC since it was read."""
+        details = self._oci.core.models.UpdateVnicDetails(**_renamed(changes))
+        return _vnic(self._call("UpdateVnic", "update_vnic", vnic.id, details, if_match=vnic.etag))
 
     def private_ips(self, subnet_id: str, family: Family = "IPv4") -> list[PrivateIp]:
-        """See Network."""
+        """Return all private IPs of a subnet, including the primary ones."""
         return self._private_ips(family, subnet_id=subnet_id)
 
     def private_ips_at(self, subnet_id: str, address: str) -> list[PrivateIp]:
-        """See Network."""
+        """Return the private IP at an address, or an empty list."""
         return self._private_ips(family(address), subnet_id=subnet_id, ip_address=address)
 
     def private_ips_of_vnic(self, vnic_id: str, family: Family = "IPv4") -> list[PrivateIp]:
-        """See Network."""
+        """Return all private IPs of a VNIC, including the primary one."""
         return self._private_ips(family, vnic_id=vnic_id)
 
     def _private_ips(self, family: Family, **where: str) -> list[PrivateIp]:
@@ -147,7 +57,16 @@ class OciNetwork(Caller):
         return [_private_ip(p) for p in self._list(f"List{name}s", f"list_{method}s", **where)]
 
     def create_private_ip(self, wanted: Create) -> PrivateIp:
-        """See Network."""
+        """Create a private IP, on a VNIC or unassigned. It is an ephemeral one if the region cannot reserve any."""
+        try:
+            return self._create_private_ip(wanted)
+        except CloudError as error:
+            # If the cloud refused the request for another reason, it refuses this one too.
+            if wanted.fallback_vnic_id is None or error.code not in _NOT_UNDERSTOOD:
+                raise
+            return self._create_private_ip(wanted.unreserved())
+
+    def _create_private_ip(self, wanted: Create) -> PrivateIp:
         name, method = _NAMES[wanted.family]
         prefix: dict[str, str] = {}
         if wanted.family == "IPv6":
@@ -166,17 +85,17 @@ class OciNetwork(Caller):
         return _private_ip(self._create(f"Create{name}", f"create_{method}", details).data)
 
     def update_private_ip(self, private_ip: PrivateIp, changes: Mapping[str, Any]) -> PrivateIp:
-        """See Network."""
+        """Change lifetime, display_name or tags, or move the private IP to the VNIC `vnic_id`."""
         name, method = _NAMES[private_ip.family]
         details = getattr(self._oci.core.models, f"Update{name}Details")(**_renamed(changes))
         return _private_ip(self._call(f"Update{name}", f"update_{method}", private_ip.id, details).data)
 
     def delete_private_ip(self, private_ip: PrivateIp) -> None:
-        """See Network."""
+        """Unassign and delete a private IP. Succeeds if it is already gone."""
         name, method = _NAMES[private_ip.family]
         if private_ip.vnic_id is not None and private_ip.lifetime == RESERVED:
             # The cloud refuses to delete a reserved private IP that is assigned.
-            self._detach(private_ip)
+            self.detach_private_ip(private_ip)
         self._delete(
             f"Delete{name}",
             f"delete_{method}",
@@ -184,50 +103,50 @@ class OciNetwork(Caller):
             lambda key: self._call(f"Get{name}", f"get_{method}", key),
         )
 
-    def _detach(self, private_ip: PrivateIp) -> None:
+    def detach_private_ip(self, private_ip: PrivateIp) -> None:
+        """Take a reserved private IP off its VNIC."""
         name, method = _NAMES[private_ip.family]
         try:
             self._call(f"{name}VnicDetach", f"{method}_vnic_detach", private_ip.id)
         except CloudError as error:
             # The private IP may have lost its VNIC since it was read, or by this call if its answer was lost.
-            if error.kind != "absent" or self._is_assigned(private_ip):
+            if error.kind != "absent" or ((now := self.private_ip(private_ip.id)) and now.vnic_id):
                 raise
 
-    def _is_assigned(self, private_ip: PrivateIp) -> bool:
-        name, method = _NAMES[private_ip.family]
-        try:
-            return self._call(f"Get{name}", f"get_{method}", private_ip.id).data.vnic_id is not None
-        except CloudError as error:
-            if error.kind != "absent":
-                raise
-            return False
+    def private_ip(self, private_ip_id: str) -> PrivateIp | None:
+        """Return a private IP, or None if it is gone."""
+        name, method = _NAMES["IPv6" if private_ip_id.startswith("ocid1.ipv6.") else "IPv4"]
+        return unless_absent(lambda: _private_ip(self._call(f"Get{name}", f"get_{method}", private_ip_id).data))
 
     def subnet(self, subnet_id: str) -> Subnet:
-        """See Network."""
+        """Return a subnet."""
         data = self._call("GetSubnet", "get_subnet", subnet_id).data
-        return Subnet(data.id, data.vcn_id, data.compartment_id, bool(data.prohibit_public_ip_on_vnic))
+        cidrs = (*(data.ipv4_cidr_blocks or [data.cidr_block]), *(data.ipv6_cidr_blocks or ()))
+        return Subnet(data.id, data.vcn_id, data.compartment_id, bool(data.prohibit_public_ip_on_vnic), cidrs)
 
     def routes(self, vcn_id: str, compartment_id: str) -> list[Route]:
-        """See Network."""
+        """Return the rules of all route tables that a VCN has in a compartment."""
         tables = self._list("ListRouteTables", "list_route_tables", compartment_id, vcn_id=vcn_id)
         return [
-            Route(t.id, t.display_name or "", r.destination, r.network_entity_id) for t in tables for r in t.route_rules
+            Route(t.id, t.display_name or "", r.destination or r.cidr_block, r.network_entity_id, r.description or "")
+            for t in tables
+            for r in t.route_rules
         ]
 
     def public_ips(self, compartment_id: str) -> list[PublicIp]:
-        """See Network."""
+        """Return the reserved public IPs of a compartment."""
         found = self._list("ListPublicIps", "list_public_ips", "REGION", compartment_id, lifetime=RESERVED)
         return [_public_ip(p) for p in found if p.lifecycle_state not in _GONE]
 
     def public_ip_of(self, private_ip_id: str) -> PublicIp | None:
-        """See Network."""
+        """Return the public IP that is assigned to a private IP."""
         details = self._oci.core.models.GetPublicIpByPrivateIpIdDetails(private_ip_id=private_ip_id)
         return self._unless_gone("GetPublicIpByPrivateIpId", "get_public_ip_by_private_ip_id", details)
 
     def create_public_ip(
         self, compartment_id: str, private_ip_id: str | None, display_name: str, tags: Mapping[str, str]
     ) -> PublicIp:
-        """See Network."""
+        """Create a reserved public IP and wait until it is assigned. Raises ModuleError if that fails."""
         details = self._oci.core.models.CreatePublicIpDetails(
             compartment_id=compartment_id,
             lifetime=RESERVED,
@@ -239,18 +158,20 @@ class OciNetwork(Caller):
         return made if private_ip_id is None else self._assigned(made, private_ip_id)
 
     def update_public_ip(self, public_ip: PublicIp, changes: Mapping[str, Any]) -> PublicIp:
-        """See Network."""
-        details = self._oci.core.models.UpdatePublicIpDetails(**_renamed(changes))
+        """Change display_name or tags, or assign the public IP to `private_ip_id`. None unassigns it."""
+        # The SDK would leave None out.
+        fields = {key: "" if value is None else value for key, value in _renamed(changes).items()}
+        details = self._oci.core.models.UpdatePublicIpDetails(**fields)
         changed = _public_ip(self._call("UpdatePublicIp", "update_public_ip", public_ip.id, details).data)
         return self._assigned(changed, changes["private_ip_id"]) if "private_ip_id" in changes else changed
 
-    def _assigned(self, public_ip: PublicIp, private_ip_id: str) -> PublicIp:
+    def _assigned(self, public_ip: PublicIp, private_ip_id: str | None) -> PublicIp:
         settled = self._patience.until(
-            f"public IP {public_ip} to be assigned to {private_ip_id}",
+            f"public IP {public_ip} to be assigned to {private_ip_id or 'nothing'}",
             lambda: _public_ip(self._call("GetPublicIp", "get_public_ip", public_ip.id).data),
             lambda seen: seen.lifecycle_state not in _IN_TRANSITION,
         )
-        if settled.lifecycle_state != "ASSIGNED" or settled.private_ip_id != private_ip_id:
+        if private_ip_id and (settled.lifecycle_state != "ASSIGNED" or settled.private_ip_id != private_ip_id):
             # When an accepted assignment fails, the cloud says only this.
             raise ModuleError(
                 f"The public IP {public_ip} was not assigned to {private_ip_id}: it is {settled.lifecycle_state} and "
@@ -260,7 +181,7 @@ class OciNetwork(Caller):
         return settled
 
     def delete_public_ip(self, public_ip: PublicIp) -> None:
-        """See Network."""
+        """Unassign and delete a public IP, and wait until it is gone. Succeeds if it is already gone."""
         self._delete(
             "DeletePublicIp",
             "delete_public_ip",
@@ -274,22 +195,52 @@ class OciNetwork(Caller):
         )
 
     def _unless_gone(self, operation: str, method: str, key: Any) -> PublicIp | None:
-        try:
-            found = _public_ip(self._call(operation, method, key).data)
-        except CloudError as error:
-            if error.kind != "absent":
-                raise
-            return None
-        return None if found.lifecycle_state in _GONE else found
+        found = unless_absent(lambda: _public_ip(self._call(operation, method, key).data))
+        return None if found is None or found.lifecycle_state in _GONE else found
+
+
+def in_subnets(
+    network: Network, subnet_ids: Collection[str], families: Iterable[Family], addresses: Collection[str]
+) -> list[PrivateIp]:
+    """Return the private IPs of subnets. If the listings lack an address, ask for it before it counts as missing."""
+    listed = [p for kind in families for subnet_id in subnet_ids for p in network.private_ips(subnet_id, kind)]
+    missing = set(addresses) - {p.address for p in listed}
+    return [*listed, *(p for a in sorted(missing) for s in subnet_ids for p in network.private_ips_at(s, a))]
+
+
+def references(network: Network, private_ips: Sequence[PrivateIp]) -> dict[str, list[Reference]]:
+    """Return the references to each private IP by OCID, without private IPs that have none."""
+    subnets = [network.subnet(subnet_id) for subnet_id in dict.fromkeys(p.subnet_id for p in private_ips)]
+    vcns = dict.fromkeys((s.vcn_id, s.compartment_id) for s in subnets)
+    found: dict[str, list[Reference]] = {p.id: [] for p in private_ips}
+    for route in (route for vcn_id, compartment_id in vcns for route in network.routes(vcn_id, compartment_id)):
+        if route.network_entity_id in found:
+            found[route.network_entity_id].append(Reference(route.table_id, route.destination, str(route)))
+    for private_ip in private_ips:
+        if private_ip.family == "IPv4" and (public_ip := network.public_ip_of(private_ip.id)):
+            reference = Reference(public_ip.id, public_ip.display_name, f"the public IP {public_ip}")
+            found[private_ip.id].append(reference)
+    return {private_ip_id: users for private_ip_id, users in found.items() if users}
 
 
 def _renamed(changes: Mapping[str, Any]) -> dict[str, Any]:
     return {_RENAMED.get(key, key): value for key, value in changes.items()}
 
 
-def _vnic(data: Any) -> Vnic:
+def _vnic(response: Any) -> Vnic:
+    data = response.data
     return Vnic(
-        data.id, data.subnet_id, data.display_name or "", bool(data.skip_source_dest_check), data.compartment_id
+        id=data.id,
+        subnet_id=data.subnet_id,
+        display_name=data.display_name or "",
+        skip_source_dest_check=bool(data.skip_source_dest_check),
+        compartment_id=data.compartment_id,
+        mac_address=data.mac_address.lower(),
+        private_ip=data.private_ip,
+        is_primary=bool(data.is_primary),
+        tags=dict(data.freeform_tags or {}),
+        group_ids=tuple(data.nsg_ids or ()),
+        etag=response.headers.get("etag"),
     )
 
 
@@ -312,7 +263,7 @@ def _public_ip(data: Any) -> PublicIp:
     return PublicIp(
         id=data.id,
         address=data.ip_address,
-        private_ip_id=data.assigned_entity_id,
+        private_ip_id=data.assigned_entity_id or None,
         lifetime=data.lifetime,
         lifecycle_state=data.lifecycle_state,
         display_name=data.display_name or "",

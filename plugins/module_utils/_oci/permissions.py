@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable, Mapping
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 VERBS = ("inspect", "read", "use", "manage")
 
@@ -63,6 +63,25 @@ _FAMILY_EXTRAS = {"instance-family": ("VNIC_READ VNIC_ATTACHMENT_READ", "", "", 
 
 PERMISSIONS = frozenset(" ".join(text for row in _RESOURCES.values() for text in row).split())
 """The permissions that `missing_permissions` can look for."""
+
+
+def features_of(model: Mapping[str, Any]) -> list[str]:
+    """Return the features for which the nodes of a cluster need permissions."""
+    vips = [*(vip for group in model["groups"] for vip in group["vips"]), *model["absent"]]
+    is_ipv6 = {":" in vip["address"] for vip in vips}
+    wanted = {
+        # A policy needs a statement, even if the cluster has no VIP.
+        "move": is_ipv6 != {True},
+        "ipv6": True in is_ipv6,
+        "notify": "topic" in model.get("notify", ()),
+        "fence": model.get("fencing") == "oci",
+    }
+    return [name for name, is_needed in wanted.items() if is_needed]
+
+
+def needed_for(features: Iterable[str]) -> list[str]:
+    """Return the permissions that the features need, without duplicates."""
+    return list(dict.fromkeys(p for f in features for needed in FEATURES[f].values() for p in needed))
 
 
 def statements(

@@ -1,34 +1,24 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Private IPs, IPv4 and IPv6: compare the wanted ones with the existing ones, and plan the change; pure functions."""
+"""Private IPs, IPv4 and IPv6: compare the wanted ones with the existing ones, and plan the change."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
+from functools import partial
 from ipaddress import ip_address
 from typing import Any, Literal
 
+from .._cloud.ownership import CLUSTER_TAG, Mark, let_go
+from .._cloud.steps import Plan, Step
 from .errors import PlanError
-
-Family = Literal["IPv4", "IPv6"]
-
-PER_VNIC: Mapping[Family, int] = {"IPv4": 64, "IPv6": 32}
-"""How many addresses a VNIC can hold, including its primary one."""
-
-EPHEMERAL = "EPHEMERAL"
-RESERVED = "RESERVED"
-
-CLUSTER_TAG = "cloudvip-cluster"
-"""The free-form tag with the name of the cluster that uses an object."""
+from .marks import BROUGHT_TAG, mark_of, marked
+from .network import Network
+from .records import EPHEMERAL, PER_VNIC, RESERVED, Create, Family, PrivateIp, Reference, family
 
 _EXPECTED = "expected an IPv4 or IPv6 address without a prefix"
-
-
-def family(address: str) -> Family:
-    """Return the family of a valid address."""
-    return "IPv6" if ":" in address else "IPv4"
 
 
 def canonical(option: str, addresses: Iterable[str]) -> list[str]:
@@ -46,64 +36,6 @@ def canonical(option: str, addresses: Iterable[str]) -> list[str]:
 
 
 @dataclass(frozen=True)
-class PrivateIp:
-    """A private IP object or an IPv6 object of the cloud.
-
-    :param vnic_id: None while it is unassigned
-    :param lifetime: None in regions without lifetimes, where all private IPs are ephemeral
-    """
-
-    id: str
-    address: str
-    subnet_id: str
-    vnic_id: str | None
-    is_primary: bool
-    lifetime: str | None
-    display_name: str
-    tags: Mapping[str, str] = field(default_factory=dict)
-    compartment_id: str | None = None
-
-    @property
-    def family(self) -> Family:
-        """Return the family of its address."""
-        return family(self.address)
-
-
-@dataclass(frozen=True)
-class Subnet:
-    """The VCN and compartment of a subnet, and whether its VNICs can have public IPs."""
-
-    id: str
-    vcn_id: str
-    compartment_id: str
-    prohibits_public_ips: bool = False
-
-
-@dataclass(frozen=True)
-class Route:
-    """A rule of a route table, with its next hop."""
-
-    table_id: str
-    table: str
-    destination: str
-    network_entity_id: str
-
-
-@dataclass(frozen=True)
-class Reference:
-    """A reference to a private IP.
-
-    :param id: the OCID of the route table or of the public IP
-    :param name: the rule's destination, or the public IP's display name
-    :param text: a description with both
-    """
-
-    id: str
-    name: str
-    text: str
-
-
-@dataclass(frozen=True)
 class Request:
     """The wanted object at one address.
 
@@ -116,7 +48,8 @@ class Request:
     :param allow_reassociation: whether it may move from another VNIC to `vnic_id`
     :param delete_in_use: whether it may be deleted while something refers to it
     :param subnet_id: its subnet; None if it is the subnet of the VNICs
-    :param cluster: the cluster that uses it; None skips the check for other clusters
+    :param cluster: the cluster that uses it. With None, the object gets no mark, and any object may be deleted
+    :param renames: whether an object that a person has brought gets `display_name` too
     """
 
     address: str
@@ -130,6 +63,7 @@ class Request:
     delete_in_use: bool = False
     subnet_id: str | None = None
     cluster: str | None = None
+    renames: bool = True
 
     @classmethod
     def from_param(cls, index: int, param: Mapping[str, Any], cluster: str | None = None) -> Request:
@@ -151,7 +85,7 @@ class Request:
             vnic_ids=tuple(param["vnic_ids"]),
             state=param["state"],
             display_name=param["display_name"],
-            tags={**(param["tags"] or {}), **({CLUSTER_TAG: cluster} if cluster else {})},
+            tags=param["tags"] or {},
             label=label,
             vnic_id=param["vnic_id"],
             allow_reassociation=param["allow_reassociation"],
@@ -159,66 +93,6 @@ class Request:
             subnet_id=param["subnet_id"],
             cluster=cluster,
         )
-
-
-@dataclass(frozen=True)
-class Create:
-    """Create an object at an address that has none.
-
-    :param vnic_id: None for an unassigned one, which the cluster will assign
-    :param fallback_vnic_id: its VNIC if the region turns out to reserve no private IPs; None if that is known
-    """
-
-    subnet_id: str
-    address: str
-    vnic_id: str | None
-    lifetime: str
-    display_name: str | None
-    tags: Mapping[str, str]
-    fallback_vnic_id: str | None
-
-    @property
-    def family(self) -> Family:
-        """Return the family of its address."""
-        return family(self.address)
-
-    def unreserved(self) -> Create:
-        """Return the same step for a region that cannot reserve private IPs, where an address needs a VNIC."""
-        return replace(self, vnic_id=self.fallback_vnic_id, lifetime=EPHEMERAL, fallback_vnic_id=None)
-
-
-@dataclass(frozen=True)
-class Update:
-    """Change an object. `changes` has fields of PrivateIp, with `vnic_id` only if the request names a VNIC."""
-
-    current: PrivateIp
-    changes: Mapping[str, Any]
-
-
-@dataclass(frozen=True)
-class Delete:
-    """Delete an object."""
-
-    current: PrivateIp
-
-
-Action = Create | Update | Delete
-
-
-@dataclass(frozen=True)
-class Plan:
-    """The plan. The mappings are by address, and leave out addresses without an object.
-
-    :param before: the requested fields of the objects, before the change
-    :param after: the same fields after the change
-    :param results: what there will be, as `result` shows it; `id` and `compartment_id` are None for what is yet to be
-        created
-    """
-
-    actions: tuple[Action, ...]
-    before: Mapping[str, Mapping[str, Any]]
-    after: Mapping[str, Mapping[str, Any]]
-    results: Mapping[str, Mapping[str, Any]]
 
 
 def parse(params: Iterable[Mapping[str, Any]], cluster: str | None = None) -> tuple[Request, ...]:
@@ -240,104 +114,124 @@ def parse(params: Iterable[Mapping[str, Any]], cluster: str | None = None) -> tu
     return tuple(requests)
 
 
-def to_delete(requests: Iterable[Request], subnets: Mapping[str, str], current: Iterable[PrivateIp]) -> list[PrivateIp]:
-    """Return the objects that would be deleted if they had no references. The parameters are those of `plan`."""
-    found = _found(subnets, current)
-    return [
-        there
-        for r in requests
-        if r.state == "absent" and not r.delete_in_use and (there := found.get(r.address)) and not _is_foreign(r, there)
-    ]
+def is_deleted(request: Request, found: PrivateIp) -> bool:
+    """Tell whether a request deletes an object, provided that nothing refers to it."""
+    mark = mark_of(found.tags)
+    is_ours = request.cluster is None or bool(mark and mark.is_made and mark.cluster == request.cluster)
+    return request.state == "absent" and is_ours and not is_used_by_others(request, found)
 
 
-def holders(requests: Iterable[Request], subnets: Mapping[str, str], current: Iterable[PrivateIp]) -> list[str]:
-    """Return other VNICs than the cluster's that have a requested address. The parameters are those of `plan`."""
-    found = _found(subnets, current)
-    return [
-        there.vnic_id
-        for r in requests
-        if (there := found.get(r.address)) and there.vnic_id not in (None, *r.vnic_ids) and there.vnic_id
-    ]
+def is_used_by_others(request: Request, found: PrivateIp) -> bool:
+    """Tell whether an object is the own address of a VNIC, or on one that the request does not name."""
+    return found.is_primary or found.vnic_id not in (None, *request.vnic_ids)
 
 
-def unlisted(requests: Sequence[Request], current: Iterable[PrivateIp]) -> list[PrivateIp]:
-    """Return the objects of the cluster that the request does not contain."""
-    cluster = next((r.cluster for r in requests), None)
-    asked = {r.address for r in requests}
-    own = {vnic_id for r in requests for vnic_id in r.vnic_ids}
-    return [
-        p
-        for p in current
-        if cluster and p.address not in asked and not p.is_primary
-        # The name identifies an object without the tag, but only if no other cluster can have the same name.
-        if p.tags.get(CLUSTER_TAG, cluster if p.display_name.startswith(f"{cluster}-") else None) == cluster
-        and (CLUSTER_TAG in p.tags or p.vnic_id in own)
-    ]
+def unlisted(cluster: str | None, asked: Iterable[str], current: Iterable[PrivateIp]) -> list[PrivateIp]:
+    """Return the objects that have the mark of a cluster, and other addresses than these."""
+    listed = set(asked)
+    return [p for p in current if p.address not in listed and (mark := mark_of(p.tags)) and mark.cluster == cluster]
 
 
 def plan(
+    network: Network,
     requests: Sequence[Request],
-    subnets: Mapping[str, str],
     current: Sequence[PrivateIp],
     references: Mapping[str, Sequence[Reference]],
-    instances: Mapping[str, str] | None = None,
+    instances: Mapping[str, str],
 ) -> Plan:
-    """Compare the wanted objects with the existing ones.
+    """Compare the wanted objects with the existing ones. The result has by address what there will be.
 
-    :param subnets: the subnet of each requested address
+    :param requests: each with its subnet
     :param current: all private IPs of those subnets, of the requested families
-    :param references: what refers to those that `to_delete` returns, by OCID
-    :param instances: the names of the instances of `holders`, by VNIC, as far as they are known
-    :raises PlanError: with all problems
+    :param references: what refers to those that are to be deleted, by OCID
+    :param instances: the names of the instances of other VNICs, as far as they are known
     """
-    found = _found(subnets, current)
-    problems = [
-        p for r in requests if r.address in found and (p := _problem(r, found[r.address], references, instances or {}))
-    ]
-    problems += _overfull(requests, current)
+    before: dict[str, Any] = {}
+    after: dict[str, Any] = {}
+    todo = Plan(problems=_overfull(requests, current), diff={"before": before, "after": after})
+    found = {(p.subnet_id, p.address): p for p in current}
     # One object tells enough, because lifetimes are the same in the whole region.
     reserving = current[0].lifetime is not None if current else None
-    if reserving is False:
-        problems += [
-            f"{r.label} = {r.address!r}: expected a VNIC in vnic_ids: the region's service reserves no private IPs"
-            for r in requests
-            if r.state == "present" and r.address not in found and not r.vnic_ids
-        ]
-    if problems:
-        raise PlanError(problems)
-    actions: list[Action] = []
-    before: dict[str, Mapping[str, Any]] = {}
-    after: dict[str, Mapping[str, Any]] = {}
-    results: dict[str, Mapping[str, Any]] = {}
     for request in requests:
-        address, there = request.address, found.get(request.address)
-        action = _action(request, there, subnets[address], reserving)
-        if action is not None:
-            actions.append(action)
+        address, there = request.address, found.get((str(request.subnet_id), request.address))
         if there is not None:
-            before[address] = _decided(request, result(there))
-        if (then := _then(there, action)) is not None:
-            results[address] = then
-            after[address] = _decided(request, then)
-    return Plan(tuple(actions), before, after, results)
+            todo.problems += filter(None, [_problem(request, there, references, instances)])
+            before[address] = _decided(request, there.shown())
+        if request.state == "present":
+            todo.result[address] = (
+                _keep(todo, network, request, there) if there else _new(todo, network, request, reserving)
+            )
+            after[address] = _decided(request, todo.result[address])
+        elif there is not None and not _let_go(todo, network, request, there, instances):
+            after[address] = {**before[address], "tags": marked(there.tags, None)}
+    return todo
 
 
-def result(found: PrivateIp) -> dict[str, Any]:
-    """Return an object in the form in which the modules do."""
-    return {
-        "id": found.id,
-        "subnet_id": found.subnet_id,
-        "compartment_id": found.compartment_id,
-        "vnic_id": found.vnic_id,
-        "is_primary": found.is_primary,
-        "lifetime": found.lifetime or EPHEMERAL,
-        "display_name": found.display_name,
-        "tags": dict(found.tags),
+def _new(todo: Plan, network: Network, request: Request, reserving: bool | None) -> dict[str, Any]:
+    """Plan a new object, and return it."""
+    tags = marked(request.tags, Mark(request.cluster, is_made=True)) if request.cluster else dict(request.tags)
+    fallback = None if reserving else request.vnic_id or next(iter(request.vnic_ids), None)
+    new = Create(
+        str(request.subnet_id), request.address, request.vnic_id, RESERVED, request.display_name, tags, fallback
+    )
+    if reserving is False:
+        new = new.unreserved()
+        if not request.vnic_ids:
+            expected = "expected a VNIC in vnic_ids: the region's service reserves no private IPs"
+            todo.problems.append(f"{request.label} = {request.address!r}: {expected}")
+    todo.steps.append(Step(f"the private IP {request.address}", None, tags, partial(network.create_private_ip, new)))
+    fields = {key: getattr(new, key) for key in ("subnet_id", "vnic_id", "lifetime", "display_name", "tags")}
+    return {"id": None, "compartment_id": None, "is_primary": False, **fields}
+
+
+def _keep(todo: Plan, network: Network, request: Request, found: PrivateIp) -> dict[str, Any]:
+    """Plan the change of an object that is wanted, and return it as it will be."""
+    tags, mark = {**found.tags, **request.tags}, mark_of(found.tags)
+    if request.cluster and mark is None:
+        # What it needs to be given back.
+        origin = (found.vnic_id, found.lifetime or EPHEMERAL) if found.vnic_id else ()
+        tags = marked(tags, Mark(request.cluster, False, origin))
+    is_renamed = request.display_name is not None and (request.renames or (mark and mark.is_made))
+    wanted: dict[str, Any] = {
+        "lifetime": found.lifetime and RESERVED,
+        "display_name": request.display_name if is_renamed else found.display_name,
+        "tags": tags,
+        "vnic_id": request.vnic_id or found.vnic_id,
     }
+    todo.steps += _changing(network, found, wanted)
+    return replace(found, **wanted).shown()
 
 
-def _found(subnets: Mapping[str, str], current: Iterable[PrivateIp]) -> dict[str, PrivateIp]:
-    return {p.address: p for p in current if subnets.get(p.address) == p.subnet_id}
+def _let_go(todo: Plan, network: Network, request: Request, found: PrivateIp, instances: Mapping[str, str]) -> bool:
+    """Plan the end of an object that is not wanted. Return whether it is deleted."""
+    subject, mark = f"the private IP {found.address}", mark_of(found.tags)
+    give_back = []
+    if mark and mark.details and mark.details[0] in request.vnic_ids:
+        origin = {"vnic_id": mark.details[0], "lifetime": found.lifetime and mark.details[-1]}
+        give_back = _changing(network, found, origin)
+    elif mark and found.vnic_id and found.lifetime == RESERVED:
+        give_back = [Step(f"{subject} from its VNIC", found.vnic_id, None, partial(network.detach_private_ip, found))]
+    return let_go(
+        todo,
+        request.cluster or "",
+        subject,
+        mark if request.cluster else Mark("", is_made=True),
+        delete=[Step(subject, found.id, None, partial(network.delete_private_ip, found))],
+        give_back=give_back,
+        user=_holder(found, instances) if is_used_by_others(request, found) else "",
+        forget=_changing(network, found, {"tags": marked(found.tags, None)}),
+    )
+
+
+def _changing(network: Network, found: PrivateIp, wanted: Mapping[str, Any]) -> list[Step]:
+    changes = {key: value for key, value in wanted.items() if value != getattr(found, key)}
+    before, take = {key: getattr(found, key) for key in changes}, partial(network.update_private_ip, found, changes)
+    return [Step(f"the private IP {found.address}", before, changes, take)] if changes else []
+
+
+def _holder(found: PrivateIp, instances: Mapping[str, str]) -> str:
+    instance = instances.get(found.vnic_id or "")
+    return f"the instance {instance!r}, on VNIC {found.vnic_id}" if instance else f"VNIC {found.vnic_id}"
 
 
 def _problem(
@@ -346,24 +240,23 @@ def _problem(
     references: Mapping[str, Sequence[Reference]],
     instances: Mapping[str, str],
 ) -> str | None:
-    subject = f"{request.label} = {request.address!r}"
-    if _is_used_by_others(request, found):
+    subject, mark = f"{request.label} = {request.address!r}", mark_of(found.tags)
+    other = mark if mark and request.cluster not in (None, mark.cluster) else None
+    if is_used_by_others(request, found):
+        if request.state == "absent" and request.cluster:
+            return None
         expected = "an address that nothing uses" if request.state == "present" else "a private IP of this cluster"
         role = "the primary private IP" if found.is_primary else "a private IP"
-        instance = instances.get(found.vnic_id or "")
-        where = f"the instance {instance!r}, on VNIC {found.vnic_id}" if instance else f"VNIC {found.vnic_id}"
-        cluster = _other_cluster(request, found)
-        whose = f", and belongs to the cluster {cluster!r}" if cluster else ""
-        return f"{subject}: expected {expected}; it is {role} of {where} ({found.display_name!r}, {found.id}){whose}"
-    if cluster := _other_cluster(request, found):
-        tagged = CLUSTER_TAG in found.tags
-        shown = f"tag {CLUSTER_TAG}" if tagged else f"name, {found.display_name!r}"
-        way_out = f"delete that tag from {found.id}" if tagged else f"set display_name: {found.display_name}"
+        where = f"{_holder(found, instances)} ({found.display_name!r}, {found.id})"
+        whose = f", and belongs to the cluster {other.cluster!r}" if other else ""
+        return f"{subject}: expected {expected}; it is {role} of {where}{whose}"
+    if other:
         return (
             f"{subject}: expected an address of the cluster {request.cluster!r}; it belongs to the cluster "
-            f"{cluster!r}, by its {shown}. If you have only renamed the inventory's group, keep the cluster's name: "
-            f"write cloudvip_cluster: {cluster} into the group_vars of the new group. If the other cluster has given "
-            f"the address up, {way_out}"
+            f"{other.cluster!r}, by its tag {CLUSTER_TAG if other.is_made else BROUGHT_TAG}. If you have only renamed "
+            f"the inventory's group, keep the cluster's name: write cloudvip_cluster: {other.cluster} into the "
+            "group_vars of the new group. If the other cluster has given the address up, delete that tag from "
+            f"{found.id}"
         )
     if request.state == "absent" and (referring := references.get(found.id)):
         users = ", ".join(r.text for r in referring)
@@ -378,30 +271,6 @@ def _problem(
             "Set allow_reassociation to move it"
         )
     return None
-
-
-def _is_foreign(request: Request, found: PrivateIp) -> bool:
-    return _is_used_by_others(request, found) or _other_cluster(request, found) is not None
-
-
-def _is_used_by_others(request: Request, found: PrivateIp) -> bool:
-    return found.is_primary or found.vnic_id not in (None, *request.vnic_ids)
-
-
-def _other_cluster(request: Request, found: PrivateIp) -> str | None:
-    """Return the cluster of an object, if it is not the one in the request."""
-    if request.cluster is None:
-        return None
-    shown = found.tags.get(CLUSTER_TAG)
-    if shown is None:
-        # An object without the tag has a name made from those of the cluster and the VIP, unless the inventory sets
-        # another.
-        own, name = f"{request.cluster}-", request.display_name or ""
-        end = name.removeprefix(own)
-        if end == name or not found.display_name.endswith(f"-{end}"):
-            return None
-        shown = found.display_name.removesuffix(f"-{end}")
-    return None if shown == request.cluster else shown
 
 
 def _overfull(requests: Sequence[Request], current: Iterable[PrivateIp]) -> list[str]:
@@ -423,55 +292,6 @@ def _overfull(requests: Sequence[Request], current: Iterable[PrivateIp]) -> list
         for (vnic_id, kind), mine in wanted.items()
         if (count := others.get((vnic_id, kind), 0)) + len(mine) > PER_VNIC[kind]
     ]
-
-
-def _changes(request: Request, found: PrivateIp) -> dict[str, Any]:
-    changes: dict[str, Any] = {}
-    if found.lifetime == EPHEMERAL:
-        changes["lifetime"] = RESERVED
-    if request.display_name is not None and request.display_name != found.display_name:
-        changes["display_name"] = request.display_name
-    tags = {**found.tags, **request.tags}
-    if tags != found.tags:
-        changes["tags"] = tags
-    if request.vnic_id is not None and request.vnic_id != found.vnic_id:
-        changes["vnic_id"] = request.vnic_id
-    return changes
-
-
-def _action(request: Request, found: PrivateIp | None, subnet_id: str, reserving: bool | None) -> Action | None:
-    if request.state == "absent":
-        return None if found is None else Delete(found)
-    if found is None:
-        create = Create(
-            subnet_id=subnet_id,
-            address=request.address,
-            vnic_id=request.vnic_id,
-            lifetime=RESERVED,
-            display_name=request.display_name,
-            tags=request.tags,
-            fallback_vnic_id=None if reserving else request.vnic_id or next(iter(request.vnic_ids), None),
-        )
-        return create.unreserved() if reserving is False else create
-    changes = _changes(request, found)
-    return Update(found, changes) if changes else None
-
-
-def _then(found: PrivateIp | None, action: Action | None) -> dict[str, Any] | None:
-    if isinstance(action, Create):
-        return {
-            "id": None,
-            "subnet_id": action.subnet_id,
-            "compartment_id": None,
-            "vnic_id": action.vnic_id,
-            "is_primary": False,
-            "lifetime": action.lifetime,
-            "display_name": action.display_name,
-            "tags": dict(action.tags),
-        }
-    if found is None or isinstance(action, Delete):
-        return None
-    return result(replace(found, **action.changes) if action else found)
 
 
 def _decided(request: Request, shown: Mapping[str, Any]) -> dict[str, Any]:

@@ -6,27 +6,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any, Literal
 
+from .._cloud.steps import Plan, Step
 from .errors import PlanError
-from .private_ip import RESERVED, Subnet
-
-
-@dataclass(frozen=True)
-class PublicIp:
-    """A public IP of the cloud. `private_ip_id` is the private IP that has it or is getting it."""
-
-    id: str
-    address: str
-    private_ip_id: str | None
-    lifetime: str
-    lifecycle_state: str
-    display_name: str
-    tags: Mapping[str, str] = field(default_factory=dict)
-
-    def __str__(self) -> str:
-        return f"{self.address} ({self.id})"
+from .network import Network
+from .records import RESERVED, PublicIp
 
 
 @dataclass(frozen=True)
@@ -47,46 +34,6 @@ class Request:
     tags: Mapping[str, str]
     label: str
     subnet_id: str | None = None
-
-
-@dataclass(frozen=True)
-class Create:
-    """Create a reserved public IP and assign it."""
-
-    display_name: str
-    private_ip_id: str | None
-    tags: Mapping[str, str]
-
-
-@dataclass(frozen=True)
-class Update:
-    """Change a public IP. `changes` has fields of PublicIp."""
-
-    current: PublicIp
-    changes: Mapping[str, Any]
-
-
-@dataclass(frozen=True)
-class Delete:
-    """Unassign and delete a public IP."""
-
-    current: PublicIp
-
-
-Action = Create | Update | Delete
-
-
-@dataclass(frozen=True)
-class Plan:
-    """The plan, by name, and its result.
-
-    :param before: the existing public IPs
-    :param results: what there will be, as `result` shows it; `id` and `address` are None for what is yet to be created
-    """
-
-    actions: Mapping[str, Action]
-    before: Mapping[str, Mapping[str, Any]]
-    results: Mapping[str, Mapping[str, Any]]
 
 
 def parse(params: Iterable[Mapping[str, Any]], predict: bool) -> tuple[Request, ...]:
@@ -114,65 +61,68 @@ def parse(params: Iterable[Mapping[str, Any]], predict: bool) -> tuple[Request, 
     return tuple(requests)
 
 
-def unknown(requests: Iterable[Request], current: Iterable[PublicIp]) -> list[str]:
-    """Return private IPs without a public IP in the compartment. They may have one in another compartment."""
-    known = {p.private_ip_id for p in current}
-    return [r.private_ip_id for r in requests if r.private_ip_id and r.private_ip_id not in known]
-
-
-def plan(requests: Sequence[Request], current: Sequence[PublicIp]) -> Plan:
-    """Compare the wanted public IPs with the existing ones.
+def plan(network: Network, compartment_id: str, requests: Sequence[Request], current: Sequence[PublicIp]) -> Plan:
+    """Compare the wanted public IPs with the existing ones. The result has by name what there will be.
 
     :param current: the public IPs of the compartment, and those of the requested private IPs
-    :raises PlanError: with all problems
     """
-    problems: list[str] = []
-    actions: dict[str, Action] = {}
-    before: dict[str, Mapping[str, Any]] = {}
-    results: dict[str, Mapping[str, Any]] = {}
+    todo = Plan()
+    before: dict[str, Any] = {}
+    todo.diff = {"before": before, "after": todo.result}
     for request in requests:
         name = request.display_name
         try:
-            there = _found(request, current)
+            there = find(request, current)
         except ValueError as error:
-            problems.append(f"{request.label} = {name!r}: {error}")
+            todo.problems.append(f"{request.label} = {name!r}: {error}")
             continue
         if there is not None:
-            before[name] = result(there)
-        action = _action(request, there)
-        if action is not None:
-            actions[name] = action
-        if (then := _then(there, action)) is not None:
-            results[name] = then
-    if problems:
-        raise PlanError(problems)
-    return Plan(actions, before, results)
+            before[name] = there.shown()
+        if request.state == "present":
+            todo.result[name] = keep(todo, network, compartment_id, request, there)
+        elif there is not None:
+            todo.leftovers.append(deleting(network, there))
+    return todo
 
 
-def check_subnets(requests: Iterable[Request], subnets: Iterable[Subnet]) -> None:
-    """Refuse public IPs in subnets that prohibit them. Raises PlanError."""
-    private = {s.id for s in subnets if s.prohibits_public_ips}
-    problems = [
-        f"{r.label} = {r.display_name!r}: expected a subnet that allows public IPs; {r.subnet_id} prohibits them"
-        for r in requests
-        if r.subnet_id in private
-    ]
-    if problems:
-        raise PlanError(problems)
-
-
-def result(found: PublicIp) -> dict[str, Any]:
-    """Return a public IP in the form in which the modules do."""
-    return {
-        "id": found.id,
-        "address": found.address,
-        "private_ip_id": found.private_ip_id,
-        "display_name": found.display_name,
-        "tags": dict(found.tags),
+def keep(
+    todo: Plan, network: Network, compartment_id: str, request: Request, found: PublicIp | None, renames: bool = False
+) -> dict[str, Any]:
+    """Plan that a private IP gets a public IP, which is a new one if none was found. Return it as it will be."""
+    name, private_ip_id = request.display_name, request.private_ip_id
+    is_assigned = found is not None and private_ip_id is not None and found.private_ip_id == private_ip_id
+    if not is_assigned and request.subnet_id and network.subnet(request.subnet_id).prohibits_public_ips:
+        expected = f"expected a subnet that allows public IPs; {request.subnet_id} prohibits them"
+        todo.problems.append(f"{request.label} = {name!r}: {expected}")
+    wanted: dict[str, Any] = {
+        "private_ip_id": private_ip_id,
+        "display_name": found.display_name if found and not renames else name,
+        "tags": {**(found.tags if found else {}), **request.tags},
     }
+    if found is None:
+        create = partial(network.create_public_ip, compartment_id, **wanted)
+        todo.references.append(Step(f"the public IP {name}", None, wanted, create if private_ip_id else None))
+        return {"id": None, "address": None, **wanted}
+    if private_ip_id is None:
+        todo.references.append(Step(f"the public IP {found.address}", found.shown(), wanted, None))
+    else:
+        todo.references += changing(network, found, wanted)
+    return replace(found, **wanted).shown()
 
 
-def _found(request: Request, current: Iterable[PublicIp]) -> PublicIp | None:
+def changing(network: Network, found: PublicIp, wanted: Mapping[str, Any]) -> list[Step]:
+    """Return the step that gives fields of a public IP these values, unless they have them."""
+    changes = {key: value for key, value in wanted.items() if value != getattr(found, key)}
+    before, take = {key: getattr(found, key) for key in changes}, partial(network.update_public_ip, found, changes)
+    return [Step(f"the public IP {found.address}", before, changes, take)] if changes else []
+
+
+def deleting(network: Network, found: PublicIp) -> Step:
+    """Return the step that deletes a public IP."""
+    return Step(f"the public IP {found.address}", found.id, None, partial(network.delete_public_ip, found))
+
+
+def find(request: Request, current: Iterable[PublicIp]) -> PublicIp | None:
     """Return the public IP that a request means. Raises ValueError if it cannot be used."""
     named = [p for p in current if p.display_name == request.display_name]
     if request.private_ip_id is not None:
@@ -198,33 +148,3 @@ def _found(request: Request, current: Iterable[PublicIp]) -> PublicIp | None:
     used = ", ".join(f"{p} is assigned to {p.private_ip_id}" for p in named)
     own = "" if request.private_ip_id is None else f" or assigned to {request.private_ip_id}"
     raise ValueError(f"expected a public IP that is free{own}; {used}")
-
-
-def _action(request: Request, found: PublicIp | None) -> Action | None:
-    if request.state == "absent":
-        return None if found is None else Delete(found)
-    if found is None:
-        return Create(request.display_name, request.private_ip_id, request.tags)
-    # A public IP that somebody else has assigned keeps its name. Otherwise a later run would take it for the role's
-    # own.
-    wanted = {
-        "private_ip_id": request.private_ip_id,
-        "tags": {**found.tags, **request.tags},
-    }
-    changes = {key: value for key, value in wanted.items() if value != getattr(found, key)}
-    # Plan to assign an unassigned public IP even if the private IP does not exist yet.
-    return Update(found, changes) if changes or request.private_ip_id is None else None
-
-
-def _then(found: PublicIp | None, action: Action | None) -> dict[str, Any] | None:
-    if isinstance(action, Create):
-        return {
-            "id": None,
-            "address": None,
-            "private_ip_id": action.private_ip_id,
-            "display_name": action.display_name,
-            "tags": dict(action.tags),
-        }
-    if found is None or isinstance(action, Delete):
-        return None
-    return result(replace(found, **action.changes) if action else found)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""The rules of a route table: compare the wanted rules with the existing ones, and plan the change; pure functions."""
+"""The rules of a route table: merge the wanted rules into the existing ones; pure functions."""
 
 from __future__ import annotations
 
@@ -50,16 +50,6 @@ class Request:
     state: Literal["present", "absent"]
 
 
-@dataclass(frozen=True)
-class Plan:
-    """The table's new rules, and the requested ones before and after the change, by destination."""
-
-    rules: tuple[RouteRule, ...]
-    changed: bool
-    before: Mapping[str, Mapping[str, Any]]
-    after: Mapping[str, Mapping[str, Any]]
-
-
 def parse(params: Iterable[Mapping[str, Any]], *, predict: bool) -> tuple[Request, ...]:
     """Read the module's option `rules`.
 
@@ -85,8 +75,8 @@ def parse(params: Iterable[Mapping[str, Any]], *, predict: bool) -> tuple[Reques
     return tuple(requests)
 
 
-def plan(requests: Sequence[Request], rules: Sequence[RouteRule]) -> Plan:
-    """Compare the wanted rules with those of a table. Keep rules for other destinations, and the order of all."""
+def merge(requests: Sequence[Request], rules: Sequence[RouteRule]) -> tuple[RouteRule, ...]:
+    """Return the rules of a table with the wanted ones. Keep rules for other destinations, and the order of all."""
     wanted = {r.destination: r for r in requests}
     after: list[RouteRule] = []
     for rule in rules:
@@ -109,10 +99,12 @@ def plan(requests: Sequence[Request], rules: Sequence[RouteRule]) -> Plan:
         for r in requests
         if r.state == "present" and r.destination not in there
     ]
-    return Plan(tuple(after), tuple(after) != tuple(rules), _shown(rules, wanted), _shown(after, wanted))
+    return tuple(after)
 
 
-def _shown(rules: Iterable[RouteRule], wanted: Mapping[str, Request]) -> dict[str, Mapping[str, Any]]:
+def shown(rules: Iterable[RouteRule], requests: Iterable[Request]) -> dict[str, Mapping[str, Any]]:
+    """Return the requested ones among rules as the module does, by destination."""
+    wanted = {request.destination for request in requests}
     return {
         r.destination: {"private_ip_id": r.network_entity_id, "description": r.description}
         for r in rules

@@ -6,81 +6,75 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
 from functools import partial
-from typing import Any, Protocol
+from typing import Any
 
+from .._cloud.ownership import Mark
+from .._cloud.security_group import Group
 from .._peers import SELF
+from .._security_rules import Ports, Rule, Written, port_range
 from .caller import Caller
 from .errors import CloudError
-from .network_security_group import Member, NetworkSecurityGroup, SecurityRule
+from .marks import mark_of, marked
 
 _AVAILABLE = "AVAILABLE"
 _AT_ONCE = 25
 _OPTIONS = {"6": "tcp_options", "17": "udp_options"}
 
 
-class Security(Protocol):
-    """Network security groups. Every method raises CloudError; one that waits also raises ModuleError."""
+@dataclass(frozen=True)
+class VcnGroup(Group):
+    """A group, and its VCN."""
 
-    def groups(self, compartment_id: str, vcn_id: str | None, name: str | None = None) -> list[NetworkSecurityGroup]:
-        """Return the groups of a compartment, optionally only those of a VCN or with a name, which several may have."""
-        ...
-
-    def member(self, vnic_id: str) -> Member:
-        """Return the groups of a VNIC."""
-        ...
-
-    def create_group(self, compartment_id: str, vcn_id: str, name: str) -> str:
-        """Create a group without rules, wait until it is available, and return its OCID."""
-        ...
-
-    def add_rules(self, group_id: str, rules: Sequence[SecurityRule]) -> None:
-        """Add new rules. The peer SELF stands for the group."""
-        ...
-
-    def remove_rules(self, group_id: str, rule_ids: Sequence[str]) -> None:
-        """Remove rules. Succeeds if one of them is already gone."""
-        ...
-
-    def set_groups(self, member: Member, group_ids: Sequence[str]) -> None:
-        """Put a VNIC into exactly these groups, unless somebody else has changed the VNIC since it was read."""
-        ...
-
-    def delete_group(self, group_id: str) -> None:
-        """Delete a group. Succeeds if it is already gone."""
-        ...
+    vcn_id: str = ""
 
 
-class OciSecurity(Caller):
-    """`Security` with the SDK.
+def rule_of(
+    rule: Rule | Written, is_stateless: bool = False, source_ports: Ports = None, icmp: str | None = None
+) -> Rule:
+    """Return a rule with what else tells rules apart here. The modules make only rules with the defaults."""
+    more = {"description": rule.description, "is_stateless": is_stateless, "source_ports": port_range(source_ports)}
+    return Rule(rule.direction, rule.protocol, rule.peer, rule.ports, rule.description, (*more.items(), ("icmp", icmp)))
+
+
+class Security(Caller):
+    """Network security groups. Every method raises CloudError; one that waits also raises ModuleError.
 
     :param oci: the SDK
     :param client: its VirtualNetworkClient
     """
 
-    def groups(self, compartment_id: str, vcn_id: str | None, name: str | None = None) -> list[NetworkSecurityGroup]:
-        """See Security."""
-        where = {"vcn_id": vcn_id, "display_name": name}
+    def groups(
+        self, compartment_id: str, vcn_id: str | None, name: str | None = None, cluster: str | None = None
+    ) -> list[VcnGroup]:
+        """Return the groups of a compartment, optionally only those of a VCN, and with a name or a cluster's mark."""
         found = self._list(
             "ListNetworkSecurityGroups",
             "list_network_security_groups",
             compartment_id=compartment_id,
             lifecycle_state=_AVAILABLE,
-            **{key: value for key, value in where.items() if value is not None},
+            **({"vcn_id": vcn_id} if vcn_id else {}),
         )
+        marks = {group.id: mark_of(group.freeform_tags or {}) for group in found}
         return [
-            NetworkSecurityGroup(g.id, g.display_name, g.vcn_id, self._rules(g.id), self._vnic_ids(g.id)) for g in found
+            VcnGroup(g.id, g.display_name, self._rules(g.id), self._vnic_ids(g.id), marks[g.id], vcn_id=g.vcn_id)
+            for g in found
+            if name in (None, g.display_name) or ((mark := marks[g.id]) and mark.cluster == cluster)
         ]
 
-    def member(self, vnic_id: str) -> Member:
-        """See Security."""
-        response = self._call("GetVnic", "get_vnic", vnic_id)
-        return Member(vnic_id, tuple(response.data.nsg_ids or ()), response.headers.get("etag"))
+    def set_mark(self, group_id: str, mark: Mark | None) -> None:
+        """Replace or remove the mark of a group."""
+        now = self._call("GetNetworkSecurityGroup", "get_network_security_group", group_id)
+        tags = marked(now.data.freeform_tags or {}, mark)
+        details = self._oci.core.models.UpdateNetworkSecurityGroupDetails(freeform_tags=tags)
+        etag = now.headers.get("etag")
+        self._call("UpdateNetworkSecurityGroup", "update_network_security_group", group_id, details, if_match=etag)
 
-    def create_group(self, compartment_id: str, vcn_id: str, name: str) -> str:
-        """See Security."""
+    def create_group(self, compartment_id: str, vcn_id: str, name: str, mark: Mark | None = None) -> str:
+        """Create a group without rules, wait until it is available, and return its OCID."""
         details = self._oci.core.models.CreateNetworkSecurityGroupDetails(
-            compartment_id=compartment_id, vcn_id=vcn_id, display_name=name
+            compartment_id=compartment_id, vcn_id=vcn_id, display_name=name, freeform_tags=marked({}, mark) or None
         )
         created = self._create("CreateNetworkSecurityGroup", "create_network_security_group", details).data
         seen = self._patience.until(
@@ -90,19 +84,19 @@ class OciSecurity(Caller):
         )
         return str(seen.id)
 
-    def add_rules(self, group_id: str, rules: Sequence[SecurityRule]) -> None:
-        """See Security."""
+    def add_rules(self, group_id: str, rules: Sequence[Rule]) -> None:
+        """Add new rules. The peer SELF stands for the group."""
 
-        def details(there: Mapping[str, SecurityRule], some: Sequence[SecurityRule]) -> Any:
+        def details(there: Mapping[str, Rule], some: Sequence[Rule]) -> Any:
             missing = [_details(self._oci, r, group_id) for r in some if r not in there.values()]
             return missing and self._oci.core.models.AddNetworkSecurityGroupSecurityRulesDetails(security_rules=missing)
 
         self._change_rules("Add", group_id, rules, details)
 
     def remove_rules(self, group_id: str, rule_ids: Sequence[str]) -> None:
-        """See Security."""
+        """Remove rules. Succeeds if one of them is already gone."""
 
-        def details(there: Mapping[str, SecurityRule], some: Sequence[str]) -> Any:
+        def details(there: Mapping[str, Rule], some: Sequence[str]) -> Any:
             left = [key for key in some if key in there]
             return left and self._oci.core.models.RemoveNetworkSecurityGroupSecurityRulesDetails(security_rule_ids=left)
 
@@ -113,7 +107,7 @@ class OciSecurity(Caller):
         verb: str,
         group_id: str,
         items: Sequence[Any],
-        details: Callable[[Mapping[str, SecurityRule], Sequence[Any]], Any],
+        details: Callable[[Mapping[str, Rule], Sequence[Any]], Any],
     ) -> None:
         """Repeat only missing changes: an answer may be lost, and these operations have no retry token."""
 
@@ -132,13 +126,8 @@ class OciSecurity(Caller):
             some = items[start : start + _AT_ONCE]
             self._patience.call(partial(once, some), lambda error: error.kind == "retryable")
 
-    def set_groups(self, member: Member, group_ids: Sequence[str]) -> None:
-        """See Security."""
-        details = self._oci.core.models.UpdateVnicDetails(nsg_ids=list(group_ids))
-        self._call("UpdateVnic", "update_vnic", member.vnic_id, details, if_match=member.etag)
-
     def delete_group(self, group_id: str) -> None:
-        """See Security."""
+        """Delete a group. Succeeds if it is already gone."""
         self._delete(
             "DeleteNetworkSecurityGroup", "delete_network_security_group", group_id, self._get, worth_it=_may_be_deleted
         )
@@ -146,7 +135,7 @@ class OciSecurity(Caller):
     def _get(self, group_id: str) -> Any:
         return self._call("GetNetworkSecurityGroup", "get_network_security_group", group_id).data
 
-    def _rules(self, group_id: str) -> dict[str, SecurityRule]:
+    def _rules(self, group_id: str) -> dict[str, Rule]:
         found = self._list(
             "ListNetworkSecurityGroupSecurityRules", "list_network_security_group_security_rules", group_id
         )
@@ -162,8 +151,8 @@ def _may_be_deleted(error: CloudError) -> bool:
     return error.kind == "retryable" or error.code == "PreconditionFailed"
 
 
-def _details(oci: Any, rule: SecurityRule, group_id: str) -> Any:
-    end = "source" if rule.direction == "INGRESS" else "destination"
+def _details(oci: Any, rule: Rule, group_id: str) -> Any:
+    end = "source" if rule.direction == "ingress" else "destination"
     fields: dict[str, Any] = {
         end: group_id if rule.peer == SELF else rule.peer,
         f"{end}_type": "NETWORK_SECURITY_GROUP" if rule.peer == SELF else "CIDR_BLOCK",
@@ -174,22 +163,19 @@ def _details(oci: Any, rule: SecurityRule, group_id: str) -> Any:
         options = models.TcpOptions if rule.protocol == "6" else models.UdpOptions
         fields[_OPTIONS[rule.protocol]] = options(destination_port_range=ports)
     return oci.core.models.AddSecurityRuleDetails(
-        direction=rule.direction, protocol=rule.protocol, description=rule.description, **fields
+        direction=rule.direction.upper(), protocol=rule.protocol, description=rule.description, **fields
     )
 
 
-def _rule(data: Any, group_id: str) -> SecurityRule:
+def _rule(data: Any, group_id: str) -> Rule:
     peer = data.source if data.direction == "INGRESS" else data.destination
     options = data.tcp_options or data.udp_options
-    return SecurityRule(
-        direction=data.direction,
-        protocol=data.protocol,
-        peer=SELF if peer == group_id else peer,
-        ports=_range(options and options.destination_port_range),
-        description=data.description or "",
-        is_stateless=bool(data.is_stateless),
-        source_ports=_range(options and options.source_port_range),
-        icmp=(data.icmp_options.type, data.icmp_options.code) if data.icmp_options else None,
+    ports, icmp = _range(options and options.destination_port_range), data.icmp_options
+    return rule_of(
+        Rule(data.direction.lower(), data.protocol, SELF if peer == group_id else peer, ports, data.description or ""),
+        bool(data.is_stateless),
+        _range(options and options.source_port_range),
+        "/".join(str(number) for number in (icmp.type, icmp.code) if number is not None) if icmp else None,
     )
 
 

@@ -9,7 +9,7 @@ import os
 import traceback
 from collections.abc import Mapping
 from functools import cached_property
-from typing import Any, Protocol
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, env_fallback, missing_required_lib
 
@@ -18,12 +18,12 @@ from .._cloud_errors import reported as reported
 from .._garbage import collect_rarely
 from .._retry import Patience
 from .._secrets import without_lines
-from .compute import Compute, OciCompute, VirtualNetwork
+from .compute import Compute
 from .errors import ModuleError
-from .identity import Clients, Identity, OciIdentity
-from .network import Network, OciNetwork
-from .routing import OciRouting, Routing
-from .security import OciSecurity, Security
+from .identity import Clients, Identity
+from .network import Network
+from .routing import Routing
+from .security import Security
 
 collect_rarely()
 try:
@@ -34,45 +34,6 @@ else:
     _IMPORT_ERROR = None
 
 _CONNECT_AND_READ_SECONDS = (10, 30)
-
-
-class Cloud(Protocol):
-    """A tenancy and its services."""
-
-    @property
-    def tenancy_id(self) -> str:
-        """Return the OCID of the tenancy, which is also the OCID of its root compartment."""
-        ...
-
-    @property
-    def patience(self) -> Patience:
-        """Return how long to repeat a change that somebody else has prevented."""
-        ...
-
-    @property
-    def network(self) -> Network:
-        """Return the virtual networks of the region."""
-        ...
-
-    @property
-    def compute(self) -> Compute:
-        """Return the VNICs of the region's instances."""
-        ...
-
-    @property
-    def routing(self) -> Routing:
-        """Return the route tables of the region."""
-        ...
-
-    @property
-    def security(self) -> Security:
-        """Return the network security groups of the region."""
-        ...
-
-    @property
-    def identity(self) -> Identity:
-        """Return the IAM of the tenancy."""
-        ...
 
 
 def argument_spec(**options: Any) -> dict[str, Any]:
@@ -102,11 +63,11 @@ def connect(module: AnsibleModule) -> Cloud:
     """Return a session for the options of `argument_spec`. Ends the module if there is no SDK. Raises ModuleError."""
     if _IMPORT_ERROR is not None:
         module.fail_json(msg=missing_required_lib("oci"), exception=_IMPORT_ERROR)
-    return Session(oci, module.params, Patience(module.params["timeout"]))
+    return Cloud(oci, module.params, Patience(module.params["timeout"]))
 
 
-class Session:
-    """`Cloud` with the SDK. Makes each client only when it is needed, because each costs an import.
+class Cloud:
+    """A tenancy and its services. Makes each client only when it is needed, because each costs an import.
 
     :param oci: the SDK
     :param params: the options of `argument_spec`
@@ -163,38 +124,37 @@ class Session:
 
     @property
     def tenancy_id(self) -> str:
-        """See Cloud."""
+        """Return the OCID of the tenancy, which is also the OCID of its root compartment."""
         return str(self._config["tenancy"])
 
     @cached_property
+    def _of_network(self) -> Any:
+        return self._client(self._oci.core.VirtualNetworkClient, self._params["endpoint"])
+
+    @cached_property
     def network(self) -> Network:
-        """See Cloud."""
-        client = self._client(self._oci.core.VirtualNetworkClient, self._params["endpoint"])
-        return OciNetwork(self._oci, client, self.patience)
+        """Return the virtual networks of the region."""
+        return Network(self._oci, self._of_network, self.patience)
 
     @cached_property
     def compute(self) -> Compute:
-        """See Cloud."""
+        """Return the VNICs of the region's instances."""
         client = self._client(self._oci.core.ComputeClient, self._params["endpoint"])
-        network = self._client(self._oci.core.VirtualNetworkClient, self._params["endpoint"])
-        virtual_network = VirtualNetwork(self._oci, network, self.patience)
-        return OciCompute(self._oci, client, virtual_network, self.patience)
+        return Compute(self._oci, client, self.network, self.patience)
 
     @cached_property
     def routing(self) -> Routing:
-        """See Cloud."""
-        client = self._client(self._oci.core.VirtualNetworkClient, self._params["endpoint"])
-        return OciRouting(self._oci, client, self.patience)
+        """Return the route tables of the region."""
+        return Routing(self._oci, self._of_network, self.patience)
 
     @cached_property
     def security(self) -> Security:
-        """See Cloud."""
-        client = self._client(self._oci.core.VirtualNetworkClient, self._params["endpoint"])
-        return OciSecurity(self._oci, client, self.patience)
+        """Return the network security groups of the region."""
+        return Security(self._oci, self._of_network, self.patience)
 
     @cached_property
     def identity(self) -> Identity:
-        """See Cloud."""
+        """Return the IAM of the tenancy."""
         oci = self._oci
         endpoint = self._params["identity_endpoint"] or self._params["endpoint"]
         clients = Clients(
@@ -202,4 +162,4 @@ class Session:
             lambda url: self._client(oci.identity_domains.IdentityDomainsClient, url),
         )
         client = self._client(oci.identity.IdentityClient, endpoint)
-        return OciIdentity(oci, client, self.patience, self.tenancy_id, clients)
+        return Identity(oci, client, self.patience, self.tenancy_id, clients)

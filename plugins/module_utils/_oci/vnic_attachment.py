@@ -1,16 +1,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""The VNICs of instances: compare the wanted ones with the existing ones, and plan the change; pure functions."""
+"""The VNICs of instances: what is wanted, and what stands in its way; pure functions."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from ipaddress import IPv4Address, IPv4Network, ip_address
 from typing import Any, Literal
 
+from .._cloud.ownership import Mark
 from .errors import PlanError
+from .marks import marked
+from .records import Vnic
 
 
 @dataclass(frozen=True)
@@ -25,17 +28,11 @@ class VnicAttachment:
 
 
 @dataclass(frozen=True)
-class AttachedVnic:
-    """An attached VNIC. `private_ip` is its primary one."""
+class AttachedVnic(Vnic):
+    """A VNIC, and what attaches it to which instance."""
 
     attachment_id: str
-    id: str
     instance_id: str
-    subnet_id: str
-    display_name: str
-    mac_address: str
-    private_ip: str
-    is_primary: bool
 
 
 @dataclass(frozen=True)
@@ -58,9 +55,10 @@ class Request:
     state: Literal["present", "absent"]
     label: str
     vip: str | None = None
+    tags: Mapping[str, str] = field(default_factory=dict)
 
     @classmethod
-    def from_param(cls, index: int, param: Mapping[str, Any]) -> Request:
+    def from_param(cls, index: int, param: Mapping[str, Any], cluster: str | None) -> Request:
         """Read an entry of the module's option `attachments`. Raises ValueError with its problems."""
         label = param["label"] or f"attachments[{index}]"
         private_ip = param["private_ip"]
@@ -79,40 +77,22 @@ class Request:
             state=param["state"],
             label=label,
             vip=param["vip"],
+            tags=marked({}, Mark(cluster, is_made=True) if cluster else None),
         )
 
 
-@dataclass(frozen=True)
-class Attach:
-    """Create a VNIC and attach it."""
-
-    request: Request
+def pod_vnic_name(cluster: str, subnet_id: str) -> str:
+    """Return the name of the VNICs that a cluster attaches for its PODs in a subnet."""
+    return f"{cluster}-{subnet_id[-8:]}"
 
 
-@dataclass(frozen=True)
-class Detach:
-    """Detach a VNIC, which deletes it."""
-
-    request: Request
-    vnic: AttachedVnic
-
-
-@dataclass(frozen=True)
-class Plan:
-    """The plan, and the requested VNICs before and after it, by label, or None if there is no VNIC."""
-
-    actions: tuple[Attach | Detach, ...]
-    before: Mapping[str, Mapping[str, Any] | None]
-    after: Mapping[str, Mapping[str, Any] | None]
-
-
-def parse(params: Iterable[Mapping[str, Any]]) -> tuple[Request, ...]:
+def parse(params: Iterable[Mapping[str, Any]], cluster: str | None = None) -> tuple[Request, ...]:
     """Read the module's option `attachments`. Raises PlanError with all problems."""
     requests: list[Request] = []
     problems: list[str] = []
     for index, param in enumerate(params):
         try:
-            request = Request.from_param(index, param)
+            request = Request.from_param(index, param, cluster)
         except ValueError as error:
             problems.append(str(error))
             continue
@@ -137,50 +117,14 @@ def find(request: Request, vnics: Iterable[AttachedVnic]) -> AttachedVnic | None
     return next(iter(named if request.state == "absent" else [*named, *there]), None)
 
 
-def plan(requests: Sequence[Request], vnics: Sequence[AttachedVnic], secondary: Mapping[str, Sequence[str]]) -> Plan:
-    """Compare the wanted VNICs with the existing ones.
-
-    :param vnics: the attached VNICs of the instances in the subnets asked for
-    :param secondary: OCID of a VNIC that may be detached -> its secondary addresses
-    :raises PlanError: with all problems
-    """
-    found = {r.label: find(r, vnics) for r in requests}
-    problems = [
-        problem
-        for r in requests
-        if r.state == "absent" and (vnic := found[r.label]) and (problem := _needed(r, vnic, secondary))
-    ]
-    if problems:
-        raise PlanError(problems)
-    actions: list[Attach | Detach] = []
-    before: dict[str, Mapping[str, Any] | None] = {}
-    after: dict[str, Mapping[str, Any] | None] = {}
-    for request in requests:
-        vnic = found[request.label]
-        before[request.label] = None if vnic is None else _shown(vnic)
-        if request.state == "absent":
-            after[request.label] = None
-            actions += [] if vnic is None else [Detach(request, vnic)]
-        elif vnic is None:
-            after[request.label] = {"display_name": request.display_name, "private_ip": request.private_ip}
-            actions.append(Attach(request))
-        else:
-            after[request.label] = _shown(vnic)
-    return Plan(tuple(actions), before, after)
-
-
-def _needed(request: Request, vnic: AttachedVnic, secondary: Mapping[str, Sequence[str]]) -> str | None:
-    """Say why a VNIC cannot be detached, or return None."""
+def obstacle(request: Request, vnic: AttachedVnic, addresses: Sequence[str]) -> str | None:
+    """Say why a VNIC with these secondary addresses cannot be detached, or return None."""
     given = f"{request.label}.display_name = {request.display_name!r}: expected a"
     if vnic.is_primary:
         return f"{given} secondary VNIC; {vnic.id} is the primary one of its instance"
-    if addresses := secondary[vnic.id]:
+    if addresses:
         return f"{given} VNIC without secondary private IPs; {vnic.id} has {', '.join(addresses)}"
     return None
-
-
-def _shown(vnic: AttachedVnic) -> dict[str, Any]:
-    return {"display_name": vnic.display_name, "private_ip": vnic.private_ip}
 
 
 def check_subnets(requests: Iterable[Request], cidrs: Mapping[str, Sequence[str]]) -> None:

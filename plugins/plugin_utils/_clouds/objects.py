@@ -105,11 +105,8 @@ def do_step(request: Request, step: str, earlier: Data, run: Run, always: bool =
     new = [*result["new"], *(earlier["new"] if follows else ())]
     found = {key: value for key, value in result.items() if key not in _OF_MODULE}
     return {
-        **{
-            key: result[key]
-            for key in ("changed", "diff", "cloud_changes", "pending", "vips", "warnings")
-            if key in result
-        },
+        **{key: value for key, value in result.items() if key in _OF_MODULE},
+        "vips": found["vips"],
         "fingerprint": "" if is_removed else request.fingerprint,
         "found": found,
         "completed_model": complete(*CLOUDS[request.cloud].of_vips(request.model, found)),
@@ -139,7 +136,7 @@ def _unlisted(model: Data, addresses: Sequence[str]) -> list[str]:
     return [
         "These VIPs are still in the cloud, and not in cloudvip_vips. To delete them, put the lines there for one run:",
         *(
-            f'  - {{name: {name}, address: "{each}", state: absent}}'
+            f"  - {{name: {name}, address: {each!r}, state: absent}}"
             for each, name in zip(addresses, names, strict=False)
         ),
     ]

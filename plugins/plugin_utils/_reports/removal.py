@@ -106,7 +106,10 @@ def removal_plan(
     elif lost := [name for name in silent if name != node]:
         advice = "Bring it back first" if len(lost) == 1 else "Bring them back first"
         if node in silent:
-            advice = f"If they are dead as {node} is, delete them all from hosts.yml and run site.yml"
+            advice = (
+                f"If they are dead as {node} is, delete them all from hosts.yml and run site.yml with "
+                f"-e cloudvip_former_nodes={','.join(silent)}"
+            )
         problems.say(f"{', '.join(lost)}: expected all other nodes of the cluster to answer. {advice}")
     else:
         for name in others:

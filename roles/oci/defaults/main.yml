@@ -3,6 +3,7 @@
 oci_model: "{{ cloudvip_model }}"
 oci_nodes: "{{ cloudvip_nodes }}"
 oci_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | regex_findall('[A-Za-z0-9_.-]+') }}"
+oci_former_nodes: "{{ [cloudvip_former_nodes | default('', true), cloudvip_removed_node | default('', true)] | string | regex_findall('[A-Za-z0-9_.-]+') }}"
 
 # The PODs, which get their VNICs before the model can be built.
 oci_pods: "{{ cloudvip_pods | default([]) }}"

@@ -12,8 +12,8 @@ argument_specs:
       - Sets the fact C(oci_private_ips) of the first node. For each address, it has C(id), C(vnic_id), C(subnet_id) and more.
     author: The cloudvip authors
     version_added: "0.1.0"
-    options:
-      oci_model: &model
+    options: &all
+      oci_model:
         description: The model of the cluster's VIPs, as P(cloudvip.ha.vip_model#filter) returns it.
         type: dict
       oci_nodes: &nodes
@@ -25,6 +25,11 @@ argument_specs:
         type: list
         elements: str
         version_added: "0.2.0"
+      oci_former_nodes:
+        description: Machines that have left the cluster for good although they still exist, by inventory name or by OCID.
+        type: list
+        elements: str
+        version_added: "0.3.0"
       oci_config_file: &config_file
         description: The SDK's configuration file on the controller.
         type: path
@@ -77,14 +82,14 @@ argument_specs:
         description: Whether to put the nodes' primary VNICs into a network security group that lets them talk to each other.
         type: bool
         default: true
-      oci_network_security_group: &network_security_group
+      oci_network_security_group:
         description: The name of that group, C(cloudvip-) and the name of the cluster by default.
         type: str
-      oci_engine: &engine
+      oci_engine:
         description: The cluster's engine, which determines what the nodes send to each other. The model has the default.
         type: str
         choices: [pacemaker, keepalived, external]
-      oci_policy: &policy
+      oci_policy:
         description:
           - The name of the policy, C(cloudvip-) and the name of the cluster by default.
           - In another compartment than the nodes', the name of the policy ends with the last eight characters of the compartment's OCID.
@@ -105,44 +110,19 @@ argument_specs:
       - Runs on the controller, on behalf of the first node.
     author: The cloudvip authors
     version_added: "0.1.0"
-    options:
-      oci_model: *model
-      oci_nodes: *nodes
-      oci_absent_nodes: *absent_nodes
-      oci_config_file: *config_file
-      oci_config_profile: *config_profile
-      oci_auth_type: *auth_type
-      oci_region: *region
-      oci_endpoint: *endpoint
-      oci_identity_endpoint: *identity_endpoint
-      oci_ca_bundle: *ca_bundle
-      oci_timeout: *timeout
-      oci_compartment_id: *compartment_id
+    options: *all
   absent:
     short_description: Delete absent VIPs with their public IPs, routes and VNICs
     description:
       - Run it after the cluster has released the VIPs. Runs on the controller, on behalf of the first node.
-      - Deletes the VIP's route rules and public IP first, then the private IP, and the VNICs of a POD last.
+      - Deletes route rules that the inventory lacks and the VIP's public IP first, then the private IP, and the VNICs of a POD
+        last. Gives back what a person has brought.
       - Looks for a POD in its subnet if no node has a VNIC for it.
       - After a change of the engine, removes the rules from the network security group that only the previous engine needed.
       - Lists VIPs that were removed from the inventory without C(state=absent), with the lines that delete them.
     author: The cloudvip authors
     version_added: "0.1.0"
-    options:
-      oci_model: *model
-      oci_nodes: *nodes
-      oci_absent_nodes: *absent_nodes
-      oci_config_file: *config_file
-      oci_config_profile: *config_profile
-      oci_auth_type: *auth_type
-      oci_region: *region
-      oci_endpoint: *endpoint
-      oci_identity_endpoint: *identity_endpoint
-      oci_ca_bundle: *ca_bundle
-      oci_timeout: *timeout
-      oci_compartment_id: *compartment_id
-      oci_network_security_group: *network_security_group
-      oci_engine: *engine
+    options: *all
   pods:
     short_description: Attach the VNICs of new PODs
     description:
@@ -216,33 +196,25 @@ argument_specs:
         description: An address that nobody uses, in the subnet of these VNICs.
         type: str
         required: true
+  members:
+    short_description: Refuse machines that are not the cluster that the cloud knows by this name
+    description:
+      - Run it before anything changes. Runs on the controller. Each entry point that reads the model makes the same check.
+    author: The cloudvip authors
+    version_added: "0.3.0"
+    options: *all
   removable:
     short_description: Refuse to remove a cluster that something else in the cloud needs
     description:
       - Run it before the nodes release the VIPs. Runs on the controller.
     author: The cloudvip authors
     version_added: "0.2.0"
-    options:
-      oci_absent_nodes: *absent_nodes
-      oci_model: *model
-      oci_nodes: *nodes
-      oci_timeout: *timeout
+    options: *all
   remove:
     short_description: Delete everything that the role has made for a cluster
     description:
       - Run it after C(removable), when the nodes have released the VIPs. Runs on the controller.
-      - A policy or dynamic group that somebody has changed stays.
+      - What a person has brought or changed, and what serves somebody else, stays and is named.
     author: The cloudvip authors
     version_added: "0.2.0"
-    options:
-      oci_absent_nodes: *absent_nodes
-      oci_cluster: *cluster
-      oci_compartment_id: *compartment_id
-      oci_dynamic_group: *dynamic_group
-      oci_engine: *engine
-      oci_model: *model
-      oci_network_security_group: *network_security_group
-      oci_nodes: *nodes
-      oci_policy: *policy
-      oci_tenancy_id: *tenancy_id
-      oci_timeout: *timeout
+    options: *all

@@ -1,6 +1,11 @@
 ---
-- name: Absent | Delete absent VIPs and unused security rules
-  ansible.builtin.include_tasks: delete.yml
-  when:
-    - inventory_hostname == __oci_present_nodes | first
-    - oci_model.absent | length > 0 or __oci_planned.has_leftovers | default(false)
+- name: Absent | Take away
+  ansible.builtin.import_tasks: step.yml
+  vars:
+    __oci_step: absent
+    __oci_title: Delete or give back what the inventory does not want any more
+
+- name: Absent | Say which public addresses the VIPs have, and what stays in the cloud
+  ansible.builtin.debug:
+    msg: "{{ __oci_done.said }}"
+  when: __oci_done.said | default([]) | length > 0

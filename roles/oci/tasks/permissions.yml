@@ -19,7 +19,7 @@
         compartment_id: "{{ oci_compartment_id }}"
         dynamic_group: "{{ oci_dynamic_group }}"
         domain: "{{ oci_domain | default(omit, true) }}"
-        compartments: "{{ __oci_planned.compartments | default(omit) }}"
+        private_ips: "{{ __oci_done.vips | default(omit) }}"
       register: __oci_permissions
 
     - name: Permissions | Store the missing permissions

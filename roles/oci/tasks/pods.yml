@@ -27,6 +27,7 @@
     - name: Pods | Attach the missing VNICs
       cloudvip.ha.oci_attach:
         compartment_id: "{{ oci_compartment_id }}"
+        cluster: "{{ oci_cluster }}"
         attachments: "{{ __oci_new_pods.attachments }}"
       register: __oci_attached
       when: __oci_new_pods.attachments | length > 0

@@ -1,6 +1,6 @@
 ---
-- name: References | Update public IPs and routes
-  ansible.builtin.include_tasks: assign.yml
-  when:
-    - inventory_hostname == __oci_present_nodes | first
-    - __oci_planned.changes_references
+- name: References | Lead to the VIPs
+  ansible.builtin.import_tasks: step.yml
+  vars:
+    __oci_step: references
+    __oci_title: Give the VIPs their public IPs and route rules

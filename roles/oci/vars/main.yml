@@ -14,3 +14,15 @@ __oci_connection:
   identity_endpoint: "{{ oci_identity_endpoint | default(omit, true) }}"
   ca_bundle: "{{ oci_ca_bundle | default(omit, true) }}"
   timeout: "{{ oci_timeout }}"
+
+__oci_settings:
+  tenancy_id: "{{ oci_tenancy_id }}"
+  compartment_id: "{{ oci_compartment_id }}"
+  instance_ids: "{{ oci_instance_ids }}"
+  dynamic_group: "{{ oci_dynamic_group }}"
+  domain: "{{ oci_domain }}"
+  policy: "{{ oci_policy }}"
+  whole_verbs: "{{ oci_whole_verbs | bool }}"
+  security: "{{ oci_security | bool }}"
+  network_security_group: "{{ oci_network_security_group }}"
+  engine: "{{ oci_engine }}"

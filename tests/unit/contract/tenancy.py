@@ -58,6 +58,10 @@ class Tenancy(abc.ABC):
         """Add what the inventory needs to have every kind of object."""
         return
 
+    def prepare(self, _site):
+        """Do what a run does in the cloud before it has the model."""
+        return
+
     @abc.abstractmethod
     def claim(self, model, node):
         """Do in the cloud what a node does when it claims the VIPs of a completed model."""
@@ -167,6 +171,8 @@ class Site:
 
     def run(self, check=False, claims=True):
         """The steps of site.yml and vips.yml."""
+        if not check:
+            self.cloud.prepare(self)
         model, changes = self.model(), []
         done = self.step("plan", model, check=check)
         for step in ("main", "references", "absent"):

@@ -129,9 +129,9 @@ def test_what_a_colleague_deletes_is_made_again_and_does_not_hold_up_a_teardown(
         old = assert_served(site)
         delete(kind)
         repair = site.run()
-        is_new = assert_served(site) != old
         assert repair.changes, kind
-        assert is_new == ("new public address" in repair.said) == (kind == "public address"), kind
+        assert ("new public address" in repair.said) == (kind == "public address"), kind
+        assert assert_served(site) == old or kind == "public address", kind
 
     # A public address whose VIP has gone is still the cluster's.
     delete("address")

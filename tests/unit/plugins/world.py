@@ -9,7 +9,7 @@ from typing import Any
 
 import oci
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.session import Cloud, Session
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.session import Cloud
 from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
 
 from lab.cloud.state import RouteRule
@@ -52,9 +52,9 @@ class World:
         }
         self.cloud: Cloud = self.session()
 
-    def session(self, **params: Any) -> Session:
+    def session(self, **params: Any) -> Cloud:
         """Another session with other options."""
-        return Session(oci, {**self.params, **params}, _patience())
+        return Cloud(oci, {**self.params, **params}, _patience())
 
     def connect(self, _module: AnsibleModule) -> Cloud:
         """What a module's main() may be given to reach the cloud."""
@@ -73,6 +73,10 @@ class World:
         """Move a private IP as the cluster would."""
         update = self.lab.cloud.update_ipv6 if ".ipv6." in private_ip_id else self.lab.cloud.update_private_ip
         self.lab.do(update(private_ip_id, {"vnic_id": vnic_id}))
+
+    def forward(self, vnic_id: str) -> None:
+        """Switch the source/destination check of a VNIC off."""
+        self.lab.do(self.lab.cloud.update_vnic(vnic_id, {"skip_source_dest_check": True}))
 
     def route(self, private_ip_id: str) -> None:
         """Have the route table of the subnet `transit` lead 198.51.100.0/24 to a private IP."""

@@ -186,7 +186,12 @@ def meant(name: str, entry: str) -> Iterable[str]:
         return {role for engine in ENGINES.values() for role in engine.preflights}
     if "engine" in name:
         return CHOICES["engine"]
-    flag = {"pods": "pods", "removable": "checks_removal", "assumptions": "tries_assumptions"}.get(entry, "role")
+    flag = {
+        "pods": "pods",
+        "removable": "checks_removal",
+        "members": "checks_removal",
+        "assumptions": "tries_assumptions",
+    }.get(entry, "role")
     return [cloud.role for cloud in CLOUDS.values() if getattr(cloud, flag)]
 
 

@@ -11,6 +11,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..._cloud.steps import Plan, Settled, settle
 from .. import session
 
 
@@ -26,6 +27,13 @@ class Task:
     check_mode: bool
     connect: Callable[[], session.Cloud]
     warn: Callable[[str], None]
+
+    def settle(self, cloud: session.Cloud, make: Callable[[], Plan]) -> Settled:
+        """Carry plans out, except in check mode, and warn of what they leave alone."""
+        settled = settle(make, cloud.patience, self.check_mode)
+        for note in settled.first.notes:
+            self.warn(note)
+        return settled
 
 
 @dataclass(frozen=True)

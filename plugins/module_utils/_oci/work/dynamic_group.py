@@ -17,7 +17,7 @@ from ..dynamic_group import (
     tag_rule,
 )
 from ..errors import PlanError
-from ..named import Request, keep
+from ..named import Request, plan
 from . import Task, Work
 
 _MEMBERS = ("instance_ids", "member_compartment_id", "member_tag", "matching_rule")
@@ -54,10 +54,11 @@ def run(task: Task) -> dict[str, Any]:
     groups = cloud.identity.dynamic_groups(params["compartment_id"] or cloud.tenancy_id, params["domain"])
     fields = {"description": params["description"], "matching_rule": rule}
     same = {"matching_rule": same_rule}
-    done = keep(groups, Request(params["name"], params["state"], fields, same, ignores_case=True), task.check_mode)
-    domain = DEFAULT_DOMAIN if is_default(params["domain"]) else params["domain"]
-    group = None if done.found is None else {**done.found, "domain": domain}
-    return {"changed": done.changed, "diff": done.diff, "dynamic_group": group}
+    request = Request("dynamic group", params["name"], params["state"], fields, same, ignores_case=True)
+    done = task.settle(cloud, lambda: plan(groups, request, groups.find(request.name))).under("dynamic_group")
+    if done["dynamic_group"]:
+        done["dynamic_group"]["domain"] = DEFAULT_DOMAIN if is_default(params["domain"]) else params["domain"]
+    return done
 
 
 WORK = Work(

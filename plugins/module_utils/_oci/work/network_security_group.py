@@ -5,95 +5,44 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
+from ..._cloud.security_group import Request, plan_group, shown
+from ..._cloud.steps import Plan
 from ..._security_rules import OPTIONS
-from .. import session
-from ..errors import ModuleError, PlanError
-from ..network_security_group import (
-    Member,
-    NetworkSecurityGroup,
-    Plan,
-    Request,
-    affected,
-    parse,
-    plan,
-)
-from ..security import Security
+from ..errors import ModuleError
+from ..network_security_group import MOST_RULES, VcnGroups
+from ..security import rule_of
 from . import Task, Work
-
-
-def the_one(name: str, found: list[NetworkSecurityGroup]) -> NetworkSecurityGroup | None:
-    """Return the group with this name, if it exists. Raises PlanError if there are several."""
-    if len(found) > 1:
-        ids = ", ".join(group.id for group in found)
-        raise PlanError([f"name = {name!r}: expected at most one group of this name in the VCN; there are {ids}"])
-    return found[0] if found else None
-
-
-def apply(
-    security: Security, create: Callable[[], str], todo: Plan, group_id: str | None, members: Mapping[str, Member]
-) -> str | None:
-    """Carry out a plan. Returns the group's OCID, or None if the group is gone."""
-    if todo.action == "create":
-        group_id = create()
-    if group_id is None:
-        return None
-    security.add_rules(group_id, todo.add)
-    for vnic_id in todo.join:
-        security.set_groups(members[vnic_id], (*members[vnic_id].group_ids, group_id))
-    for vnic_id in todo.leave:
-        security.set_groups(members[vnic_id], [g for g in members[vnic_id].group_ids if g != group_id])
-    security.remove_rules(group_id, todo.remove)
-    if todo.action == "delete":
-        security.delete_group(group_id)
-        return None
-    return group_id
-
-
-def vcn_of(cloud: session.Cloud, vnic_id: str, groups: Iterable[NetworkSecurityGroup]) -> str:
-    """Return the VCN of a VNIC, from one of its groups or from its subnet."""
-    joined = next((group.vcn_id for group in groups if vnic_id in group.vnic_ids), None)
-    return joined or cloud.network.subnet(cloud.network.vnic(vnic_id).subnet_id).vcn_id
 
 
 def run(task: Task) -> dict[str, Any]:
     """Create, change or delete the security group, with its rules and VNICs."""
     params = task.params
-    name, compartment_id = params["name"], params["compartment_id"]
-    given = params["rules"] or ()
-    rules = dict(zip(parse(given), (rule["state"] for rule in given), strict=True))
-    request = Request(
-        name,
-        params["state"],
-        rules=None if params["rules"] is None else tuple(r for r in rules if rules[r] == "present"),
-        vnic_ids=None if params["vnic_ids"] is None else tuple(params["vnic_ids"]),
-        purge_rules=params["purge_rules"],
-        unwanted=tuple(r for r in rules if rules[r] == "absent"),
-    )
+    name, compartment_id, vnic_ids = params["name"], params["compartment_id"], params["vnic_ids"]
+    request = Request.of(params, vnic_ids, rule_of, MOST_RULES)
     cloud = task.connect()
-    security, vcn_id = cloud.security, params["vcn_id"]
-    if params["subnet_id"]:
-        vcn_id = cloud.network.subnet(params["subnet_id"]).vcn_id
-    elif not vcn_id and not params["vnic_ids"]:
+    if not (params["vcn_id"] or params["subnet_id"] or vnic_ids):
         raise ModuleError("vnic_ids = []: expected at least one VNIC where neither vcn_id nor subnet_id is given")
-    found = security.groups(compartment_id, vcn_id, name)
-    vcn_id = vcn_id or vcn_of(cloud, params["vnic_ids"][0], found)
-    current = the_one(name, [group for group in found if group.vcn_id == vcn_id])
-    members = {vnic_id: security.member(vnic_id) for vnic_id in affected(request, current)}
-    todo = plan(request, current, members)
-    group_id = None if current is None else current.id
-    if not task.check_mode:
-        group_id = apply(security, lambda: security.create_group(compartment_id, vcn_id, name), todo, group_id, members)
-    group: dict[str, Any] | None = None
-    if todo.after is not None:
-        group = {"id": group_id, "name": name, "vcn_id": vcn_id, **todo.after}
-    return {
-        "changed": todo.changed,
-        "diff": {"before": todo.before or {}, "after": todo.after or {}},
-        "network_security_group": group,
-    }
+    vcn_id = (
+        params["vcn_id"]
+        or cloud.network.subnet(params["subnet_id"] or cloud.network.vnic(vnic_ids[0]).subnet_id).vcn_id
+    )
+
+    def make() -> Plan:
+        found = cloud.security.groups(compartment_id, vcn_id, name)
+        plan = plan_group(VcnGroups(cloud, compartment_id, vcn_id), request, found)
+        before = shown(found[0].rules.values(), found[0].members, "vnic_ids") if found else {}
+        others = [vnic_id for vnic_id in before.get("vnic_ids", ()) if vnic_id not in (vnic_ids or ())]
+        if others and not request.is_wanted:
+            also = ", ".join(others)
+            plan.problems.append(f"name = {name!r}: expected only VNICs of vnic_ids in it; there are also {also}")
+        after = plan.result and shown(plan.result["rules"], plan.result["members"], "vnic_ids")
+        plan.diff = {"before": before, "after": after}
+        plan.result = after and {"id": plan.result["id"], "name": name, "vcn_id": vcn_id, **after}
+        return plan
+
+    return task.settle(cloud, make).under("network_security_group")
 
 
 WORK = Work(

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Sequence
 from typing import Any
 
 from ..dynamic_group import DEFAULT_DOMAIN, is_default
@@ -24,15 +24,14 @@ def names_of(group: str | None) -> Collection[str]:
     return (name, f"{DEFAULT_DOMAIN}/{name}") if is_default(domain or None) else (group,)
 
 
-def missing(identity: Identity, params: Mapping[str, Any]) -> list[str]:
-    """Return the permissions that no policy of the compartment or those above it grants. Raises CloudError."""
-    lineage = identity.lineage(params["compartment_id"])
+def missing(
+    identity: Identity, compartment_id: str, group_id: str, group: str | None, needed: Sequence[str]
+) -> list[str]:
+    """Return the permissions that no policy of the compartment or those above it grants a group. Raises CloudError."""
+    lineage = identity.lineage(compartment_id)
     statements = [s for c in lineage for p in identity.policies(c.id).all() for s in p.statements]
     names: dict[str, Collection[str]] = {c.id: (c.name,) for c in lineage}
-    names[params["dynamic_group_id"]] = names_of(params["dynamic_group_name"])
-    return missing_permissions(
-        statements, params["dynamic_group_id"], names, params["compartment_id"], params["needed_permissions"]
-    )
+    return missing_permissions(statements, group_id, {**names, group_id: names_of(group)}, compartment_id, needed)
 
 
 def run(task: Task) -> dict[str, Any]:
@@ -46,7 +45,8 @@ def run(task: Task) -> dict[str, Any]:
     found = read(identity.policies(params["compartment_id"]), params["name"])
     answer: dict[str, Any] = {"policies": [{"id": p.id, "name": p.name, **p.fields} for p in found]}
     if params["needed_permissions"] is not None:
-        answer["missing_permissions"] = missing(identity, params)
+        keys = ("compartment_id", "dynamic_group_id", "dynamic_group_name", "needed_permissions")
+        answer["missing_permissions"] = missing(identity, *(params[key] for key in keys))
     return {"changed": False, **answer}
 
 

@@ -9,7 +9,8 @@ from dataclasses import asdict
 from typing import Any
 
 from ..network import in_subnets, references
-from ..private_ip import PER_VNIC, canonical, family, result
+from ..private_ip import canonical
+from ..records import PER_VNIC, family
 from . import Task, Work
 
 
@@ -29,7 +30,7 @@ def run(task: Task) -> dict[str, Any]:
     else:
         found = in_subnets(network, [params["subnet_id"]], families, wanted or [])
     found = [p for p in found if wanted is None or p.address in wanted]
-    shown = {p.address: result(p) for p in found}
+    shown = {p.address: p.shown() for p in found}
     if params["references"]:
         users = references(network, found)
         for private_ip in found:

@@ -5,26 +5,29 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
-from ..vnic import plan
+from ..._cloud.steps import Plan, Step
 from . import Task, Work
 
 
 def run(task: Task) -> dict[str, Any]:
     """Switch the source/destination check of each VNIC on or off."""
-    skip = task.params["skip_source_dest_check"]
-    network = task.connect().network
-    vnics = [network.vnic(vnic_id) for vnic_id in dict.fromkeys(task.params["vnic_ids"])]
-    todo = plan(skip, vnics)
-    if not task.check_mode:
-        for vnic in todo.actions:
-            network.set_skip_source_dest_check(vnic.id, skip)
-    return {
-        "changed": bool(todo.actions),
-        "diff": {"before": todo.before, "after": todo.after},
-        "vnics": {vnic.id: {"subnet_id": vnic.subnet_id, **todo.after[vnic.id]} for vnic in vnics},
-    }
+    wanted, cloud = {"skip_source_dest_check": task.params["skip_source_dest_check"]}, task.connect()
+
+    def plan() -> Plan:
+        vnics = [cloud.network.vnic(vnic_id) for vnic_id in dict.fromkeys(task.params["vnic_ids"])]
+        before = {vnic.id: {"skip_source_dest_check": vnic.skip_source_dest_check} for vnic in vnics}
+        steps = [
+            Step(vnic.id, before[vnic.id], wanted, partial(cloud.network.update_vnic, vnic, wanted))
+            for vnic in vnics
+            if before[vnic.id] != wanted
+        ]
+        result = {vnic.id: {"subnet_id": vnic.subnet_id, **wanted} for vnic in vnics}
+        return Plan(steps, result=result, diff={"before": before, "after": dict.fromkeys(before, wanted)})
+
+    return task.settle(cloud, plan).under("vnics", {})
 
 
 WORK = Work(

@@ -46,6 +46,17 @@ CLOUD = Cloud(
     fences=True,
     checks_removal=True,
     tries_assumptions=True,
+    kinds=(
+        "address",
+        "public address",
+        "route",
+        "interface",
+        "source check",
+        "security group",
+        "policy",
+        "dynamic group",
+    ),
+    of_vips=private_ips.of_vips,
     objects=(
         "the VIPs' private IPs with their public IPs and routes, the VNICs of PODs, and the security group, the "
         "policies and the dynamic group 'cloudvip-{cluster}'"

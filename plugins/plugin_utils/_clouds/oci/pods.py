@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ....module_utils._oci.vnic_attachment import pod_vnic_name
 from ..._model import new_pods
 from ..._model.ports import Port
 from ..._model.vips import Vip
@@ -87,8 +88,8 @@ def _attachment(instance_id: str, subnet_id: str, cluster: str, pod: str, node: 
     return {
         "instance_id": instance_id,
         "subnet_id": subnet_id,
-        # PODs in the same subnet share a VNIC, which has the name of the first one.
-        "display_name": f"{cluster}-{subnet_id[-8:]}",
+        # PODs in the same subnet share a VNIC.
+        "display_name": pod_vnic_name(cluster, subnet_id),
         "state": state,
         "label": f"cloudvip_pods ({pod}) on {node}",
     }

@@ -30,6 +30,11 @@ def objects(
     return found
 
 
+def of_vips(model: Mapping[str, Any], result: Mapping[str, Any]) -> tuple[Mapping[str, Any], dict[str, Any]]:
+    """Return the model, and `objects` for what the module `oci_cluster` has found or predicts."""
+    return model, objects((vip for group in model["groups"] for vip in group["vips"]), result["vips"], predicted=True)
+
+
 def on_node(vip: Mapping[str, Any], binding: Mapping[str, Any]) -> dict[str, str]:
     """Return what a node needs to move a VIP to itself.
 

@@ -9,10 +9,39 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ....module_utils._oci.foreign import group_problems, is_own, policy_problems, route_problems, security_problems
+from ....module_utils._oci.permissions import FEATURES, features_of, needed_for, statements
 from ....module_utils._peers import old_rules, peer_rules
 from ..._engines import ENGINES
 from ..._inventory.clusters import shared_addresses
+from ..._problems import RefusalError
 from .requests import vips_of
+
+
+def oci_features(model: Mapping[str, Any]) -> list[str]:
+    """Return the features for which the nodes need permissions, for `oci_statements`."""
+    return features_of(model)
+
+
+def oci_permissions(features: Iterable[str]) -> list[str]:
+    """Return the permissions that the features need, without duplicates."""
+    return needed_for(features)
+
+
+def oci_statements(
+    dynamic_group_id: str | None,
+    compartment_id: str,
+    features: Iterable[str] = ("move",),
+    whole_verbs: bool = False,
+    tag: str = "",
+) -> list[str]:
+    """Return the policy statements that permit the nodes to do what the features need, and nothing else."""
+    wanted = set(features)
+    if not wanted <= FEATURES.keys():
+        unknown = sorted(wanted - FEATURES.keys())
+        raise RefusalError(f"features = {unknown}: expected some of {sorted(FEATURES)}")
+    # In check mode, a new group has no OCID.
+    group = dynamic_group_id or "(known when the dynamic group exists)"
+    return statements(group, compartment_id, wanted, whole_verbs, tag)
 
 
 def oci_is_own(found: Mapping[str, Any], description: str) -> bool:

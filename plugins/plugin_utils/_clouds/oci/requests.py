@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Turn the VIPs of a model into the options of the modules for private IPs, public IPs and route rules."""
+"""The released filters that turn a model into the options of the modules for private IPs, public IPs and routes."""
 
 from __future__ import annotations
 

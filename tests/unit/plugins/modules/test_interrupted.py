@@ -10,7 +10,7 @@ import oci
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import CloudError
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.permissions import statements
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.session import Session
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.session import Cloud
 from ansible_collections.cloudvip.ha.plugins.module_utils._peers import peer_rules
 from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
 from ansible_collections.cloudvip.ha.plugins.modules import (
@@ -68,7 +68,7 @@ class Cluster:
     def __init__(self, world: World, run: Run) -> None:
         self.world = world
         self._run = run
-        self._session = Session(oci, world.params, _Once())
+        self._session = Cloud(oci, world.params, _Once())
         self.vnics = [world.vnic(node, "ens5") for node in NODES]
         self.steps: list[Step] = []
 

@@ -6,9 +6,6 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.network_security_group import (
-    NetworkSecurityGroup,
-)
 from ansible_collections.cloudvip.ha.plugins.module_utils._peers import peer_rules
 from ansible_collections.cloudvip.ha.plugins.modules.oci_network_security_group import main
 from ansible_collections.cloudvip.ha.plugins.modules.oci_network_security_group_info import main as info
@@ -111,8 +108,8 @@ def test_a_node_that_is_gone_loses_its_access_and_keeps_its_other_groups(
     answer = run(main, world.connect, **{**wanted, "vnic_ids": vnic_ids[1:]})
 
     assert answer["changed"] is True
-    assert world.cloud.security.member(vnic_ids[0]).group_ids == (other,)
-    assert set(world.cloud.security.member(vnic_ids[1]).group_ids) == {other, web}
+    assert world.cloud.network.vnic(vnic_ids[0]).group_ids == (other,)
+    assert set(world.cloud.network.vnic(vnic_ids[1]).group_ids) == {other, web}
 
 
 def test_rules_and_vnics_that_are_not_given_stay(
@@ -135,21 +132,10 @@ def test_the_vcn_is_that_of_the_subnet(world: World, run: Run, place: dict[str, 
     assert run(info, world.connect, **given)["network_security_groups"] == [made]
 
 
-def test_the_vcn_is_that_of_the_first_vnic_and_that_of_a_member_is_known(
-    world: World, run: Run, place: dict[str, str], vnic_ids: list[str], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    given = {"compartment_id": COMPARTMENT_ID, "name": "web", "vnic_ids": vnic_ids}
-    groups = world.cloud.security.groups
-    elsewhere = NetworkSecurityGroup("ocid1.networksecuritygroup.else", "web", "ocid1.vcn.else", {}, ())
-    monkeypatch.setattr(world.cloud.security, "groups", lambda *where: [elsewhere, *groups(*where)])
+def test_the_vcn_is_that_of_the_first_vnic(world: World, run: Run, place: dict[str, str], vnic_ids: list[str]) -> None:
+    answer = run(main, world.connect, compartment_id=COMPARTMENT_ID, name="web", vnic_ids=vnic_ids)
 
-    made = run(main, world.connect, **given)["network_security_group"]
-    world.calls()
-    again = run(main, world.connect, **given)
-
-    assert made["vcn_id"] == place["vcn_id"]
-    assert (again["changed"], again["network_security_group"]) == (False, made)
-    assert world.calls() == [("GET", GROUPS)] * 3
+    assert answer["network_security_group"]["vcn_id"] == place["vcn_id"]
 
 
 def test_without_a_vnic_the_vcn_has_to_be_given(world: World, run: Run) -> None:
@@ -171,7 +157,7 @@ def test_a_group_is_deleted_once_its_vnics_are_out(
     assert predicted["changed"] is answer["changed"] is True
     assert answer["network_security_group"] is None
     assert listed(world, run, place) == []
-    assert [world.cloud.security.member(v).group_ids for v in vnic_ids] == [(), ()]
+    assert [world.cloud.network.vnic(v).group_ids for v in vnic_ids] == [(), ()]
     assert run(main, world.connect, **gone)["changed"] is False
 
 

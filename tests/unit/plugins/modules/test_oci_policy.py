@@ -80,14 +80,15 @@ def test_what_someone_else_changes_after_the_listing_is_seen_before_the_change(
 
     def find_and_be_overtaken(store: Any, name: str) -> Any:
         found = find(store, name)
-        store.update(store.latest(found), {"description": wanted["description"]})
-        world.calls()
+        if found.description == "Old":
+            store.update(store.latest(found), {"description": wanted["description"]})
+            world.calls()
         return found
 
     monkeypatch.setattr(type(policies), "find", find_and_be_overtaken)
 
-    assert run(main, world.connect, **wanted)["changed"] is False
-    assert world.calls() == [("GET", "policies")]
+    assert run(main, world.connect, **wanted)["policy"]["description"] == wanted["description"]
+    assert set(world.calls()) == {("GET", "policies")}
 
 
 def test_a_policy_is_deleted_once(world: World, run: Run, wanted: dict[str, Any]) -> None:
@@ -112,4 +113,6 @@ def test_a_policy_needs_statements(world: World, run: Run) -> None:
 def test_a_refusal_is_reported_in_the_words_of_the_service(world: World, run: Run) -> None:
     answer = run(main, world.connect, name="move", compartment_id=COMPARTMENT_ID, statements=["please"])
 
-    assert answer["msg"].startswith("CreatePolicy failed: 400 InvalidParameter: Invalid policy statement 'please'")
+    assert answer["msg"].startswith(
+        "the policy move: CreatePolicy failed: 400 InvalidParameter: Invalid policy statement 'please'"
+    )

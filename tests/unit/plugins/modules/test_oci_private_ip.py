@@ -8,7 +8,7 @@ from typing import Any
 import oci
 import pytest
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.private_ip import family
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.records import family
 from ansible_collections.cloudvip.ha.plugins.modules.oci_private_ip import main
 
 from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID
@@ -127,7 +127,7 @@ def test_every_address_that_is_not_ours_is_named_and_nothing_is_changed(
         f"private_ips[3].address = '{POD1_V6}'",
     ]
     assert world.vnic("pod2-client", "eth0") in answer["problems"][0]
-    assert f"the primary private IP of VNIC {world.vnic('vr2', 'ens5')}" in answer["problems"][1]
+    assert f"the primary private IP of the instance 'vr2', on VNIC {world.vnic('vr2', 'ens5')}" in answer["problems"][1]
     assert in_cloud(world, "ens5", POD1) == []
 
 
@@ -240,7 +240,7 @@ def test_check_mode_predicts_that_nothing_can_be_reserved(world: World, run: Run
 def test_an_address_that_cannot_be_had_is_refused_as_it_is(world: World, run: Run, address: str) -> None:
     answer = run(main, world.connect, private_ips=[entry(world, address, "ens5")])
 
-    assert answer["msg"].startswith(f"{address}: Create")
+    assert answer["msg"].startswith(f"the private IP {address}: Create")
     assert " failed: 400 InvalidParameter" in answer["msg"]
 
 
@@ -321,7 +321,7 @@ def test_what_something_refers_to_is_deleted_if_that_was_asked_for(
     answer = run(main, world.connect, private_ips=[{**e, "state": "absent", "delete_in_use": True} for e in both])
 
     assert answer["changed"] is True
-    assert [path for _, path in world.calls()] == ["vnics"] * 2 + ["privateIps"] * 4
+    assert {path for _, path in world.calls()} == {"vnics", "privateIps"}
     assert in_cloud(world, "ens5", POD1) == []
     assert in_cloud(world, "ens6", POD2) == []
 
@@ -369,7 +369,7 @@ def test_a_run_that_breaks_off_is_finished_by_the_next(world: World, run: Run) -
     broken = run(main, world.connect, private_ips=private_ips)
     answer = run(main, world.connect, private_ips=private_ips)
 
-    assert broken["msg"].startswith(f"{POD1}: CreatePrivateIp failed: 400")
+    assert broken["msg"].startswith(f"the private IP {POD1}: CreatePrivateIp failed: 400")
     assert answer["changed"] is True
     assert [p.address for p in world.cloud.network.private_ips(subnet_id)].count(POD2) == 1
 

@@ -68,7 +68,7 @@ def test_only_what_is_asked_for_is_looked_up(world: World, run: Run, made: dict[
 def test_what_refers_to_an_address_is_looked_up_if_that_is_asked_for(
     world: World, run: Run, made: dict[str, Any]
 ) -> None:
-    world.cloud.network.set_skip_source_dest_check(world.vnic("vr1", "ens5"), True)
+    world.forward(world.vnic("vr1", "ens5"))
     world.route(made[VIP]["id"])
     public_ip = world.publish("front", made[VIP]["id"])
     world.calls()

@@ -3,13 +3,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from types import SimpleNamespace
-from typing import Any
-
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.route_rule import CIDR_BLOCK, RouteRule, RouteTable
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.routing import Routing
 from ansible_collections.cloudvip.ha.plugins.modules.oci_route_rule import main
 from ansible_collections.cloudvip.ha.plugins.modules.oci_route_rule_info import main as info
 
@@ -24,7 +19,7 @@ READ, WRITE = ("GET", "routeTables"), ("PUT", "routeTables")
 def target(world: World, address: str, node: str) -> str:
     """The OCID of an address to lead to, on a VNIC that forwards."""
     vnic_id = world.vnic(node, "ens5")
-    world.cloud.network.set_skip_source_dest_check(vnic_id, True)
+    world.forward(vnic_id)
     return world.add(address, vnic_id)
 
 
@@ -128,38 +123,22 @@ def test_every_problem_is_named(world: World, run: Run, vip: str) -> None:
     assert world.calls()[-1:] != [WRITE]
 
 
-class Raced:
-    """A `Routing` where someone else changes each table right after it was read, as often as `times` says."""
-
-    def __init__(self, routing: Routing, times: int, change: Callable[[RouteTable], Any]) -> None:
-        self.routing = routing
-        self.times = times
-        self.change = change
-
-    def route_table(self, route_table_id: str) -> RouteTable:
-        table = self.routing.route_table(route_table_id)
-        if self.times:
-            self.times -= 1
-            self.change(table)
-        return table
-
-    def set_rules(self, table: RouteTable, rules: list[RouteRule]) -> RouteTable:
-        return self.routing.set_rules(table, rules)
-
-
 @pytest.mark.parametrize(("times", "done"), [(5, True), (1000, False)])
 def test_changes_by_others_are_kept_and_the_module_tries_again_for_a_while(
-    world: World, run: Run, vip: str, other: str, times: int, done: bool
+    world: World, run: Run, vip: str, other: str, times: int, done: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    routing = world.cloud.routing
+    routing, read, races = world.cloud.routing, world.cloud.routing.route_table, iter(range(times))
 
-    def change(table: RouteTable) -> None:
-        routing.set_rules(table, [*table.rules, foreign(f"192.0.{len(table.rules)}.0/24", other)])
+    def read_and_be_overtaken(table_id: str) -> RouteTable:
+        table = read(table_id)
+        if next(races, None) is not None:
+            routing.set_rules(table, [*table.rules, foreign(f"192.0.{len(table.rules)}.0/24", other)])
+        return table
 
-    raced = SimpleNamespace(routing=Raced(routing, times, change), patience=world.cloud.patience)
+    monkeypatch.setattr(routing, "route_table", read_and_be_overtaken)
     rule = {"destination": "10.0.0.0/28", "private_ip_id": vip}
 
-    answer = run(main, lambda _: raced, route_table_id=TABLE, rules=[rule])
+    answer = run(main, world.connect, route_table_id=TABLE, rules=[rule])
 
     assert bool(answer.get("failed")) is not done
     assert (("10.0.0.0/28", vip) in table(world, run)) is done
@@ -185,7 +164,7 @@ def test_a_target_that_does_not_forward_is_refused(world: World, run: Run) -> No
         main, world.connect, route_table_id=TABLE, rules=[{"destination": "10.0.0.0/28", "private_ip_id": vip}]
     )
 
-    assert answer["msg"].startswith("UpdateRouteTable failed: 400")
+    assert answer["msg"].startswith(f"{TABLE}: UpdateRouteTable failed: 400")
 
 
 def test_an_unknown_table_is_reported_with_the_permission_that_may_be_missing(world: World, run: Run) -> None:

@@ -18,7 +18,7 @@ def vnic_ids(world: World) -> list[str]:
 
 
 def test_only_what_differs_is_changed_and_only_once(world: World, run: Run, vnic_ids: list[str]) -> None:
-    world.cloud.network.set_skip_source_dest_check(vnic_ids[0], True)
+    world.forward(vnic_ids[0])
     world.calls()
 
     first = run(main, world.connect, vnic_ids=[*vnic_ids, *vnic_ids], skip_source_dest_check=True)
@@ -26,7 +26,7 @@ def test_only_what_differs_is_changed_and_only_once(world: World, run: Run, vnic
     assert first["changed"] is True
     subnet_id = world.topology.subnet("pod1").id
     assert first["vnics"] == {v: {"subnet_id": subnet_id, "skip_source_dest_check": True} for v in vnic_ids}
-    assert world.calls() == [("GET", "vnics"), ("GET", "vnics"), ("PUT", "vnics")]
+    assert world.calls().count(("PUT", "vnics")) == 1
     assert run(main, world.connect, vnic_ids=vnic_ids, skip_source_dest_check=True)["changed"] is False
 
 

@@ -3,13 +3,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci import creation, identity
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.inputs import Inputs
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.preview import Preview, succeeded
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.objects import Request, do_step
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.preview import succeeded
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 
 from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID, TENANCY_ID
@@ -96,44 +94,29 @@ class Cluster:
         }
         return run_module(module, {**connection, **options}, check)
 
-    def plan(self, step: Callable[..., dict[str, Any]], model: dict[str, Any], **options: Any) -> dict[str, Any]:
-        """The plan for the role's default inputs, with `refusal`, the text of its problems."""
-        vnics = {node: self.facts(node) for node in NODES}
+    def step(self, model: dict[str, Any], step: str = "plan", check: bool = False, **settings: Any) -> dict[str, Any]:
+        """The result of a step with the role's default inputs, with `refusal`, the text of its problems."""
+        facts = {node: self.facts(node) for node in NODES}
         defaults = {
-            "engine": model.get("engine"),
             "tenancy_id": TENANCY_ID,
             "compartment_id": COMPARTMENT_ID,
-            "instance_ids": [fact["instance_id"] for fact in vnics.values()],
-            **dict.fromkeys(("dynamic_group", "policy", "security_group"), NAME),
+            "instance_ids": [fact["instance_id"] for fact in facts.values()],
+            "domain": None,
+            "whole_verbs": False,
+            "security": True,
+            **dict.fromkeys(("dynamic_group", "policy", "network_security_group"), f"cloudvip-{model['cluster']}"),
         }
-        preview = Preview(self.run)
+        request = Request("oci", model, facts, {**defaults, **settings})
         try:
-            plan = step(Inputs(NODES[0], vnics, model=model, **{**defaults, **options}), preview)
+            done = do_step(
+                request, step, {}, lambda name, options, reads: succeeded(self.run(name, options, check or reads))
+            )
         except RefusalError as refusal:
             return {"refusal": str(refusal)}
-        return {**plan, "refusal": "\n".join(preview.problems)}
+        return {**done, "refusal": ""}
 
-    def build(self, model: dict[str, Any]) -> None:
-        """Make the first run's requests."""
-
-        def apply(module: str, **options: Any) -> dict[str, Any]:
-            return succeeded(self.run(module, options, check=False))
-
-        plan = self.plan(creation.plan_main, model)
-        assert not plan["refusal"], plan["refusal"]
-        requests = plan["requests"]
-        group_id = apply("oci_dynamic_group", **requests["dynamic_group"])["dynamic_group"]["id"]
-        policies = self.plan(
-            identity.plan_policies, model, compartments=requests["policies"], dynamic_group_id=group_id
-        )
-        for policy in policies["policies"]:
-            apply("oci_policy", **policy)
-        reserved = apply("oci_private_ip", cluster=model["cluster"], private_ips=requests["private_ips"])
-        apply("oci_network_security_group", **requests["security_group"])
-        if model["router"]:
-            apply("oci_vnic", vnic_ids=requests["routers"], skip_source_dest_check=True)
-        references = self.plan(creation.plan_references, model, private_ips=reserved["private_ips"])
-        if references["public_ips"]:
-            apply("oci_public_ip", compartment_id=COMPARTMENT_ID, public_ips=references["public_ips"])
-        for table, rules in references["route_tables"].items():
-            apply("oci_route_rule", route_table_id=table, rules=rules)
+    def build(self, model: dict[str, Any], **settings: Any) -> list[str]:
+        """Do the steps of a run, and return what they change."""
+        done = [self.step(model, step, **settings) for step in ("main", "references", "absent")]
+        assert not any(each["refusal"] for each in done), done
+        return [change for each in done for change in each["cloud_changes"]]

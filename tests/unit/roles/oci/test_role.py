@@ -91,12 +91,12 @@ def test_what_check_mode_predicts_is_done_once(player: Player) -> None:
     model, cloud = player.model(player.web(), player.vip("pod2", POD2, "ens6")), player.lab.cloud
 
     predicted = player.play(model, "--check", "--diff", "-vvv")
-    assert (predicted.good, predicted.changes) == (True, 7), predicted.output
+    assert (predicted.good, predicted.changes) == (True, 2), predicted.output
     assert regions(predicted) == {REGION}
     assert {event["method"] for event in player.lab.events if "method" in event} == {"GET"}
 
     made = player.play(model, "-v", players="all")
-    assert (made.good, made.changes) == (True, 7), made.output
+    assert (made.good, made.changes) == (True, 2), made.output
     assert {a: p.lifetime for a, p in player.addresses().items()} == {WEB: "RESERVED", POD2: "RESERVED"}
     web = player.addresses()[WEB].id
     assert web in made.output.partition("Store the private IPs")[2].partition("oci_completed_model")[2]
@@ -117,7 +117,6 @@ def test_what_check_mode_predicts_is_done_once(player: Player) -> None:
 
     forced = player.play(model, __cloudvip_assume_drift=True)
     assert (forced.good, forced.changes) == (True, 0), forced.output
-    assert "Permit the dynamic group to move VIPs" in forced.output
 
 
 def test_a_run_with_nothing_to_do_starts_one_module(player: Player) -> None:
@@ -127,7 +126,7 @@ def test_a_run_with_nothing_to_do_starts_one_module(player: Player) -> None:
     played = player.play(model, "-vvv")
 
     assert (played.good, played.changes) == (True, 0), played.output
-    assert re.findall(r"Using module file .*/(\w+)\.py", played.output) == ["oci_preview"]
+    assert re.findall(r"Using module file .*/(\w+)\.py", played.output) == ["oci_cluster"]
 
 
 def test_absent_deletes_a_vip_with_its_references_and_the_rules_of_the_previous_engine(player: Player) -> None:
@@ -141,12 +140,12 @@ def test_absent_deletes_a_vip_with_its_references_and_the_rules_of_the_previous_
 
     played = player.play(model, "-vvv", cloudvip_oci_region="eu-frankfurt-1")
 
-    assert (played.good, played.changes) == (True, 5), played.output
+    assert (played.good, played.changes) == (True, 2), played.output
     assert regions(played) == {"eu-frankfurt-1"}
     assert (set(player.addresses()), cloud.public_ips) == ({POD1, "10.0.0.8"}, {})
     assert cloud.route_tables[TABLE].rules == before
     assert {rule.protocol for rule in cloud.network_security_groups[group.id].rules} == {"1", "112"}
-    assert "- {name: dropped, address: '10.0.0.8', prefix: 28, state: absent}" in played.output
+    assert "{name: old1, address: '10.0.0.8/28', state: absent}" in played.output
 
 
 def test_remove_leaves_nothing_of_the_cluster(player: Player) -> None:

@@ -4,12 +4,15 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.named import DEFAULT_DESCRIPTION, Request, plan
 
-WANTED = Request("web", "present", {"description": "Servers", "words": ["a", "b"]})
+from tests.unit.plugins.planning import planned
+
+WANTED = Request("thing", "web", "present", {"description": "Servers", "words": ["a", "b"]})
 THERE = {"description": "Servers", "words": ["a", "b"]}
 NO_DESCRIPTION = replace(WANTED, fields={**WANTED.fields, "description": None})
 ANY_ORDER = replace(WANTED, same={"words": lambda left, right: set(left) == set(right)})
@@ -31,15 +34,12 @@ ANY_ORDER = replace(WANTED, same={"words": lambda left, right: set(left) == set(
     ],
 )
 def test_plan(request_: Request, current: dict[str, Any] | None, action: str | None, changes: dict[str, Any]) -> None:
-    todo = plan(request_, current)
+    found = current and SimpleNamespace(id="1", fields=current)
 
-    assert (todo.action, dict(todo.changes)) == (action, changes)
-    assert todo.before == current
-    assert (todo.action is not None) == (todo.before != todo.after)
+    todo = planned(plan, request_, found, latest=found)
 
-
-def test_an_update_shows_the_old_and_the_new() -> None:
-    todo = plan(WANTED, {"description": "Old", "words": ["a", "b"]})
-
-    assert todo.before == {"description": "Old", "words": ["a", "b"]}
-    assert todo.after == {"description": "Servers", "words": ["a", "b"]}
+    assert [(each[0], *each.args[1:]) for each in todo.calls] == {None: [], "delete": [(action,)]}.get(
+        action, [(action, changes)]
+    )
+    assert todo.plan.diff["before"] == (current or {})
+    assert todo.differs == (action is not None)

@@ -10,7 +10,7 @@ from typing import Any
 import oci
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import CloudError, ModuleError
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.private_ip import Create, PrivateIp
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.records import Create, PrivateIp
 
 from lab.cloud.names import COMPARTMENT_ID
 from tests.unit.plugins.world import World
@@ -66,7 +66,12 @@ def test_an_unknown_vnic_is_absent(world: World) -> None:
 def test_the_source_destination_check_is_switched(world: World) -> None:
     vnic_id = world.vnic("vr1", "ens5")
 
-    assert world.cloud.network.set_skip_source_dest_check(vnic_id, True).skip_source_dest_check is True
+    assert (
+        world.cloud.network.update_vnic(
+            world.cloud.network.vnic(vnic_id), {"skip_source_dest_check": True}
+        ).skip_source_dest_check
+        is True
+    )
     assert world.cloud.network.vnic(vnic_id).skip_source_dest_check is True
 
 
@@ -133,8 +138,8 @@ def test_where_nothing_can_be_reserved_an_address_is_on_a_vnic(world: World, pod
     reserved = wanted(pod1, address, fallback_vnic_id=vnic_id)
 
     with pytest.raises(CloudError) as caught:
-        world.cloud.network.create_private_ip(reserved)
-    made = world.cloud.network.create_private_ip(reserved.unreserved())
+        world.cloud.network.create_private_ip(wanted(pod1, address))
+    made = world.cloud.network.create_private_ip(reserved)
 
     assert (caught.value.status, caught.value.code) == (400, "InvalidParameter")
     assert (made.vnic_id, made.lifetime) == (vnic_id, None)

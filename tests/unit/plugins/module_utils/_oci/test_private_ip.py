@@ -5,27 +5,30 @@ from __future__ import annotations
 
 from dataclasses import replace
 from typing import Any
+from unittest.mock import call
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import PlanError
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.private_ip import (
-    Action,
-    Create,
-    Delete,
-    PrivateIp,
-    Reference,
     Request,
-    Update,
     canonical,
-    holders,
+    is_deleted,
     parse,
     plan,
-    to_delete,
-    unlisted,
 )
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.records import Create, PrivateIp, Reference
 
-SUBNETS = {"192.0.2.50": "subnet", "192.0.2.51": "subnet", "2001:db8::50": "subnet", "2001:db8::51": "subnet"}
-WANTED = Request("192.0.2.50", ("vnic-a", "vnic-b"), "present", "web", {"team": "x"}, "cloudvip_vips (web).address")
+from tests.unit.plugins.planning import planned
+
+WANTED = Request(
+    "192.0.2.50",
+    ("vnic-a", "vnic-b"),
+    "present",
+    "web",
+    {"team": "x"},
+    "cloudvip_vips (web).address",
+    subnet_id="subnet",
+)
 UNWANTED = replace(WANTED, state="absent")
 OURS = PrivateIp("ip-1", "192.0.2.50", "subnet", "vnic-b", False, "RESERVED", "web", {"team": "x"})
 THEIRS = replace(OURS, id="ip-9", address="192.0.2.99", vnic_id="vnic-z")
@@ -44,13 +47,13 @@ OTHER = replace(WANTED, address="192.0.2.51", label="cloudvip_vips (db).address"
         pytest.param(
             WANTED,
             [replace(OURS, lifetime="EPHEMERAL")],
-            [Update(replace(OURS, lifetime="EPHEMERAL"), {"lifetime": "RESERVED"})],
+            [call.update_private_ip(replace(OURS, lifetime="EPHEMERAL"), {"lifetime": "RESERVED"})],
             id="adopt an ephemeral one",
         ),
         pytest.param(
             WANTED,
             [replace(OURS, display_name="old")],
-            [Update(replace(OURS, display_name="old"), {"display_name": "web"})],
+            [call.update_private_ip(replace(OURS, display_name="old"), {"display_name": "web"})],
             id="rename",
         ),
         pytest.param(replace(WANTED, display_name=None), [OURS], [], id="no name asked for"),
@@ -58,7 +61,11 @@ OTHER = replace(WANTED, address="192.0.2.51", label="cloudvip_vips (db).address"
         pytest.param(
             WANTED,
             [replace(OURS, tags={"team": "y", "cost": "7"})],
-            [Update(replace(OURS, tags={"team": "y", "cost": "7"}), {"tags": {"team": "x", "cost": "7"}})],
+            [
+                call.update_private_ip(
+                    replace(OURS, tags={"team": "y", "cost": "7"}), {"tags": {"team": "x", "cost": "7"}}
+                )
+            ],
             id="a tag changes, another stays",
         ),
         pytest.param(
@@ -86,24 +93,37 @@ OTHER = replace(WANTED, address="192.0.2.51", label="cloudvip_vips (db).address"
         pytest.param(
             ON_A,
             [replace(OURS, vnic_id=None)],
-            [Update(replace(OURS, vnic_id=None), {"vnic_id": "vnic-a"})],
+            [call.update_private_ip(replace(OURS, vnic_id=None), {"vnic_id": "vnic-a"})],
             id="place an unassigned one",
         ),
         pytest.param(ON_A, [replace(OURS, vnic_id="vnic-a")], [], id="placed already"),
         pytest.param(
-            replace(ON_A, allow_reassociation=True), [OURS], [Update(OURS, {"vnic_id": "vnic-a"})], id="take it away"
+            replace(ON_A, allow_reassociation=True),
+            [OURS],
+            [call.update_private_ip(OURS, {"vnic_id": "vnic-a"})],
+            id="take it away",
         ),
         pytest.param(replace(WANTED, allow_reassociation=True), [OURS], [], id="nowhere to take it to"),
         pytest.param(
-            replace(UNWANTED, vnic_id="vnic-a"), [OURS], [Delete(OURS)], id="placement is no matter for one that goes"
+            replace(UNWANTED, vnic_id="vnic-a"),
+            [OURS],
+            [call.delete_private_ip(OURS)],
+            id="placement is no matter for one that goes",
         ),
         pytest.param(UNWANTED, [], [], id="absent already"),
-        pytest.param(UNWANTED, [OURS], [Delete(OURS)], id="delete"),
-        pytest.param(UNWANTED, [replace(OURS, vnic_id=None)], [Delete(replace(OURS, vnic_id=None))], id="delete free"),
+        pytest.param(UNWANTED, [OURS], [call.delete_private_ip(OURS)], id="delete"),
+        pytest.param(
+            UNWANTED,
+            [replace(OURS, vnic_id=None)],
+            [call.delete_private_ip(replace(OURS, vnic_id=None))],
+            id="delete free",
+        ),
     ],
 )
-def test_actions(request_: Request, current: list[PrivateIp], actions: list[Action]) -> None:
-    assert list(plan([request_], SUBNETS, current, {}).actions) == actions
+def test_actions(request_: Request, current: list[PrivateIp], actions: list[Any]) -> None:
+    assert planned(plan, [request_], current, {}, {}).calls == [
+        call.create_private_ip(a) if isinstance(a, Create) else a for a in actions
+    ]
 
 
 @pytest.mark.parametrize(
@@ -111,28 +131,32 @@ def test_actions(request_: Request, current: list[PrivateIp], actions: list[Acti
 )
 @pytest.mark.parametrize("request_", [WANTED, UNWANTED, replace(ON_A, allow_reassociation=True)])
 def test_something_is_done_exactly_when_before_and_after_differ(request_: Request, current: list[PrivateIp]) -> None:
-    todo = plan([request_], SUBNETS, current, {})
+    todo = planned(plan, [request_], current, {}, {})
 
-    assert bool(todo.actions) == (todo.before != todo.after)
+    assert bool(todo.calls) == todo.differs
 
 
 def test_before_and_after_say_what_changes() -> None:
-    todo = plan([WANTED], SUBNETS, [replace(OURS, lifetime="EPHEMERAL")], {})
+    todo = planned(plan, [WANTED], [replace(OURS, lifetime="EPHEMERAL")], {}, {})
 
-    assert todo.before == {"192.0.2.50": {"lifetime": "EPHEMERAL", "display_name": "web", "tags": {"team": "x"}}}
-    assert todo.after == {"192.0.2.50": {"lifetime": "RESERVED", "display_name": "web", "tags": {"team": "x"}}}
+    assert todo.plan.diff["before"] == {
+        "192.0.2.50": {"lifetime": "EPHEMERAL", "display_name": "web", "tags": {"team": "x"}}
+    }
+    assert todo.plan.diff["after"] == {
+        "192.0.2.50": {"lifetime": "RESERVED", "display_name": "web", "tags": {"team": "x"}}
+    }
 
 
 def test_a_placement_is_part_of_the_diff_only_if_it_was_asked_for() -> None:
-    todo = plan([replace(ON_A, allow_reassociation=True)], SUBNETS, [OURS], {})
+    todo = planned(plan, [replace(ON_A, allow_reassociation=True)], [OURS], {}, {})
 
-    assert todo.before["192.0.2.50"]["vnic_id"] == "vnic-b"
-    assert todo.after["192.0.2.50"]["vnic_id"] == "vnic-a"
+    assert todo.plan.diff["before"]["192.0.2.50"]["vnic_id"] == "vnic-b"
+    assert todo.plan.diff["after"]["192.0.2.50"]["vnic_id"] == "vnic-a"
 
 
 def test_to_take_an_address_off_another_vnic_must_be_allowed() -> None:
     with pytest.raises(PlanError) as caught:
-        plan([ON_A], SUBNETS, [OURS], {})
+        planned(plan, [ON_A], [OURS], {}, {})
 
     assert caught.value.problems == [
         "cloudvip_vips (web).address = '192.0.2.50': expected it to be on no VNIC or on vnic_id vnic-a; it is on VNIC "
@@ -145,7 +169,7 @@ def test_what_something_refers_to_is_not_deleted() -> None:
     references = {"ip-1": [rule, Reference("pip", "front", "the public IP 203.0.113.7 (pip)")]}
 
     with pytest.raises(PlanError) as caught:
-        plan([UNWANTED], SUBNETS, [OURS], references)
+        planned(plan, [UNWANTED], [OURS], references, {})
 
     assert caught.value.problems == [
         "cloudvip_vips (web).address = '192.0.2.50': expected nothing to refer to it any more; ip-1 is used by "
@@ -157,32 +181,14 @@ def test_what_something_refers_to_is_not_deleted() -> None:
 @pytest.mark.parametrize(
     ("request_", "current", "expected"),
     [
-        pytest.param(UNWANTED, [OURS], [OURS], id="it goes"),
-        pytest.param(UNWANTED, [], [], id="it is gone"),
-        pytest.param(WANTED, [OURS], [], id="it stays"),
-        pytest.param(replace(UNWANTED, delete_in_use=True), [OURS], [], id="it goes whatever refers to it"),
-        pytest.param(UNWANTED, [replace(OURS, vnic_id="stranger")], [], id="someone else's"),
-        pytest.param(UNWANTED, [replace(OURS, subnet_id="other")], [], id="in another subnet"),
-    ],
-)
-def test_references_are_looked_up_for_what_goes_only(
-    request_: Request, current: list[PrivateIp], expected: list[PrivateIp]
-) -> None:
-    assert to_delete([request_], SUBNETS, current) == expected
-
-
-@pytest.mark.parametrize(
-    ("request_", "current", "expected"),
-    [
         (WANTED, replace(OURS, vnic_id="stranger", display_name="theirs"), "an address that nothing uses"),
         (UNWANTED, replace(OURS, vnic_id="stranger", display_name="theirs"), "a private IP of this cluster"),
     ],
 )
 def test_what_belongs_to_something_else_is_left_alone(request_: Request, current: PrivateIp, expected: str) -> None:
     with pytest.raises(PlanError) as caught:
-        plan([request_], SUBNETS, [current], {}, {"stranger": "db1"})
+        planned(plan, [request_], [current], {}, {"stranger": "db1"})
 
-    assert holders([request_], SUBNETS, [current]) == ["stranger"]
     assert caught.value.problems == [
         f"cloudvip_vips (web).address = '192.0.2.50': expected {expected}; it is a private IP of the instance "
         "'db1', on VNIC stranger ('theirs', ip-1)"
@@ -192,14 +198,14 @@ def test_what_belongs_to_something_else_is_left_alone(request_: Request, current
 @pytest.mark.parametrize("request_", [WANTED, UNWANTED])
 def test_a_primary_one_is_left_alone_also_on_a_vnic_of_ours(request_: Request) -> None:
     with pytest.raises(PlanError, match="the primary private IP of VNIC vnic-b"):
-        plan([request_], SUBNETS, [replace(OURS, is_primary=True)], {})
+        planned(plan, [request_], [replace(OURS, is_primary=True)], {}, {})
 
 
 def test_all_problems_come_at_once() -> None:
     theirs = replace(OURS, vnic_id="stranger")
 
     with pytest.raises(PlanError) as caught:
-        plan([WANTED, OTHER], SUBNETS, [theirs, replace(theirs, address="192.0.2.51")], {})
+        planned(plan, [WANTED, OTHER], [theirs, replace(theirs, address="192.0.2.51")], {}, {})
 
     assert [p.split(" =")[0] for p in caught.value.problems] == [WANTED.label, OTHER.label]
 
@@ -210,12 +216,12 @@ def occupied(count: int) -> list[PrivateIp]:
 
 
 def test_a_vnic_can_be_filled() -> None:
-    assert len(plan([WANTED, OTHER], SUBNETS, occupied(62), {}).actions) == 2
+    assert len(planned(plan, [WANTED, OTHER], occupied(62), {}, {}).calls) == 2
 
 
 def test_more_than_a_vnic_can_hold_is_refused() -> None:
     with pytest.raises(PlanError) as caught:
-        plan([WANTED, OTHER], SUBNETS, occupied(63), {})
+        planned(plan, [WANTED, OTHER], occupied(63), {}, {})
 
     assert caught.value.problems == [
         "cloudvip_vips (db).address = '192.0.2.51': expected at most 64 IPv4 addresses on VNIC vnic-b: "
@@ -227,21 +233,21 @@ def test_the_families_have_limits_of_their_own() -> None:
     wanted = [replace(WANTED, address="2001:db8::50"), replace(OTHER, address="2001:db8::51")]
     sixes = [PrivateIp(f"y{i}", f"2001:db8::{i}", "subnet", "vnic-b", False, "RESERVED", "y") for i in range(31)]
 
-    assert len(plan(wanted, SUBNETS, [*occupied(64), *sixes[:30]], {}).actions) == 2
+    assert len(planned(plan, wanted, [*occupied(64), *sixes[:30]], {}, {}).calls) == 2
     with pytest.raises(PlanError, match="expected at most 32 IPv6 addresses on VNIC vnic-b: it has 31 of its own"):
-        plan(wanted, SUBNETS, [*occupied(64), *sixes], {})
+        planned(plan, wanted, [*occupied(64), *sixes], {}, {})
 
 
 def test_a_vip_that_is_there_already_counts_once() -> None:
     there = [*occupied(62), OURS, replace(OURS, id="ip-2", address="192.0.2.51")]
 
-    assert plan([WANTED, OTHER], SUBNETS, there, {}).actions == ()
+    assert planned(plan, [WANTED, OTHER], there, {}, {}).calls == []
 
 
 def test_a_vip_that_goes_leaves_room() -> None:
     there = [*occupied(63), OURS]
 
-    assert len(plan([UNWANTED, OTHER], SUBNETS, there, {}).actions) == 2
+    assert len(planned(plan, [UNWANTED, OTHER], there, {}, {}).calls) == 2
 
 
 def param(**changes: Any) -> dict[str, Any]:
@@ -311,59 +317,32 @@ def test_unusable_options_are_refused(params: list[dict[str, Any]], problem: str
     assert caught.value.problems[0].startswith(problem)
 
 
-# Of the cluster `shop`, whose VIP `web` has this name and tag.
-OF_SHOP = replace(WANTED, cluster="shop", display_name="shop-web", tags={"cloudvip-cluster": "shop"})
+OF_SHOP = replace(WANTED, cluster="shop", display_name="shop-web", tags={}, renames=False)
 
 
-@pytest.mark.parametrize(
-    "found",
-    [
-        pytest.param(replace(OURS, display_name="shop-web", tags={"cloudvip-cluster": "shop"}), id="its own"),
-        pytest.param(replace(OURS, display_name="shop-web", tags={}), id="its own, from before there were tags"),
-        pytest.param(replace(OURS, display_name="privateip2026", tags={}, lifetime="EPHEMERAL"), id="the tutorials'"),
-        pytest.param(replace(OURS, display_name="front", tags={}, vnic_id=None), id="reserved by a person"),
-    ],
-)
-def test_an_address_that_no_other_cluster_has_is_taken_over(found: PrivateIp) -> None:
-    todo = plan([OF_SHOP], SUBNETS, [found], {})
+@pytest.mark.parametrize("name", ["shop-web", "sales-web", "privateip2026"])
+def test_an_address_without_a_mark_is_brought_whatever_its_name_is(name: str) -> None:
+    found = replace(OURS, display_name=name, tags={}, vnic_id=None)
 
-    assert todo.results["192.0.2.50"]["id"] == "ip-1"
-    assert todo.results["192.0.2.50"]["tags"] == {"cloudvip-cluster": "shop"}
+    assert planned(plan, [OF_SHOP], [found], {}, {}).calls == [
+        call.update_private_ip(found, {"tags": {"cloudvip-brought": "shop"}})
+    ]
+    assert not is_deleted(replace(OF_SHOP, state="absent"), found)
+
+
+def test_an_address_without_room_for_the_mark_is_used_without_one() -> None:
+    assert planned(plan, [OF_SHOP], [replace(OURS, tags=dict.fromkeys("abcdefghij", "x"))], {}, {}).calls == []
 
 
 @pytest.mark.parametrize("state", ["present", "absent"])
 @pytest.mark.parametrize("vnic_id", [None, "vnic-a"])
-@pytest.mark.parametrize(
-    ("found", "shown", "way_out"),
-    [
-        ({"display_name": "x", "tags": {"cloudvip-cluster": "sales"}}, "tag cloudvip-cluster", "delete that tag"),
-        ({"display_name": "sales-web", "tags": {}}, "name, 'sales-web'", "set display_name: sales-web"),
-    ],
-)
+@pytest.mark.parametrize("tag", ["cloudvip-cluster", "cloudvip-brought"])
 def test_the_address_of_another_cluster_is_neither_changed_nor_deleted(
-    state: Any, vnic_id: str | None, found: dict[str, Any], shown: str, way_out: str
+    state: Any, vnic_id: str | None, tag: str
 ) -> None:
     with pytest.raises(PlanError) as caught:
-        plan([replace(OF_SHOP, state=state)], SUBNETS, [replace(OURS, vnic_id=vnic_id, **found)], {})
+        planned(plan, [replace(OF_SHOP, state=state)], [replace(OURS, vnic_id=vnic_id, tags={tag: "sales"})], {}, {})
 
     (problem,) = caught.value.problems
-    assert f"expected an address of the cluster 'shop'; it belongs to the cluster 'sales', by its {shown}." in problem
+    assert f"expected an address of the cluster 'shop'; it belongs to the cluster 'sales', by its tag {tag}." in problem
     assert "write cloudvip_cluster: sales into the group_vars of the new group" in problem
-    assert way_out in problem
-
-
-def test_what_was_dropped_from_the_list_is_known_by_its_tag_or_by_its_name_on_a_node() -> None:
-    def at(number: int, **changes: Any) -> PrivateIp:
-        return replace(OURS, address=f"192.0.2.{number}", **{"tags": {}, "vnic_id": None, **changes})
-
-    tagged = at(60, display_name="x", tags={"cloudvip-cluster": "shop"})
-    named = at(61, display_name="shop-old", vnic_id="vnic-a")
-    others = [
-        at(62, display_name="shop-eu-web"),
-        at(63, display_name="shop-x", vnic_id="vnic-a", tags={"cloudvip-cluster": "shop-eu"}),
-        at(64, display_name="db", vnic_id="vnic-a"),
-        at(65, display_name="shop-1", vnic_id="vnic-a", is_primary=True),
-    ]
-
-    assert unlisted([OF_SHOP], [OURS, tagged, named, *others]) == [tagged, named]
-    assert unlisted([WANTED], [OURS, tagged, named]) == []

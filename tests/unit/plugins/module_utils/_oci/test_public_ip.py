@@ -5,72 +5,70 @@ from __future__ import annotations
 
 from dataclasses import replace
 from typing import Any
+from unittest.mock import call
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import PlanError
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.public_ip import (
-    Action,
-    Create,
-    Delete,
-    PublicIp,
-    Request,
-    Update,
-    parse,
-    plan,
-    unknown,
-)
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.public_ip import Request, parse, plan
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.records import PublicIp
+
+from tests.unit.plugins.planning import planned
 
 WANTED = Request("web", "ip-1", "present", {"team": "x"}, "cloudvip_vips (web).public_ip")
 UNWANTED = replace(WANTED, state="absent")
 OURS = PublicIp("pip-1", "203.0.113.7", "ip-1", "RESERVED", "ASSIGNED", "web", {"team": "x"})
 FREE = replace(OURS, private_ip_id=None, lifecycle_state="AVAILABLE")
+CREATE = call.create_public_ip("c", private_ip_id="ip-1", display_name="web", tags={"team": "x"})
+WAITS = "for the private IP"
 ELSEWHERE = replace(OURS, id="pip-2", address="203.0.113.8", private_ip_id="ip-2")
 
 
 @pytest.mark.parametrize(
     ("request_", "current", "action"),
     [
-        pytest.param(WANTED, [], Create("web", "ip-1", {"team": "x"}), id="create"),
+        pytest.param(WANTED, [], CREATE, id="create"),
         pytest.param(WANTED, [OURS], None, id="nothing to do"),
         pytest.param(WANTED, [replace(OURS, tags={"team": "x", "cost": "7"})], None, id="more tags are left alone"),
         pytest.param(
             WANTED,
             [replace(OURS, tags={"cost": "7"})],
-            Update(replace(OURS, tags={"cost": "7"}), {"tags": {"cost": "7", "team": "x"}}),
+            call.update_public_ip(replace(OURS, tags={"cost": "7"}), {"tags": {"cost": "7", "team": "x"}}),
             id="a tag is added",
         ),
         pytest.param(
             WANTED, [replace(OURS, display_name="old")], None, id="what the private IP has is kept, with its name"
         ),
-        pytest.param(WANTED, [FREE], Update(FREE, {"private_ip_id": "ip-1"}), id="adopt a free one of the name"),
-        pytest.param(WANTED, [ELSEWHERE, FREE], Update(FREE, {"private_ip_id": "ip-1"}), id="adopt the free one"),
         pytest.param(
-            WANTED, [replace(FREE, display_name="other")], Create("web", "ip-1", {"team": "x"}), id="no other name"
+            WANTED, [FREE], call.update_public_ip(FREE, {"private_ip_id": "ip-1"}), id="adopt a free one of the name"
         ),
         pytest.param(
-            replace(WANTED, private_ip_id=None), [], Create("web", None, {"team": "x"}), id="create for what is to come"
+            WANTED, [ELSEWHERE, FREE], call.update_public_ip(FREE, {"private_ip_id": "ip-1"}), id="adopt the free one"
         ),
-        pytest.param(replace(WANTED, private_ip_id=None), [FREE], Update(FREE, {}), id="adopt for what is to come"),
+        pytest.param(WANTED, [replace(FREE, display_name="other")], CREATE, id="no other name"),
+        pytest.param(replace(WANTED, private_ip_id=None), [], WAITS, id="create for what is to come"),
+        pytest.param(replace(WANTED, private_ip_id=None), [FREE], WAITS, id="adopt for what is to come"),
         pytest.param(UNWANTED, [], None, id="absent already"),
-        pytest.param(UNWANTED, [OURS], Delete(OURS), id="delete"),
+        pytest.param(UNWANTED, [OURS], call.delete_public_ip(OURS), id="delete"),
         pytest.param(UNWANTED, [FREE], None, id="a free one may be for something else"),
         pytest.param(UNWANTED, [ELSEWHERE], None, id="it has passed to another private IP"),
-        pytest.param(replace(UNWANTED, private_ip_id=None), [FREE], Delete(FREE), id="delete a free one"),
+        pytest.param(
+            replace(UNWANTED, private_ip_id=None), [FREE], call.delete_public_ip(FREE), id="delete a free one"
+        ),
         pytest.param(
             replace(UNWANTED, private_ip_id=None), [ELSEWHERE], None, id="what uses it need not be what it was made for"
         ),
     ],
 )
-def test_actions(request_: Request, current: list[PublicIp], action: Action | None) -> None:
-    assert plan([request_], current).actions == ({} if action is None else {"web": action})
+def test_actions(request_: Request, current: list[PublicIp], action: Any) -> None:
+    assert [each or WAITS for each in planned(plan, "c", [request_], current).calls] == ([action] if action else [])
 
 
 @pytest.mark.parametrize("current", [[], [OURS], [FREE], [replace(OURS, tags={})]])
 @pytest.mark.parametrize("request_", [WANTED, UNWANTED])
 def test_something_is_done_exactly_when_before_and_after_differ(request_: Request, current: list[PublicIp]) -> None:
-    todo = plan([request_], current)
+    todo = planned(plan, "c", [request_], current)
 
-    assert bool(todo.actions) == (todo.before != todo.results)
+    assert bool(todo.calls) == todo.differs
 
 
 @pytest.mark.parametrize(
@@ -116,7 +114,7 @@ def test_something_is_done_exactly_when_before_and_after_differ(request_: Reques
 )
 def test_what_is_in_the_way_is_named(request_: Request, current: list[PublicIp], problem: str) -> None:
     with pytest.raises(PlanError) as caught:
-        plan([request_], current)
+        planned(plan, "c", [request_], current)
 
     assert caught.value.problems == [f"cloudvip_vips (web).public_ip = 'web': expected {problem}"]
 
@@ -125,16 +123,9 @@ def test_all_problems_come_at_once() -> None:
     other = replace(WANTED, display_name="db", private_ip_id="ip-3")
 
     with pytest.raises(PlanError) as caught:
-        plan([WANTED, other], [ELSEWHERE, replace(ELSEWHERE, display_name="db")])
+        planned(plan, "c", [WANTED, other], [ELSEWHERE, replace(ELSEWHERE, display_name="db")])
 
     assert len(caught.value.problems) == 2
-
-
-def test_what_the_listing_does_not_tell_is_asked_for() -> None:
-    new = replace(WANTED, display_name="db", private_ip_id="ip-3")
-    unwanted = replace(new, state="absent", private_ip_id="ip-4")
-
-    assert unknown([WANTED, new, unwanted, replace(WANTED, private_ip_id=None)], [OURS, FREE]) == ["ip-3", "ip-4"]
 
 
 def param(**changes: Any) -> dict[str, Any]:

@@ -6,7 +6,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.route_rule import Request, RouteRule, plan
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.route_rule import Request, RouteRule, merge, shown
 
 DEFAULT = RouteRule("0.0.0.0/0", "CIDR_BLOCK", "gateway", None, "STATIC")
 SERVICES = RouteRule("all-iad-services", "SERVICE_CIDR_BLOCK", "servicegateway", None, "STATIC")
@@ -39,14 +39,9 @@ NEW = RouteRule("192.0.2.0/28", "CIDR_BLOCK", "vip", None, None)
     ],
 )
 def test_only_the_rules_asked_for_change(request_: Request, rules: list[RouteRule], after: list[RouteRule]) -> None:
-    todo = plan([request_], rules)
-
-    assert list(todo.rules) == after
-    assert todo.changed == (rules != after) == (todo.before != todo.after)
+    assert list(merge([request_], rules)) == after
+    assert (rules != after) == (shown(rules, [request_]) != shown(after, [request_]))
 
 
 def test_before_and_after_are_of_the_rules_asked_for() -> None:
-    todo = plan([replace(WANTED, private_ip_id="other")], [DEFAULT, POD])
-
-    assert todo.before == {"192.0.2.0/28": {"private_ip_id": "vip", "description": "POD 1"}}
-    assert todo.after == {"192.0.2.0/28": {"private_ip_id": "other", "description": "POD 1"}}
+    assert shown([DEFAULT, POD], [WANTED]) == {"192.0.2.0/28": {"private_ip_id": "vip", "description": "POD 1"}}

@@ -6,15 +6,21 @@ from __future__ import annotations
 import oci
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import CloudError
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.network_security_group import SecurityRule
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.security import rule_of
+from ansible_collections.cloudvip.ha.plugins.module_utils._security_rules import Rule
 
 from lab.cloud.names import COMPARTMENT_ID
 from tests.unit.plugins.world import World
 
-PCSD = SecurityRule("INGRESS", "6", "self", (2224, 2224), "pcsd")
-COROSYNC = SecurityRule("EGRESS", "17", "self", (5405, 5412))
-PING = SecurityRule("INGRESS", "1", "0.0.0.0/0")
-VRRP = SecurityRule("EGRESS", "112", "10.0.0.0/8")
+
+def rule(*fields, **more):
+    return rule_of(Rule(*fields), **more)
+
+
+PCSD = rule("ingress", "6", "self", (2224, 2224), "pcsd")
+COROSYNC = rule("egress", "17", "self", (5405, 5412))
+PING = rule("ingress", "1", "0.0.0.0/0")
+VRRP = rule("egress", "112", "10.0.0.0/8")
 
 
 def vcn_id(world: World) -> str:
@@ -25,7 +31,7 @@ def create(world: World, name: str = "web") -> str:
     return world.cloud.security.create_group(COMPARTMENT_ID, vcn_id(world), name)
 
 
-def rules_of(world: World, group_id: str) -> dict[str, SecurityRule]:
+def rules_of(world: World, group_id: str) -> dict[str, Rule]:
     groups = world.cloud.security.groups(COMPARTMENT_ID, vcn_id(world))
     return dict(next(g.rules for g in groups if g.id == group_id))
 
@@ -36,7 +42,7 @@ def test_a_new_group_is_empty_and_found_by_its_name(world: World) -> None:
     (found,) = world.cloud.security.groups(COMPARTMENT_ID, vcn_id(world), "web")
 
     assert (found.id, found.name, found.vcn_id) == (key, "web", vcn_id(world))
-    assert (dict(found.rules), found.vnic_ids) == ({}, ())
+    assert (dict(found.rules), found.members) == ({}, ())
     assert {g.id for g in world.cloud.security.groups(COMPARTMENT_ID, vcn_id(world))} == {key, other}
     assert world.cloud.security.groups(COMPARTMENT_ID, None, "web") == [found]
     assert world.cloud.security.groups(COMPARTMENT_ID, "ocid1.vcn.oc99.lab.nowhere") == []
@@ -67,7 +73,7 @@ def test_a_rule_that_is_there_is_not_added_again(world: World) -> None:
 def test_rules_are_removed_by_their_ids_and_once_is_enough(world: World) -> None:
     key = create(world)
     world.cloud.security.add_rules(key, [PCSD, COROSYNC])
-    (rule_id,) = [i for i, rule in rules_of(world, key).items() if rule == PCSD]
+    (rule_id,) = [i for i, each in rules_of(world, key).items() if each == PCSD]
 
     world.cloud.security.remove_rules(key, [rule_id])
     world.cloud.security.remove_rules(key, [rule_id])
@@ -77,7 +83,7 @@ def test_rules_are_removed_by_their_ids_and_once_is_enough(world: World) -> None
 
 def test_a_hundred_rules_are_added_and_removed(world: World) -> None:
     key = create(world)
-    many = [SecurityRule("INGRESS", str(n), "10.0.0.0/8") for n in range(100)]
+    many = [rule("ingress", str(n), "10.0.0.0/8") for n in range(100)]
 
     world.cloud.security.add_rules(key, many)
     assert list(rules_of(world, key).values()) == many
@@ -86,33 +92,15 @@ def test_a_hundred_rules_are_added_and_removed(world: World) -> None:
     assert rules_of(world, key) == {}
 
 
-def test_a_vnic_is_put_into_groups_and_taken_out(world: World) -> None:
-    first, second, vnic_id = create(world), create(world, "other"), world.vnic("vr1", "ens3")
-    security = world.cloud.security
-
-    security.set_groups(security.member(vnic_id), [first, second])
-    assert set(security.member(vnic_id).group_ids) == {first, second}
-    (group,) = security.groups(COMPARTMENT_ID, vcn_id(world), "web")
-    assert group.vnic_ids == (vnic_id,)
-
-    security.set_groups(security.member(vnic_id), [second])
-    assert security.member(vnic_id).group_ids == (second,)
-
-
 def test_a_vnic_that_someone_else_changed_meanwhile_is_left_alone(world: World) -> None:
     first, second, vnic_id = create(world), create(world, "other"), world.vnic("vr1", "ens3")
-    read = world.cloud.security.member(vnic_id)
-    world.cloud.security.set_groups(read, [second])
+    read = world.cloud.network.vnic(vnic_id)
+    world.cloud.network.update_vnic(read, {"nsg_ids": [second]})
 
     with pytest.raises(CloudError) as caught:
-        world.cloud.security.set_groups(read, [first])
+        world.cloud.network.update_vnic(read, {"nsg_ids": [first]})
 
-    assert (caught.value.kind, world.cloud.security.member(vnic_id).group_ids) == ("changed", (second,))
-
-
-def test_an_unknown_vnic_is_absent(world: World) -> None:
-    with pytest.raises(CloudError, match="VNIC_READ"):
-        world.cloud.security.member("ocid1.vnic.oc99.lab.nowhere")
+    assert (caught.value.kind, world.cloud.network.vnic(vnic_id).group_ids) == ("changed", (second,))
 
 
 def test_a_group_is_deleted_and_once_is_enough(world: World) -> None:
@@ -126,7 +114,7 @@ def test_a_group_is_deleted_and_once_is_enough(world: World) -> None:
 
 def test_a_group_with_a_vnic_is_not_deleted(world: World) -> None:
     key = create(world)
-    world.cloud.security.set_groups(world.cloud.security.member(world.vnic("vr1", "ens3")), [key])
+    world.cloud.network.update_vnic(world.cloud.network.vnic(world.vnic("vr1", "ens3")), {"nsg_ids": [key]})
 
     with pytest.raises(CloudError) as caught:
         world.cloud.security.delete_group(key)
@@ -192,6 +180,6 @@ def test_what_the_modules_cannot_say_is_read_all_the_same(world: World, monkeypa
     monkeypatch.setattr(oci.core.VirtualNetworkClient, method, lambda *_, **__: answer)
 
     assert rules_of(world, create(world)) == {
-        "1": SecurityRule("INGRESS", "1", "0.0.0.0/0", is_stateless=True, icmp=(3, None)),
-        "2": SecurityRule("EGRESS", "6", "oci-iad-objectstorage", source_ports=(1, 1023)),
+        "1": rule("ingress", "1", "0.0.0.0/0", is_stateless=True, icmp="3"),
+        "2": rule("egress", "6", "oci-iad-objectstorage", source_ports=(1, 1023)),
     }

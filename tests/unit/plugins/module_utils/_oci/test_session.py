@@ -81,8 +81,10 @@ def test_an_instance_authenticates_by_its_certificate(on_vr1: World) -> None:
 def test_an_instance_is_told_which_permission_it_lacks(on_vr1: World) -> None:
     cloud = on_vr1.session(auth_type="instance_principal")
 
+    vnic = on_vr1.cloud.network.vnic(on_vr1.vnic("vr1", "ens5"))
+
     with pytest.raises(CloudError, match=r"UpdateVnic failed: 404 .* VNIC_UPDATE"):
-        cloud.network.set_skip_source_dest_check(on_vr1.vnic("vr1", "ens5"), True)
+        cloud.network.update_vnic(vnic, {"skip_source_dest_check": True})
 
 
 # The profile has no user, as `oci session authenticate` writes it, so that it can be used without saying how.

@@ -9,59 +9,34 @@ from typing import Any
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import PlanError
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.vnic_attachment import (
-    Attach,
     AttachedVnic,
-    Detach,
     Request,
     cidr_of,
+    find,
     parse,
-    plan,
 )
 
 WANTED = Request("instance-a", "subnet", "pod1", "192.0.2.5", (), True, "present", "a pod1")
 UNWANTED = replace(WANTED, state="absent")
-OURS = AttachedVnic("att-1", "vnic-1", "instance-a", "subnet", "pod1", "02:00:17:00:00:01", "192.0.2.5", False)
-OTHER = replace(OURS, attachment_id="att-2", id="vnic-2", display_name="someone's", private_ip="192.0.2.6")
-NOTHING_ON_THEM: dict[str, list[str]] = {"vnic-1": [], "vnic-2": []}
+OURS = AttachedVnic(
+    "vnic-1", "subnet", "pod1", False, "c", "mac", "192.0.2.5", False, {}, (), None, "att", "instance-a"
+)
+OTHER = replace(OURS, id="vnic-2", display_name="someone's")
 
 
 @pytest.mark.parametrize(
-    ("request_", "vnics", "actions"),
+    ("request_", "vnics", "meant"),
     [
-        pytest.param(WANTED, [], [Attach(WANTED)], id="attach"),
-        pytest.param(WANTED, [OURS], [], id="nothing to do"),
-        pytest.param(WANTED, [OTHER], [], id="another name will do"),
-        pytest.param(WANTED, [replace(OURS, subnet_id="x")], [Attach(WANTED)], id="in another subnet"),
-        pytest.param(WANTED, [replace(OURS, instance_id="x")], [Attach(WANTED)], id="of another instance"),
-        pytest.param(UNWANTED, [], [], id="absent already"),
-        pytest.param(UNWANTED, [OTHER, OURS], [Detach(UNWANTED, OURS)], id="detach by name"),
-        pytest.param(UNWANTED, [OTHER], [], id="another name stays"),
+        pytest.param(WANTED, [OTHER], OTHER, id="another name will do"),
+        pytest.param(WANTED, [OTHER, OURS], OURS, id="that of the name comes first"),
+        pytest.param(WANTED, [replace(OURS, subnet_id="x")], None, id="in another subnet"),
+        pytest.param(WANTED, [replace(OURS, instance_id="x")], None, id="of another instance"),
+        pytest.param(UNWANTED, [OTHER, OURS], OURS, id="detach by name"),
+        pytest.param(UNWANTED, [OTHER], None, id="another name stays"),
     ],
 )
-def test_actions(request_: Request, vnics: list[AttachedVnic], actions: list[Attach | Detach]) -> None:
-    todo = plan([request_], vnics, NOTHING_ON_THEM)
-
-    assert list(todo.actions) == actions
-    assert bool(actions) == (todo.before != todo.after)
-
-
-def test_of_several_vnics_the_one_of_that_name_is_shown() -> None:
-    todo = plan([WANTED], [OTHER, OURS], NOTHING_ON_THEM)
-
-    assert todo.after == {"a pod1": {"display_name": "pod1", "private_ip": "192.0.2.5"}}
-
-
-def test_all_that_must_stay_is_named_at_once() -> None:
-    others = replace(UNWANTED, instance_id="instance-b", label="b pod1")
-    primary = replace(OURS, instance_id="instance-b", id="vnic-2", is_primary=True)
-
-    with pytest.raises(PlanError) as caught:
-        plan([UNWANTED, others], [OURS, primary], {"vnic-1": ["192.0.2.9", "fd00::9"], "vnic-2": []})
-
-    assert caught.value.problems == [
-        "a pod1.display_name = 'pod1': expected a VNIC without secondary private IPs; vnic-1 has 192.0.2.9, fd00::9",
-        "b pod1.display_name = 'pod1': expected a secondary VNIC; vnic-2 is the primary one of its instance",
-    ]
+def test_which_vnic_a_request_means(request_: Request, vnics: list[AttachedVnic], meant: AttachedVnic | None) -> None:
+    assert find(request_, vnics) == meant
 
 
 def param(**changes: Any) -> dict[str, Any]:

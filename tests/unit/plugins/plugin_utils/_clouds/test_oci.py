@@ -7,12 +7,12 @@ import json
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.identity import oci_features, oci_statements
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.pods import (
     oci_new_addresses,
     oci_new_vnics,
     oci_old_vnics,
 )
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.released import oci_features, oci_statements
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.requests import (
     oci_foreign_references,
     oci_forwarding_vnics,

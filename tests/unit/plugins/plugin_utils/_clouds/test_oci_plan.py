@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the plans of the role `oci` decide, with the real modules against the lab's cloud."""
+"""What the role `oci` decides beyond the contract of all clouds, with the real modules against the lab's cloud."""
 
 from __future__ import annotations
 
@@ -12,22 +12,18 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.creation import plan_main, plan_references
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.identity import plan_permissions, plan_policies
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.identity import plan_permissions
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.inputs import Inputs
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.pods import plan_pods
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.removal import (
-    plan_absent,
-    plan_removable,
-    plan_remove,
-)
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.preview import Preview
 
-from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID
+from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.records import now
 from lab.cloud.security import NetworkSecurityGroup
 from lab.cloud.state import RouteRule
 from lab.cloud.testing import Running, running
 from lab.topology import Topology
-from tests.unit.roles.oci.cluster import DESTINATION, NAME, POD1, POD2, ROUTES, TABLE, WEB, Cluster
+from tests.unit.roles.oci.cluster import DESTINATION, NAME, NODES, POD1, POD2, ROUTES, TABLE, WEB, Cluster
 
 GROUP_DESCRIPTION = "The nodes of the cluster vrouters"
 
@@ -53,8 +49,8 @@ def calls(cluster: Cluster, model: dict[str, Any]) -> Counter[str]:
     """The calls of a plan that finds nothing to do."""
     cluster.build(model)
     cluster.lab.call(cluster.lab.events.clear)
-    plan = cluster.plan(plan_main, model)
-    assert not any(plan[key] for key in ("refusal", "requests", "changes_references", "has_leftovers")), plan
+    plan = cluster.step(model)
+    assert (plan["refusal"], plan["pending"]) == ("", [])
     return Counter(event["path"].split("/")[2] for event in cluster.lab.events)
 
 
@@ -70,22 +66,9 @@ def wide(topology: Topology, keys: Path) -> Iterator[Cluster]:
         yield Cluster(lab, topology)
 
 
-VNICS, GROUPS = "vnics", "networkSecurityGroups"
-
-
-# OCI has no call that says of several VNICs whether they forward: a router's are read one by one.
-@pytest.mark.parametrize(
-    ("counts", "expected"),
-    [
-        ({"ens3": 50}, {VNICS: 1, "privateIps": 1, "dynamicGroups": 1, "policies": 1, GROUPS: 3}),
-        (
-            {"ens3": 1, "ens5": 24, "ens6": 25},
-            {VNICS: 9, "privateIps": 3, "dynamicGroups": 1, "policies": 1, GROUPS: 3},
-        ),
-    ],
-)
+@pytest.mark.parametrize("counts", [{"ens3": 50}, {"ens3": 1, "ens5": 24, "ens6": 25}])
 def test_with_nothing_to_do_the_cloud_is_asked_as_often_for_fifty_vips_as_for_one(
-    wide: Cluster, counts: dict[str, int], expected: dict[str, int]
+    wide: Cluster, counts: dict[str, int]
 ) -> None:
     taken = {v.address for i in wide.topology.instances for v in i.vnics}
     vips = []
@@ -94,90 +77,95 @@ def test_with_nothing_to_do_the_cloud_is_asked_as_often_for_fifty_vips_as_for_on
         vips += [wide.vip(f"v{a}", str(a), vnic.interface) for a in islice(free, counts.get(vnic.interface, 0))]
 
     assert len(vips) == 50
-    assert calls(wide, {**wide.model(*vips), "router": len(counts) > 1}) == expected
-
-
-def test_with_nothing_to_do_public_ips_and_a_route_table_are_read_once(cluster: Cluster) -> None:
-    asked = calls(cluster, web(cluster, public_ip=True, routes=ROUTES))
-
-    assert (asked["publicIps"], asked["routeTables"]) == (1, 1)
+    # OCI has no call that says of several VNICs whether they forward, so these are read one by one.
+    assert calls(wide, {**wide.model(*vips), "router": len(counts) > 1}) == {
+        "vnics": 9,
+        "subnets": 3,
+        "privateIps": 3,
+        "ipv6": 3,
+        "publicIps": 1,
+        "routeTables": 1,
+        "dynamicGroups": 1,
+        "policies": 1,
+        "networkSecurityGroups": 3,
+    }
 
 
 def test_a_public_ip_that_is_no_longer_wanted_is_the_only_change(cluster: Cluster) -> None:
     cluster.build(web(cluster, public_ip=True))
 
-    plan = cluster.plan(plan_main, web(cluster, public_ip=False))
-
-    assert (plan["requests"], plan["changes_references"]) == ({}, True)
-    references = cluster.plan(plan_references, web(cluster, public_ip=False), private_ips=plan["private_ips"])
-    assert [request["state"] for request in references["public_ips"]] == ["absent"]
+    assert cluster.build(web(cluster)) == []
+    assert cluster.build(web(cluster, public_ip=False)) == ["cloud: remove the public IP 203.0.113.1"]
 
 
-def test_a_public_ip_and_a_rule_follow_an_address_that_is_made_anew(cluster: Cluster) -> None:
-    cloud, model = cluster.lab.cloud, web(cluster, public_ip=True, routes=ROUTES)
-    cluster.build(model)
-    (public_ip,) = cloud.public_ips
-    cluster.lab.do(cloud.update_public_ip(public_ip, {"private_ip_id": None}))
-    cluster.lab.do(cloud.delete_private_ip(cluster.addresses()[WEB].id))
+def test_a_public_ip_follows_a_vip_whose_address_is_edited(cluster: Cluster) -> None:
+    cluster.build(web(cluster, public_ip=True))
 
-    plan = cluster.plan(plan_main, model)
+    cluster.build(web(cluster, public_ip=True, address="10.0.0.8"))
 
-    assert (plan["refusal"], list(plan["requests"]), plan["changes_references"]) == ("", ["private_ips"], True)
+    assert [p.private_ip_id for p in cluster.lab.cloud.public_ips.values()] == [cluster.addresses()["10.0.0.8"].id]
 
 
 def test_the_rules_of_the_previous_engine_stay_until_absent(cluster: Cluster) -> None:
     cluster.build(web(cluster))
-    switched = {**web(cluster), "engine": "keepalived"}
 
-    plan = cluster.plan(plan_main, switched)
-    absent = cluster.plan(plan_absent, switched, security_rules=plan["security_rules"])
-
-    assert {rule["description"] for rule in plan["security_rules"]} == {"Corosync", "VRRP"}
-    assert (list(plan["requests"]), plan["has_leftovers"]) == (["security_group"], True)
-    assert {(r["description"], r["state"]) for r in absent["security_group"]["rules"]} == {("Corosync", "absent")}
+    for step, engines in (("main", {"Corosync", "VRRP"}), ("absent", {"VRRP"})):
+        cluster.step({**web(cluster), "engine": "keepalived"}, step)
+        (group,) = cluster.lab.cloud.network_security_groups.values()
+        assert {rule.description for rule in group.rules} == engines
 
 
 def test_a_switch_leaves_security_to_the_user(cluster: Cluster) -> None:
-    assert "security_group" not in cluster.plan(plan_main, web(cluster), security=False)["requests"]
+    cluster.build(web(cluster), security=False)
+
+    assert cluster.lab.cloud.network_security_groups == {}
 
 
 def test_a_policy_is_changed_when_only_its_statements_differ(cluster: Cluster) -> None:
     cluster.build(web(cluster))
 
-    assert cluster.plan(plan_main, web(cluster), whole_verbs=True)["requests"] == {"policies": [COMPARTMENT_ID]}
-    (policy,) = cluster.plan(plan_policies, web(cluster), whole_verbs=True, compartments=[COMPARTMENT_ID])["policies"]
-    assert not any(" where " in statement for statement in policy["statements"])
+    assert cluster.build(web(cluster), whole_verbs=True) == [f"cloud: change the policy {NAME}"]
+    (policy,) = cluster.lab.cloud.iam.policies.values()
+    assert not any(" where " in statement for statement in policy.statements)
 
 
 def test_a_policy_in_another_compartment_has_its_own_name_and_no_power_over_instances(cluster: Cluster) -> None:
-    places = [COMPARTMENT_ID, FURTHER_COMPARTMENT_ID]
+    cluster.move_to_another_compartment("pod1")
 
-    own, other = cluster.plan(plan_policies, {**web(cluster), "fencing": "oci"}, compartments=places)["policies"]
+    cluster.build({**web(cluster), "fencing": "oci"})
 
-    assert (own["name"], other["name"]) == (NAME, f"{NAME}-{FURTHER_COMPARTMENT_ID[-8:]}")
-    assert ["INSTANCE_POWER_ACTIONS" in str(policy["statements"]) for policy in (own, other)] == [True, False]
-
-
-def test_the_cluster_s_group_gets_the_instance_that_replaces_another(cluster: Cluster) -> None:
-    rule = f"ANY {{instance.id = '{cluster.facts('vr1')['instance_id']}', instance.id = 'ocid1.instance.oc1.iad.a'}}"
-    cluster.lab.call(cluster.lab.cloud.iam.create_dynamic_group, NAME, rule, GROUP_DESCRIPTION)
-
-    plan = cluster.plan(plan_main, web(cluster))
-
-    assert (plan["refusal"], "dynamic_group" in plan["requests"]) == ("", True)
+    fences = {p.name: "INSTANCE_POWER_ACTIONS" in str(p.statements) for p in cluster.lab.cloud.iam.policies.values()}
+    assert fences == {NAME: True, f"{NAME}-{FURTHER_COMPARTMENT_ID[-8:]}": False}
 
 
-def test_what_the_administrators_have_made_is_used_and_neither_changed_nor_removed(cluster: Cluster) -> None:
-    iam, everybody = cluster.lab.cloud.iam, f"ALL {{instance.compartment.id = '{COMPARTMENT_ID}'}}"
-    cluster.lab.call(iam.create_dynamic_group, "all-servers", everybody, "All servers")
-    wide = f"allow dynamic-group all-servers to manage virtual-network-family in compartment id {COMPARTMENT_ID}"
-    cluster.lab.call(iam.create_policy, COMPARTMENT_ID, "servers", "All servers", [wide])
-    names = {"dynamic_group": "all-servers", "policy": "servers"}
+def as_released(cluster: Cluster) -> None:
+    """Leave a cluster as version 0.2.0 has made it: only its private IP has a tag."""
+    cluster.build(web(cluster, public_ip=True, routes=[*ROUTES, {**ROUTES[0], "destination": "203.0.113.0/24"}]))
+    lab, cloud = cluster.lab, cluster.lab.cloud
+    ((public_id, _),), (group,) = cloud.public_ips.items(), cloud.network_security_groups.values()
+    lab.do(cloud.update_public_ip(public_id, {"freeform_tags": {}}))
+    lab.do(cloud.set_network_security_groups({group.id: replace(group, freeform_tags={})}))
+    lab.do(
+        cloud.update_route_table(
+            TABLE, [replace(r, description="vrouters-web") for r in cloud.route_tables[TABLE].rules]
+        )
+    )
 
-    plan, removal = (cluster.plan(step, web(cluster), **names) for step in (plan_main, plan_remove))
 
-    assert (plan["refusal"], set(plan["requests"])) == ("", {"private_ips", "routers", "security_group"})
-    assert (removal["policies"], removal["dynamic_group"]) == ([], {})
+@pytest.mark.parametrize("is_upgraded", [False, True])
+def test_what_an_older_version_has_made_goes_except_for_its_public_ip(cluster: Cluster, is_upgraded: bool) -> None:
+    as_released(cluster)
+    cloud, model = cluster.lab.cloud, web(cluster, public_ip=True, routes=ROUTES)
+    if is_upgraded:
+        cluster.build(model)
+        assert "The inventory lacks the rule for 203.0.113.0/24" in str(cluster.step(model)["said"])
+        assert len(cloud.route_tables[TABLE].rules) == 2
+
+    said = cluster.step(model, "remove")["said"]
+
+    assert not any((cluster.addresses(), cloud.route_tables[TABLE].rules, cloud.network_security_groups))
+    assert [(p.private_ip_id, p.freeform_tags) for p in cloud.public_ips.values()] == [(None, {})]
+    assert "does not delete the public IP 203.0.113.1" in str(said)
 
 
 def test_what_others_need_is_refused_at_once(cluster: Cluster) -> None:
@@ -189,9 +177,9 @@ def test_what_others_need_is_refused_at_once(cluster: Cluster) -> None:
     lab.do(cloud.update_vnic(cluster.topology.instance("pod1-client").vnics[0].id, {"nsg_ids": {"nsg": now()}}))
     gateway = lab.do(cloud.create_private_ip(subnet_id=cluster.topology.subnet("pod1").id)).id
     lab.do(cloud.update_route_table(TABLE, [RouteRule(IPv4Network(DESTINATION), gateway)]))
-    names = dict.fromkeys(("dynamic_group", "policy", "security_group"), "databases")
+    names = dict.fromkeys(("dynamic_group", "policy", "network_security_group"), "databases")
 
-    refusal = cluster.plan(plan_main, web(cluster, routes=ROUTES), **names)["refusal"]
+    refusal = cluster.step(web(cluster, routes=ROUTES), **names)["refusal"]
 
     assert "oci_dynamic_group = 'databases': expected a group that the nodes are in; vr1, vr2, vr3 are not" in refusal
     assert "oci_policy = 'databases': expected a policy that lets the nodes move their addresses" in refusal
@@ -199,21 +187,32 @@ def test_what_others_need_is_refused_at_once(cluster: Cluster) -> None:
     assert f"cloudvip_vips (web).routes: expected no rule for {DESTINATION} in {TABLE}" in refusal
 
 
-def test_the_dynamic_group_of_another_cluster_of_the_name_is_refused(cluster: Cluster) -> None:
-    theirs = "ANY {instance.id = 'ocid1.instance.oc1.iad.a', instance.id = 'ocid1.instance.oc1.iad.b'}"
-    cluster.lab.call(cluster.lab.cloud.iam.create_dynamic_group, NAME, theirs, GROUP_DESCRIPTION)
+@pytest.mark.parametrize(
+    ("instance", "compartment", "is_refused"),
+    [
+        pytest.param("ocid1.instance.oc99.lab.a", COMPARTMENT_ID, False, id="gone"),
+        pytest.param("ocid1.instance.oc99.iad.a", COMPARTMENT_ID, True, id="in another region"),
+        pytest.param("ocid1.instance.oc99.lab.a", FURTHER_COMPARTMENT_ID, True, id="in another compartment"),
+    ],
+)
+def test_an_instance_that_cannot_be_found_is_gone_only_where_it_would_be_seen(
+    cluster: Cluster, instance: str, compartment: str, is_refused: bool
+) -> None:
+    lab, iam = cluster.lab, cluster.lab.cloud.iam
+    group = lab.call(iam.create_dynamic_group, NAME, f"ANY {{instance.id = '{instance}'}}", GROUP_DESCRIPTION)
+    statement = f"allow dynamic-group id {group.id} to use vnics in compartment id {compartment}"
+    lab.call(
+        iam.create_policy, compartment, NAME, "Lets the nodes of the cluster vrouters move its addresses", [statement]
+    )
 
-    assert (
-        f"oci_dynamic_group = '{NAME}': expected a group of this cluster's instances; it has others, "
-        "ocid1.instance.oc1.iad.a, ocid1.instance.oc1.iad.b."
-    ) in cluster.plan(plan_main, web(cluster))["refusal"]
+    assert ("same name" in cluster.step(web(cluster))["refusal"]) == is_refused
 
 
 def test_an_address_of_someone_else_is_refused(cluster: Cluster) -> None:
     theirs = cluster.topology.instance("pod1-client").vnics[0].id
     cluster.lab.do(cluster.lab.cloud.create_private_ip(vnic_id=theirs, address=WEB))
 
-    refusal = cluster.plan(plan_main, web(cluster))["refusal"]
+    refusal = cluster.step(web(cluster))["refusal"]
 
     assert f"cloudvip_vips (web).address = '{WEB}': expected an address that nothing uses" in refusal
 
@@ -221,31 +220,31 @@ def test_an_address_of_someone_else_is_refused(cluster: Cluster) -> None:
 def test_a_mistyped_route_table_is_refused(cluster: Cluster) -> None:
     table = "ocid1.routetable.oc1..mistyped"
 
-    assert table in cluster.plan(plan_main, web(cluster, routes=[{**ROUTES[0], "route_table_id": table}]))["refusal"]
+    assert table in cluster.step(web(cluster, routes=[{**ROUTES[0], "route_table_id": table}]))["refusal"]
 
 
 def test_a_public_ip_in_a_private_subnet_is_refused(cluster: Cluster) -> None:
     subnets, subnet_id = cluster.lab.cloud.subnets, cluster.topology.subnet("pod1").id
     subnets[subnet_id] = replace(subnets[subnet_id], prohibits_public_ips=True)
 
-    refusal = cluster.plan(plan_main, web(cluster, public_ip=True))["refusal"]
+    refusal = cluster.step(web(cluster, public_ip=True))["refusal"]
 
     assert "cloudvip_vips (web).public_ip = 'vrouters-web': expected a subnet that allows public IPs" in refusal
 
 
 def test_a_node_without_room_for_the_security_group_is_refused(cluster: Cluster) -> None:
     cloud, vnic_id = cluster.lab.cloud, cluster.topology.instance("vr2").vnics[0].id
-    groups = {str(n): NetworkSecurityGroup(str(n), f"other{n}", "then") for n in range(5)}
+    groups = {str(n): NetworkSecurityGroup(str(n), f"other{n}", now()) for n in range(5)}
     cluster.lab.do(cloud.set_network_security_groups(groups))
     cluster.lab.do(cloud.update_vnic(vnic_id, {"nsg_ids": dict.fromkeys(groups, "then")}))
 
-    assert f"{vnic_id} is in 5 others" in cluster.plan(plan_main, web(cluster))["refusal"]
+    assert f"{vnic_id} is in 5 others" in cluster.step(web(cluster))["refusal"]
 
 
 def test_a_cluster_that_was_renamed_is_refused(cluster: Cluster) -> None:
     cluster.build(web(cluster))
 
-    refusal = cluster.plan(plan_main, {**web(cluster, display_name="edge-web"), "cluster": "edge"})["refusal"]
+    refusal = cluster.step({**web(cluster, display_name="edge-web"), "cluster": "edge"})["refusal"]
 
     assert f"cloudvip_vips (web).address = '{WEB}': expected an address of the cluster 'edge'" in refusal
     assert "write cloudvip_cluster: vrouters into the group_vars of the new group" in refusal
@@ -256,12 +255,12 @@ def test_an_absent_address_stays_until_the_cluster_has_released_it(cluster: Clus
     cluster.build(cluster.model(pod1, cluster.vip("web", WEB, "ens5")))
     model = cluster.model(pod1, cluster.vip("web", WEB, "ens5", "absent"))
 
-    assert cluster.plan(plan_main, model)["requests"] == {}
-    assert [(r["address"], r["state"]) for r in cluster.plan(plan_absent, model)["private_ips"]] == [(WEB, "absent")]
+    assert cluster.step(model)["pending"] == ["leftovers"]
+    assert cluster.step(model, "absent")["cloud_changes"] == [f"cloud: remove the private IP {WEB}"]
 
 
 # Before the nodes release it, once more before it is deleted, and before a teardown.
-@pytest.mark.parametrize("step", [plan_main, plan_absent, plan_removable])
+@pytest.mark.parametrize("step", ["plan", "absent", "removable"])
 def test_a_vip_that_something_else_needs_is_not_deleted_whichever_node_holds_it(cluster: Cluster, step: Any) -> None:
     cloud = cluster.lab.cloud
     cluster.build(web(cluster, public_ip=True, routes=ROUTES))
@@ -270,7 +269,7 @@ def test_a_vip_that_something_else_needs_is_not_deleted_whichever_node_holds_it(
     theirs = RouteRule(IPv4Network("203.0.113.0/24"), object_id)
     cluster.lab.do(cloud.update_route_table(TABLE, [*cloud.route_tables[TABLE].rules, theirs]))
 
-    refusal = cluster.plan(step, web(cluster, public_ip=True, routes=ROUTES, state="absent"))["refusal"]
+    refusal = cluster.step(web(cluster, public_ip=True, routes=ROUTES, state="absent"), step)["refusal"]
 
     assert f"cloudvip_vips (web).address = '{WEB}': expected nothing else to refer to it" in refusal
     assert "the rule for 203.0.113.0/24 of route table 'isv'" in refusal
@@ -279,38 +278,48 @@ def test_a_vip_that_something_else_needs_is_not_deleted_whichever_node_holds_it(
 
 def test_what_a_pod_without_vnics_has_left_behind_is_found(cluster: Cluster) -> None:
     cloud, subnet_id = cluster.lab.cloud, cluster.topology.subnet("pod2").id
-    pod2 = {**cluster.vip("pod2", POD2, "ens6", "absent"), "bindings": {}, "subnet_id": subnet_id, "public_ip": True}
+    pod2 = {**cluster.vip("pod2", POD2, "ens6", "absent"), "bindings": {}, "subnet_id": subnet_id}
     model = cluster.model(cluster.vip("pod1", POD1, "ens5"), pod2)
-    reserved = cluster.lab.do(cloud.create_private_ip(subnet_id=subnet_id, address=POD2))
-    cluster.lab.do(cloud.create_public_ip(reserved.id, "vrouters-pod2"))
+    reserved = cloud.create_private_ip(
+        subnet_id=subnet_id, address=POD2, freeform_tags={"cloudvip-cluster": "vrouters"}
+    )
+    cluster.lab.do(reserved)
 
-    main, absent = cluster.plan(plan_main, model), cluster.plan(plan_absent, model)
-
-    assert (main["refusal"], absent["refusal"]) == ("", "")
-    assert [request["private_ip_id"] for request in absent["public_ips"]] == [reserved.id]
-    assert [(r["address"], r["subnet_id"]) for r in absent["private_ips"]] == [(POD2, subnet_id)]
+    assert f"cloud: remove the private IP {POD2}" in cluster.build(model)
 
 
-@pytest.mark.parametrize(("check_mode", "detached"), [(False, 3), (True, 0)])
-def test_the_vnics_of_an_absent_pod_are_detached_except_in_check_mode(
-    cluster: Cluster, check_mode: bool, detached: int
+@pytest.mark.parametrize("is_absent", [True, False])
+def test_the_vnics_that_an_older_version_has_attached_go_with_their_pod_or_are_named(
+    cluster: Cluster, is_absent: bool
 ) -> None:
-    pod2 = {**cluster.vip("pod2", POD2, "ens6", "absent"), "subnet_id": cluster.topology.subnet("pod2").id}
+    cloud, subnet_id = cluster.lab.cloud, cluster.topology.subnet("pod2").id
+    pod2 = {**cluster.vip("pod2", POD2, "ens6", "absent"), "subnet_id": subnet_id}
+    vr1, vr2, vr3 = (pod2["bindings"][node]["vnic_id"] for node in NODES)
+    for vnic_id in (vr1, vr2):
+        cluster.lab.do(cloud.update_vnic(vnic_id, {"display_name": f"vrouters-{subnet_id[-8:]}"}))
 
-    assert len(cluster.plan(plan_absent, cluster.model(pod2), check_mode=check_mode)["attachments"]) == detached
+    done = cluster.step(cluster.model(pod2) if is_absent else cluster.model(), "absent")
+
+    assert {vr1, vr2, vr3} - set(cloud.vnics) == ({vr1, vr2} if is_absent else set())
+    assert (subnet_id in str(done["said"])) != is_absent
+
+
+def planned(cluster: Cluster, step: Any, **options: Any) -> dict[str, Any]:
+    place = {"tenancy_id": TENANCY_ID, "compartment_id": COMPARTMENT_ID, "dynamic_group": NAME}
+    return step(Inputs("vr1", {node: cluster.facts(node) for node in NODES}, **place, **options), Preview(cluster.run))
 
 
 def test_nodes_that_have_the_vnics_of_a_pod_get_no_others(cluster: Cluster) -> None:
     pods = [{"name": "pod2", "address": POD2, "prefix": 28, "subnet_id": "ocid1.subnet.x"}]
 
-    assert cluster.plan(plan_pods, {}, pods=pods, cluster="vrouters")["attachments"] == []
+    assert planned(cluster, plan_pods, pods=pods)["attachments"] == []
     assert cluster.lab.events == []
 
 
 def test_without_a_dynamic_group_every_needed_permission_is_missing(cluster: Cluster) -> None:
-    assert "missing_permissions" not in cluster.plan(plan_permissions, {}, failures=[{"permissions": []}])
+    assert "missing_permissions" not in planned(cluster, plan_permissions, failures=[{"permissions": []}])
     assert cluster.lab.events == []
 
-    plan = cluster.plan(plan_permissions, {}, failures=[{"permissions": ["VNIC_READ", "VNIC_ASSIGN"]}])
+    plan = planned(cluster, plan_permissions, failures=[{"permissions": ["VNIC_READ", "VNIC_ASSIGN"]}])
 
     assert plan["missing_permissions"] == ["VNIC_ASSIGN", "VNIC_READ"]

@@ -1,0 +1,75 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""All that a cluster has in Oracle Cloud. Each file beside this one plans some kinds of objects."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+
+from ..._cloud.cluster import Cluster
+from ..._cloud.steps import Plan
+from ..dynamic_group import instances_of
+from ..session import Cloud
+from . import addresses, iam, interfaces, public_ips, routes
+from .survey import Survey
+
+_GONE = ("TERMINATING", "TERMINATED")
+
+
+class Tenancy:
+    """The `Provider` of Oracle Cloud."""
+
+    def __init__(self, cloud: Cloud, cluster: Cluster) -> None:
+        self.patience = cloud.patience
+        self._seen = Survey(cloud, cluster)
+
+    def members(self) -> Collection[str]:
+        """See Provider. The groups of a cluster of this name can have other names than this one's."""
+        seen = self._seen
+        instances = set(seen.grouped)
+        for policy in seen.policies_in(seen.settings["compartment_id"]):
+            named = set(re.findall(r"dynamic-group id (\S+)", " ".join(policy.statements)))
+            if seen.is_own(policy) and named - {seen.group.id if seen.group else ""}:
+                groups = [group for group in seen.groups.all() if group.id in named and seen.is_own(group)]
+                instances.update(key for group in groups for key in instances_of(group.matching_rule))
+        own = {interface.id: node.instance_id for node in seen.cluster.nodes for interface in node.interfaces}
+        joined = [vnic_id for group in seen.security_groups if seen.has_mark(group.mark) for vnic_id in group.joined]
+        instances.update(own[vnic_id] for vnic_id in joined if vnic_id in own)
+        if not instances:
+            # Without the permission to read an attachment, its VNIC stands for the instance.
+            instances.update(seen.cloud.compute.instance_of(vnic_id) or vnic_id for vnic_id in joined)
+        return instances
+
+    def existing(self, instances: Collection[str]) -> Collection[str]:
+        """See Provider. The cloud gives the same answer for an instance that is gone and for one that is hidden."""
+        seen, own = self._seen, self._seen.cluster.nodes[0].instance_id
+        states = {key: seen.cloud.compute.instance_state(key) for key in instances}
+        if None in states.values() and self._sees_the_members(own):
+            # Another region does not know the instances of this one.
+            return [key for key, state in states.items() if _region(key) != _region(own) or state not in (None, *_GONE)]
+        return [key for key, state in states.items() if state not in _GONE]
+
+    def _sees_the_members(self, own: str) -> bool:
+        """Tell whether the cluster's instances were in the compartment of these nodes, and those can be read."""
+        seen = self._seen
+        is_here = own in seen.grouped or any(map(seen.is_own, seen.policies_in(seen.settings["compartment_id"])))
+        return (is_here or not seen.grouped) and seen.cloud.compute.instance_state(own) is not None
+
+    def plan(self) -> Plan:
+        """See Provider."""
+        seen, self._seen = self._seen, self._seen.afresh()
+        plan = Plan()
+        plan.include(iam.plan(seen))
+        plan.include(interfaces.plan(seen))
+        vips = plan.include(addresses.plan(seen))
+        public = plan.include(public_ips.plan(seen))
+        plan.include(routes.plan(seen))
+        unlisted = [seen.with_prefix(*place) for place in dict.fromkeys([*seen.unlisted, *public["unlisted"]])]
+        plan.result = {"vips": vips, "public": public["addresses"], "unlisted": list(filter(None, unlisted))}
+        return plan
+
+
+def _region(ocid: str) -> list[str]:
+    return ocid.split(".")[1:4]

@@ -1,0 +1,20 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""Plan the private IPs of a cluster's VIPs."""
+
+from __future__ import annotations
+
+from ..._cloud.steps import Plan
+from .. import private_ip
+from .survey import Survey
+
+
+def plan(seen: Survey) -> Plan:
+    """Return the plan. Its result has the private IP of each wanted VIP by address. The routes check the references."""
+    found = [p for place, p in seen.private_ips.items() if place in seen.requests and p.id not in seen.own]
+    holders = seen.cloud.compute.instance_names(p.vnic_id for p in found) if found else {}
+    todo = private_ip.plan(seen.cloud.network, [*seen.requests.values()], [*seen.private_ips.values()], {}, holders)
+    for shown in todo.result.values():
+        shown["compartment_id"] = seen.subnets[shown["subnet_id"]].compartment_id
+    return todo

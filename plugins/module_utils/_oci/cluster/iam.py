@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""Plan the dynamic group and the policies that permit the nodes to move addresses. Their descriptions are the marks."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from functools import partial
+from typing import TypeVar
+
+from ..._cloud.ownership import Mark, let_go
+from ..._cloud.steps import Plan
+from .. import named
+from ..caller import unless_absent
+from ..dynamic_group import DynamicGroup, instances_rule, same_rule
+from ..foreign import GROUP_DESCRIPTION, POLICY_DESCRIPTION, group_problems, policy_problems
+from ..permissions import features_of, needed_for, statements
+from ..policy import Policy, same_statements
+from ..work.policy_info import missing
+from .survey import Survey
+
+T = TypeVar("T", DynamicGroup, Policy)
+
+
+def plan(seen: Survey) -> Plan:
+    """Return the plan."""
+    todo, own = _group(seen), seen.settings["compartment_id"]
+    # Oracle does not document in which of these compartments a VNIC is.
+    needed = [own, *(seen.subnets[seen.subnet_of(vip)].compartment_id for vip in seen.cluster.wanted)]
+    for compartment_id in dict.fromkeys([*needed, *(subnet.compartment_id for subnet in seen.subnets.values())]):
+        read = partial(seen.policies_in, compartment_id)
+        # Names are unique in the tenancy.
+        name = seen.settings["policy"] + ("" if compartment_id == own else f"-{compartment_id[-8:]}")
+        policies = read() if compartment_id in needed else unless_absent(read) or []
+        found = next((policy for policy in policies if policy.name == name), None)
+        if compartment_id in needed and not seen.cluster.is_removed:
+            todo.include(_policy(seen, compartment_id, name, found))
+        elif found:
+            todo.include(_let_go(seen, seen.policies(compartment_id), "policy", found))
+    return todo
+
+
+def _group(seen: Survey) -> Plan:
+    found, settings = seen.group, seen.settings
+    name, description = settings["dynamic_group"], GROUP_DESCRIPTION.format(cluster=seen.cluster.name)
+    if seen.cluster.is_removed:
+        return _let_go(seen, seen.groups, "dynamic group", found) if found else Plan()
+    if found and not seen.is_own(found):
+        nodes = dict(zip((node.name for node in seen.cluster.nodes), settings["instance_ids"], strict=False))
+        return Plan(problems=group_problems(found.fields, name, description, nodes, settings["compartment_id"]))
+
+    def with_members(instances: Collection[str]) -> Plan:
+        fields = {"description": description, "matching_rule": instances_rule(instances)}
+        request = named.Request(
+            "dynamic group", name, "present", fields, {"matching_rule": same_rule}, ignores_case=True
+        )
+        return named.plan(seen.groups, request, found)
+
+    # A former node leaves last, because only this group tells the next run that its VNICs were the cluster's.
+    todo = with_members([*seen.grouped, *settings["instance_ids"]])
+    if set(seen.grouped) - set(settings["instance_ids"]):
+        todo.leftovers += with_members(settings["instance_ids"]).steps
+    return todo
+
+
+def _policy(seen: Survey, compartment_id: str, name: str, found: Policy | None) -> Plan:
+    settings, model = seen.settings, seen.cluster.model
+    # The nodes fence each other, and so need no power over the instances of other compartments.
+    features = [each for each in features_of(model) if each != "fence" or compartment_id == settings["compartment_id"]]
+    group_id = seen.group.id if seen.group else "(known when the dynamic group exists)"
+    texts = statements(group_id, compartment_id, features, settings["whole_verbs"], model.get("fencing_tag", ""))
+    if found and not seen.is_own(found):
+        group = "/".join(filter(None, (settings["domain"], settings["dynamic_group"])))
+        lacking = missing(seen.cloud.identity, compartment_id, group_id, group, needed_for(features))
+        return Plan(problems=policy_problems(settings["policy"], texts, lacking))
+    fields = {"description": POLICY_DESCRIPTION.format(cluster=seen.cluster.name), "statements": texts}
+    request = named.Request("policy", name, "present", fields, {"statements": same_statements})
+    todo = named.plan(seen.policies(compartment_id), request, found)
+    return todo if seen.group else Plan([step._replace(take=None) for step in todo.steps])
+
+
+def _let_go(seen: Survey, store: named.Store[T], kind: str, found: T) -> Plan:
+    todo, cluster = Plan(), seen.cluster.name
+    delete = named.plan(store, named.Request(kind, found.name, "absent", {}), found).leftovers
+    mark = Mark(cluster, is_made=True) if seen.is_own(found) else None
+    let_go(todo, cluster, f"the {kind} {found.name} ({found.id})", mark, delete=delete)
+    return todo

@@ -1,0 +1,125 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""Plan what a cluster does to the nodes' VNICs: those of PODs, the source/destination check, and the security group."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from ..._cloud.ownership import Mark, let_go
+from ..._cloud.security_group import Request, choose, plan_group
+from ..._cloud.steps import Plan, Step
+from ..._security_rules import parse
+from ..foreign import security_problems
+from ..marks import MOST_TAGS, mark_of
+from ..network_security_group import MOST_RULES, VcnGroups
+from ..records import Vnic
+from ..security import rule_of
+from ..vnic_attachment import pod_vnic_name
+from . import routes
+from .survey import Survey
+
+# On a VNIC whose source/destination check was on before. The value is the name of the cluster.
+_FORWARDING_TAG = "cloudvip-forwarding"
+
+
+def plan(seen: Survey) -> Plan:
+    """Return the plan."""
+    todo = _security_group(seen)
+    carrying = {interface.id for vip in seen.cluster.wanted for interface in vip.interfaces.values()}
+    for vnic in seen.vnics.values():
+        if vnic.id in carrying and seen.cluster.model["router"]:
+            _forward(todo, seen, vnic)
+        elif vnic.id in carrying or not _let_vnic_go(todo, seen, vnic):
+            _stop_forwarding(todo, seen, vnic)
+    return todo
+
+
+def _security_group(seen: Survey) -> Plan:
+    cluster, name = seen.cluster, seen.settings["network_security_group"]
+    if not (seen.settings["security"] or cluster.is_removed):
+        return Plan()
+    members = [node.interfaces[0].id for node in cluster.nodes if node.interfaces[0].id in seen.vnics]
+    request = Request(name, cluster.name, not cluster.is_removed, parse(cluster.rules, rule_of, MOST_RULES), members)
+    found = choose(request, seen.security_groups)
+    todo = plan_group(VcnGroups(seen.cloud, seen.settings["compartment_id"], seen.vcn_id), request, found)
+    for group in (group for group in found if request.is_wanted and group.mark is None):
+        # The rules would open the cluster's ports between the other members.
+        before = {"vnic_ids": group.members, "rules": [rule.shown() for rule in group.rules.values()]}
+        todo.problems += security_problems(name, before, {"vnic_ids": members})
+    return todo
+
+
+def _update(seen: Survey, vnic: Vnic, skips: bool, owner: str | None) -> Step:
+    """Return the step that sets the source/destination check of a VNIC, and with it the mark."""
+
+    def take() -> None:
+        # The security group may have changed the VNIC since the plan was made.
+        now = seen.cloud.network.vnic(vnic.id)
+        tags = {key: value for key, value in now.tags.items() if key != _FORWARDING_TAG}
+        if owner and len(tags) < MOST_TAGS:
+            tags[_FORWARDING_TAG] = owner
+        seen.cloud.network.update_vnic(now, {"skip_source_dest_check": skips, "tags": tags})
+
+    before, after = ("off" if each else "on" for each in (vnic.skip_source_dest_check, skips))
+    return Step(f"the source/destination check of {vnic.id}", before, after, take)
+
+
+def _forward(todo: Plan, seen: Survey, vnic: Vnic) -> None:
+    if not vnic.skip_source_dest_check:
+        todo.steps.append(_update(seen, vnic, True, seen.cluster.name))
+
+
+def _stop_forwarding(todo: Plan, seen: Survey, vnic: Vnic) -> None:
+    if vnic.tags.get(_FORWARDING_TAG) != seen.cluster.name:
+        return
+    unwanted = {place for place, request in seen.requests.items() if request.state == "absent"}
+    # A VIP can get to each VNIC of its subnet.
+    hops = {
+        p.id
+        for place, p in seen.private_ips.items()
+        if (p.subnet_id == vnic.subnet_id and place not in unwanted if p.id in seen.own else p.vnic_id == vnic.id)
+    }
+    is_node = seen.instances[vnic.id] in seen.settings["instance_ids"]
+    users = [
+        str(rule)
+        for rule in seen.routes
+        if rule.network_entity_id in hops and (is_node or rule.network_entity_id not in seen.own)
+        if not routes.is_marked(seen, rule)
+    ]
+    name, subject = seen.cluster.name, f"the source/destination check of {vnic.id}"
+    let_go(
+        todo,
+        name,
+        subject,
+        Mark(name, is_made=True),
+        delete=[_update(seen, vnic, False, None)],
+        user=", ".join(users),
+        forget=[_update(seen, vnic, vnic.skip_source_dest_check, None)],
+    )
+
+
+def _let_vnic_go(todo: Plan, seen: Survey, vnic: Vnic) -> bool:
+    """Plan the end of a VNIC that carries no wanted VIP, if it is that of a POD. Return whether it is detached."""
+    cluster, mark, instance_id = seen.cluster, mark_of(vnic.tags), seen.instances[vnic.id]
+    # Up to 0.2.0, the mark was a name that has a part of the subnet's OCID.
+    if mark is None and vnic.display_name == pod_vnic_name(cluster.name, vnic.subnet_id) and not vnic.is_primary:
+        mark = Mark(cluster.name, is_made=True)
+    if not seen.has_mark(mark):
+        return False
+    is_absent = any(vip.subnet_id == vnic.subnet_id for vip in cluster.vips)
+    if not (cluster.is_removed or is_absent or instance_id not in seen.settings["instance_ids"]):
+        todo.notes.append(
+            f"No POD needs the VNICs in {vnic.subnet_id}. To detach them, put a POD with that subnet_id and with "
+            "state: absent into cloudvip_pods for one run."
+        )
+        return False
+    secondary = [p for p in seen.private_ips.values() if p.vnic_id == vnic.id and not p.is_primary]
+    leaving = {key for key, p in seen.own.items() if (p.subnet_id, p.address) in seen.requests and mark_of(p.tags)}
+    own_ips = {p.id for p in seen.private_ips.values() if p.vnic_id == vnic.id and p.is_primary}
+    users = [f"the private IP {p.address}" for p in secondary if p.id not in leaving]
+    users += [str(rule) for rule in seen.routes if rule.network_entity_id in own_ips]
+    detach = partial(seen.cloud.compute.detach_from, seen.settings["compartment_id"], instance_id, vnic.id)
+    delete = [Step(f"the VNIC {vnic.id}", vnic.subnet_id, None, None if secondary else detach)]
+    return let_go(todo, cluster.name, f"the VNIC {vnic.id}", mark, delete=delete, user=", ".join(users))

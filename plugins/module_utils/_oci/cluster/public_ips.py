@@ -1,0 +1,132 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""Plan the reserved public IPs of a cluster's VIPs. The mark of one has the subnet and the address of its VIP."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
+
+from ..._cloud.cluster import Vip
+from ..._cloud.ownership import Mark, let_go
+from ..._cloud.steps import Plan
+from ..caller import unless_absent
+from ..marks import mark_of, marked
+from ..public_ip import Request, changing, deleting, find, keep
+from ..records import PublicIp
+from .survey import Place, Survey
+
+# The last detail of the mark of a public IP that the VIP had before the cluster came.
+_ASSIGNED = "assigned"
+
+
+def plan(seen: Survey) -> Plan:
+    """Return the plan. Its result has `addresses` by VIP, and the places of VIPs that are `unlisted`."""
+    todo, current = Plan(result={"addresses": {}, "unlisted": []}), _read(seen)
+    vips = {seen.place(vip): vip for vip in seen.cluster.vips}
+    used = []
+    for vip in (vip for vip in seen.cluster.wanted if vip.public_ip is not False):
+        try:
+            found = _of(seen, vip, [each for each in current if each not in used])
+        except ValueError as error:
+            todo.problems.append(f"{vip.label}.public_ip = {vip.display_name!r}: {error}")
+            continue
+        if found or vip.public_ip:
+            used.append(found)
+            todo.result["addresses"][vip.address] = found and found.address
+        if vip.public_ip or (found and _place(seen, found)):
+            _keep(todo, seen, vip, found)
+    for found in (each for each in current if each not in used):
+        private = seen.own.get(found.private_ip_id or "")
+        place = (private.subnet_id, private.address) if private else _place(seen, found)
+        line = vips.get(place) if place else None
+        if place and (seen.cluster.is_removed or (line and (not line.is_wanted or line.public_ip is False))):
+            _let_go(todo, seen, found, must_unassign=bool(line and line.is_wanted))
+        elif place and line:
+            todo.notes.append(f"The public IP {found} has the cluster's mark, but VIP {line.name} does not use it.")
+        elif place and (private or not found.private_ip_id):
+            todo.result["unlisted"].append(place)
+    return todo
+
+
+def _read(seen: Survey) -> list[PublicIp]:
+    network, vips = seen.cloud.network, seen.cluster.vips
+    read = partial(network.public_ips, seen.settings["compartment_id"])
+    current = read() if any(vip.public_ip is not None for vip in vips) else unless_absent(read) or []
+    # The listing lacks ephemeral public IPs and those in other compartments.
+    asked = {seen.place(vip) for vip in vips if vip.public_ip is not None}
+    unknown = [
+        key
+        for key, private in seen.own.items()
+        if private.family == "IPv4" and key not in {each.private_ip_id for each in current}
+        if key in seen.deleted or (private.subnet_id, private.address) in asked
+    ]
+    return [*current, *filter(None, map(network.public_ip_of, unknown))]
+
+
+def _place(seen: Survey, found: PublicIp) -> Place | None:
+    """Return the VIP that the cluster's mark on a public IP names. A namesake's is in a subnet without these nodes."""
+    mark = mark_of(found.tags)
+    if mark and seen.has_mark(mark) and len(mark.details) > 1 and mark.details[0] in seen.subnets:
+        return mark.details[0], mark.details[1]
+    return None
+
+
+def _request(seen: Survey, vip: Vip) -> Request:
+    private, label = seen.private_ips.get(seen.place(vip)), f"{vip.label}.public_ip"
+    return Request(vip.display_name, private.id if private else None, "present", {}, label, seen.subnet_of(vip))
+
+
+def _of(seen: Survey, vip: Vip, current: Sequence[PublicIp]) -> PublicIp | None:
+    """Return the public IP that a VIP has, or had, or that has its name. Raises ValueError if it cannot be used."""
+    request = _request(seen, vip)
+    if assigned := [each for each in current if request.private_ip_id and each.private_ip_id == request.private_ip_id]:
+        return find(request, assigned) if vip.public_ip else assigned[0]
+    if own := next((each for each in current if _place(seen, each) == seen.place(vip)), None):
+        if own.private_ip_id is None:
+            return own
+        if vip.public_ip:
+            raise ValueError(
+                f"expected its public IP to be free or assigned to the VIP; {own} is assigned to {own.private_ip_id}. "
+                "Unassign it. To leave it there, delete its tag that begins with cloudvip, and the VIP gets a new one"
+            )
+    if not vip.public_ip:
+        return None
+    named = [each for each in current if each.display_name == vip.display_name]
+    wanted = {seen.place(each) for each in seen.cluster.wanted}
+    for each in named:
+        # The VIP's address was edited.
+        if _place(seen, each) not in (None, *wanted) and each.private_ip_id in (None, *seen.own):
+            return each
+    found = find(request, [each for each in named if _place(seen, each) is None])
+    if found and (mark := mark_of(found.tags)) and not seen.has_mark(mark):
+        raise ValueError(f"expected a public IP that is free; {found} belongs to the cluster {mark.cluster!r}")
+    return found
+
+
+def _keep(todo: Plan, seen: Survey, vip: Vip, found: PublicIp | None) -> None:
+    request, old = _request(seen, vip), found and mark_of(found.tags)
+    is_made = found is None or bool(old and old.is_made and seen.has_mark(old))
+    was_assigned = _ASSIGNED in old.details if old else bool(found and found.private_ip_id)
+    details = (*seen.place(vip), *([_ASSIGNED] if was_assigned else []))
+    tags = {**(found.tags if found else {}), **vip.tags}
+    if not old or seen.has_mark(old):
+        tags = marked(tags, Mark(seen.cluster.name, is_made, details))
+    keep(todo, seen.cloud.network, seen.settings["compartment_id"], replace(request, tags=tags), found, renames=is_made)
+
+
+def _let_go(todo: Plan, seen: Survey, found: PublicIp, must_unassign: bool) -> None:
+    network, mark, holder = seen.cloud.network, mark_of(found.tags), found.private_ip_id
+    stays = not (must_unassign or holder in seen.deleted) and (mark is None or _ASSIGNED in mark.details)
+    let_go(
+        todo,
+        seen.cluster.name,
+        f"the public IP {found}",
+        mark,
+        delete=[deleting(network, found)],
+        give_back=[] if stays else changing(network, found, {"private_ip_id": None}),
+        user=f"the private IP {holder}" if holder and holder not in seen.own else "",
+        forget=changing(network, found, {"tags": marked(found.tags, None)}),
+    )

@@ -1,0 +1,113 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""Plan the route rules whose next hop is a VIP. A rule has no tags, so its mark is the end of its description."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from ..._cloud.cluster import Vip
+from ..._cloud.ownership import CLUSTER_TAG, Mark, let_go
+from ..._cloud.steps import Plan, Step
+from ..errors import CloudError
+from ..records import Route
+from ..route_rule import Request
+from .survey import Survey
+
+_LONGEST_DESCRIPTION = 255
+
+
+def plan(seen: Survey) -> Plan:
+    """Return the plan."""
+    todo, rules = Plan(), {(rule.table_id, rule.destination): rule for rule in seen.routes}
+    listed = {table for table, _ in rules}
+    for vip in seen.cluster.vips:
+        for table in dict.fromkeys(route.table for route in vip.routes if route.table not in listed):
+            listed.add(table)
+            rules.update({(table, rule.destination): rule for rule in _rules_of(todo, seen, vip, table)})
+    wanted = {tuple(route): vip for vip in seen.cluster.wanted for route in vip.routes}
+    for (table, destination), vip in wanted.items():
+        _keep(todo, seen, vip, table, destination, rules.get((table, destination)))
+    for key, rule in rules.items():
+        if key not in wanted:
+            _let_go(todo, seen, rule)
+    return todo
+
+
+def is_marked(seen: Survey, rule: Route) -> bool:
+    """Tell whether a rule has the cluster's mark."""
+    return _mark(seen) in rule.description
+
+
+def _mark(seen: Survey) -> str:
+    return f"({CLUSTER_TAG}={seen.cluster.name})"
+
+
+def _rules_of(todo: Plan, seen: Survey, vip: Vip, table: str) -> list[Route]:
+    """Return the rules of a table that is empty, or in another compartment."""
+    try:
+        rules = seen.cloud.routing.route_table(table).rules
+    except CloudError as error:
+        if error.kind != "absent" and error.status != 400:
+            raise
+        if vip.is_wanted:
+            todo.problems.append(f"{vip.label}.routes: {table}: {error}")
+        return []
+    return [Route(table, table, r.destination, r.network_entity_id or "", r.description or "") for r in rules]
+
+
+def _user(seen: Survey, rule: Route) -> str:
+    """Return the next hop of a rule, unless that is one of the cluster's VIPs or a private IP that is gone."""
+    hop = rule.network_entity_id
+    is_address = hop.startswith(("ocid1.privateip.", "ocid1.ipv6."))
+    return "" if hop in seen.own or (is_address and seen.cloud.network.private_ip(hop) is None) else hop
+
+
+def _keep(todo: Plan, seen: Survey, vip: Vip, table: str, destination: str, rule: Route | None) -> None:
+    private, mark = seen.private_ips.get(seen.place(vip)), _mark(seen)
+    # With the name of a VIP as its description, a person hands a rule over, and version 0.2.0 has marked its own.
+    is_handed_over = rule is not None and rule.description in {each.display_name for each in seen.cluster.vips}
+    if rule and not is_handed_over and _user(seen, rule):
+        todo.problems.append(
+            f"{vip.label}.routes: expected no rule for {destination} in {table}, or one of this cluster; somebody "
+            f"else's leads to {rule.network_entity_id} ({rule.description or 'without a description'}). To replace "
+            f"that rule, change its description to {vip.display_name!r}, and run again"
+        )
+        return
+    description = f"{vip.display_name[: _LONGEST_DESCRIPTION - len(mark) - 1]} {mark}"
+    is_ours = rule is None or is_handed_over or is_marked(seen, rule)
+    request = Request(destination, private.id if private else None, description if is_ours else None, "present")
+    before = rule and [rule.network_entity_id, rule.description]
+    after = [request.private_ip_id, rule.description if rule and not is_ours else description]
+    if before != after:
+        write = partial(seen.cloud.routing.write, table, [request]) if private else None
+        todo.references.append(Step(f"the route to {destination} in {table}", before, after, write))
+
+
+def _let_go(todo: Plan, seen: Survey, rule: Route) -> None:
+    table, destination, hop = rule.table_id, rule.destination, rule.network_entity_id
+    write = partial(seen.cloud.routing.write, table, [Request(destination, hop, None, "absent")])
+    delete = Step(f"the route to {destination} in {table}", hop, None, write)
+    if is_marked(seen, rule):
+        name = seen.cluster.name
+        let_go(todo, name, str(rule), Mark(name, is_made=True), delete=[delete], user=_user(seen, rule))
+        return
+    if (private := seen.own.get(hop)) is None:
+        return
+    vip = next((vip for vip in seen.cluster.vips if seen.place(vip) == (private.subnet_id, private.address)), None)
+    is_listed = vip is not None and (table, destination) in vip.routes
+    is_old = rule.description == private.display_name
+    # Without its next hop, a rule would only drop packets.
+    if (hop in seen.deleted and (is_listed or is_old)) or (is_listed and is_old):
+        todo.leftovers.append(delete)
+    elif hop in seen.deleted:
+        todo.problems.append(
+            f"{f'{vip.label}.address' if vip else 'The VIP'} = {private.address!r}: expected nothing else to refer to "
+            f"it; it is used by {rule}. Remove that first"
+        )
+    elif is_old:
+        todo.notes.append(
+            f"The inventory lacks {rule}, which leads to VIP {private.address} and may be from an older version. If "
+            "nobody needs it, delete it. Otherwise add it to the VIP's routes, or give it another description."
+        )

@@ -1,0 +1,212 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""What a tenancy has of a cluster at one moment. Each thing is read when a plan first asks for it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import replace
+from functools import cache, cached_property, partial
+from ipaddress import ip_address, ip_network
+
+from ..._cloud.cluster import Cluster, Vip
+from ..._cloud.ownership import Mark
+from ..._peers import is_peer_rule
+from ..caller import unless_absent
+from ..dynamic_group import DynamicGroup, instances_of
+from ..errors import PlanError
+from ..foreign import GROUP_DESCRIPTION, POLICY_DESCRIPTION, is_own
+from ..named import Store
+from ..policy import Policy
+from ..private_ip import Request, is_deleted, is_used_by_others, unlisted
+from ..records import PrivateIp, Route, Subnet, Vnic, family
+from ..security import VcnGroup
+from ..session import Cloud
+
+# Where a VIP is: its subnet and its address.
+Place = tuple[str, str]
+
+
+class Survey:
+    """Every read raises ModuleError. What the inventory does not need, the controller may not be allowed to read."""
+
+    def __init__(self, cloud: Cloud, cluster: Cluster, earlier: Survey | None = None) -> None:
+        self.cloud, self.cluster, self.settings = cloud, cluster, cluster.settings
+        identity = cloud.identity
+        # A store remembers the home region, which knows changes first.
+        self.groups: Store[DynamicGroup] = (
+            earlier.groups if earlier else identity.dynamic_groups(self.settings["tenancy_id"], self.settings["domain"])
+        )
+        self.policies: Callable[[str], Store[Policy]] = earlier.policies if earlier else cache(identity.policies)
+        self.subnet: Callable[[str], Subnet] = earlier.subnet if earlier else cache(cloud.network.subnet)
+        self.policies_in = cache(lambda compartment_id: self.policies(compartment_id).all())
+
+    def afresh(self) -> Survey:
+        """Return a survey that reads again what a run changes."""
+        return Survey(self.cloud, self.cluster, self)
+
+    def has_mark(self, mark: Mark | None) -> bool:
+        """Tell whether a mark is the cluster's."""
+        return mark is not None and mark.cluster == self.cluster.name
+
+    def is_own(self, found: DynamicGroup | Policy) -> bool:
+        """Tell whether the cluster has made a dynamic group or a policy, and nobody has edited it."""
+        description = POLICY_DESCRIPTION if isinstance(found, Policy) else GROUP_DESCRIPTION
+        return is_own(found.fields, description.format(cluster=self.cluster.name))
+
+    @cached_property
+    def group(self) -> DynamicGroup | None:
+        """The dynamic group with the name that the cluster uses. Its name cannot change."""
+        return self.groups.find(self.settings["dynamic_group"])
+
+    @property
+    def grouped(self) -> list[str]:
+        """The instances in the dynamic group, if the cluster has made it."""
+        return instances_of(self.group.matching_rule) if self.group and self.is_own(self.group) else []
+
+    @cached_property
+    def instances(self) -> dict[str, str]:
+        """The instance of each VNIC of the nodes, and of the former nodes."""
+        found = {interface.id: node.instance_id for node in self.cluster.nodes for interface in node.interfaces}
+        known = {*self.grouped, *(key for key in self.cluster.former if key.startswith("ocid1.instance."))}
+        for instance_id in sorted(known - {*found.values(), *self.settings["instance_ids"]}):
+            read = partial(self.cloud.compute.vnic_attachments, self.settings["compartment_id"], instance_id)
+            found.update({each.vnic_id: instance_id for each in unless_absent(read) or () if each.vnic_id})
+        return found
+
+    @cached_property
+    def vnics(self) -> dict[str, Vnic]:
+        """Those of these VNICs that still exist."""
+        found = {key: unless_absent(partial(self.cloud.network.vnic, key)) for key in self.instances}
+        # If none can be read, the error says why.
+        first = next(iter(found))
+        return {key: vnic for key, vnic in found.items() if vnic} or {first: self.cloud.network.vnic(first)}
+
+    @cached_property
+    def subnets(self) -> dict[str, Subnet]:
+        """The subnets of the VNICs, of the first one first, and those of absent PODs."""
+        pods = (vip.subnet_id for vip in self.cluster.vips if vip.subnet_id and not vip.is_wanted)
+        needed = [next(iter(self.vnics.values())).subnet_id, *map(self.subnet_of, self.cluster.wanted)]
+        others = dict.fromkeys([*(vnic.subnet_id for vnic in self.vnics.values()), *pods])
+        found = {
+            key: self.subnet(key) if key in needed else unless_absent(partial(self.subnet, key))
+            for key in [*needed, *others]
+        }
+        return {key: subnet for key, subnet in found.items() if subnet}
+
+    @property
+    def vcn_id(self) -> str:
+        """The VCN in which the nodes talk to each other."""
+        return next(iter(self.subnets.values())).vcn_id
+
+    def subnet_of(self, vip: Vip) -> str:
+        """Return the subnet of a VIP; nothing for an absent one whose VNICs are gone."""
+        known = (self.vnics[each.id].subnet_id for each in vip.interfaces.values() if each.id in self.vnics)
+        subnet_id = next(known, vip.subnet_id or "")
+        if vip.is_wanted and not subnet_id:
+            raise PlanError([f"{vip.label}: expected that the controller may read the nodes' VNICs in its subnet"])
+        return subnet_id
+
+    def place(self, vip: Vip) -> Place:
+        """Return where a VIP is."""
+        return self.subnet_of(vip), vip.address
+
+    def with_prefix(self, subnet_id: str, address: str) -> str:
+        """Return an address with the length of its subnet's prefix; nothing if the nodes are not in that subnet."""
+        blocks = map(ip_network, self.subnets[subnet_id].cidrs if subnet_id in self.subnets else ())
+        return next((f"{address}/{block.prefixlen}" for block in blocks if ip_address(address) in block), "")
+
+    @cached_property
+    def private_ips(self) -> dict[Place, PrivateIp]:
+        """All private IPs of the subnets."""
+        network, found = self.cloud.network, {}
+        places = [self.place(vip) for vip in self.cluster.vips]
+        for key, subnet in self.subnets.items():
+            needed = {family(address) for subnet_id, address in places if subnet_id == key}
+            for kind in dict.fromkeys(map(family, subnet.cidrs)):
+                read = partial(network.private_ips, key, kind)
+                found.update({(key, p.address): p for p in (read() if kind in needed else unless_absent(read) or ())})
+        # A listing may lack an address that a question for it finds.
+        for place in (place for place in places if place[0] in self.subnets and place not in found):
+            found.update(dict.fromkeys([place], p) if (p := next(iter(network.private_ips_at(*place)), None)) else {})
+        return found
+
+    @cached_property
+    def unlisted(self) -> list[Place]:
+        """The VIPs that have the cluster's mark, that the inventory lacks, and that serve nobody else."""
+        listed = {self.place(vip) for vip in self.cluster.vips}
+        others = [p for place, p in self.private_ips.items() if place not in listed]
+        return (
+            []
+            if self.cluster.is_removed
+            else [
+                (p.subnet_id, p.address)
+                for p in unlisted(self.cluster.name, (), others)
+                if p.vnic_id in (None, *self.vnics)
+            ]
+        )
+
+    @cached_property
+    def requests(self) -> dict[Place, Request]:
+        """What is wanted of each private IP. A teardown also asks for the end of those that the inventory lacks."""
+        return {(str(request.subnet_id), request.address): request for request in self._requests()}
+
+    def _requests(self) -> Iterator[Request]:
+        def request(subnet_id: str, address: str) -> Request:
+            vnic_ids = tuple(key for key, vnic in self.vnics.items() if vnic.subnet_id == subnet_id)
+            return Request(
+                address, vnic_ids, "absent", None, {}, "The VIP", subnet_id=subnet_id, cluster=self.cluster.name
+            )
+
+        for found in unlisted(self.cluster.name, (), self.private_ips.values()) if self.cluster.is_removed else ():
+            yield request(found.subnet_id, found.address)
+        for vip in self.cluster.vips:
+            yield replace(
+                request(*self.place(vip)),
+                state="present" if vip.is_wanted else "absent",
+                display_name=vip.display_name,
+                renames=vip.is_named,
+                tags=vip.tags,
+                label=f"{vip.label}.address",
+            )
+
+    @cached_property
+    def own(self) -> Mapping[str, PrivateIp]:
+        """The private IPs of the VIPs, also of unlisted ones, by OCID. Without those that serve somebody else."""
+        asked = [(request, self.private_ips.get(place)) for place, request in self.requests.items()]
+        found = [p for request, p in asked if p and not is_used_by_others(request, p)]
+        return {p.id: p for p in [*found, *(self.private_ips[place] for place in self.unlisted)]}
+
+    @cached_property
+    def deleted(self) -> set[str]:
+        """The OCIDs of the private IPs that the run deletes."""
+        found = self.private_ips
+        return {found[at].id for at, request in self.requests.items() if at in found and is_deleted(request, found[at])}
+
+    @cached_property
+    def routes(self) -> list[Route]:
+        """The rules of the route tables that the subnets' VCNs have in their compartments and in that of the nodes."""
+        places = dict.fromkeys(
+            (subnet.vcn_id, compartment_id)
+            for subnet in self.subnets.values()
+            for compartment_id in (subnet.compartment_id, self.settings["compartment_id"])
+        )
+        # Nothing is deleted without a look at what refers to it.
+        needed = {(s.vcn_id, s.compartment_id) for key in self.deleted for s in [self.subnets[self.own[key].subnet_id]]}
+        reads = {place: partial(self.cloud.network.routes, *place) for place in places}
+        return [rule for at, read in reads.items() for rule in (read() if at in needed else unless_absent(read) or ())]
+
+    @cached_property
+    def security_groups(self) -> list[VcnGroup]:
+        """The network security groups with the cluster's mark, or with the name that it uses."""
+        cluster = self.cluster.name
+        where = self.settings["compartment_id"], self.vcn_id, self.settings["network_security_group"], cluster
+        read = partial(self.cloud.security.groups, *where)
+        found = read() if self.settings["security"] else unless_absent(read) or []
+        return [replace(g, mark=Mark(cluster, True), is_marked=False) if self._is_old(g) else g for g in found]
+
+    def _is_old(self, group: VcnGroup) -> bool:
+        """Up to 0.2.0, the mark of a group was its name together with the rules that only the playbook writes."""
+        has_rules = any(is_peer_rule(rule.shown()) for rule in group.rules.values())
+        return group.mark is None and has_rules and group.name == f"cloudvip-{self.cluster.name}"

@@ -1,0 +1,53 @@
+#!/usr/bin/python
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The module `oci_cluster`."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: oci_cluster
+short_description: Do a step of the role oci for a cluster (internal)
+version_added: "0.3.0"
+author: The cloudvip authors
+description:
+  - Internal to the collection. It may change in any release.
+  - Plans all objects that a cluster has in OCI, and carries out one phase of that plan.
+extends_documentation_fragment: [cloudvip.ha.oci, cloudvip.ha.attributes, cloudvip.ha.attributes.cluster]
+"""
+
+EXAMPLES = r"""
+- name: Plan the objects of a cluster
+  cloudvip.ha.oci_cluster:
+    step: plan
+    cluster: "{{ described }}"
+"""
+
+RETURN = r"""
+vips:
+  description: The private IPs of the wanted VIPs by address, as M(cloudvip.ha.oci_private_ip) returns them.
+  returned: except for V(members)
+  type: dict
+"""
+
+from collections.abc import Callable
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils._cloud import provider
+from ..module_utils._cloud.cluster import Cluster
+from ..module_utils._oci import session
+from ..module_utils._oci.cluster import Tenancy
+
+
+def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
+    """Run the module."""
+    module = AnsibleModule(argument_spec=session.argument_spec(**provider.OPTIONS), supports_check_mode=True)
+    with session.reported(module):
+        cluster = Cluster.of(module.params["cluster"])
+        tenancy = Tenancy(connect(module), cluster)
+        module.exit_json(**provider.carry_out(cluster, tenancy, module.params["step"], module.check_mode))
+
+
+if __name__ == "__main__":
+    main()

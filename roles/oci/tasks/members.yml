@@ -1,0 +1,6 @@
+---
+- name: Members | Check
+  ansible.builtin.import_tasks: step.yml
+  vars:
+    __oci_step: members
+    __oci_title: Refuse machines that are not the cluster's

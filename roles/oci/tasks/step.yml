@@ -1,0 +1,18 @@
+---
+- name: Step | {{ __oci_title }}
+  cloudvip.ha.cloud_objects:
+    cloud: oci
+    step: "{{ __oci_step }}"
+    model: "{{ oci_model }}"
+    nodes: "{{ oci_nodes }}"
+    former: "{{ oci_former_nodes }}"
+    connection: "{{ __oci_connection }}"
+    settings: "{{ __oci_settings }}"
+    earlier: "{{ __oci_done | default({}) }}"
+  register: __oci_done
+  when: inventory_hostname == __oci_present_nodes | first
+  delegate_to: localhost
+  vars:
+    # Not the keyword `become`: a variable of the inventory would override it.
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"

@@ -1,0 +1,201 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The plan for security groups, and the rules that a cluster gets."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+from unittest.mock import call
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.ownership import Mark
+from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.security_group import (
+    Group,
+    Request,
+    choose,
+    plan_group,
+)
+from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import PlanError
+from ansible_collections.cloudvip.ha.plugins.module_utils._peers import old_rules, peer_rules
+from ansible_collections.cloudvip.ha.plugins.module_utils._security_rules import Rule
+from ansible_collections.cloudvip.ha.plugins.module_utils._security_rules import parse as read_rules
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
+
+from tests.unit.plugins.planning import planned
+
+SSH = Rule("ingress", "6", "0.0.0.0/0", (22, 22))
+VRRP = Rule("ingress", "112", "self", None, "VRRP")
+WANTED = Request("web", "web", True, [VRRP], ["a", "b"])
+UNWANTED = replace(WANTED, is_wanted=False)
+
+
+def mark(*members: str, is_made: bool = True) -> Mark:
+    return Mark("web", is_made, ("members", *members))
+
+
+THERE = Group("group-1", "web", {"1": SSH, "2": VRRP}, ["b", "a"], mark("a", "b"))
+
+
+def calls(request: Request, *found: Group, obstacle: str = "") -> list[Any]:
+    """The calls without their group."""
+    made = planned(plan_group, request, found, obstacle=obstacle).calls
+    return [each and getattr(call, each[0])(*(a for a in each.args if a not in found)) for each in made]
+
+
+def parse(params: list[dict[str, Any]]) -> tuple[Rule, ...]:
+    return read_rules(params, lambda rule: Rule(*rule), 120)
+
+
+def option(**changes: Any) -> dict[str, Any]:
+    """An entry of the option `rules`."""
+    return {"direction": "ingress", "protocol": "tcp", "peer": "self", "ports": None, "description": None, **changes}
+
+
+# ---- the plan ----
+
+
+@pytest.mark.parametrize(
+    ("request_", "found", "expected"),
+    [
+        pytest.param(WANTED, [], [call.create("web", mark("a", "b")), None, None, None], id="the rest needs the group"),
+        pytest.param(WANTED, [THERE], [], id="a colleague's rule stays"),
+        pytest.param(replace(WANTED, is_unwanted=bool), [THERE], [call.remove_rules(["1"])], id="unless it is purged"),
+        pytest.param(
+            replace(WANTED, rules=[SSH]),
+            [replace(THERE, rules={"2": VRRP})],
+            [call.add_rules([SSH]), call.remove_rules(["2"])],
+            id="the rules of another engine go last",
+        ),
+        pytest.param(WANTED, [replace(THERE, rules={"1": VRRP, "2": VRRP})], [call.remove_rules(["1"])], id="twice"),
+        pytest.param(
+            replace(WANTED, members=["b", "c", "c"]),
+            [THERE],
+            [call.set_mark(mark("a", "b", "c")), call.join("c"), call.leave("a"), call.set_mark(mark("b", "c"))],
+            id="the mark names a member for as long as it may be one",
+        ),
+        pytest.param(WANTED, [replace(THERE, members=["a", "b", "z"])], [], id="a stranger stays"),
+        pytest.param(
+            WANTED,
+            [replace(THERE, members=["a", "b", "z"], mark=Mark("web", True))],
+            [call.set_mark(mark("a", "b", "z")), call.leave("z"), call.set_mark(mark("a", "b"))],
+            id="an older version had no strangers in it",
+        ),
+        pytest.param(replace(WANTED, members=None), [THERE], [], id="members that are not given stay"),
+        pytest.param(UNWANTED, [], [], id="gone already"),
+        pytest.param(UNWANTED, [THERE], [call.leave("b"), call.leave("a"), call.delete()], id="delete"),
+        pytest.param(
+            UNWANTED,
+            [replace(THERE, mark=mark("b", is_made=False))],
+            [call.leave("b"), call.remove_rules(["2"]), call.set_mark(None)],
+            id="give back",
+        ),
+        pytest.param(UNWANTED, [replace(THERE, mark=Mark("db", True))], [], id="another cluster's"),
+    ],
+)
+def test_steps(request_: Request, found: list[Group], expected: list[Any]) -> None:
+    assert calls(request_, *found) == expected
+
+
+def test_an_interface_without_room_is_named_before_anything_is_done() -> None:
+    with pytest.raises(PlanError, match="in 5 others"):
+        calls(WANTED, obstacle="in 5 others")
+
+
+def test_the_group_of_another_cluster_is_refused() -> None:
+    with pytest.raises(PlanError, match="group-1 belongs to the cluster 'db'"):
+        calls(WANTED, replace(THERE, mark=Mark("db", True)))
+
+
+def test_the_mark_counts_before_the_name() -> None:
+    renamed, theirs = replace(THERE, name="other"), Group("group-2", "web", {}, ["z"])
+
+    assert choose(WANTED, [theirs, renamed]) == [renamed]
+    # Its nodes were lost, or it is the group of a second cluster of this name.
+    assert choose(WANTED, [theirs, replace(renamed, members=[])]) == [replace(renamed, members=[])]
+    assert choose(replace(WANTED, members=["c"]), [renamed]) == []
+
+
+# ---- the option ----
+
+
+@pytest.mark.parametrize(
+    ("given", "rule"),
+    [
+        (option(ports="2224"), Rule("ingress", "6", "self", (2224, 2224))),
+        (option(protocol="UDP", ports="5405-5412"), Rule("ingress", "17", "self", (5405, 5412))),
+        (option(protocol="vrrp", direction="egress"), Rule("egress", "112", "self")),
+        (option(protocol="112", peer="10.0.0.0/8"), Rule("ingress", "112", "10.0.0.0/8")),
+        (option(protocol="all", peer="2001:db8::/32"), Rule("ingress", "all", "2001:db8::/32")),
+        (option(description="web"), Rule("ingress", "6", "self", None, "web")),
+    ],
+)
+def test_a_rule_is_read_as_the_service_says_it_and_shown_as_it_was_given(given: dict[str, Any], rule: Rule) -> None:
+    assert parse([given]) == (rule,)
+    assert parse([{key: rule.shown()[key] for key in given}]) == (rule,)
+
+
+def test_every_problem_of_every_rule_is_reported_at_once() -> None:
+    with pytest.raises(PlanError) as caught:
+        parse(
+            [
+                option(),
+                option(protocol="carp", peer="everyone", ports="22-21"),
+                option(protocol="icmp", ports="8"),
+                option(peer="10.0.0.1/8"),
+                option(ports="65536"),
+                option(protocol="256"),
+                option(),
+            ]
+        )
+
+    assert caught.value.problems == [
+        "rules[1].protocol = 'carp': expected all, icmp, tcp, udp, vrrp or a protocol's number",
+        "rules[1].peer = 'everyone': expected 'self' or a network such as 192.0.2.0/24",
+        "rules[1].ports = '22-21': expected a port or a range such as 5405-5412",
+        "rules[1].ports = '22-21': expected none with the protocol 'carp'",
+        "rules[2].ports = '8': expected none with the protocol 'icmp'",
+        "rules[3].peer = '10.0.0.1/8': expected 'self' or a network such as 192.0.2.0/24",
+        "rules[4].ports = '65536': expected a port or a range such as 5405-5412",
+        "rules[5].protocol = '256': expected all, icmp, tcp, udp, vrrp or a protocol's number",
+        "rules[6]: expected once, rules[0] is the same",
+    ]
+
+
+def test_a_group_takes_120_rules() -> None:
+    assert len(parse([option(ports=str(n)) for n in range(1, 121)])) == 120
+    with pytest.raises(PlanError, match="expected at most 120, there are 121"):
+        parse([option(ports=str(n)) for n in range(1, 122)])
+
+
+# ---- what a cluster needs ----
+
+
+@pytest.mark.parametrize(
+    ("engine", "needed"),
+    [
+        ("pacemaker", {("17", (5405, 5412))}),
+        ("keepalived", {("112", None)}),
+    ],
+)
+def test_the_nodes_of_a_cluster_reach_each_other_and_nobody_else_reaches_them(
+    engine: str, needed: set[tuple[str, tuple[int, int] | None]]
+) -> None:
+    rules = parse(peer_rules(ENGINES[engine].traffic))
+
+    assert {rule.peer for rule in rules} == {"self"}
+    for direction in ("ingress", "egress"):
+        assert {(r.protocol, r.ports) for r in rules if r.direction == direction} == needed
+
+
+def test_of_the_rules_of_a_group_those_are_old_that_only_another_engine_needs() -> None:
+    shown = [
+        {**rule.shown(), "is_stateless": False} for rule in (SSH, *parse(peer_rules(ENGINES["pacemaker"].traffic)))
+    ]
+
+    assert old_rules(ENGINES["keepalived"].traffic, shown) == [
+        {**rule, "state": "absent"} for rule in peer_rules(ENGINES["pacemaker"].traffic)
+    ]
+    assert old_rules(ENGINES["pacemaker"].traffic, shown) == []
+    assert old_rules(ENGINES["external"].traffic, shown) == [
+        {**rule, "state": "absent"} for rule in peer_rules(ENGINES["pacemaker"].traffic)
+    ]

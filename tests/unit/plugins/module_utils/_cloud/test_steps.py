@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The loop that carries plans out."""
+
+import itertools
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.steps import Plan, Step, settle
+from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import CloudError, PlanError, WaitError
+from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
+
+
+def settled(plans, check_mode=False, **options):
+    """Settle with these plans, of which the last one repeats. Each look at the clock takes a second."""
+    reads = itertools.chain(plans, itertools.repeat(plans[-1]))
+    return settle(reads.__next__, Patience(60, itertools.count().__next__, lambda _: None), check_mode, **options)
+
+
+def failing(kind):
+    def take():
+        raise CloudError("Create", kind, 409, "Conflict", "no")
+
+    return Plan([Step("the address", None, "new", take)])
+
+
+def test_a_step_that_a_stale_read_plans_again_is_taken_once():
+    taken = []
+    plan = Plan([Step("the address", None, "new", lambda: taken.append(1))])
+
+    result = settled([plan, plan, Plan(problems=["stale"], steps=plan.steps), Plan(result={"id": 7})]).result
+
+    assert taken == [1]
+    assert result == {"id": 7, "changed": True, "diff": {"before": {}, "after": {"the address": "new"}}}
+
+
+def test_check_mode_and_other_phases_take_no_step():
+    assert settled([failing("refused")], check_mode=True).result["changed"] is True
+    assert settled([failing("refused")], phases=["leftovers"]).result["changed"] is False
+
+
+def test_a_problem_prevents_every_step():
+    with pytest.raises(PlanError, match="1 problem"):
+        settled([Plan(failing("refused").steps, problems=["taken", "taken"])])
+
+
+def test_a_change_that_came_too_late_is_planned_again():
+    taken = []
+
+    settled([failing("changed"), Plan([Step("the address", None, "new", lambda: taken.append(1))]), Plan()])
+
+    assert taken == [1]
+
+
+def test_another_failure_names_its_step():
+    with pytest.raises(CloudError, match="the address: Create failed"):
+        settled([failing("refused")])
+
+
+@pytest.mark.parametrize(
+    ("plan", "awaited"),
+    [(failing("changed"), "others to stop changing"), (Plan([Step("the address", 1, 2, dict)]), "the cloud to show")],
+)
+def test_what_never_settles_ends(plan, awaited):
+    with pytest.raises(WaitError, match=awaited):
+        settled([plan])

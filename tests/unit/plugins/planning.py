@@ -1,0 +1,32 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Try a planner without a cloud."""
+
+from typing import NamedTuple
+from unittest import mock
+
+from ansible_collections.cloudvip.ha.plugins.module_utils._cloud.steps import PHASES, Plan
+from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import PlanError
+
+
+class Planned(NamedTuple):
+    """The plan, and the calls that its steps make, or None for a step that has to wait."""
+
+    plan: Plan
+    calls: list
+
+    @property
+    def differs(self):
+        return self.plan.diff["before"] != self.plan.diff["after"]
+
+
+def planned(planner, *arguments, **answers):
+    """Give a planner an API that notes its calls, and take the steps. Raises PlanError as a module does."""
+    api = mock.Mock(**{f"{name}.return_value": answer for name, answer in answers.items()})
+    plan, calls = planner(api, *arguments), []
+    if plan.problems:
+        raise PlanError(plan.problems)
+    for step in plan.of(PHASES):
+        if step.take:
+            step.take()
+        calls.append(step.take and api.mock_calls[-1])
+    return Planned(plan, calls)
