@@ -195,7 +195,8 @@ def test_a_namesake_is_refused(tenancy, playbook):
     assert tenancy.snapshot() == before
     assert play.returncode != 0
     assert not any(play.changed.values())
-    assert "same name" in play.output
+    # Nodes that were never set up need the whole playbook in any case.
+    assert ("Run site.yml" if playbook == VIPS else "same name") in play.output
     assert answer(WWW) == "n1"
 
 
