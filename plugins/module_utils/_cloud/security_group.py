@@ -137,6 +137,11 @@ def plan_group(api: Groups, request: Request, found: Sequence[Group]) -> Plan:
     return plan
 
 
+def members_mark(cluster: str, is_made: bool, members: Collection[str]) -> Mark:
+    """Return the mark of a group into which a cluster has put these members."""
+    return Mark(cluster, is_made, (_MEMBERS, *sorted(map(_short, members))))
+
+
 def shown(rules: Iterable[Rule], members: Iterable[str], key: str) -> dict[str, Any]:
     """Return the rules and the members of a group in a fixed order, the members under this key."""
     texts = [rule.shown() for rule in rules]
@@ -198,8 +203,7 @@ def _let_go(plan: Plan, api: Groups, request: Request, group: Group, subject: st
 
 
 def _mark(request: Request, is_made: bool, members: Collection[str]) -> Mark | None:
-    details = (_MEMBERS, *sorted(map(_short, members)))
-    return Mark(request.cluster, is_made, details) if request.cluster else None
+    return members_mark(request.cluster, is_made, members) if request.cluster else None
 
 
 def _marking(api: Groups, group: Group, mark: Mark | None, subject: str) -> Step:
