@@ -35,9 +35,10 @@ action_groups:
   openstack:
     - openstack_address_pair
     - openstack_address_pair_info
+    - openstack_cluster
     - openstack_credential_info
     - openstack_floating_ip
-    - openstack_plan
+    - openstack_permissions
     - openstack_security_group
     - openstack_vip
     - openstack_vip_info

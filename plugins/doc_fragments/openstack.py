@@ -40,3 +40,24 @@ requirements:
   - python >= 3.10
   - openstacksdk >= 4.2.0
 """
+
+    # A module adds the description, and whether the option is required.
+    PORTS = r"""
+options:
+  ports:
+    type: list
+    elements: dict
+    suboptions:
+      instance_id:
+        description: The UUID of the server. If it is empty, the port is found by the address alone.
+        type: str
+      address:
+        description: An own address of the server in the network.
+        type: str
+        required: true
+      mac_address:
+        description:
+          - The MAC address of the server in the network.
+          - Only needed if the address alone fits several ports, as where networks have the same range.
+        type: str
+"""

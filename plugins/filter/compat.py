@@ -27,8 +27,10 @@ _FILTERS = {
         oci_route_rules oci_unlisted_vips
     """,
     "_clouds.openstack.failures": "openstack_failures",
-    "_clouds.openstack.released": "openstack_old_rules openstack_shared_addresses",
-    "_clouds.openstack.requests": "openstack_model openstack_needed openstack_requests openstack_unlisted_vips",
+    "_clouds.openstack.released": """
+        openstack_model openstack_needed openstack_old_rules openstack_requests openstack_shared_addresses
+        openstack_unlisted_vips
+    """,
     "_engines.keepalived.instances": "keepalived_first_groups keepalived_instances",
     "_engines.keepalived.lines": "keepalived_own_lines",
     "_engines.pacemaker.membership": "pacemaker_membership",

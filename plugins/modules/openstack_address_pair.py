@@ -36,18 +36,9 @@ options:
         elements: dict
         required: true
         suboptions:
-          instance_id:
-            description: The UUID of the server. If it is empty, the port is found by the address alone.
-            type: str
-          address:
-            description: An own address of the server in the network.
-            type: str
-            required: true
-          mac_address:
-            description:
-              - The MAC address of the server in the network.
-              - Only needed if the address alone fits several ports, as where networks have the same range.
-            type: str
+          instance_id: {description: The UUID of the server if it is known., type: str}
+          address: {description: An own address of the server in the network., type: str, required: true}
+          mac_address: {description: Its MAC address there. Only needed if several ports fit the address., type: str}
       state:
         description:
           - Whether the ports must have a pair for the address.
@@ -135,11 +126,11 @@ from collections.abc import Callable, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud_errors import CloudError, PlanError, reported
+from ..module_utils._cloud.steps import Plan, settle
+from ..module_utils._cloud_errors import reported
 from ..module_utils._openstack import session
-from ..module_utils._openstack.address_pair import Change, Plan, Request, notices, parse, plan
+from ..module_utils._openstack.address_pair import Request, merge, notices, parse, result, shown
 from ..module_utils._openstack.neutron import Neutron
-from ..module_utils._openstack.settle import settle
 
 _OPTIONS = {
     "address": {"type": "str", "required": True},
@@ -150,57 +141,19 @@ _OPTIONS = {
 
 
 def read(neutron: Neutron, requests: Sequence[Request]) -> Plan:
-    """Read the ports of the nodes and make a plan. Raises PlanError with all problems."""
+    """Read the ports of the nodes and make a plan, whose result has them by their IDs."""
     nodes = neutron.node_ports(node for request in requests for node in request.nodes)
-    ports = {r.address: nodes.find(r.nodes, missing_ok=r.state == "absent") for r in requests}
-    if nodes.problems:
-        raise PlanError(nodes.problems)
-    return plan(requests, ports)
-
-
-def check(neutron: Neutron, todo: Plan) -> None:
-    """Refuse what Neutron would not let us change. Raises PlanError with the commands for an operator."""
-    problems = []
-    for change in todo.actions:
-        try:
-            neutron.check_pairs(change.port, change.pairs)
-        except CloudError as error:
-            if error.status == 403:
-                problems.append(
-                    f"{change.port}: expected permission to change its allowed address pairs: {error.message}. On a "
-                    f"network of another project, its operator can do it: {'; '.join(commands(change))}"
-                )
-            elif error.code == "AllowedAddressPairExhausted":
-                problems.append(
-                    f"{change.port}: expected room for {', '.join(change.added)} among its allowed address pairs: "
-                    f"{error.message} It has {len(change.port.pairs)}: "
-                    f"{', '.join(todo.before[change.port.id])}. Remove those that nobody needs, or have the operator "
-                    "raise max_allowed_address_pair in neutron.conf"
-                )
-            else:
-                error.subject = str(change.port)
-                raise
-    if problems:
-        raise PlanError(problems)
-
-
-def commands(change: Change) -> list[str]:
-    """Return the commands with which an operator makes a change."""
-    port = change.port
-    pairs = "".join(f" --allowed-address ip-address={address}" for address in change.added)
-    unwanted = [pair for pair in port.pairs if pair not in change.pairs]
-    old = "".join(f" --allowed-address ip-address={ip},mac-address={mac}" for ip, mac in unwanted)
-    return [f"openstack port set{pairs} {port.id}"] * bool(pairs) + [f"openstack port unset{old} {port.id}"] * bool(old)
-
-
-def apply(neutron: Neutron, todo: Plan) -> None:
-    """Carry out a plan. An error names its port."""
-    for change in todo.actions:
-        try:
-            neutron.set_pairs(change.port, change.pairs)
-        except CloudError as error:
-            error.subject = str(change.port)
-            raise
+    ports = {request: nodes.find(request.nodes, missing_ok=request.state == "absent") for request in requests}
+    plan, before, after = Plan(problems=nodes.problems), {}, {}
+    for port in {port.id: port for found in ports.values() for port in found}.values():
+        asked = [request for request in requests if port in ports[request]]
+        change = merge(port, *([r.address for r in asked if r.state == state] for state in ("present", "absent")))
+        plan.steps += change.steps(neutron)
+        plan.problems += change.obstacles(neutron)
+        plan.result[port.id] = {**result(change.after), "added": change.added, "removed": change.removed}
+        before[port.id], after[port.id] = shown(port), shown(change.after)
+    plan.diff = {"before": before, "after": after}
+    return plan
 
 
 def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
@@ -212,21 +165,15 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
         supports_check_mode=True,
     )
     with reported(module):
-        requests = parse(module.params["pairs"])
-        neutron = connect(module)
-        first, last = settle(
-            lambda: read(neutron, requests),
-            lambda todo: check(neutron, todo),
-            lambda todo: apply(neutron, todo),
-            module.check_mode,
-        )
-        done = {key: {k: port[k] for k in ("added", "removed")} for key, port in first.results.items()}
-        routers = neutron.distributed_routers(port["network_id"] for port in last.results.values())
+        requests, neutron = parse(module.params["pairs"]), connect(module)
+        first, last, steps = settle(lambda: read(neutron, requests), neutron.patience, module.check_mode)
+        done = {key: {k: port[k] for k in ("added", "removed")} for key, port in first.result.items()}
+        routers = neutron.distributed_routers(port["network_id"] for port in last.result.values())
         module.exit_json(
-            changed=bool(first.actions),
-            diff={"before": first.before, "after": first.after},
-            ports={key: {**port, **done.get(key, {})} for key, port in last.results.items()},
-            notices=notices(requests, routers),
+            changed=bool(steps),
+            diff=first.diff,
+            ports={key: {**port, **done.get(key, {})} for key, port in last.result.items()},
+            notices=notices([request.address for request in requests if request.state == "present"], routers),
         )
 
 

@@ -13,26 +13,11 @@ author: The cloudvip authors
 description:
   - Returns the ports of nodes with their allowed address pairs, in the form in which
     M(cloudvip.ha.openstack_address_pair) does.
-extends_documentation_fragment: [cloudvip.ha.openstack, cloudvip.ha.attributes.info]
+extends_documentation_fragment: [cloudvip.ha.openstack, cloudvip.ha.openstack.ports, cloudvip.ha.attributes.info]
 options:
   ports:
     description: The ports of the nodes.
-    type: list
-    elements: dict
     required: true
-    suboptions:
-      instance_id:
-        description: The UUID of the server. If it is empty, the port is found by the address alone.
-        type: str
-      address:
-        description: An own address of the server in the network.
-        type: str
-        required: true
-      mac_address:
-        description:
-          - The MAC address of the server in the network.
-          - Only needed if the address alone fits several ports, as where networks have the same range.
-        type: str
 seealso:
   - module: cloudvip.ha.openstack_address_pair
 """

@@ -16,9 +16,10 @@ description:
     with the tags C(cloudvip-cluster=) with O(cluster) and C(cloudvip-vip=) with O(floating_ips[].name), or creates one
     with these tags.
   - When a VIP gets another name, its floating IP stays and gets the new name as its tag.
-  - To give a VIP a floating IP that you already have, set these two tags on it.
+  - To give a VIP a floating IP that you already have, set these two tags on it. It is never deleted, and has its
+    old tags again in the end.
   - Reports every problem of every entry at once, before it changes anything.
-extends_documentation_fragment: [cloudvip.ha.openstack, cloudvip.ha.attributes]
+extends_documentation_fragment: [cloudvip.ha.openstack, cloudvip.ha.openstack.ports, cloudvip.ha.attributes]
 options:
   cluster:
     description: The name of the cluster that uses the addresses.
@@ -35,22 +36,7 @@ options:
       - Ports of the cluster's nodes. The floating IPs are in their project.
       - Without them, they are in the project for which the credentials are. An administrator's is another one than that
         of the nodes.
-    type: list
-    elements: dict
     default: []
-    suboptions:
-      instance_id:
-        description: The UUID of the server. If it is empty, the port is found by the address alone.
-        type: str
-      address:
-        description: An own address of the server in the network.
-        type: str
-        required: true
-      mac_address:
-        description:
-          - The MAC address of the server in the network.
-          - Only needed if the address alone fits several ports, as where networks have the same range.
-        type: str
   floating_ips:
     description: The floating IPs, at most one for each VIP.
     type: list
@@ -81,7 +67,7 @@ options:
         description:
           - Whether the VIP must have a floating IP.
           - V(absent) deletes the cluster's floating IP that is assigned to the VIP, and unassigned ones with the tags
-            of the VIP. It leaves those of other VIPs alone, whatever their tags are.
+            of the VIP. It only unassigns one that a person has made, and leaves those of other VIPs alone.
           - V(absent) fails if somebody else has assigned a floating IP to O(floating_ips[].port_id), because the VIP
             would stay public.
         type: str
@@ -145,17 +131,18 @@ floating_ips:
       tags: [cloudvip-cluster=web, cloudvip-vip=shop]
 """
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
+from dataclasses import replace
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud_errors import CloudError, PlanError, reported
+from ..module_utils._cloud.steps import Plan, settle
+from ..module_utils._cloud_errors import reported
 from ..module_utils._openstack import session
-from ..module_utils._openstack.floating_ip import Assign, Create, Plan, Request, Tag, parse, plan
+from ..module_utils._openstack.floating_ip import FloatingIps, Request, parse
 from ..module_utils._openstack.neutron import Neutron
 from ..module_utils._openstack.ownership import marks
-from ..module_utils._openstack.port import NodePort, parse_nodes
-from ..module_utils._openstack.settle import settle
+from ..module_utils._openstack.port import parse_nodes
 
 _OPTIONS = {
     "name": {"type": "str", "required": True},
@@ -167,73 +154,16 @@ _OPTIONS = {
 }
 
 
-def project_of(neutron: Neutron, nodes: Sequence[NodePort]) -> str:
-    """Return the ID of the project of a cluster. Raises PlanError if a node has no port."""
-    return neutron.node_ports(nodes).each(nodes)[0].project_id if nodes else neutron.project_id
-
-
-def read(neutron: Neutron, cluster: str, requests: Sequence[Request], project_id: str) -> Plan:
-    """Read what there is and make a plan. Raises PlanError with all problems."""
-    found = neutron.floating_ips(tags=marks(cluster)[0], project_id=project_id)
-    port_ids = [request.port_id for request in requests if request.port_id]
-    return plan(requests, cluster, [*found, *(neutron.floating_ips(port_id=port_ids) if port_ids else [])])
-
-
-def external_network(neutron: Neutron, request: Request, name: str | None) -> str:
-    """Return the ID of the network of a new floating IP.
-
-    :param name: its name or ID, if the user has chosen it
-    :raises ValueError: if there is none, or several
-    """
-    known = neutron.external_networks()
-    there = ", ".join(f"{label} ({key})" for key, label in known.items()) or "none"
-    if name is not None:
-        found = [key for key, label in known.items() if name in (key, label)]
-        if len(found) != 1:
-            raise ValueError(f"expected one external network {name!r} as `network`; there are {there}")
-        return found[0]
-    subnet_id = request.subnet_id or neutron.subnet_of(request.port_id)
-    routers = neutron.gateways(subnet_id) if subnet_id else []
-    found = [network_id for network_id in routers if network_id]
-    if found:
-        return found[0]
-    if routers:
-        raise ValueError(f"expected a router with an external gateway in the subnet {subnet_id}; it has none")
-    if len(known) != 1:
-        raise ValueError(f"expected the external network in `network`, as no router tells it; there are {there}")
-    return next(iter(known))
-
-
-def networks_of(neutron: Neutron, todo: Plan, name: str | None) -> dict[str, str]:
-    """Return the external network of each new floating IP, by the name of its VIP. Raises PlanError."""
-    networks, problems = {}, []
-    for action in todo.actions:
-        if isinstance(action, Create):
-            try:
-                networks[action.request.name] = external_network(neutron, action.request, name)
-            except ValueError as error:
-                problems.append(f"{action.request}: {error}")
-    if problems:
-        raise PlanError(problems)
-    return networks
-
-
-def apply(neutron: Neutron, cluster: str, todo: Plan, networks: Mapping[str, str], project_id: str) -> None:
-    """Carry out a plan. An error names its VIP or its floating IP."""
-    for action in todo.actions:
-        try:
-            if isinstance(action, Create):
-                name, port_id = action.request.name, action.request.port_id
-                neutron.create_floating_ip(networks[name], port_id, marks(cluster, name), project_id)
-            elif isinstance(action, Tag):
-                neutron.tag_floating_ip(action.current, action.tags)
-            elif isinstance(action, Assign):
-                neutron.assign_floating_ip(action.current, action.port_id)
-            else:
-                neutron.delete_floating_ip(action.current)
-        except CloudError as error:
-            error.subject = str(action.request) if isinstance(action, Create) else action.current.address
-            raise
+def read(neutron: Neutron, cluster: str, requests: Sequence[Request], project_id: str, network: str | None) -> Plan:
+    """Read what there is and make a plan."""
+    if any(request.address and not request.port_id for request in requests):
+        own = neutron.floating_ips(tags=marks(cluster)[0], project_id=project_id)
+        ports = {found.vip_address: found.port_id for found in own}
+        requests = [replace(request, port_id=request.port_id or ports.get(request.address)) for request in requests]
+    floating = FloatingIps(neutron, cluster, requests, project_id, network)
+    plan = floating.plan()
+    plan.diff, plan.result = {"before": floating.before, "after": plan.result}, {"floating_ips": plan.result}
+    return plan
 
 
 def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
@@ -247,33 +177,15 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
         ),
         supports_check_mode=True,
     )
-    cluster = module.params["cluster"]
+    cluster, network = module.params["cluster"], module.params["network"]
     with reported(module):
         requests = parse(module.params["floating_ips"], predict=module.check_mode)
-        nodes = parse_nodes(module.params["ports"])
-        neutron = connect(module)
-        project_id = project_of(neutron, nodes)
-        networks: dict[str, str] = {}
-
-        def next_plan() -> Plan:
-            # Any plan can have a new floating IP, because others change them at the same time.
-            todo = read(neutron, cluster, requests, project_id)
-            networks.update(networks_of(neutron, todo, module.params["network"]))
-            return todo
-
-        first, last = settle(
-            next_plan,
-            lambda _: None,
-            lambda todo: apply(neutron, cluster, todo, networks, project_id),
-            module.check_mode,
+        nodes, neutron = parse_nodes(module.params["ports"]), connect(module)
+        project = neutron.node_ports(nodes).each(nodes)[0].project_id if nodes else neutron.project_id
+        settled = settle(
+            lambda: read(neutron, cluster, requests, project, network), neutron.patience, module.check_mode
         )
-        # In check mode, the network of a new one is already known.
-        shown = {name: {**ip, "network_id": ip["network_id"] or networks[name]} for name, ip in last.results.items()}
-        module.exit_json(
-            changed=bool(first.actions),
-            diff={"before": first.before, "after": first.results},
-            floating_ips=shown,
-        )
+        session.finish(module, settled)
 
 
 if __name__ == "__main__":

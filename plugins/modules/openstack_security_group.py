@@ -20,7 +20,7 @@ description:
     servers would lose what the group allows.
   - Adds what is missing first, and then removes what is not wanted.
   - Reports every problem of every entry at once, before it changes anything.
-extends_documentation_fragment: [cloudvip.ha.openstack, cloudvip.ha.attributes]
+extends_documentation_fragment: [cloudvip.ha.openstack, cloudvip.ha.openstack.ports, cloudvip.ha.attributes]
 options:
   name:
     description: The name of the group.
@@ -33,7 +33,8 @@ options:
   state:
     description:
       - Whether the group must exist.
-      - V(absent) first takes all ports out of the group.
+      - V(absent) first takes all ports out of the group. A group that somebody else has made stays, and only loses the
+        ports that the module has put there and the rules for the traffic of a cluster.
     type: str
     choices: [present, absent]
     default: present
@@ -81,23 +82,9 @@ options:
     description:
       - The ports of all nodes in the group. The module takes all others out of it.
       - The group is in the project of these ports. Without them, it is in the project for which the credentials are.
+      - The ports get the tag C(cloudvip-member-of=) with the ID of the group.
       - The ports stay in their other groups. A port without port security needs no group, and can have none.
       - Without this option, an existing group keeps its ports.
-    type: list
-    elements: dict
-    suboptions:
-      instance_id:
-        description: The UUID of the server. If it is empty, the port is found by the address alone.
-        type: str
-      address:
-        description: An own address of the server in the network.
-        type: str
-        required: true
-      mac_address:
-        description:
-          - The MAC address of the server in the network.
-          - Only needed if the address alone fits several ports, as where networks have the same range.
-        type: str
 seealso:
   - module: cloudvip.ha.openstack_address_pair
 """
@@ -167,57 +154,50 @@ joined:
       addresses: [192.0.2.12]
 """
 
-from collections.abc import Callable
-from typing import Any
+from collections.abc import Callable, Sequence
+from dataclasses import replace
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._cloud.security_group import Request, shown
+from ..module_utils._cloud.steps import Plan, settle
 from ..module_utils._cloud_errors import reported
 from ..module_utils._openstack import session
 from ..module_utils._openstack.neutron import Neutron
 from ..module_utils._openstack.port import NodePort, parse_nodes
-from ..module_utils._openstack.security_group import Plan, Request, SecurityRule, choose, parse, plan
-from ..module_utils._openstack.settle import settle
-from ..module_utils._security_rules import OPTIONS
+from ..module_utils._openstack.security_group import MOST_RULES, Groups
+from ..module_utils._security_rules import OPTIONS, Rule
 
 
-def read(neutron: Neutron, params: dict[str, Any], rules: dict[SecurityRule, str], nodes: list[NodePort]) -> Plan:
-    """Read the group and its ports, and make a plan. Raises PlanError with all problems."""
-    name, cluster = params["name"], params["cluster"]
-    ports = None if params["ports"] is None else tuple(neutron.node_ports(nodes).each(nodes))
-    request = Request(
-        name,
-        cluster,
-        params["state"],
-        rules=None if params["rules"] is None else tuple(r for r in rules if rules[r] == "present"),
-        ports=ports,
-        purge_rules=params["purge_rules"],
-        unwanted=tuple(r for r in rules if rules[r] == "absent"),
-        # A group is for ports of its own project, and an administrator's is another one.
-        project_id=ports[0].project_id if ports else neutron.project_id,
-    )
-    current = choose(name, cluster, neutron.security_groups(name=name, project_id=request.project_id))
-    return plan(request, current, [] if current is None else neutron.ports(security_group_ids=[current.id]))
-
-
-def apply(neutron: Neutron, name: str, cluster: str, todo: Plan) -> None:
-    """Carry out a plan."""
-    group = todo.current
-    if group is None:
-        neutron.create_security_group(name, cluster, todo.project_id)
-        return
-    if todo.tags is not None:
-        neutron.tag_security_group(group, todo.tags)
-    for rule in todo.add:
-        neutron.add_rule(group, rule)
-    for port in todo.join:
-        neutron.update_port(port, security_group_ids=[*port.security_group_ids, group.id])
-    for port in todo.leave:
-        neutron.update_port(port, security_group_ids=[key for key in port.security_group_ids if key != group.id])
-    for rule_id in todo.remove:
-        neutron.remove_rule(rule_id)
-    if todo.delete:
-        neutron.delete_security_group(group)
+def read(neutron: Neutron, request: Request, nodes: Sequence[NodePort]) -> Plan:
+    """Read the group and its ports, and make a plan. Raises PlanError."""
+    ports = {port.id: port for port in neutron.node_ports(nodes).each(nodes)}
+    if request.members is not None:
+        request = replace(request, members=[key for key, port in ports.items() if port.port_security])
+    # A group is for ports of its own project, and an administrator's is another one.
+    project_id = next((port.project_id for port in ports.values()), neutron.project_id)
+    found = neutron.security_groups(name=request.name, project_id=project_id)
+    members = [port for group in found for port in neutron.ports(security_group_ids=[group.id])]
+    groups = Groups(neutron, project_id, found, [*ports.values(), *members])
+    group = next(iter(groups.chosen(request)), None)
+    is_made = bool(group and group.mark and group.mark.is_made)
+    plan = groups.plan(replace(request, evicts=is_made))
+    others = {*group.members} - {*group.joined, *ports} if group and not is_made else ()
+    if others and request.is_wanted and request.members is not None:
+        plan.problems.append(
+            f"name = {request.name!r}: expected a group for this cluster alone; somebody else has made it, and it has "
+            f"the ports {', '.join(sorted(others))}. Set a name that no group has, and a group is created"
+        )
+    made, after = plan.result, shown(plan.result["rules"], plan.result["members"], "port_ids") if plan.result else {}
+    plan.diff = {"before": shown(group.rules.values(), group.members, "port_ids") if group else {}, "after": after}
+    plan.result = {
+        "security_group": {"id": made["id"], "name": made["name"], **after} if made else None,
+        "joined": {
+            key: {"instance_id": ports[key].device_id, "addresses": list(ports[key].addresses)}
+            for key in made.get("joining", ())
+        },
+    }
+    return plan
 
 
 def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
@@ -235,23 +215,11 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
     )
     params = module.params
     with reported(module):
-        given = params["rules"] or ()
-        rules = dict(zip(parse(given), (rule["state"] for rule in given), strict=True))
-        nodes = parse_nodes(params["ports"] or ())
-        neutron = connect(module)
-        first, last = settle(
-            lambda: read(neutron, params, rules, nodes),
-            lambda _: None,
-            lambda todo: apply(neutron, params["name"], params["cluster"], todo),
-            module.check_mode,
-        )
-        group_id = None if last.current is None else last.current.id
-        module.exit_json(
-            changed=bool(first.actions),
-            diff={"before": first.before or {}, "after": first.after or {}},
-            joined={p.id: {"instance_id": p.device_id, "addresses": list(p.addresses)} for p in first.join},
-            security_group=last.after and {"id": group_id, "name": params["name"], **last.after},
-        )
+        members = None if params["ports"] is None else ()
+        request = Request.of(params, members, lambda written: Rule(*written), MOST_RULES)
+        nodes, neutron = parse_nodes(params["ports"] or ()), connect(module)
+        settled = settle(lambda: read(neutron, request, nodes), neutron.patience, module.check_mode)
+        session.finish(module, settled, joined=settled.first.result["joined"])
 
 
 if __name__ == "__main__":

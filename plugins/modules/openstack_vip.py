@@ -16,7 +16,7 @@ description:
     the node that has it announces it.
   - The ports have the tag C(cloudvip-cluster=) with O(cluster), and C(cloudvip-vip=) with O(vips[].name).
   - If a person has made a port for the address, the module uses it and adds the tags. The port must have no device ID
-    and no device owner. The module then treats the port as its own, and deletes it with O(vips[].state=absent).
+    and no device owner. It is never deleted; O(vips[].state=absent) gives it its name and its tags back.
   - Fails and changes nothing if an address is in use by something else or by another cluster, if it is the address of
     the subnet's gateway, or if it cannot be given to a port.
   - Reports every problem of every entry at once, before it changes anything.
@@ -44,18 +44,9 @@ options:
         elements: dict
         default: []
         suboptions:
-          instance_id:
-            description: The UUID of the server. If it is empty, the port is found by the address alone.
-            type: str
-          address:
-            description: An own address of the server in the network.
-            type: str
-            required: true
-          mac_address:
-            description:
-              - The MAC address of the server in the network.
-              - Only needed if the address alone fits several ports, as where networks have the same range.
-            type: str
+          instance_id: {description: The UUID of the server if it is known., type: str}
+          address: {description: An own address of the server in the network., type: str, required: true}
+          mac_address: {description: Its MAC address there. Only needed if several ports fit the address., type: str}
       name:
         description: The name of the VIP in the cluster.
         type: str
@@ -74,7 +65,7 @@ options:
       state:
         description:
           - Whether the address must be reserved.
-          - V(absent) deletes the port if it has the tag of O(cluster), and leaves every other port alone. If the port
+          - V(absent) deletes the port if it was made for O(cluster), and is not attached to anything. If the port
             has a floating IP, the module warns that this one is now unassigned.
         type: str
         choices: [present, absent]
@@ -165,12 +156,12 @@ from collections.abc import Callable, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cloud_errors import CloudError, PlanError, reported
+from ..module_utils._cloud.steps import Plan, settle
+from ..module_utils._cloud_errors import reported
 from ..module_utils._openstack import session
 from ..module_utils._openstack.neutron import Neutron
 from ..module_utils._openstack.ownership import marks
-from ..module_utils._openstack.settle import settle
-from ..module_utils._openstack.vip import Create, Delete, Place, Plan, Request, Update, locate, parse, plan
+from ..module_utils._openstack.vip import Request, Reservations, device, main_address, parse, result
 
 _OPTIONS = {
     "address": {"type": "str", "required": True},
@@ -184,95 +175,27 @@ _OPTIONS = {
 
 
 def read(neutron: Neutron, cluster: str, requests: Sequence[Request]) -> Plan:
-    """Read what there is and make a plan. Raises PlanError with all problems."""
+    """Read what there is and make a plan."""
     nodes = neutron.node_ports(node for request in requests for node in request.nodes)
-    ports = {r.address: nodes.find(r.nodes, missing_ok=r.state == "absent") for r in requests}
-    projects = {neutron.project_id, *(port.project_id for found in ports.values() for port in found)}
     # An administrator sees the ports of all projects, whose clusters may have the same name.
-    own = [port for port in neutron.ports(tags=marks(cluster)[0]) if port.project_id in projects]
-    subnets = neutron.subnets(port.network_id for found in (*ports.values(), own) for port in found)
-    places: dict[str, Place] = {}
-    problems = list(nodes.problems)
-    for request in requests:
-        if ports[request.address]:
-            try:
-                places[request.address] = locate(request, ports[request.address], subnets)
-            except ValueError as error:
-                problems += [f"{request}: {error}"] if request.state == "present" else []
-    networks = {place.subnet.network_id for place in places.values()}
-    current = [*own, *neutron.ports_at(networks, places)]
-    return plan(requests, cluster, places, subnets, current, problems)
-
-
-def check(neutron: Neutron, cluster: str, todo: Plan) -> None:
-    """Refuse addresses that Neutron would not let us choose. Raises PlanError with the commands for an operator."""
-    wanted = [action for action in todo.actions if isinstance(action, Create)]
-    problems = []
-    for subnet in {create.place.subnet.id: create.place.subnet for create in wanted}.values():
-        try:
-            neutron.check_creation(subnet)
-        except CloudError as error:
-            if error.status != 403:
-                raise
-            problems += [
-                f"{create.request}: expected permission to choose an address in the network {subnet.network_id}: "
-                f"{error.message}. On a network of another project, its operator can reserve the address: "
-                f"{command(create, cluster)}"
-                for create in wanted
-                if create.place.subnet == subnet
+    projects = {port.project_id for r in requests for port in nodes.find(r.nodes, missing_ok=True)}
+    own = neutron.ports(tags=marks(cluster)[0], project_id=sorted({neutron.project_id, *projects}))
+    reserved = Reservations(neutron, cluster, requests, nodes, own)
+    plan = reserved.plan()
+    for port in (reserved.found.get(request.address) for request in requests if request.state == "absent"):
+        if port and reserved.let_go(plan, port):
+            plan.notes += [
+                f"The floating IP {found.address} was on {', '.join(port.addresses)} and is now unassigned. If "
+                f"nobody needs it: openstack floating ip delete {found.id}"
+                for found in neutron.floating_ips(port_id=port.id)
             ]
-    if problems:
-        raise PlanError(problems)
-
-
-def command(create: Create, cluster: str) -> str:
-    """Return the command with which an operator makes the port."""
-    subnet, request = create.place.subnet, create.request
-    tags = " ".join(f"--tag {tag}" for tag in marks(cluster, request.name))
-    return (
-        f"openstack port create --project {create.place.project_id} --network {subnet.network_id} "
-        f"--fixed-ip subnet={subnet.id},ip-address={request.address} --disable --no-security-group {tags} {create.name}"
-    )
-
-
-def apply(neutron: Neutron, cluster: str, todo: Plan, warn: Callable[[str], None]) -> None:
-    """Carry out a plan. An error names its address."""
-    for action in todo.actions:
-        if isinstance(action, Create):
-            create(neutron, cluster, action)
-        elif isinstance(action, Update):
-            if action.name is not None:
-                neutron.update_port(action.port, name=action.name)
-            if action.tags is not None:
-                neutron.set_tags(action.port, action.tags)
-        else:
-            delete(neutron, action, warn)
-
-
-def create(neutron: Neutron, cluster: str, wanted: Create) -> None:
-    """Create a port. The next plan tags it, or the one that somebody else has just created."""
-    request, subnet = wanted.request, wanted.place.subnet
-    owner = neutron.owner_attributes(wanted.place.project_id)
-    description = " ".join(marks(cluster, request.name))
-    try:
-        neutron.create_port(subnet, request.address, name=wanted.name, description=description, **owner)
-    except CloudError as error:
-        error.subject = str(request)
-        if error.kind == "changed" and not neutron.ports_at([subnet.network_id], [request.address]):
-            error.kind = "refused"
-            error.way_out = "A port of another project has it, which is not visible here."
-        raise
-
-
-def delete(neutron: Neutron, unwanted: Delete, warn: Callable[[str], None]) -> None:
-    """Delete a port. Its floating IPs stay, without a port."""
-    floating = neutron.floating_ips(port_id=unwanted.port.id)
-    neutron.delete_port(unwanted.port)
-    for found in floating:
-        warn(
-            f"The floating IP {found.address} was on {', '.join(unwanted.port.addresses)} and is now unassigned. If "
-            f"nobody needs it: openstack floating ip delete {found.id}"
-        )
+    plan.diff = {
+        "before": {a: {"display_name": p.name, "tags": sorted(p.tags)} for a, p in reserved.found.items()},
+        "after": {a: {key: vip[key] for key in ("display_name", "tags")} for a, vip in plan.result.items()},
+    }
+    unlisted = {main_address(p, reserved.subnets): p for p in reserved.unlisted if p.addresses and not device(p)}
+    plan.result = {"vips": plan.result, "unlisted": {a: result(p, a, reserved.subnets) for a, p in unlisted.items()}}
+    return plan
 
 
 def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
@@ -284,22 +207,10 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
         ),
         supports_check_mode=True,
     )
-    cluster = module.params["cluster"]
     with reported(module):
-        requests = parse(module.params["vips"], cluster)
-        neutron = connect(module)
-        first, last = settle(
-            lambda: read(neutron, cluster, requests),
-            lambda todo: check(neutron, cluster, todo),
-            lambda todo: apply(neutron, cluster, todo, module.warn),
-            module.check_mode,
-        )
-        module.exit_json(
-            changed=bool(first.actions),
-            diff={"before": first.before, "after": first.after},
-            vips=last.results,
-            unlisted=last.unlisted,
-        )
+        requests, neutron = parse(module.params["vips"]), connect(module)
+        settled = settle(lambda: read(neutron, module.params["cluster"], requests), neutron.patience, module.check_mode)
+        session.finish(module, settled)
 
 
 if __name__ == "__main__":

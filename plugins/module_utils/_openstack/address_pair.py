@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Allowed address pairs: merge the wanted addresses into what a port has, and plan the change; pure functions."""
+"""Allowed address pairs: merge the wanted addresses into what a port has, and plan the change."""
 
 from __future__ import annotations
 
@@ -10,8 +10,11 @@ from dataclasses import dataclass, replace
 from ipaddress import ip_network
 from typing import Any, Literal
 
-from .._cloud_errors import PlanError
-from .port import NodePort, Pair, Port, Subnet, canonical
+from .._cloud.steps import Step
+from .._cloud_errors import CloudError, PlanError
+from .neutron import Neutron
+from .port import NodePort
+from .resources import Pair, Port, Subnet, canonical
 
 
 @dataclass(frozen=True)
@@ -41,20 +44,55 @@ class Change:
     added: tuple[str, ...]
     removed: tuple[str, ...]
 
+    @property
+    def after(self) -> Port:
+        """The port as it will be."""
+        return replace(self.port, pairs=self.pairs)
 
-@dataclass(frozen=True)
-class Plan:
-    """The plan. The mappings are by the ID of the port.
+    def steps(self, neutron: Neutron) -> list[Step]:
+        """Return the step that makes the change, if it is one."""
 
-    :param before: the pairs of the ports before the change
-    :param after: the same after the change
-    :param results: the ports with their pairs after the change, as `result` shows them
-    """
+        def take() -> None:
+            now = merge(neutron.fresh(self.port), self.added, self.removed)
+            neutron.set_pairs(now.port, now.pairs)
 
-    actions: tuple[Change, ...]
-    before: Mapping[str, Sequence[str]]
-    after: Mapping[str, Sequence[str]]
-    results: Mapping[str, Mapping[str, Any]]
+        addresses = ", ".join((*self.added, *self.removed))
+        subject = f"the address pairs of the port {self.port.id} for {addresses}"
+        return [Step(subject, self.removed or None, self.added or None, take)] if addresses else []
+
+    def obstacles(self, neutron: Neutron) -> list[str]:
+        """Say why Neutron would refuse the change, with the commands for an operator."""
+        try:
+            if self.added or self.removed:
+                neutron.check_pairs(self.port, self.pairs)
+        except CloudError as error:
+            if error.status == 403:
+                return [
+                    f"{self.port}: expected permission to change its allowed address pairs: {error.message}. On a "
+                    f"network of another project, its operator can do it: {self._commands()}"
+                ]
+            if error.code == "AllowedAddressPairExhausted":
+                return [
+                    f"{self.port}: expected room for {', '.join(self.added)} among its allowed address pairs: "
+                    f"{error.message} It has {len(self.port.pairs)}: {', '.join(shown(self.port))}. Remove those that "
+                    "nobody needs, or have the operator raise max_allowed_address_pair in neutron.conf"
+                ]
+            error.subject = str(self.port)
+            raise
+        return []
+
+    def _commands(self) -> str:
+        options = {
+            "set": [f"ip-address={address}" for address in self.added],
+            "unset": [
+                f"ip-address={ip},mac-address={mac}" for ip, mac in self.port.pairs if (ip, mac) not in self.pairs
+            ],
+        }
+        return "; ".join(
+            f"openstack port {verb} --allowed-address {' --allowed-address '.join(pairs)} {self.port.id}"
+            for verb, pairs in options.items()
+            if pairs
+        )
 
 
 def parse(params: Iterable[Mapping[str, Any]]) -> tuple[Request, ...]:
@@ -77,43 +115,24 @@ def parse(params: Iterable[Mapping[str, Any]]) -> tuple[Request, ...]:
     return tuple(requests.values())
 
 
-def plan(requests: Iterable[Request], ports: Mapping[str, Iterable[Port]]) -> Plan:
-    """Merge the wanted addresses into the pairs of the ports.
-
-    :param ports: the ports of each request, by its address
-    """
-    wanted: dict[str, dict[str, list[str]]] = {}
-    found: dict[str, Port] = {}
-    for request in requests:
-        for port in ports[request.address]:
-            found[port.id] = port
-            wanted.setdefault(port.id, {"present": [], "absent": []})[request.state].append(request.address)
-    changes = {key: merge(port, wanted[key]["present"], wanted[key]["absent"]) for key, port in found.items()}
-    then = {key: replace(port, pairs=changes[key].pairs) for key, port in found.items()}
-    return Plan(
-        actions=tuple(change for change in changes.values() if change.added or change.removed),
-        before={key: shown(port) for key, port in found.items()},
-        after={key: shown(port) for key, port in then.items()},
-        results={
-            key: {**result(port), "added": list(changes[key].added), "removed": list(changes[key].removed)}
-            for key, port in then.items()
-        },
-    )
-
-
 def merge(port: Port, present: Iterable[str], absent: Iterable[str]) -> Change:
     """Add single addresses to a port's pairs and remove others. All other pairs stay as they are written."""
     if not port.port_security:
         return Change(port, port.pairs, (), ())
     own = {pair: _single(port, pair) for pair in port.pairs}
-    there = {address for address in own.values() if address}
+    there = allowed(port)
     added = tuple(address for address in present if address not in there)
     removed = tuple(address for address in absent if address in there)
     kept = [pair for pair, address in own.items() if address not in removed]
     return Change(port, (*kept, *(Pair(address, port.mac_address) for address in added)), added, removed)
 
 
-def notices(requests: Iterable[Request], routers: Mapping[Subnet, str]) -> list[str]:
+def allowed(port: Port) -> set[str]:
+    """Return the addresses for which a port has a pair of their own."""
+    return {address for pair in port.pairs if (address := _single(port, pair))}
+
+
+def notices(present: Sequence[str], routers: Mapping[Subnet, str]) -> list[str]:
     """Say which addresses only fail over within their subnet.
 
     A distributed router gets a permanent neighbour entry for each pair (Neutron's bug 1774459). That is no reason to
@@ -121,7 +140,6 @@ def notices(requests: Iterable[Request], routers: Mapping[Subnet, str]) -> list[
 
     :param routers: the IDs of distributed routers, by their subnets
     """
-    present = [request.address for request in requests if request.state == "present"]
     return [
         f"The subnet of {', '.join(addresses)} has the distributed router {router} (DVR). With ML2/OVS, such a router "
         "ignores the announcement of a new holder: after a failover, clients in other subnets, and probably floating "

@@ -5,18 +5,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import cached_property
 from typing import Any, TypeVar
 
 from .._cloud_errors import CloudError
 from .._peers import SELF
 from .._retry import Patience
+from .._security_rules import Rule
 from .errors import classify
-from .floating_ip import FloatingIp
-from .ownership import marks
-from .port import NodePort, NodePorts, Pair, Port, Subnet
-from .security_group import SecurityGroup, SecurityRule
+from .port import NodePort, NodePorts
+from .resources import FloatingIp, Pair, Port, SecurityGroup, Subnet, Tagged
 
 T = TypeVar("T")
 
@@ -27,6 +26,9 @@ _NEVER = -1
 _DISTRIBUTED = "network:router_interface_distributed"
 _ROUTER_INTERFACES = [_DISTRIBUTED, "network:router_interface", "network:ha_router_replicated_interface"]
 
+# What the methods of the SDK call them.
+_KINDS = {Port: "port", FloatingIp: "ip", SecurityGroup: "security_group"}
+
 
 class Neutron:
     """The virtual networks that a project can see. Every method raises CloudError.
@@ -36,7 +38,8 @@ class Neutron:
 
     def __init__(self, connection: Any, patience: Patience) -> None:
         self._connection = connection
-        self._patience = patience
+        self.patience = patience
+        self._answers: dict[tuple[str, ...], Any] = {}
 
     def _call(self, operation: str, function: Callable[[Any], T], again: bool = True) -> T:
         """Return what `function` does with the SDK's client. Repeat it while there is no answer, unless told not to."""
@@ -50,7 +53,15 @@ class Neutron:
                     raise
                 raise known from error
 
-        return self._patience.call(once, lambda error: again and error.kind == "retryable")
+        return self.patience.call(once, lambda error: again and error.kind == "retryable")
+
+    def _once(self, operation: str, key: Iterable[str], function: Callable[[Any], T]) -> T:
+        """Call for what no plan changes, unless an earlier plan has."""
+        question = (operation, *key)
+        if question not in self._answers:
+            self._answers[question] = self._call(operation, function)
+        answer: T = self._answers[question]
+        return answer
 
     @property
     def project_id(self) -> str:
@@ -86,9 +97,7 @@ class Neutron:
         wanted = sorted(set(network_ids))
         if not wanted:
             return []
-        return self._call(
-            "List subnets", lambda network: [Subnet.from_sdk(s) for s in network.subnets(network_id=wanted)]
-        )
+        return self._once("List subnets", wanted, lambda n: [Subnet.from_sdk(s) for s in n.subnets(network_id=wanted)])
 
     def check_creation(self, subnet: Subnet) -> None:
         """Raise the CloudError that a new port with a chosen address would cause, for its policy or the quota."""
@@ -114,6 +123,10 @@ class Neutron:
                 )
             ),
         )
+
+    def fresh(self, port: Port) -> Port:
+        """Read a port again: each step that changes it gives it a new revision."""
+        return self._call("Read a port", lambda network: Port.from_sdk(network.get_port(port.id)))
 
     def update_port(self, port: Port, **attributes: Any) -> None:
         """Change a port, unless somebody else has changed it since it was read."""
@@ -143,9 +156,18 @@ class Neutron:
         """Tell whether Neutron refuses to change an object that has another revision than the request says."""
         return self._call("List extensions", lambda n: any(e.alias == "revision-if-match" for e in n.extensions()))
 
-    def set_tags(self, port: Port, tags: Iterable[str]) -> None:
-        """Replace the tags of a port."""
-        self._call("Tag a port", lambda network: network.set_tags(network.get_port(port.id), list(tags)))
+    def retag(self, found: Tagged, added: Collection[str], removed: Collection[str]) -> None:
+        """Add and remove tags. The object keeps those that it has got since it was read."""
+
+        def retag(network: Any) -> None:
+            now = getattr(network, f"get_{_KINDS[type(found)]}")(found.id)
+            network.set_tags(now, sorted({*now.tags, *added} - {*removed}))
+
+        self._call("Set tags", retag)
+
+    def clear_description(self, found: Tagged) -> None:
+        """Remove the description of an object."""
+        self._call("Set a description", lambda n: getattr(n, f"update_{_KINDS[type(found)]}")(found.id, description=""))
 
     def delete_port(self, port: Port) -> None:
         """Delete a port, unless somebody else has changed it since it was read. One that has gone is no error."""
@@ -155,20 +177,16 @@ class Neutron:
         """Return the floating IPs that fit all filters."""
         return self._call("List floating IPs", lambda n: [FloatingIp.from_sdk(ip) for ip in n.ips(**filters)])
 
-    def create_floating_ip(self, network_id: str, port_id: str | None, tags: Iterable[str], project_id: str) -> None:
-        """Create a floating IP for a port. Its description has the tags, which it can only get later."""
-        attributes = {"floating_network_id": network_id, "port_id": port_id, "description": " ".join(tags)}
+    def create_floating_ip(self, network_id: str, port_id: str, description: str, project_id: str) -> None:
+        """Create a floating IP for a port."""
+        attributes = {"floating_network_id": network_id, "port_id": port_id, "description": description}
         attributes |= self.owner_attributes(project_id)
         # A second call, after a lost answer, fails because the port already has one.
         self._call("Create a floating IP", lambda network: network.create_ip(**attributes))
 
     def assign_floating_ip(self, found: FloatingIp, port_id: str | None) -> None:
-        """Assign a floating IP to a port."""
+        """Assign a floating IP to a port, or to none."""
         self._call("Assign a floating IP", lambda network: network.update_ip(found.id, port_id=port_id))
-
-    def tag_floating_ip(self, found: FloatingIp, tags: Iterable[str]) -> None:
-        """Replace the tags of a floating IP."""
-        self._call("Tag a floating IP", lambda network: network.set_tags(network.get_ip(found.id), list(tags)))
 
     def delete_floating_ip(self, found: FloatingIp) -> None:
         """Delete a floating IP. One that has gone is no error."""
@@ -176,9 +194,7 @@ class Neutron:
 
     def external_networks(self) -> dict[str, str]:
         """Return the names of the networks that have floating IPs, by their IDs."""
-        return self._call(
-            "List networks", lambda network: {n.id: n.name for n in network.networks(is_router_external=True)}
-        )
+        return self._once("List networks", (), lambda n: {e.id: e.name for e in n.networks(is_router_external=True)})
 
     def subnet_of(self, port_id: str | None) -> str | None:
         """Return the ID of the first subnet of a port."""
@@ -187,20 +203,23 @@ class Neutron:
 
     def gateways(self, subnet_id: str) -> list[str | None]:
         """Return, for each visible router of a subnet, the external network to which it leads, or None."""
-        ports = self.ports(fixed_ips=f"subnet_id={subnet_id}", device_owner=_ROUTER_INTERFACES)
+        ports = self._router_ports([subnet_id], fixed_ips=f"subnet_id={subnet_id}", device_owner=_ROUTER_INTERFACES)
         routers = [self._router(router_id) for router_id in sorted({port.device_id for port in ports})]
         return [(router.external_gateway_info or {}).get("network_id") for router in routers if router]
 
     def distributed_routers(self, network_ids: Iterable[str]) -> dict[Subnet, str]:
         """Return the subnets of networks that have a visible port of a distributed router, with the router's ID."""
         wanted = sorted(set(network_ids))
-        ports = self.ports(network_id=wanted, device_owner=_DISTRIBUTED) if wanted else []
+        ports = self._router_ports(wanted, network_id=wanted, device_owner=_DISTRIBUTED) if wanted else []
         routers = {subnet_id: port.device_id for port in ports for subnet_id in port.addresses.values()}
         return {s: routers[s.id] for s in self.subnets(port.network_id for port in ports) if s.id in routers}
 
+    def _router_ports(self, key: Iterable[str], **filters: Any) -> list[Port]:
+        return self._once("List ports", key, lambda network: [Port.from_sdk(p) for p in network.ports(**filters)])
+
     def _router(self, router_id: str) -> Any:
         try:
-            return self._call("Read a router", lambda network: network.get_router(router_id))
+            return self._once("Read a router", [router_id], lambda network: network.get_router(router_id))
         except CloudError as error:
             # The port of an operator's router is visible in one's own network, but the router is not.
             if error.kind != "absent":
@@ -209,50 +228,33 @@ class Neutron:
 
     def security_groups(self, **filters: Any) -> list[SecurityGroup]:
         """Return the security groups that fit all filters, with their rules."""
+        return self._call(
+            "List security groups", lambda n: [SecurityGroup.from_sdk(group) for group in n.security_groups(**filters)]
+        )
 
-        def read(network: Any) -> list[SecurityGroup]:
-            return [
-                SecurityGroup(
-                    group.id,
-                    group.name,
-                    {r.id: SecurityRule.from_sdk(r) for r in network.security_group_rules(security_group_id=group.id)},
-                    group.description or "",
-                    tuple(group.tags or ()),
-                    group.project_id,
-                )
-                for group in network.security_groups(**filters)
-            ]
-
-        return self._call("List security groups", read)
-
-    def create_security_group(self, name: str, cluster: str, project_id: str) -> None:
-        """Create a security group without rules. Its description says whose it is until it gets the tag."""
+    def create_security_group(self, name: str, description: str, project_id: str) -> None:
+        """Create a security group without rules."""
         owner = self.owner_attributes(project_id)
 
         def create(network: Any) -> None:
-            group = network.create_security_group(name=name, description=" ".join(marks(cluster)), **owner)
             # Neutron gives each new group rules that permit all outgoing packets.
-            for rule in network.security_group_rules(security_group_id=group.id):
-                network.delete_security_group_rule(rule.id)
+            for rule in network.create_security_group(name=name, description=description, **owner).security_group_rules:
+                network.delete_security_group_rule(rule["id"])
 
         # If the answer is lost, a second call would create a second group.
         self._call("Create a security group", create, again=False)
 
-    def tag_security_group(self, group: SecurityGroup, tags: Iterable[str]) -> None:
-        """Replace the tags of a security group."""
-        self._call("Tag a security group", lambda n: n.set_tags(n.get_security_group(group.id), list(tags)))
-
-    def add_rule(self, group: SecurityGroup, rule: SecurityRule) -> None:
+    def add_rule(self, group_id: str, rule: Rule, project_id: str) -> None:
         """Add a rule to a security group."""
         low, high = rule.ports or (None, None)
-        peer = {"remote_group_id": group.id} if rule.peer == SELF else {"remote_ip_prefix": rule.peer}
-        owner = self.owner_attributes(group.project_id)
+        peer = {"remote_group_id": group_id} if rule.peer == SELF else {"remote_ip_prefix": rule.peer}
+        owner = self.owner_attributes(project_id)
         self._call(
             "Add a security group rule",
             lambda network: network.create_security_group_rule(
-                security_group_id=group.id,
+                security_group_id=group_id,
                 direction=rule.direction,
-                ether_type=f"IPv{rule.version}",
+                ether_type="IPv6" if ":" in rule.peer else "IPv4",
                 protocol=None if rule.protocol == "all" else rule.protocol,
                 port_range_min=low,
                 port_range_max=high,
@@ -266,9 +268,9 @@ class Neutron:
         """Remove a rule from its security group. One that has gone is no error."""
         self._call("Remove a security group rule", lambda network: network.delete_security_group_rule(rule_id))
 
-    def delete_security_group(self, group: SecurityGroup) -> None:
+    def delete_security_group(self, group_id: str) -> None:
         """Delete a security group. One that has gone is no error."""
-        self._call("Delete a security group", lambda network: network.delete_security_group(group.id))
+        self._call("Delete a security group", lambda network: network.delete_security_group(group_id))
 
 
 def _attributes(port: Port, pairs: Iterable[Pair]) -> list[dict[str, str]]:

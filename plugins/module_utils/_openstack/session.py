@@ -15,6 +15,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
 from .._authorities import accept_plain_authorities
+from .._cloud.steps import Settled
 from .._cloud_errors import ModuleError
 from .._garbage import collect_rarely
 from .._retry import Patience
@@ -71,6 +72,13 @@ def connection(module: AnsibleModule) -> Any:
 def connect(module: AnsibleModule) -> Neutron:
     """Return a client of Neutron for the same."""
     return Neutron(connection(module), Patience(module.params["timeout"]))
+
+
+def finish(module: AnsibleModule, settled: Settled, **more: Any) -> None:
+    """End a module with the result of its plans, and warn of what they have left."""
+    for note in settled.first.notes:
+        module.warn(note)
+    module.exit_json(**{**settled.result, **more})
 
 
 def _region(params: Mapping[str, Any]) -> Any:

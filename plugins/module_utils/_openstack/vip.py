@@ -6,13 +6,21 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import partial
 from ipaddress import ip_address, ip_network
 from typing import Any, Literal
 
-from .._cloud_errors import PlanError
-from .ownership import cluster_of, marks, vip_of, with_marks
-from .port import NodePort, Port, Subnet, canonical
+from .._cloud.ownership import let_go
+from .._cloud.steps import Plan, Step
+from .._cloud_errors import CloudError, PlanError
+from .neutron import Neutron
+from .ownership import CLUSTER, VIP, forgetting, is_made, mark_of, marks, tagging, value, values, with_marks
+from .port import NodePort, NodePorts
+from .resources import Port, Subnet, canonical
+
+# Before the name that a brought port had until the inventory gave it another.
+_NAME = "cloudvip-name="
 
 
 @dataclass(frozen=True)
@@ -20,7 +28,7 @@ class Request:
     """An address that must be reserved, or must not.
 
     :param display_name: the name of the port; None keeps the present one
-    :param tags: all tags that the port must have; it keeps its others
+    :param tags: the tags that the port must have beside the marks; it keeps its others
     :param nodes: the ports that can have the address
     :param label: the name of the request in messages
     """
@@ -45,52 +53,7 @@ class Place:
     project_id: str
 
 
-@dataclass(frozen=True)
-class Create:
-    """Create a port. Its description has the tags, which it can only get later."""
-
-    request: Request
-    place: Place
-    name: str
-
-
-@dataclass(frozen=True)
-class Update:
-    """Change the name and the tags of a port. None keeps them."""
-
-    port: Port
-    name: str | None
-    tags: tuple[str, ...] | None
-
-
-@dataclass(frozen=True)
-class Delete:
-    """Delete a port."""
-
-    port: Port
-
-
-Action = Create | Update | Delete
-
-
-@dataclass(frozen=True)
-class Plan:
-    """The plan.
-
-    :param before: the name and the tags of the ports, by address, before the change
-    :param after: the same after the change
-    :param results: what there will be, by address, as `result` shows it
-    :param unlisted: the other ports of the cluster, likewise
-    """
-
-    actions: tuple[Action, ...]
-    before: Mapping[str, Mapping[str, Any]]
-    after: Mapping[str, Mapping[str, Any]]
-    results: Mapping[str, Mapping[str, Any]]
-    unlisted: Mapping[str, Mapping[str, Any]]
-
-
-def parse(params: Iterable[Mapping[str, Any]], cluster: str) -> tuple[Request, ...]:
+def parse(params: Iterable[Mapping[str, Any]]) -> tuple[Request, ...]:
     """Read the module's option `vips`. Raises PlanError with all problems."""
     requests: list[Request] = []
     problems: list[str] = []
@@ -102,15 +65,8 @@ def parse(params: Iterable[Mapping[str, Any]], cluster: str) -> tuple[Request, .
         except ValueError as error:
             problems.append(f"{label} = {given!r}: {error}")
             continue
-        request = Request(
-            address=address,
-            name=param["name"],
-            state=param["state"],
-            display_name=param["display_name"],
-            tags=with_marks(param["tags"], *marks(cluster, param["name"])),
-            nodes=nodes,
-            label=label,
-        )
+        tags = tuple(param["tags"])
+        request = Request(address, param["name"], param["state"], param["display_name"], tags, nodes, label)
         problems += [
             f"{request}: expected once, {twin.label} has this address too"
             for twin in requests
@@ -148,66 +104,132 @@ def locate(request: Request, ports: Sequence[Port], subnets: Iterable[Subnet]) -
     return Place(subnet, ports[0].project_id)
 
 
-def plan(
-    requests: Sequence[Request],
-    cluster: str,
-    places: Mapping[str, Place],
-    subnets: Iterable[Subnet],
-    current: Iterable[Port],
-    problems: Iterable[str] = (),
-) -> Plan:
-    """Compare the wanted ports with the existing ones.
+class Reservations:
+    """The ports that reserve a cluster's addresses, as they are now.
 
-    :param places: the place of each requested address, as far as it is known
-    :param subnets: those of `places` and `current`
-    :param current: the ports that have one of the addresses in its network, and all ports of the cluster
-    :param problems: what else is wrong
-    :raises PlanError: with all problems
+    :param visible: at least the ports with the cluster's tag, and none of a project that is not the cluster's
     """
-    known = {subnet.id: subnet for subnet in subnets}
-    found = {port.id: port for port in current}.values()
-    problems = list(problems)
-    actions: list[Action] = []
-    before: dict[str, Mapping[str, Any]] = {}
-    after: dict[str, Mapping[str, Any]] = {}
-    results: dict[str, Mapping[str, Any]] = {}
-    for request in requests:
-        place = places.get(request.address)
-        there = _at(request, place, found, cluster)
-        if there is not None and (problem := _problem(there, place, cluster)):
-            problems.append(f"{request}: {problem}")
-            continue
-        if there is not None:
-            before[request.address] = _decided(there.name, there.tags)
-        if request.state == "absent":
-            actions += [Delete(there)] if there else []
-        elif there is not None:
-            action = _update(request, there, cluster)
-            then = action or Update(there, None, None)
-            shown = result(there, request.address, known)
-            name = there.name if then.name is None else then.name
-            tags = there.tags if then.tags is None else then.tags
-            results[request.address] = {**shown, "name": request.name, "display_name": name, "tags": sorted(tags)}
-            after[request.address] = _decided(name, tags)
-            actions += [action] if action else []
-        elif place is not None:
-            name = request.display_name or default_name(cluster, request.name)
-            results[request.address] = _created(request, place, name)
-            if not place.subnet.automatic:
-                actions.append(Create(request, place, name))
-                after[request.address] = _decided(name, request.tags)
-    if problems:
-        raise PlanError(problems)
-    asked = {request.address for request in requests}
-    reservations = [port for port in found if cluster_of(port) == cluster and _is_reservation(port)]
-    own = {main_address(port, known): port for port in reservations}
-    unlisted = {address: result(port, address, known) for address, port in own.items() if not asked & {*port.addresses}}
-    return Plan(tuple(actions), before, after, results, unlisted)
 
+    def __init__(
+        self, neutron: Neutron, cluster: str, requests: Sequence[Request], nodes: NodePorts, visible: Iterable[Port]
+    ) -> None:
+        self._neutron, self._cluster, self._requests = neutron, cluster, requests
+        self.own = [port for port in visible if value(port, CLUSTER) == cluster]
+        self.carriers = {r.address: nodes.find(r.nodes, missing_ok=r.state == "absent") for r in requests}
+        networks = (port.network_id for ports in (*self.carriers.values(), self.own) for port in ports)
+        self.subnets = {subnet.id: subnet for subnet in neutron.subnets(networks)}
+        self._problems = list(nodes.problems)
+        self._places: dict[str, Place] = {}
+        for request in (request for request in requests if self.carriers[request.address]):
+            try:
+                self._places[request.address] = locate(request, self.carriers[request.address], self.subnets.values())
+            except ValueError as error:
+                self._problems += [f"{request}: {error}"] if request.state == "present" else []
+        # An address that is not reserved for the cluster may belong to anybody.
+        self.found = {r.address: port for r in requests if (port := self._at(r.address, self.own))}
+        lacking = [r.address for r in requests if r.state == "present" and r.address not in self.found]
+        others = neutron.ports_at({place.subnet.network_id for place in self._places.values()}, lacking)
+        self.found |= {a: port for a in lacking if a in self._places and (port := self._at(a, others))}
 
-def default_name(cluster: str, vip: str | None) -> str:
-    """Return the name of a new port."""
-    return f"{cluster}-{vip}"
+    def _at(self, address: str, ports: Iterable[Port]) -> Port | None:
+        place = self._places.get(address)
+        here = (port for port in ports if place is None or place.subnet.network_id == port.network_id)
+        return next((port for port in here if address in port.addresses), None)
+
+    @property
+    def unlisted(self) -> list[Port]:
+        """The ports with the cluster's tag that no request means."""
+        return [port for port in self.own if port not in self.found.values()]
+
+    def plan(self) -> Plan:
+        """Plan the addresses that are present. The result has each as `result` shows it, once the plan is done."""
+        plan, new = Plan(problems=list(self._problems)), []
+        for request in (r for r in self._requests if r.state == "present" and r.address in self._places):
+            place, port = self._places[request.address], self.found.get(request.address)
+            if port is None:
+                port = self._new(request, place)
+                plan.result[request.address] = result(port, request.address, self.subnets)
+                new += [] if place.subnet.automatic else [(request, place.subnet, port)]
+            elif problem := _problem(port, place, self._cluster):
+                plan.problems.append(f"{request}: {problem}")
+            else:
+                plan.result[request.address] = result(self._keep(plan, request, port), request.address, self.subnets)
+        refusals = {subnet: self._refusal(subnet) for subnet in {subnet for _, subnet, _ in new}}
+        for request, subnet, port in new:
+            create = partial(self._create, request, subnet, port)
+            plan.steps.append(Step(f"the port of {request.address}", None, port.name, create))
+            if refusals[subnet]:
+                plan.problems.append(
+                    f"{request}: expected permission to choose an address in the network {subnet.network_id}: "
+                    f"{refusals[subnet]}. On a network of another project, its operator can reserve the address: "
+                    f"openstack port create --project {port.project_id} --network {subnet.network_id} --fixed-ip "
+                    f"subnet={subnet.id},ip-address={request.address} --disable --no-security-group {port.name}"
+                )
+        return plan
+
+    def let_go(self, plan: Plan, port: Port, user: str = "") -> bool:
+        """Plan the end of a port, and return whether it is deleted.
+
+        :param user: who else has the address, if the port does not say so. The port then keeps its marks
+        """
+        subject = f"the port of {main_address(port, self.subnets) or port.id}"
+        return let_go(
+            plan,
+            self._cluster,
+            f"{subject} ({port.id})",
+            mark_of(port),
+            delete=[Step(subject, port.id, None, partial(self._neutron.delete_port, port))],
+            give_back=[step for name in values(port.tags, _NAME) for step in self._naming(subject, port, name)],
+            user=device(port) or user,
+            forget=[] if user and not device(port) else forgetting(self._neutron, subject, port),
+        )
+
+    def _new(self, request: Request, place: Place) -> Port:
+        """Return the port that an address is to get. Its description has the marks until it can get tags."""
+        own, subnet = marks(self._cluster, request.name), place.subnet
+        name, addresses = request.display_name or f"{self._cluster}-{request.name}", {request.address: subnet.id}
+        port = Port("", name, subnet.network_id, place.project_id, "", addresses, description=" ".join(own))
+        return replace(port, tags=tuple({*own, *request.tags}))
+
+    def _refusal(self, subnet: Subnet) -> str:
+        """Say why Neutron would not let us choose an address."""
+        try:
+            self._neutron.check_creation(subnet)
+        except CloudError as error:
+            if error.status != 403:
+                raise
+            return error.message
+        return ""
+
+    def _create(self, request: Request, subnet: Subnet, port: Port) -> None:
+        """Create a port. The next plan tags it, or the one that somebody else has just created."""
+        owner = self._neutron.owner_attributes(port.project_id)
+        try:
+            self._neutron.create_port(subnet, request.address, name=port.name, description=port.description, **owner)
+        except CloudError as error:
+            error.subject = str(request)
+            if error.kind == "changed" and not self._neutron.ports_at([subnet.network_id], [request.address]):
+                error.kind = "refused"
+                error.way_out = "A port of another project has it, which is not visible here."
+            raise
+
+    def _keep(self, plan: Plan, request: Request, port: Port) -> Port:
+        """Plan the name and the tags of a port, and return it with them."""
+        # A port that was named after the VIP still is when the VIP has another name.
+        follows = is_made(port) and port.name == f"{self._cluster}-{value(port, VIP)}"
+        name = request.display_name or (f"{self._cluster}-{request.name}" if follows else port.name)
+        is_noted = name == port.name or is_made(port) or values(port.tags, _NAME)
+        old_name = [] if is_noted else [_NAME + port.name]
+        tags = with_marks(port, *marks(self._cluster, request.name), *request.tags, *old_name)
+        subject = f"the port of {request.address}"
+        plan.steps += [*tagging(self._neutron, subject, port, tags), *self._naming(subject, port, name)]
+        return replace(port, name=name, tags=tuple(tags))
+
+    def _naming(self, subject: str, port: Port, name: str) -> list[Step]:
+        def take() -> None:
+            self._neutron.update_port(self._neutron.fresh(port), name=name)
+
+        return [] if name == port.name else [Step(f"the name of {subject}", port.name, name, take)]
 
 
 def main_address(port: Port, subnets: Mapping[str, Subnet]) -> str:
@@ -220,8 +242,8 @@ def result(port: Port, address: str, subnets: Mapping[str, Subnet]) -> dict[str,
     """Return a port in the form in which the modules do."""
     subnet = subnets.get(port.addresses.get(address, ""))
     return {
-        "id": port.id,
-        "name": vip_of(port),
+        "id": port.id or None,
+        "name": value(port, VIP),
         "display_name": port.name,
         "network_id": port.network_id,
         "subnet_id": subnet and subnet.id,
@@ -231,44 +253,15 @@ def result(port: Port, address: str, subnets: Mapping[str, Subnet]) -> dict[str,
     }
 
 
-def _created(request: Request, place: Place, name: str) -> dict[str, Any]:
-    return {
-        "id": None,
-        "name": request.name,
-        "display_name": name,
-        "network_id": place.subnet.network_id,
-        "subnet_id": place.subnet.id,
-        "cidr": place.subnet.cidr,
-        "project_id": place.project_id,
-        "tags": list(request.tags),
-    }
+def device(port: Port) -> str:
+    """Return what a port is attached to; nothing if it only reserves its addresses."""
+    return " ".join(filter(None, (port.device_owner, port.device_id)))
 
 
-def _decided(name: str, tags: Iterable[str]) -> dict[str, Any]:
-    return {"display_name": name, "tags": sorted(tags)}
-
-
-def _at(request: Request, place: Place | None, ports: Iterable[Port], cluster: str) -> Port | None:
-    """Return the port that has an address. Without a place, it must be one of the cluster."""
-    for port in ports:
-        if request.address in port.addresses:
-            here = place.subnet.network_id == port.network_id if place else cluster_of(port) == cluster
-            # An address that is not reserved for the cluster may belong to anybody.
-            if here and (request.state == "present" or cluster_of(port) == cluster):
-                return port
-    return None
-
-
-def _is_reservation(port: Port) -> bool:
-    # A port that has lost its addresses reserves nothing.
-    return bool(port.addresses) and not port.device_id and not port.device_owner
-
-
-def _problem(port: Port, place: Place | None, cluster: str) -> str | None:
-    if not _is_reservation(port):
-        user = " ".join(filter(None, (port.device_owner, port.device_id)))
-        return f"expected an address that nothing uses; {user} has it, by {port}"
-    owner = cluster_of(port)
+def _problem(port: Port, place: Place, cluster: str) -> str | None:
+    if device(port):
+        return f"expected an address that nothing uses; {device(port)} has it, by {port}"
+    owner = value(port, CLUSTER)
     if owner not in (None, cluster):
         return (
             f"expected an address of the cluster {cluster!r}; it belongs to the cluster {owner!r}, by the tags of "
@@ -276,16 +269,6 @@ def _problem(port: Port, place: Place | None, cluster: str) -> str | None:
             f"cloudvip_cluster: {owner} into the group_vars of the new group. If the other cluster has given the "
             f"address up, delete the port: openstack port delete {port.id}"
         )
-    if place is not None and port.project_id != place.project_id:
+    if port.project_id != place.project_id:
         return f"expected an address that nothing uses; the project {port.project_id} has reserved it, by {port}"
     return None
-
-
-def _update(request: Request, port: Port, cluster: str) -> Update | None:
-    name = request.display_name
-    # A port that was named after the VIP still is when the VIP has another name.
-    if name is None and port.name == default_name(cluster, vip_of(port)):
-        name = default_name(cluster, request.name)
-    tags = with_marks(port.tags, *request.tags)
-    change = Update(port, None if name == port.name else name, None if {*tags} == {*port.tags} else tags)
-    return None if change.name is None and change.tags is None else change

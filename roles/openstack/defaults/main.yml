@@ -3,6 +3,8 @@
 openstack_model: "{{ cloudvip_model }}"
 openstack_nodes: "{{ cloudvip_nodes }}"
 openstack_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | regex_findall('[A-Za-z0-9_.-]+') }}"
+openstack_former_nodes: >-
+  {{ [cloudvip_former_nodes | default('', true), cloudvip_removed_node | default('', true)] | string | regex_findall('[A-Za-z0-9_.-]+') }}
 openstack_cluster: "{{ cloudvip_cluster }}"
 
 # What `tasks_from: permissions` examines, because it has no model.

@@ -25,6 +25,11 @@ argument_specs:
         type: list
         elements: str
         version_added: "0.2.0"
+      openstack_former_nodes: &former_nodes
+        description: The machines that a person has taken out of the cluster, by inventory name or by the ID of the server.
+        type: list
+        elements: str
+        version_added: "0.3.0"
       openstack_cluster: &cluster
         description: The name of the cluster, with which its objects in the cloud are tagged.
         type: str
@@ -74,35 +79,29 @@ argument_specs:
       - Run it after C(tasks_from=main). Runs on the controller, on behalf of the first node.
     author: The cloudvip authors
     version_added: "0.2.0"
-    options:
+    options: &step
       openstack_model: *model
       openstack_nodes: *nodes
       openstack_absent_nodes: *absent_nodes
+      openstack_former_nodes: *former_nodes
       openstack_cluster: *cluster
       openstack_cloud: *cloud
       openstack_config_file: *config_file
       openstack_region: *region
       openstack_timeout: *timeout
+      openstack_security: *security
+      openstack_security_group: *security_group
       openstack_external_network: *external_network
   absent:
     short_description: Delete absent VIPs with their address pairs and floating IPs
     description:
       - Run it after the cluster has released the VIPs. Runs on the controller, on behalf of the first node.
-      - Removes the allowed address pairs first and the port that reserves the address last. Pairs of somebody else stay.
-      - After a change of the engine, removes the rules from the security group that only the previous engine needed.
+      - Removes the allowed address pairs first and the port that reserves the address last. What a person has made stays.
+      - Takes the address pairs and the security group from former nodes, and removes the rules that only a previous engine needed.
       - Lists VIPs that were removed from the inventory without C(state=absent), with the lines that delete them.
     author: The cloudvip authors
     version_added: "0.2.0"
-    options:
-      openstack_model: *model
-      openstack_nodes: *nodes
-      openstack_absent_nodes: *absent_nodes
-      openstack_cluster: *cluster
-      openstack_cloud: *cloud
-      openstack_config_file: *config_file
-      openstack_region: *region
-      openstack_timeout: *timeout
-      openstack_security_group: *security_group
+    options: *step
   permissions:
     short_description: Find out what the nodes lack in the cloud
     description:
@@ -134,10 +133,18 @@ argument_specs:
       - Run it when the nodes have released the VIPs. Runs on the controller.
     author: The cloudvip authors
     version_added: "0.2.0"
-    options:
-      openstack_absent_nodes: *absent_nodes
-      openstack_cluster: *cluster
-      openstack_model: *model
-      openstack_nodes: *nodes
-      openstack_security_group: *security_group
-      openstack_timeout: *timeout
+    options: *step
+  removable:
+    short_description: Refuse a teardown that would harm another cluster
+    description:
+      - Changes nothing. Runs on the controller.
+    author: The cloudvip authors
+    version_added: "0.3.0"
+    options: *step
+  members:
+    short_description: Refuse machines that are not the cluster's
+    description:
+      - Refuses a cluster whose name other machines have, and an inventory that lacks a member. Changes nothing.
+    author: The cloudvip authors
+    version_added: "0.3.0"
+    options: *step

@@ -1,6 +1,11 @@
 ---
-- name: Absent | Delete absent VIPs and unused security rules
-  ansible.builtin.include_tasks: delete.yml
-  when:
-    - inventory_hostname == __openstack_present_nodes | first
-    - openstack_model.absent | length > 0 or __openstack_planned.has_leftovers | default(false)
+- name: Absent | Delete what the cluster does not need any more
+  ansible.builtin.import_tasks: step.yml
+  vars:
+    __openstack_step: absent
+    __openstack_title: Delete what the cluster does not need any more
+
+- name: Absent | Say what is in the cloud
+  ansible.builtin.debug:
+    msg: "{{ __openstack_done.said }}"
+  when: __openstack_done.said | default([]) | length > 0

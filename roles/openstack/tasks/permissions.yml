@@ -8,18 +8,17 @@
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     __openstack_answering_nodes: "{{ __openstack_present_nodes | select('in', ansible_play_hosts) | list }}"
-  module_defaults:
-    group/cloudvip.ha.openstack: "{{ __openstack_connection }}"
   block:
     - name: Permissions | Check the nodes' allowed address pairs and security group
-      cloudvip.ha.openstack_plan:
-        step: permissions
+      cloudvip.ha.openstack_permissions:
         nodes: "{{ __openstack_answering_nodes }}"
-        cluster: "{{ openstack_cluster }}"
-        engine: "{{ openstack_engine }}"
         vips: "{{ openstack_vips }}"
-        security: "{{ openstack_security | bool }}"
-        security_group: "{{ openstack_security_group }}"
+        engine: "{{ openstack_engine }}"
+        cloud: "{{ openstack_cloud | default(omit, true) }}"
+        config_file: "{{ openstack_config_file | default(omit, true) }}"
+        region_name: "{{ openstack_region | default(omit, true) }}"
+        timeout: "{{ openstack_timeout }}"
+        settings: "{{ __openstack_settings }}"
       register: __openstack_permissions
 
     - name: Permissions | Warn of distributed routers

@@ -1,6 +1,6 @@
 ---
-- name: References | Update floating IPs
-  ansible.builtin.include_tasks: assign.yml
-  when:
-    - inventory_hostname == __openstack_present_nodes | first
-    - __openstack_planned.changes_references
+- name: References | Give the VIPs their floating IPs
+  ansible.builtin.import_tasks: step.yml
+  vars:
+    __openstack_step: references
+    __openstack_title: Give the VIPs their floating IPs

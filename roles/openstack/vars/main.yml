@@ -3,7 +3,12 @@
 __openstack_present_nodes: "{{ openstack_nodes | reject('in', openstack_absent_nodes) | list }}"
 
 __openstack_connection:
-  cloud: "{{ openstack_cloud | default(omit, true) }}"
-  config_file: "{{ openstack_config_file | default(omit, true) }}"
-  region_name: "{{ openstack_region | default(omit, true) }}"
+  cloud: "{{ openstack_cloud }}"
+  config_file: "{{ openstack_config_file }}"
+  region_name: "{{ openstack_region }}"
   timeout: "{{ openstack_timeout }}"
+
+__openstack_settings:
+  cluster: "{{ openstack_cluster }}"
+  security: "{{ openstack_security | bool }}"
+  security_group: "{{ openstack_security_group }}"

@@ -10,7 +10,7 @@ from typing import Any
 from ....module_utils._openstack.access_rules import CREATE
 from ..._problems import Problems
 from ..._settings import Settings
-from ..record import Cloud, Inputs, Tags
+from ..record import Cloud, Data, Inputs, Tags
 
 
 def _check_fencing(settings: Settings, _tags: Tags, problems: Problems) -> None:
@@ -34,6 +34,11 @@ def _identity(inputs: Inputs) -> tuple[str, dict[str, Any]]:
     return "cloudvip.ha.vnic_facts", {"cloud": "openstack", "metadata_url": inputs("node_openstack_metadata_url")}
 
 
+def _of_vips(model: Data, found: Data) -> tuple[Data, dict[str, Data]]:
+    # Check mode creates no port, and Neutron has none for an address in a subnet with SLAAC.
+    return model, {address: {"id": port["id"]} for address, port in found["vips"].items() if port["id"]}
+
+
 CLOUD = Cloud(
     title="OpenStack",
     role="openstack",
@@ -49,4 +54,7 @@ CLOUD = Cloud(
     fencing_credential=True,
     standby_is_blind=True,
     objects="the VIPs' ports, address pairs and floating IPs, and the security group 'cloudvip-{cluster}'",
+    checks_removal=True,
+    kinds=("address", "public address", "address pair", "security group"),
+    of_vips=_of_vips,
 )

@@ -8,7 +8,15 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from .requests import Vnics
+from ..._model import build_part
+from ..._settings import Settings
+
+Vnics = Mapping[str, Mapping[str, Any]]
+
+
+def partial_model(vips: object, cluster: str, engine: str, vnics: Vnics) -> dict[str, Any]:
+    """Return as much of the model as the nodes that answer allow."""
+    return build_part(vips, Settings(cluster=cluster, nodes=list(vnics), engine=engine, cloud="openstack", vnics=vnics))
 
 
 def openstack_failures(

@@ -25,8 +25,9 @@ def external(tenant: Tenant, cidr: str) -> Network:
 
 def reserve(tenant: Tenant) -> Port:
     """Reserve the VIP for the cluster."""
-    port = tenant.reserve(VIP)
-    tenant.plane.connect("member").network.set_tags(port, [f"cloudvip-cluster={tenant.cluster}", "cloudvip-vip=shop"])
+    marks = [f"cloudvip-cluster={tenant.cluster}", "cloudvip-vip=shop"]
+    port = tenant.reserve(VIP, description=" ".join(marks))
+    tenant.plane.connect("member").network.set_tags(port, marks)
     return port
 
 

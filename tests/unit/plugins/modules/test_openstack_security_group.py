@@ -125,6 +125,18 @@ def test_a_group_of_somebody_else_with_this_name_is_left_alone(group: Group) -> 
     assert problem.endswith(f"openstack security group set --tag cloudvip-cluster={group.tenant.cluster} {other.id}")
 
 
+def test_a_group_that_somebody_else_has_made_loses_no_port_of_another_server(group: Group) -> None:
+    theirs = group.neutron.create_security_group(name=group.name)
+    group.neutron.set_tags(theirs, [f"cloudvip-cluster={group.tenant.cluster}"])
+    group.tenant.node("172.16.0.13", security_group_ids=[theirs.id])
+
+    (problem,) = group()["problems"]
+
+    assert "expected a group for this cluster alone" in problem
+    assert group(state="absent")["changed"] is False
+    assert group.groups_of("172.16.0.13") == [theirs.id]
+
+
 def test_a_port_without_port_security_is_in_no_group(group: Group) -> None:
     port = group.tenant.at(NODES[0])
     assert port is not None

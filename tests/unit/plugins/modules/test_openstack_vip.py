@@ -10,7 +10,7 @@ import pytest
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack import session
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.neutron import Neutron
-from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.port import Port, Subnet
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import Port, Subnet
 from ansible_collections.cloudvip.ha.plugins.modules import openstack_vip_info
 from ansible_collections.cloudvip.ha.plugins.modules.openstack_vip import main
 
@@ -104,7 +104,7 @@ def test_check_mode_predicts_and_writes_nothing(vips: Cluster, tenant: Tenant) -
     assert predicted["vips"][VIP] == {**real["vips"][VIP], "id": None}
 
 
-def test_a_port_that_a_person_has_made_for_the_address_is_adopted(vips: Cluster, tenant: Tenant) -> None:
+def test_a_port_that_a_person_has_made_for_the_address_is_used_and_given_back(vips: Cluster, tenant: Tenant) -> None:
     made = tenant.reserve(VIP, name="by-hand")
 
     answer = vips()
@@ -113,7 +113,8 @@ def test_a_port_that_a_person_has_made_for_the_address_is_adopted(vips: Cluster,
     assert (answer["vips"][VIP]["id"], answer["vips"][VIP]["display_name"]) == (made.id, "by-hand")
     assert vips()["changed"] is False
     assert vips({"state": "absent"})["changed"] is True
-    assert tenant.at(VIP) is None
+    left = tenant.at(VIP)
+    assert (left.id, left.name, left.tags) == (made.id, "by-hand", [])
 
 
 def test_an_address_that_somebody_reserves_at_the_same_moment_is_looked_at_again(vips: Cluster, tenant: Tenant) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The role `openstack` and its plans, against real Keystone and Neutron.
+"""The role `openstack`, against real Keystone and Neutron.
 
 The nodes have no machines: the role works on the controller only.
 """
@@ -16,9 +16,10 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.openstack.plan import Inputs, plan_absent, plan_main
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.preview import Preview, succeeded
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.objects import Request, do_step
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.preview import succeeded
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import vip_model
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 from openstack.connection import Connection
 
 from lab.openstack import clouds
@@ -60,28 +61,24 @@ class Player:
     def me(self) -> Connection:
         return self.plane.connect("member")
 
-    def run(self, module: str, options: Mapping[str, Any], check: bool = True) -> dict[str, Any]:
-        return run_module(module, {"cloud": "member", "config_file": str(self.plane.clouds), **options}, check)
+    def run(self, module: str, options: Mapping[str, Any], check: bool) -> dict[str, Any]:
+        return succeeded(
+            run_module(module, {"cloud": "member", "config_file": str(self.plane.clouds), **options}, check)
+        )
 
-    def plan(
-        self, *vips: Mapping[str, Any], step: Any = plan_main, engine: str = "pacemaker", **options: Any
-    ) -> dict[str, Any]:
-        """The plan for the role's default inputs, with `refusal`, the text of its problems."""
-        facts, preview = self.facts(), Preview(self.run)
+    def build(self, *vips: Mapping[str, Any], engine: str = "pacemaker", security: bool = True) -> None:
+        """Do what the entry point `main` does, without Ansible. Raises RefusalError."""
+        facts = self.facts()
         model = vip_model(
             list(vips), cluster=self.cluster, nodes=list(NODES), vnics=facts, cloud="openstack", engine=engine
         )
-        plan = step(Inputs(facts, model, self.cluster, security_group=f"cloudvip-{self.cluster}", **options), preview)
-        return {**plan, "refusal": "\n".join(preview.problems)}
+        settings = {"cluster": self.cluster, "security_group": f"cloudvip-{self.cluster}", "external_network": None}
+        do_step(Request("openstack", model, facts, {**settings, "security": security}), "main", {}, self.run)
 
-    def build(self, *vips: Mapping[str, Any]) -> None:
-        """Make the requests of the entry point `main` without Ansible."""
-        plan = self.plan(*vips)
-        assert not plan["refusal"], plan["refusal"]
-        requests = plan["requests"]
-        succeeded(self.run("openstack_security_group", requests["security_group"], check=False))
-        succeeded(self.run("openstack_vip", {"cluster": self.cluster, "vips": requests["vips"]}, check=False))
-        succeeded(self.run("openstack_address_pair", {"pairs": requests.get("pairs", [])}, check=False))
+    def refusal(self, *vips: Mapping[str, Any]) -> str:
+        with pytest.raises(RefusalError) as refused:
+            self.build(*vips)
+        return str(refused.value)
 
     def credential(self, rules: list[dict[str, str]]) -> Path:
         """A clouds.yaml with the cloud `daily`, an application credential that may do only this."""
@@ -245,37 +242,36 @@ def test_what_check_mode_predicts_is_done_once_and_removed_without_a_trace(playe
     vips = vip("shop", SHOP), vip("blog", BLOG, public_ip=True)
 
     predicted = player.play(*vips, arguments=("--check", "--diff"))
-    assert (predicted.good, predicted.changes) == (True, 4), predicted.output
+    assert (predicted.good, predicted.changes) == (True, 2), predicted.output
     assert (player.reserved(), player.pairs()) == ({}, {"web1": [], "web2": []})
 
     made = player.play(*vips, players="all")
-    assert (made.good, made.changes) == (True, 4), made.output
+    assert (made.good, made.changes) == (True, 2), made.output
     assert set(player.reserved()) == {SHOP, BLOG}
     assert player.pairs() == {"web1": [SHOP, BLOG], "web2": [SHOP, BLOG]}
     assert (player.public(), player.let_through()) == ([BLOG], {COROSYNC})
     before = player.revisions()
 
-    assert not any(player.plan(*vips)[key] for key in ("requests", "changes_references", "has_leftovers"))
     again = player.play(*vips, __cloudvip_assume_drift=True)
     assert (again.good, again.changes) == (True, 0), again.output
     assert player.revisions() == before
 
-    removed = player.play(*({**one, "state": "absent"} for one in vips), tasks=("remove",))
-    assert (removed.good, removed.changes) == (True, 4), removed.output
+    removed = player.play(*({**one, "state": "absent"} for one in vips), tasks=("members", "removable", "remove"))
+    assert (removed.good, removed.changes) == (True, 1), removed.output
     assert (player.reserved(), player.public(), player.group()) == ({}, [], None)
     assert player.pairs() == {"web1": [], "web2": []}
 
 
-def test_absent_deletes_only_absent_vips_and_the_rules_of_the_previous_engine(built: Player) -> None:
+def test_only_an_absent_vip_loses_its_port_while_pairs_and_rules_go_with_their_lines(built: Player) -> None:
     pairs = [{"ip_address": address} for address in (SHOP, BLOG, THEIRS)]
     built.me.network.update_port(built.ports["web1"], allowed_address_pairs=pairs)
 
     played = built.play(vip("shop", SHOP, state="absent"), engine="keepalived")
 
-    assert (played.good, played.changes) == (True, 4), played.output
-    assert built.pairs() == {"web1": [BLOG, THEIRS], "web2": [BLOG]}
+    assert (played.good, played.changes) == (True, 2), played.output
+    assert built.pairs() == {"web1": [THEIRS], "web2": []}
     assert (set(built.reserved()), built.let_through()) == ({BLOG}, {VRRP})
-    assert f"- {{name: blog, address: '{BLOG}', prefix: 24, state: absent}}" in played.output
+    assert re.search(rf"- {{name: old1, address: \W+{BLOG}/24\W+, state: absent}}", played.output), played.output
 
 
 def test_a_run_and_doctor_warn_of_a_distributed_router(built: Player) -> None:
@@ -319,24 +315,21 @@ def test_a_vip_that_replaces_another_one_needs_room_beside_it(player: Player) ->
     full = [{"ip_address": address} for address in (*others, BLOG)]
     player.me.network.update_port(player.ports["web1"], allowed_address_pairs=full)
 
-    refusal = player.plan(vip("shop", SHOP), vip("blog", BLOG, state="absent"))["refusal"]
+    refusal = player.refusal(vip("shop", SHOP), vip("blog", BLOG, state="absent"))
 
     assert f"expected room for {SHOP} among its allowed address pairs" in refusal
 
 
 def test_the_rules_of_the_previous_engine_stay_until_absent(built: Player) -> None:
-    vips = vip("shop", SHOP), vip("blog", BLOG)
+    built.build(vip("shop", SHOP), vip("blog", BLOG), engine="keepalived")
 
-    plan = built.plan(*vips, engine="keepalived")
-    absent = built.plan(*vips, step=plan_absent, engine="keepalived", security_rules=plan["security_rules"])
-
-    assert {"Corosync", "VRRP"} <= {rule["description"] for rule in plan["security_rules"]}
-    assert (list(plan["requests"]), plan["has_leftovers"]) == (["security_group"], True)
-    assert {(rule["description"], rule["state"]) for rule in absent["requests"]["rules"]} == {("Corosync", "absent")}
+    assert built.let_through() == {COROSYNC, VRRP}
 
 
 def test_a_switch_leaves_security_to_the_user(player: Player) -> None:
-    assert set(player.plan(vip("shop", SHOP), security=False)["requests"]) == {"vips", "pairs"}
+    player.build(vip("shop", SHOP), security=False)
+
+    assert (player.group(), set(player.reserved())) == (None, {SHOP})
 
 
 def test_doctor_names_the_node_that_may_not_use_an_address(built: Player) -> None:
@@ -373,7 +366,7 @@ def test_on_an_operator_s_network_the_run_says_what_the_operator_has_to_do(
     player = Player(control_plane, tmp_path, owner="admin")
     shop, operator = vip("shop", SHOP), control_plane.connect("admin").network
 
-    refusal = player.plan(shop)["refusal"]
+    refusal = player.refusal(shop)
 
     assert f"openstack port create --project {player.me.current_project_id}" in refusal
     for port_id in player.ports.values():

@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import PlanError
-from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.address_pair import merge, parse, plan, shown
-from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.port import Pair, Port
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.address_pair import merge, parse, shown
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import Pair, Port
 
 MAC, OTHER_MAC = "fa:16:3e:00:00:01", "00:00:5e:00:01:0a"
 VIP = "192.0.2.50"
@@ -48,18 +48,6 @@ def test_a_port_without_port_security_is_left_alone() -> None:
     change = merge(port(port_security=False), [VIP], ["192.0.2.51"])
 
     assert (change.added, change.removed) == ((), ())
-
-
-def test_all_addresses_of_a_port_are_one_change() -> None:
-    node = {"address": "192.0.2.11", "instance_id": None, "mac_address": None}
-    entries = [(VIP, "present"), ("2001:DB8::50", "present"), ("192.0.2.51", "absent")]
-    requests = parse([{"address": a, "state": s, "ports": [node], "label": None} for a, s in entries])
-
-    todo = plan(requests, {request.address: [port(("192.0.2.51", MAC))] for request in requests})
-
-    (change,) = todo.actions
-    assert (change.added, change.removed) == ((VIP, "2001:db8::50"), ("192.0.2.51",))
-    assert (todo.before, todo.after) == ({"p": ["192.0.2.51"]}, {"p": [VIP, "2001:db8::50"]})
 
 
 def test_pairs_are_shown_in_one_spelling() -> None:

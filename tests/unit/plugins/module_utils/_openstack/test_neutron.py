@@ -8,9 +8,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.neutron import Neutron
-from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.port import Pair, Port
-from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.security_group import SecurityGroup, parse
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import Pair, Port
 from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
+from ansible_collections.cloudvip.ha.plugins.module_utils._security_rules import Rule
 
 MAC = "fa:16:3e:00:00:01"
 
@@ -58,20 +58,12 @@ def test_an_administrator_creates_objects_in_the_project_of_the_nodes(project_id
 
     def note(**attributes: Any) -> SimpleNamespace:
         made.append({key: value for key, value in attributes.items() if key == "project_id"})
-        return SimpleNamespace(id="new")
+        return SimpleNamespace(security_group_rules=[])
 
-    network = SimpleNamespace(
-        create_ip=note,
-        create_security_group=note,
-        create_security_group_rule=note,
-        security_group_rules=lambda **_: [],
-    )
-    client = neutron(network)
-    group = SecurityGroup("g", "peers", project_id=project_id)
-    (rule,) = parse([{"direction": "ingress", "protocol": "vrrp", "peer": "self", "ports": None, "description": ""}])
+    client = neutron(SimpleNamespace(create_ip=note, create_security_group=note, create_security_group_rule=note))
 
-    client.create_floating_ip("internet", "p", ["cloudvip-cluster=web"], project_id)
-    client.create_security_group("peers", "web", project_id)
-    client.add_rule(group, rule)
+    client.create_floating_ip("internet", "p", "cloudvip-cluster=web", project_id)
+    client.create_security_group("peers", "cloudvip-cluster=web", project_id)
+    client.add_rule("g", Rule("ingress", "112", "self"), project_id)
 
     assert made == [owner] * 3

@@ -5,7 +5,8 @@ from __future__ import annotations
 
 import openstack.network.v2.port as sdk
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.port import NodePort, NodePorts, Port
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.port import NodePort, NodePorts
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import Port
 
 
 def port(key: str, address: str, network: str = "lan", instance: str = "one") -> Port:

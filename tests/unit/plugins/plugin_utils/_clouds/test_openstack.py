@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.openstack.failures import openstack_failures
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.openstack.requests import (
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.openstack.released import (
     openstack_model,
     openstack_needed,
     openstack_requests,

@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""Find a cluster's machines among the ports of their project.
+
+Nova is not asked, because the documented credential may not. A server that is deleted leaves no port attached.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from .._cloud.cluster import Cluster, Interface, Node
+from .._cloud_errors import PlanError
+from .address_pair import allowed
+from .neutron import Neutron
+from .nodes import added_pairs, node_of
+from .port import NodePort
+from .resources import Port
+
+
+def node_port(node: Node, interface: Interface) -> NodePort:
+    """Return how to find the port of a node's interface."""
+    return NodePort(interface.address, node.instance_id.lower(), interface.mac.lower())
+
+
+def identify(neutron: Neutron, cluster: Cluster) -> tuple[Cluster, list[str]]:
+    """Return the cluster with the instances that its nodes do not know, and their projects. Raises PlanError."""
+    asked = [node_port(node, node.interfaces[0]) for node in cluster.nodes]
+    visible = neutron.node_ports(asked)
+    found = visible.find(asked)
+    if not found:
+        raise PlanError(visible.problems)
+    nodes = [
+        replace(node, instance_id=next((port.device_id for port in found if own.fits(port)), own.instance_id))
+        for node, own in zip(cluster.nodes, asked, strict=True)
+    ]
+    # An administrator sees all projects, whose clusters may have the same name.
+    return replace(cluster, nodes=nodes), list(dict.fromkeys(port.project_id for port in found))
+
+
+def tagged_ports(cluster: Cluster, ports: Iterable[Port]) -> dict[str, Port]:
+    """Return the ports that the cluster has tagged as those of its nodes, by their IDs.
+
+    Older versions let two clusters of one name live in a project. The other has another network, or other VIPs.
+    """
+    ports, instances = list(ports), {*cluster.former, *(node.instance_id for node in cluster.nodes), ""}
+    networks = {port.network_id for port in ports if port.device_id and port.device_id in instances}
+    addresses = {vip.address for vip in cluster.vips}
+
+    def is_near(port: Port) -> bool:
+        pairs = added_pairs(port, cluster.name)
+        return port.network_id in networks and (not pairs or not addresses.isdisjoint(allowed(port)))
+
+    return {p.id: p for p in ports if node_of(p, cluster.name) and (p.device_id in instances or is_near(p))}
+
+
+def with_history(cluster: Cluster, ports: Iterable[Port]) -> Cluster:
+    """Add the members that only the tags of their ports name: nodes cannot remember instances that they never knew."""
+    named = {p.device_id: node_of(p, cluster.name) or "" for p in tagged_ports(cluster, ports).values() if p.device_id}
+    own, names = {node.instance_id for node in cluster.nodes}, {node.name for node in cluster.nodes}
+    if own.isdisjoint(named):
+        return cluster
+    gone = {key: name for key, name in named.items() if key not in own and key not in cluster.former}
+    former = [key for key, name in gone.items() if name in names or name in cluster.former]
+    omitted = {key: name for key, name in gone.items() if key not in former}
+    return replace(cluster, former=[*cluster.former, *former], omitted={**omitted, **cluster.omitted})

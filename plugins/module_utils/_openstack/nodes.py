@@ -1,0 +1,74 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""The ports of a cluster's nodes, with tags that say whose they are and which address pairs the cluster has added."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from .._cloud.ownership import let_go
+from .._cloud.steps import Plan
+from .address_pair import allowed, merge
+from .neutron import Neutron
+from .ownership import tagging, values
+from .resources import Port
+from .security_group import MEMBER
+
+# The cluster's name follows both, and then the node's name or addresses, with spaces between them.
+_NODE, _PAIRS = "cloudvip-node=", "cloudvip-pairs="
+# A port has at most 50 tags, of 255 characters each.
+_PAIRS_PER_TAG = 4
+
+
+def node_of(port: Port, cluster: str) -> str | None:
+    """Return the name of the cluster's node that has, or had, a port."""
+    return next(iter(values(port.tags, f"{_NODE}{cluster} ")), None)
+
+
+def added_pairs(port: Port, cluster: str) -> set[str]:
+    """Return the addresses for which a cluster has added pairs to a port."""
+    return {address for words in values(port.tags, f"{_PAIRS}{cluster} ") for address in words.split()}
+
+
+class NodePlans:
+    """The plans for the nodes' ports: `tags` comes before all others, and `pairs` after the addresses are reserved.
+
+    :param unnoted: the addresses whose pairs an older version has added
+    :param absent: the addresses that a person has told the cluster to give up
+    """
+
+    def __init__(self, neutron: Neutron, cluster: str, unnoted: Collection[str], absent: Collection[str]) -> None:
+        self._neutron, self._cluster, self._unnoted, self._absent = neutron, cluster, unnoted, absent
+        self.tags, self.pairs = Plan(), Plan()
+
+    def add(self, port: Port, node: str | None, wanted: Collection[str]) -> None:
+        """Plan a port.
+
+        :param node: whose it is; None if the cluster lets go of it
+        :param wanted: the addresses that it has to use
+        """
+        subject, new = f"the port {port.id}", merge(port, wanted, ())
+        ours = {*added_pairs(port, self._cluster), *new.added}
+        if node_of(port, self._cluster) is None:
+            ours |= allowed(port).intersection(self._unnoted)
+        old = merge(port, (), sorted(ours.difference(wanted)))
+        during = self._tags(port, node or node_of(port, self._cluster), ours)
+        self.tags.steps += tagging(self._neutron, subject, port, during)
+        self.pairs.steps += new.steps(self._neutron)
+        self.pairs.problems += new.obstacles(self._neutron)
+        # What only an operator can remove must not keep a node from being replaced.
+        refusals = old.obstacles(self._neutron)
+        self.pairs.notes += refusals
+        self.pairs.leftovers += [] if refusals else old.steps(self._neutron)
+        for address in sorted(allowed(port).intersection(self._absent) - ours):
+            let_go(self.pairs, self._cluster, f"the address pair of {subject} for {address}", None, delete=())
+        left = {MEMBER + group for group in values(port.tags, MEMBER) if group not in port.security_group_ids}
+        if (after := self._tags(port, node, ours.intersection(wanted)) - left) != during:
+            self.tags.leftovers += tagging(self._neutron, subject, port, after)
+
+    def _tags(self, port: Port, node: str | None, pairs: Collection[str]) -> set[str]:
+        prefixes, addresses = (f"{_NODE}{self._cluster} ", f"{_PAIRS}{self._cluster} "), sorted(pairs)
+        parts = [addresses[first : first + _PAIRS_PER_TAG] for first in range(0, len(addresses), _PAIRS_PER_TAG)]
+        own = [*([prefixes[0] + node] if node else []), *(prefixes[1] + " ".join(part) for part in parts)]
+        return {*own, *(tag for tag in port.tags if not tag.startswith(prefixes))}

@@ -1,0 +1,220 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""All that a cluster has in OpenStack, as one plan."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import replace
+from ipaddress import ip_network
+from typing import Any
+
+from .._cloud import security_group
+from .._cloud.cluster import Cluster, Vip
+from .._cloud.steps import Plan
+from .._security_rules import Rule, parse
+from . import floating_ip, vip
+from .address_pair import allowed, merge, notices, result
+from .floating_ip import FloatingIps
+from .machines import identify, node_port, tagged_ports, with_history
+from .neutron import Neutron
+from .nodes import NodePlans, node_of
+from .ownership import CLUSTER, NODES_TAGGED, is_made, mark_of, marks, value
+from .port import NodePorts
+from .resources import Port, Tagged
+from .security_group import MOST_RULES, Groups
+from .vip import Reservations, device, main_address
+
+
+class Provider:
+    """See `_cloud.provider.Provider`. Its `cluster` knows what only Neutron can tell about the machines."""
+
+    def __init__(self, neutron: Neutron, cluster: Cluster) -> None:
+        self._neutron, self.patience = neutron, neutron.patience
+        self.cluster, self._projects = identify(neutron, replace(cluster, name=cluster.settings["cluster"]))
+        self._name, self._settings = self.cluster.name, cluster.settings
+        self._read()
+        self.cluster = with_history(self.cluster, self._ports)
+        self._is_planned = False
+
+    def _read(self) -> None:
+        self._ports = self._neutron.ports(project_id=self._projects)
+        self._nodes = NodePorts(self._ports, self._projects[0])
+        # The nodes talk to each other through their first interfaces.
+        asked = [node_port(node, node.interfaces[0]) for node in self.cluster.nodes]
+        self._firsts = [port for own in asked for port in self._nodes.find([own], self.cluster.is_removed)]
+        groups, name = self._neutron.security_groups, self._settings["security_group"]
+        self._groups = groups(project_id=self._projects[0], tags=marks(self._name)[0])
+        if not any(group.name == name for group in self._groups):
+            self._groups += groups(project_id=self._projects[0], name=name)
+
+    def members(self) -> Collection[str]:
+        """Return the instances with tagged ports. For an older version, its pairs and its group tell."""
+        groups = {group.id for group in self._groups if self._is_old(group)}
+        places = {(port.network_id, a) for port in self._ports if self._is_old(port, True) for a in port.addresses}
+        return {
+            port.device_id
+            for port in self._ports
+            if node_of(port, self._name)
+            or groups.intersection(port.security_group_ids)
+            or places.intersection((port.network_id, address) for address in allowed(port))
+        } - {""}
+
+    def _is_old(self, found: Tagged, or_brought: bool = False) -> bool:
+        """Tell whether an older version has made an object, and this one has not noted what goes with it."""
+        return value(found, CLUSTER) == self._name and (or_brought or is_made(found)) and NODES_TAGGED not in found.tags
+
+    def existing(self, instances: Collection[str]) -> Collection[str]:
+        """Return those of the instances that have a port."""
+        return {port.device_id for port in self._ports}.intersection(instances)
+
+    def plan(self) -> Plan:
+        """Return the plan for every kind of object."""
+        if self._is_planned:
+            self._read()
+        self._is_planned = True
+        plan, reserved = Plan(problems=list(self._settings.get("problems", ()))), self._reservations()
+        ours = self._of_nodes()
+        nodes = self._plan_nodes(reserved, ours)
+        plan.include(nodes.tags)
+        plan.include(self._plan_group())
+        vips = plan.include(reserved.plan())
+        unlisted = [port for port in reserved.unlisted if mark_of(port)]
+        absent = [
+            port for each in self.cluster.vips if not each.is_wanted and (port := reserved.found.get(each.address))
+        ]
+        users = {port.id: device(port) or self._users(port, ours) for port in (*absent, *unlisted)}
+        ending = Plan()
+        for port in [*absent, *unlisted] if self.cluster.is_removed else absent:
+            reserved.let_go(ending, port, users[port.id])
+        plan.include(ending)
+        plan.include(nodes.pairs)
+        public = plan.include(self._plan_public(reserved, vips, users))
+        plan.result = {
+            "vips": vips,
+            "public": {
+                each.address: public[each.name]["address"] for each in self.cluster.wanted if each.name in public
+            },
+            "unlisted": [
+                f"{address}/{ip_network(reserved.subnets[port.addresses[address]].cidr).prefixlen}"
+                for port in unlisted
+                if (address := main_address(port, reserved.subnets)) and not self.cluster.is_removed
+            ],
+            "notices": self._notices(reserved),
+        }
+        return plan
+
+    def lacks(self) -> dict[str, Any]:
+        """Return what the nodes' ports lack, as the modules for pairs and for a security group do."""
+        reserved, ports = self._reservations(), {port.id: port for port in self._ports}
+        added = {key: merge(ports[key], wanted, ()).added for key, wanted in self._carried(reserved).items()}
+        return {
+            "ports": {key: {**result(ports[key]), "added": addresses} for key, addresses in added.items()},
+            "joined": {key: result(ports[key]) for key in self._plan_group().result.get("joining", ())},
+            "notices": self._notices(reserved),
+            "msg": "; ".join(self._nodes.problems),
+        }
+
+    def _reservations(self) -> Reservations:
+        nodes = {node.name: node for node in self.cluster.nodes}
+        requests = [
+            vip.Request(
+                each.address,
+                each.name,
+                "present" if each.is_wanted else "absent",
+                each.display_name if each.is_named else None,
+                (NODES_TAGGED, *(f"{key}={text}" for key, text in each.tags.items())),
+                tuple(node_port(nodes[name], interface) for name, interface in each.interfaces.items()),
+                f"{each.label}.address",
+            )
+            for each in self.cluster.vips
+        ]
+        return Reservations(self._neutron, self._name, requests, self._nodes, self._ports)
+
+    def _carried(self, reserved: Reservations) -> dict[str, list[str]]:
+        """Return the addresses that the nodes have to use, by the IDs of their ports."""
+        carried: dict[str, list[str]] = {port.id: [] for port in self._firsts}
+        for each in self.cluster.wanted:
+            for port in reserved.carriers[each.address]:
+                carried.setdefault(port.id, []).append(each.address)
+        return carried
+
+    def _notices(self, reserved: Reservations) -> list[str]:
+        addresses = [each.address for each in self.cluster.wanted]
+        networks = (port.network_id for address in addresses for port in reserved.carriers[address])
+        return notices(addresses, self._neutron.distributed_routers(networks))
+
+    def _of_nodes(self) -> list[Port]:
+        """Return the ports of the nodes, and of those that the cluster has had."""
+        instances = {*self.cluster.former, *(node.instance_id for node in self.cluster.nodes)} - {""}
+        tagged = tagged_ports(self.cluster, self._ports)
+        return [
+            port for port in self._ports if port.device_id in instances or port.id in tagged or port in self._firsts
+        ]
+
+    def _users(self, reservation: Port, ours: Collection[Port]) -> str:
+        """Return the other machines that may use the address of a port."""
+        return ", ".join(
+            f"the instance {port.device_id}, whose port {port.id} has an address pair for it"
+            for port in self._ports
+            if port.device_id and port.network_id == reservation.network_id and port not in ours
+            if not allowed(port).isdisjoint(reservation.addresses)
+        )
+
+    def _plan_nodes(self, reserved: Reservations, ours: Collection[Port]) -> NodePlans:
+        unnoted = [address for port in reserved.own if self._is_old(port) for address in port.addresses]
+        absent = [each.address for each in self.cluster.vips if not each.is_wanted]
+        plans, carried = NodePlans(self._neutron, self._name, unnoted, absent), self._carried(reserved)
+        names = {node.instance_id: node.name for node in self.cluster.nodes}
+        for port in ours:
+            stays = port.id in carried and not self.cluster.is_removed
+            plans.add(port, names.get(port.device_id) if stays else None, carried.get(port.id, ()))
+        return plans
+
+    def _plan_group(self) -> Plan:
+        former = [port.id for port in self._ports if port.device_id in self.cluster.former]
+        groups = Groups(self._neutron, self._projects[0], self._groups, self._ports, former)
+        rules = parse(self.cluster.rules, lambda written: Rule(*written), MOST_RULES)
+        # A port without port security can be in no group.
+        members = [port.id for port in self._firsts if port.port_security]
+        request = security_group.Request(
+            self._settings["security_group"], self._name, not self.cluster.is_removed, rules, members
+        )
+        if self._settings["security"] or self.cluster.is_removed:
+            return groups.plan(request)
+        # The nodes may have nothing else that lets them talk to each other.
+        text = "The security group {} stays until teardown, though cloudvip_openstack_security is false."
+        return Plan(notes=[text.format(group.name) for group in groups.chosen(request)])
+
+    def _plan_public(self, reserved: Reservations, vips: Mapping[str, Any], users: Mapping[str, str]) -> Plan:
+        """Plan the floating IPs.
+
+        :param users: for each port that no VIP needs, who else it serves
+        """
+        requests = []
+        for each in self.cluster.vips:
+            port = reserved.found.get(each.address)
+            port_id = port.id if port and not users.get(port.id) else None
+            subnet_id, label = vips.get(each.address, {}).get("subnet_id"), f"{each.label}.public_ip"
+            requests.append(floating_ip.Request(each.name, each.address, port_id, subnet_id, _state(each), label))
+        network = self._settings["external_network"] or None
+        floating = FloatingIps(self._neutron, self._name, requests, self._projects[0], network)
+        spare = [key for key, user in users.items() if not user]
+        plan, ports = floating.plan(spare), {port.id for port in reserved.own}
+        for found in filter(mark_of, floating.rest):
+            if self.cluster.is_removed and found.port_id in (None, *spare):
+                floating.let_go(plan, found)
+            elif self.cluster.is_removed and found.port_id in ports:
+                plan.notes.append(f"The floating IP {found.address} stays with the port {found.port_id}.")
+            elif self.cluster.is_removed:
+                floating.let_go(plan, found, f"the port {found.port_id}")
+            elif found.port_id not in ports:
+                plan.notes.append(f"The cluster's floating IP {found.address} serves none of its VIPs.")
+        return plan
+
+
+def _state(each: Vip) -> floating_ip.State:
+    if not each.is_wanted:
+        return "gone"
+    return "kept" if each.public_ip is None else "present" if each.public_ip else "absent"

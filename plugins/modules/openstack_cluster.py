@@ -1,0 +1,62 @@
+#!/usr/bin/python
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The module `openstack_cluster`."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: openstack_cluster
+short_description: Do a step for all that a cluster has in OpenStack (internal)
+version_added: "0.3.0"
+author: The cloudvip authors
+description:
+  - Internal to the collection. It may change in any release.
+extends_documentation_fragment: [cloudvip.ha.openstack, cloudvip.ha.attributes, cloudvip.ha.attributes.cluster]
+options:
+  diagnose:
+    description: Whether to return what the nodes' ports lack instead. The cluster may then have only some of its nodes.
+    type: bool
+    default: false
+"""
+
+EXAMPLES = r"""
+- name: Plan the objects of a cluster
+  cloudvip.ha.openstack_cluster:
+    step: plan
+    cluster: "{{ described }}"
+"""
+
+RETURN = r"""
+vips:
+  description: The VIPs' ports, as M(cloudvip.ha.openstack_vip) returns them.
+  returned: except for V(members) and with O(diagnose)
+  type: dict
+notices:
+  description: Warnings about distributed routers.
+  returned: except for V(members)
+  type: list
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils._cloud.cluster import Cluster
+from ..module_utils._cloud.provider import OPTIONS, carry_out
+from ..module_utils._cloud_errors import reported
+from ..module_utils._openstack import session
+from ..module_utils._openstack.provider import Provider
+
+
+def main() -> None:
+    """Run the module."""
+    options = session.argument_spec(**OPTIONS, diagnose={"type": "bool", "default": False})
+    module = AnsibleModule(argument_spec=options, supports_check_mode=True)
+    with reported(module):
+        provider = Provider(session.connect(module), Cluster.of(module.params["cluster"]))
+        if module.params["diagnose"]:
+            module.exit_json(changed=False, **provider.lacks())
+        module.exit_json(**carry_out(provider.cluster, provider, module.params["step"], module.check_mode))
+
+
+if __name__ == "__main__":
+    main()

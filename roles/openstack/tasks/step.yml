@@ -1,0 +1,21 @@
+---
+- name: "{{ __openstack_title }}"
+  cloudvip.ha.cloud_objects:
+    cloud: openstack
+    step: "{{ __openstack_step }}"
+    model: "{{ openstack_model }}"
+    nodes: "{{ openstack_nodes }}"
+    former: "{{ openstack_former_nodes }}"
+    connection: "{{ __openstack_connection }}"
+    settings: "{{ __openstack_settings | combine(__openstack_more) }}"
+    earlier: "{{ __openstack_done | default({}) }}"
+  register: __openstack_done
+  when: inventory_hostname == __openstack_present_nodes | first
+  delegate_to: localhost
+  vars:
+    # Not the keyword `become`: a variable of the inventory would override it.
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
+    __openstack_more:
+      external_network: "{{ openstack_external_network }}"
+      problems: "{{ __openstack_credential.problems | default([]) }}"
