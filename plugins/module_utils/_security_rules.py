@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from ipaddress import ip_network
-from typing import Any, NamedTuple, TypeVar
+from typing import Any
 
 from ._cloud_errors import PlanError
 from ._peers import SELF
@@ -28,16 +28,6 @@ _PROTOCOLS = frozenset(map(str, range(256)))
 _WITH_PORTS = ("6", "17")
 
 Ports = tuple[int, int] | None
-
-
-class Written(NamedTuple):
-    """A rule as the option `rules` has it, with a protocol that is `all` or a number."""
-
-    direction: str
-    protocol: str
-    peer: str
-    ports: Ports
-    description: str
 
 
 @dataclass(frozen=True)
@@ -68,20 +58,19 @@ class Rule:
         }
 
 
-R = TypeVar("R")
-
-
-def parse(params: Iterable[Mapping[str, Any]], make: Callable[[Written], R], most: int) -> tuple[R, ...]:
+def parse(
+    params: Iterable[Mapping[str, Any]], most: int, make: Callable[[Rule], Rule] | None = None
+) -> tuple[Rule, ...]:
     """Read the option `rules`. Raises PlanError with all problems.
 
-    :param make: returns the cloud's rule
     :param most: how many rules a group can have
+    :param make: returns a rule as the cloud would store it, if that is another one
     """
-    rules: dict[R, int] = {}
+    rules: dict[Rule, int] = {}
     problems: list[str] = []
     for index, param in enumerate(params):
         written, wrong = _parse(param)
-        rule = make(written)
+        rule = make(written) if make else written
         problems += [f"rules[{index}].{problem}" for problem in wrong]
         if not wrong and rules.setdefault(rule, index) != index:
             problems.append(f"rules[{index}]: expected once, rules[{rules[rule]}] is the same")
@@ -90,15 +79,6 @@ def parse(params: Iterable[Mapping[str, Any]], make: Callable[[Written], R], mos
     if problems:
         raise PlanError(problems)
     return tuple(rules)
-
-
-def shown(written: Written) -> dict[str, Any]:
-    """Return a rule in the form of the option `rules`."""
-    return {
-        **written._asdict(),
-        "protocol": _NAMES.get(written.protocol, written.protocol),
-        "ports": port_range(written.ports),
-    }
 
 
 def number(protocol: str) -> str:
@@ -111,7 +91,7 @@ def port_range(ports: Ports) -> str | None:
     return None if ports is None else "-".join(str(port) for port in dict.fromkeys(ports))
 
 
-def _parse(param: Mapping[str, Any]) -> tuple[Written, list[str]]:
+def _parse(param: Mapping[str, Any]) -> tuple[Rule, list[str]]:
     problems = []
     protocol = number(param["protocol"])
     if protocol != "all" and protocol not in _PROTOCOLS:
@@ -126,7 +106,7 @@ def _parse(param: Mapping[str, Any]) -> tuple[Written, list[str]]:
             problems.append(f"ports = {param['ports']!r}: expected a port or a range such as 5405-5412")
         if protocol not in _WITH_PORTS:
             problems.append(f"ports = {param['ports']!r}: expected none with the protocol {param['protocol']!r}")
-    return Written(param["direction"], protocol, param["peer"], ports, param["description"] or ""), problems
+    return Rule(param["direction"], protocol, param["peer"], ports, param["description"] or ""), problems
 
 
 def _is_network(text: str) -> bool:

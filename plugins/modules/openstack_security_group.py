@@ -166,7 +166,7 @@ from ..module_utils._openstack import session
 from ..module_utils._openstack.neutron import Neutron
 from ..module_utils._openstack.port import NodePort, parse_nodes
 from ..module_utils._openstack.security_group import MOST_RULES, Groups
-from ..module_utils._security_rules import OPTIONS, Rule
+from ..module_utils._security_rules import OPTIONS
 
 
 def read(neutron: Neutron, request: Request, nodes: Sequence[NodePort]) -> Plan:
@@ -216,7 +216,7 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
     params = module.params
     with reported(module):
         members = None if params["ports"] is None else ()
-        request = Request.of(params, members, lambda written: Rule(*written), MOST_RULES)
+        request = Request.of(params, members, MOST_RULES)
         nodes, neutron = parse_nodes(params["ports"] or ()), connect(module)
         settled = settle(lambda: read(neutron, request, nodes), neutron.patience, module.check_mode)
         session.finish(module, settled, joined=settled.first.result["joined"])

@@ -30,7 +30,7 @@ _NOT_YET = ("InvalidGroup.NotFound",)
 
 def parse_rules(options: Iterable[Mapping[str, Any]]) -> Sequence[Rule]:
     """Read the option `rules`. Raises PlanError."""
-    return parse(options, lambda r: _rule(r.direction, r.protocol, r.peer, r.ports, r.description), _MOST_RULES)
+    return parse(options, _MOST_RULES, lambda r: _rule(r.direction, r.protocol, r.peer, r.ports, r.description))
 
 
 def _rule(direction: str, protocol: str, peer: str, ports: tuple[int, int] | None, description: str) -> Rule:

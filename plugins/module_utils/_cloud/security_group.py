@@ -89,11 +89,15 @@ class Request:
 
     @classmethod
     def of(
-        cls, params: Mapping[str, Any], members: Sequence[str] | None, read: Callable[..., Rule], most: int
+        cls,
+        params: Mapping[str, Any],
+        members: Sequence[str] | None,
+        most: int,
+        make: Callable[[Rule], Rule] | None = None,
     ) -> Request:
-        """Read the options that the clouds' modules share. `read` and `most` are those of `parse`. Raises PlanError."""
+        """Read the options that the clouds' modules share. `most` and `make` are those of `parse`. Raises PlanError."""
         given = params["rules"] or ()
-        states = dict(zip(parse(given, read, most), (rule["state"] for rule in given), strict=True))
+        states = dict(zip(parse(given, most, make), (rule["state"] for rule in given), strict=True))
         purges = params["rules"] is not None and params["purge_rules"]
         rules = [rule for rule, state in states.items() if state == "present"]
         is_wanted = params["state"] == "present"

@@ -13,7 +13,7 @@ from typing import Any
 from .._cloud.ownership import Mark
 from .._cloud.security_group import Group
 from .._peers import SELF
-from .._security_rules import Ports, Rule, Written, port_range
+from .._security_rules import Ports, Rule, port_range
 from .caller import Caller
 from .errors import CloudError
 from .marks import mark_of, marked
@@ -30,9 +30,7 @@ class VcnGroup(Group):
     vcn_id: str = ""
 
 
-def rule_of(
-    rule: Rule | Written, is_stateless: bool = False, source_ports: Ports = None, icmp: str | None = None
-) -> Rule:
+def rule_of(rule: Rule, is_stateless: bool = False, source_ports: Ports = None, icmp: str | None = None) -> Rule:
     """Return a rule with what else tells rules apart here. The modules make only rules with the defaults."""
     more = {"description": rule.description, "is_stateless": is_stateless, "source_ports": port_range(source_ports)}
     return Rule(rule.direction, rule.protocol, rule.peer, rule.ports, rule.description, (*more.items(), ("icmp", icmp)))

@@ -13,7 +13,7 @@ from typing import Any
 from .._cloud import security_group
 from .._cloud.cluster import Cluster, Vip
 from .._cloud.steps import Plan
-from .._security_rules import Rule, parse
+from .._security_rules import parse
 from . import floating_ip, vip
 from .address_pair import allowed, merge, notices, result
 from .floating_ip import FloatingIps
@@ -175,7 +175,7 @@ class Provider:
     def _plan_group(self) -> Plan:
         former = [port.id for port in self._ports if port.device_id in self.cluster.former]
         groups = Groups(self._neutron, self._projects[0], self._groups, self._ports, former)
-        rules = parse(self.cluster.rules, lambda written: Rule(*written), MOST_RULES)
+        rules = parse(self.cluster.rules, MOST_RULES)
         # A port without port security can be in no group.
         members = [port.id for port in self._firsts if port.port_security]
         request = security_group.Request(

@@ -41,7 +41,7 @@ def _security_group(seen: Survey) -> Plan:
     if not (seen.settings["security"] or cluster.is_removed):
         return Plan()
     members = [node.interfaces[0].id for node in cluster.nodes if node.interfaces[0].id in seen.vnics]
-    request = Request(name, cluster.name, not cluster.is_removed, parse(cluster.rules, rule_of, MOST_RULES), members)
+    request = Request(name, cluster.name, not cluster.is_removed, parse(cluster.rules, MOST_RULES, rule_of), members)
     found = choose(request, seen.security_groups)
     todo = plan_group(VcnGroups(seen.cloud, seen.settings["compartment_id"], seen.vcn_id), request, found)
     for group in (group for group in found if request.is_wanted and group.mark is None):

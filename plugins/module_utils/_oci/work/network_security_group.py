@@ -20,7 +20,7 @@ def run(task: Task) -> dict[str, Any]:
     """Create, change or delete the security group, with its rules and VNICs."""
     params = task.params
     name, compartment_id, vnic_ids = params["name"], params["compartment_id"], params["vnic_ids"]
-    request = Request.of(params, vnic_ids, rule_of, MOST_RULES)
+    request = Request.of(params, vnic_ids, MOST_RULES, rule_of)
     cloud = task.connect()
     if not (params["vcn_id"] or params["subnet_id"] or vnic_ids):
         raise ModuleError("vnic_ids = []: expected at least one VNIC where neither vcn_id nor subnet_id is given")

@@ -43,7 +43,7 @@ def calls(request: Request, *found: Group, obstacle: str = "") -> list[Any]:
 
 
 def parse(params: list[dict[str, Any]]) -> tuple[Rule, ...]:
-    return read_rules(params, lambda rule: Rule(*rule), 120)
+    return read_rules(params, 120)
 
 
 def option(**changes: Any) -> dict[str, Any]:
