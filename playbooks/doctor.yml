@@ -32,6 +32,13 @@
         __cloudvip_cloud.standby_is_blind
         or cloudvip_nodes | select('in', ansible_play_hosts) | map('extract', hostvars, 'vip_agent_failures') | flatten | length > 0
 
+- name: Ask the cloud
+  hosts: cloudvip
+  gather_facts: false
+  tasks:
+    - name: Look for all that clients and a failover need
+      ansible.builtin.import_tasks: tasks/examine_cloud.yml
+
 - name: Compare the answers of the nodes
   hosts: cloudvip
   gather_facts: false

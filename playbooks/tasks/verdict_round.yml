@@ -13,6 +13,7 @@
   cloudvip.ha.verdict:
     hosts: "{{ ansible_play_hosts }}"
     answers: verdict_asked
+    cloud: verdict_cloud
     expected: "{{ verdict_expected | default([]) }}"
     strict: "{{ verdict_strict | default(false) }}"
     timeout: "{{ verdict_timeout | default(vip_agent_verify_timeout | default(120)) }}"

@@ -9,6 +9,10 @@ from typing import Any
 
 from ..plugin_utils._clouds.action import CloudAction
 from ..plugin_utils._clouds.objects import Request, do_step
+from ..plugin_utils._problems import RefusalError
+
+# Seconds. Whoever asks for the status during an outage of the cloud is not to wait for its end.
+_EXAMINING = 5
 
 
 class ActionModule(CloudAction):
@@ -27,4 +31,10 @@ class ActionModule(CloudAction):
         facts = self.vnics(arguments["nodes"])
         request = Request(arguments["cloud"], arguments["model"], facts, arguments["settings"], arguments["former"])
         always = bool(self.variable("__cloudvip_assume_drift"))
-        return do_step(request, arguments["step"], arguments["earlier"], run, always)
+        if arguments["step"] != "examine":
+            return do_step(request, arguments["step"], arguments["earlier"], run, always)
+        connection["timeout"] = min(int(connection["timeout"]), _EXAMINING)
+        try:
+            return {"examined": {"lacks": do_step(request, "examine", {}, run)["lacks"]}}
+        except RefusalError as refusal:
+            return {"examined": {"unexamined": str(refusal).partition("\n")[0]}}

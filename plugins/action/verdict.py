@@ -22,7 +22,7 @@ class ActionModule(Action):
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
         """Return the report, the failure of each node, and the rounds that may follow."""
         hosts, strict, timeout = arguments["hosts"], arguments["strict"], arguments["timeout"]
-        clusters = self._clusters(hosts, arguments["answers"])
+        clusters = self._clusters(hosts, arguments["answers"], arguments["cloud"])
         reminders = [] if strict else left_out(clusters, arguments["expected"])
         began = arguments["began"] or time.monotonic()
         undecided: dict[str, Any] = {"began": began, "rounds": [], "report": [], "passed": [], "failures": {}}
@@ -51,13 +51,16 @@ class ActionModule(Action):
             "failures": failures,
         }
 
-    def _clusters(self, hosts: list[str], answers: str) -> list[Cluster]:
+    def _clusters(self, hosts: list[str], answers: str, cloud: str) -> list[Cluster]:
         clusters: dict[str, Cluster] = {}
         for host in hosts:
             asked = self.variable_of(host, answers)
             name, nodes = str(asked["cluster"]), list(asked["nodes"])
             absent = [node for node in nodes if node not in asked["present"]]
             cluster = clusters.setdefault(name, Cluster(name, nodes, absent))
+            if cloud and self.in_play(asked["present"])[:1] == [host]:
+                examined = self.variable_of(host, cloud, {})
+                cluster.lacks, cluster.unexamined = examined.get("lacks", ()), examined.get("unexamined", "")
             if asked["ask"]:
                 cluster.take(host, asked["answer"])
         return list(clusters.values())

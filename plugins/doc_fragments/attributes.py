@@ -36,7 +36,7 @@ options:
       - V(members) only refuses machines that are not the cluster's, and V(plan) all that is wrong.
       - The others add what is missing, lead to the VIPs, and take away what is not wanted.
     type: str
-    choices: [members, plan, steps, references, leftovers]
+    choices: [members, examine, plan, steps, references, leftovers]
     required: true
   cluster:
     description: The cluster, as M(cloudvip.ha.cloud_objects) describes it.

@@ -25,11 +25,11 @@ EXAMPLES = r"""
 RETURN = r"""
 objects:
   description: What M(cloudvip.ha.aws_vip) returns as C(vips).
-  returned: except for V(members)
+  returned: except for V(members) and V(examine)
   type: dict
 statements:
   description: The policy that the nodes need.
-  returned: except for V(members)
+  returned: except for V(members) and V(examine)
   type: list
 """
 

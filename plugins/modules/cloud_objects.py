@@ -20,7 +20,7 @@ options:
   step:
     description: The entry point of the role. V(plan) changes nothing, and tells which of the next steps have work.
     type: str
-    choices: [members, plan, main, references, absent, removable, remove]
+    choices: [members, examine, plan, main, references, absent, removable, remove]
     required: true
   model:
     description: The model of the cluster.
@@ -63,20 +63,24 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+examined:
+  description: In C(lacks), what is missing for clients or a failover. Or in C(unexamined), why it was not read.
+  returned: for V(examine)
+  type: dict
 completed_model:
   description: The model with the VIPs' objects.
-  returned: except for V(members)
+  returned: except for V(members) and V(examine)
   type: dict
 vips:
   description: By address, what each VIP is in the cloud, with C(subnet_id).
-  returned: except for V(members)
+  returned: except for V(members) and V(examine)
   type: dict
 found:
   description: What else the cloud's module has returned.
-  returned: except for V(members)
+  returned: except for V(members) and V(examine)
   type: dict
 said:
   description: What a person has to know, such as public addresses, and what stays in the cloud.
-  returned: except for V(members)
+  returned: except for V(members) and V(examine)
   type: list
 """

@@ -26,7 +26,7 @@ EXAMPLES = r"""
 RETURN = r"""
 vips:
   description: The private IPs of the wanted VIPs by address, as M(cloudvip.ha.oci_private_ip) returns them.
-  returned: except for V(members)
+  returned: except for V(members) and V(examine)
   type: dict
 """
 

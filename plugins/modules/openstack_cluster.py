@@ -30,11 +30,11 @@ EXAMPLES = r"""
 RETURN = r"""
 vips:
   description: The VIPs' ports, as M(cloudvip.ha.openstack_vip) returns them.
-  returned: except for V(members) and with O(diagnose)
+  returned: except for V(members), V(examine) and with O(diagnose)
   type: dict
 notices:
   description: Warnings about distributed routers.
-  returned: except for V(members)
+  returned: except for V(members) and V(examine)
   type: list
 """
 

@@ -23,6 +23,10 @@ options:
     description: The variable in which each of them has the result of M(cloudvip.ha.node_status).
     type: str
     required: true
+  cloud:
+    description: The variable in which the first node of a cluster may have what the controller has found in the cloud.
+    type: str
+    default: ""
   expected:
     description:
       - The nodes with which the run began. It has failed for a cluster of which none was asked.

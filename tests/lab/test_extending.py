@@ -38,7 +38,7 @@ def replace(path, old, new):
 def checkout(lab, tmp_path_factory):
     """A collection with a toy cloud, and a pair that it has built there."""
     root = copy_of_checkout(tmp_path_factory.mktemp("checkout"))
-    for entry in ("main", "permissions", "references", "absent", "remove"):
+    for entry in ("main", "permissions", "examine", "references", "absent", "remove"):
         write(root / f"roles/toy/tasks/{entry}.yml", json.dumps([{"debug": {"msg": f"toy {entry}"}}]))
     records, drivers = root / "plugins/plugin_utils/_clouds", root / "roles/vip_agent/files/lib/cloudvip/clouds"
     write(records / "toy/__init__.py", RECORD)

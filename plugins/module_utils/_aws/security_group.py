@@ -124,7 +124,9 @@ class SecurityGroups:
         if request.is_wanted and wide:
             # Before any node joins.
             revoke = partial(self.remove_rules, group, list(wide))
-            plan.steps.insert(0, Step(f"the default rules of {subject}", list(wide.values()), None, revoke))
+            plan.steps.insert(
+                0, Step(f"the default rules of {subject}", list(wide.values()), None, revoke, serves=False)
+            )
         elif not request.is_wanted and users:
             plan.leftovers = [step for step in plan.leftovers if step.subject != subject]
             plan.notes.append(f"The run leaves {subject} ({group.id}) alone: rules of {', '.join(users)} name it.")

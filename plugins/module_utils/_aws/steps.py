@@ -55,7 +55,7 @@ class AwsPlan(Plan):
             old = {key: present[key] for key in new if key in present}
             subject = f"the tags {', '.join(new)} of {resource}"
             step = self.adding(subject, new, "ec2:CreateTags", Resources=[resource], Tags=as_tags(new))
-            self.steps.append(step._replace(before=old or None))
+            self.steps.append(step._replace(before=old or None, serves=False))
 
     def mark(self, resource: str, present: Mapping[str, str], key: str, owner: str, origin: str) -> None:
         """Tag an object for something that has no tags itself. `origin` is where a person had it, if it is brought."""
@@ -64,7 +64,7 @@ class AwsPlan(Plan):
             # the next plan would then mark it as brought.
             tags = as_tags({key: value})
             step = self.adding(f"the tag {key} of {resource}", owner, "ec2:CreateTags", Resources=[resource], Tags=tags)
-            self.steps.append(step._replace(before=present.get(key)))
+            self.steps.append(step._replace(before=present.get(key), serves=False))
 
     def untagging(self, resource: str, present: Mapping[str, str], keys: Iterable[str]) -> list[Step]:
         """Return the step that removes tags. It follows the removal of what they mark, so a run can be repeated."""

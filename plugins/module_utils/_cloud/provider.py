@@ -14,7 +14,7 @@ from .cluster import Cluster
 from .steps import PHASES, Plan, settle
 
 OPTIONS = {
-    "step": {"type": "str", "choices": ["members", "plan", *PHASES], "required": True},
+    "step": {"type": "str", "choices": ["members", "examine", "plan", *PHASES], "required": True},
     "cluster": {"type": "dict", "required": True},
 }
 
@@ -43,6 +43,10 @@ class Provider(Protocol):
 
 def carry_out(cluster: Cluster, provider: Provider, step: str, check_mode: bool) -> dict[str, Any]:
     """Do a step of OPTIONS, and return the module's result. Raises ModuleError."""
+    if step == "examine":
+        plan = provider.plan()
+        needed = [f"a run would {each}" for each in (*plan.steps, *plan.references) if each.serves]
+        return {"changed": False, "lacks": list(dict.fromkeys([*plan.problems, *needed]))}
     if problems := strangers(cluster, provider):
         raise PlanError(problems)
     if step == "members":

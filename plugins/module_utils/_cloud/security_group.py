@@ -212,7 +212,7 @@ def _mark(request: Request, is_made: bool, members: Collection[str]) -> Mark | N
 
 def _marking(api: Groups, group: Group, mark: Mark | None, subject: str) -> Step:
     before, after = (each and " ".join([each.cluster, *each.details]) for each in (group.mark, mark))
-    return Step(f"the mark of {subject}", before, after, partial(api.set_mark, group, mark))
+    return Step(f"the mark of {subject}", before, after, partial(api.set_mark, group, mark), serves=False)
 
 
 def _leaving(plan: Plan, api: Groups, group: Group, members: Sequence[str], subject: str) -> list[Step]:

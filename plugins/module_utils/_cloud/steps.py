@@ -25,12 +25,14 @@ class Step(NamedTuple):
     :param before: how that is now; None if it does not exist
     :param after: how that will be; None if it will not exist
     :param take: makes the change. None if the step needs the result of another one; a later plan has it again
+    :param serves: whether clients or a failover need it. They do not need a name, a tag or a mark
     """
 
     subject: str
     before: Any
     after: Any
     take: Callable[[], object] | None
+    serves: bool = True
 
     def __str__(self) -> str:
         verb = "remove" if self.after is None else "add" if self.before is None else "change"

@@ -114,7 +114,9 @@ def changing(network: Network, found: PublicIp, wanted: Mapping[str, Any]) -> li
     """Return the step that gives fields of a public IP these values, unless they have them."""
     changes = {key: value for key, value in wanted.items() if value != getattr(found, key)}
     before, take = {key: getattr(found, key) for key in changes}, partial(network.update_public_ip, found, changes)
-    return [Step(f"the public IP {found.address}", before, changes, take)] if changes else []
+    return (
+        [Step(f"the public IP {found.address}", before, changes, take, "private_ip_id" in changes)] if changes else []
+    )
 
 
 def deleting(network: Network, found: PublicIp) -> Step:

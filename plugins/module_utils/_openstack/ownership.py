@@ -67,7 +67,7 @@ def tagging(neutron: Neutron, subject: str, found: Tagged, tags: Iterable[str]) 
     """Return the step that gives an object these tags, unless it has them."""
     old, new = set(found.tags), set(tags)
     take = partial(neutron.retag, found, new - old, old - new)
-    return [] if old == new else [Step(f"the tags of {subject}", sorted(old), sorted(new), take)]
+    return [] if old == new else [Step(f"the tags of {subject}", sorted(old), sorted(new), take, serves=False)]
 
 
 def forgetting(neutron: Neutron, subject: str, found: Tagged) -> list[Step]:

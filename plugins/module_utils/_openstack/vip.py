@@ -229,7 +229,7 @@ class Reservations:
         def take() -> None:
             self._neutron.update_port(self._neutron.fresh(port), name=name)
 
-        return [] if name == port.name else [Step(f"the name of {subject}", port.name, name, take)]
+        return [] if name == port.name else [Step(f"the name of {subject}", port.name, name, take, serves=False)]
 
 
 def main_address(port: Port, subnets: Mapping[str, Subnet]) -> str:

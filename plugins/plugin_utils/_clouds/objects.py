@@ -25,6 +25,7 @@ Run = Callable[[str, Data, bool], Result]
 # The step of the module for each step of a role, and whether it is a part of a teardown.
 _STEPS = {
     "members": ("members", False),
+    "examine": ("examine", False),
     "plan": ("plan", False),
     "main": ("steps", False),
     "references": ("references", False),
@@ -99,8 +100,8 @@ def do_step(request: Request, step: str, earlier: Data, run: Run, always: bool =
     if follows and phase not in earlier["pending"] and not always:
         return {**{key: earlier[key] for key in _KEPT}, "changed": False}
     options = {"step": phase, "cluster": request.cluster(is_removed)}
-    result = run(f"{request.cloud}_cluster", options, phase in ("members", "plan"))
-    if step == "members":
+    result = run(f"{request.cloud}_cluster", options, phase in ("members", "examine", "plan"))
+    if step in ("members", "examine"):
         return result
     new = [*result["new"], *(earlier["new"] if follows else ())]
     found = {key: value for key, value in result.items() if key not in _OF_MODULE}

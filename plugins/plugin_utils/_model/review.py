@@ -6,12 +6,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from .._inventory import clusters, files, rivals
 from .._problems import ModelError
 from .._settings import Settings
 from . import absence, build, present_vips, routers_of
+
+# The settings from which security rules and permissions follow.
+_SEEN_IN_THE_CLOUD = ("engine", "sync_connections", "fencing", "fencing_tag")
 
 
 def review(vips: object, settings: Settings) -> dict[str, Any]:
@@ -20,6 +24,24 @@ def review(vips: object, settings: Settings) -> dict[str, Any]:
         return {"model": build(vips, settings), "problems": []}
     except ModelError as error:
         return {"model": {}, "problems": error.problems}
+
+
+def running(vips: object, settings: Settings) -> dict[str, Any]:
+    """Return the `model` without the VIPs and settings that no run has applied yet, or else the `problem`."""
+    facts = {node: fact or {} for node, fact in (settings.vnics or {}).items()}
+    if unknown := [node for node, fact in facts.items() if not fact.get("site")]:
+        return {"problem": f"The interfaces of {', '.join(unknown)} are not known."}
+    fact = facts[settings.nodes[0]]
+    applied = {name: fact["site"][name] for name in _SEEN_IN_THE_CLOUD if name in fact["site"]}
+    try:
+        model = build(vips, replace(settings, predicted=True, **applied))
+    except ModelError as error:
+        return {"problem": f"The inventory cannot be used: {error.problems[0]}"}
+    groups = [
+        {**each, "vips": [vip for vip in each["vips"] if vip["address"] in fact["vips"]]} for each in model["groups"]
+    ]
+    groups = [group for group in groups if group["vips"]]
+    return {"model": {**model, "groups": groups, "absent": [], "router": fact["site"]["router"]}}
 
 
 def _of_filter(inputs: Mapping[str, Any]) -> Settings:

@@ -51,6 +51,9 @@ class Cluster:
 
     :param absent: the nodes that a person has listed as absent
     :param silent: node -> why it has no status
+    :param broken: those of them that are up, and on which the command has failed
+    :param lacks: what the controller has found wrong in the cloud
+    :param unexamined: why it could not look there
     """
 
     name: str
@@ -58,11 +61,16 @@ class Cluster:
     absent: Sequence[str] = ()
     statuses: dict[str, Status] = field(default_factory=dict)
     silent: dict[str, str] = field(default_factory=dict)
+    broken: set[str] = field(default_factory=set)
+    lacks: Sequence[str] = ()
+    unexamined: str = ""
 
     def take(self, node: str, answer: Mapping[str, Any]) -> None:
         """Store the result of the command on a node."""
         if answer.get("rc") != 0:
             self.silent[node] = why_silent(answer)
+            if "rc" in answer and not answer.get("unreachable"):
+                self.broken.add(node)
         else:
             try:
                 self.statuses[node] = json.loads(answer["stdout"])
@@ -115,14 +123,18 @@ def judge(cluster: Cluster) -> Verdict:
         return Verdict(cluster, [problem, *others], False, result)
     serving = list(_of_serving(cluster))
     problems = [*serving, *_of_cloud(cluster), *_of_revisions(cluster), *_of_hearing(cluster)]
-    problems += [*_of_nodes(cluster), *_of_services(cluster)]
+    problems += [*_of_nodes(cluster), *_of_services(cluster), *_of_defects(cluster)]
     harm = ["does not have exactly one holder for each VIP"] if serving else []
     lacking = {vip["address"] for status in cluster.statuses.values() for vip in _vips(status) if vip.get("missing")}
     if lacking:
         harm.append(f"cannot serve all clients of {', '.join(sorted(lacking))}")
+    elif cluster.lacks:
+        harm.append("lacks something in the cloud that its clients or a failover need")
     holders = [node for node in cluster.nodes if any(node in nodes for nodes in _holders(cluster).values())]
     if idle := [h for h in holders if any(r["kind"] == _NOT_FORWARDING for r in _reasons(cluster.statuses[h]))]:
-        harm.append(f"routes nothing: {idle[0]} has the VIPs and does not forward")
+        harm.append(f"does not route everything: {idle[0]} has the VIPs and does not forward")
+    if deaf := [node for node, status in cluster.statuses.items() if not _shares_connections(cluster, node, status)]:
+        harm.append(f"would lose its connections in a failover: they are not shared on {', '.join(deaf)}")
     alone = [holder for holder in holders if not _successors(cluster, holder)]
     excused = [node for node in cluster.nodes if _is_excused(cluster, node)]
     if stuck := [holder for holder in alone if set(cluster.nodes) - {holder, *excused}]:
@@ -163,6 +175,11 @@ def _reasons(status: Status) -> list[Mapping[str, Any]]:
 def _is_excused(cluster: Cluster, node: str) -> bool:
     """Tell whether a person has taken the node out of service."""
     return node in cluster.absent or any(r["kind"] in _WANTED for r in _reasons(cluster.statuses.get(node, {})))
+
+
+def _shares_connections(cluster: Cluster, node: str, status: Status) -> bool:
+    """Tell whether conntrackd and its service answer on a node, if they have to."""
+    return bool(status.get("connections", {}).get("running", True)) or _is_excused(cluster, node)
 
 
 def _has_no_leader(cluster: Cluster) -> bool:
@@ -221,6 +238,14 @@ def _of_cloud(cluster: Cluster) -> Iterator[Problem]:
     """Return what the cloud lacks. Every node says the same, and would take the rest over."""
     for status in cluster.statuses.values():
         yield from (Problem(each["text"], False, each["remedy"]) for each in status.get("missing", ()))
+    yield from (
+        Problem(f"the cloud is not as the inventory says: {text}", False, "run site.yml") for text in cluster.lacks
+    )
+
+
+def _of_defects(cluster: Cluster) -> Iterator[Problem]:
+    for node, status in cluster.statuses.items():
+        yield from (Problem(f"{node}: {each['text']}", True, each["remedy"]) for each in status.get("defects", ()))
 
 
 def _of_revisions(cluster: Cluster) -> Iterator[Problem]:
@@ -246,7 +271,7 @@ def _of_nodes(cluster: Cluster) -> Iterator[Problem]:
         if node in cluster.absent:
             yield Problem(f"{node}: is listed in cloudvip_absent_nodes", False)
         elif node in cluster.silent:
-            yield Problem(f"{node}: {cluster.silent[node]}")
+            yield Problem(f"{node}: {cluster.silent[node]}", True, "run site.yml" if node in cluster.broken else "")
         elif node not in cluster.statuses:
             yield Problem(f"{node}: is not part of this run", False)
         else:
@@ -354,6 +379,12 @@ def report(verdicts: Sequence[Verdict], strict: bool, unfinished: Sequence[str] 
         for cluster in clusters
         for node, status in cluster.statuses.items()
         for text in status.get("warnings", ())
+    ]
+    lines += [
+        f"Not examined: the routes, public addresses and security groups of cluster '{cluster.name}', and what else "
+        f"only the controller can see in the cloud. {cluster.unexamined}"
+        for cluster in clusters
+        if cluster.unexamined
     ]
     if not unfinished and not any(verdict.problems or verdict.is_harmed for verdict in verdicts):
         single = [cluster.name for cluster in clusters if len(cluster.nodes) == 1]

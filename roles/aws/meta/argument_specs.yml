@@ -118,3 +118,10 @@ argument_specs:
         description: An unused address in the subnet of the nodes, or outside of the VPC's ranges.
         type: str
         required: true
+  examine:
+    short_description: Look in the cloud for all that clients and a failover need
+    description:
+      - Changes nothing, and does not fail without a login. Stores the result in the fact C(aws_examined) of the first node.
+    author: The cloudvip authors
+    version_added: "0.3.0"
+    options: *options

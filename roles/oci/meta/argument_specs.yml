@@ -218,3 +218,10 @@ argument_specs:
     author: The cloudvip authors
     version_added: "0.2.0"
     options: *all
+  examine:
+    short_description: Look in the cloud for all that clients and a failover need
+    description:
+      - Changes nothing, and does not fail without a login. Stores the result in the fact C(oci_examined) of the first node.
+    author: The cloudvip authors
+    version_added: "0.3.0"
+    options: *all

@@ -148,3 +148,10 @@ argument_specs:
     author: The cloudvip authors
     version_added: "0.3.0"
     options: *step
+  examine:
+    short_description: Look in the cloud for all that clients and a failover need
+    description:
+      - Changes nothing, and does not fail without a login. Stores the result in the fact C(openstack_examined) of the first node.
+    author: The cloudvip authors
+    version_added: "0.3.0"
+    options: *step

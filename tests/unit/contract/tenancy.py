@@ -185,6 +185,10 @@ class Site:
                     self.cloud.claim(model, next(iter(self.nodes)))
         return Outcome(changes, "\n".join(done["said"]))
 
+    def lacks(self):
+        """What status.yml finds in the cloud."""
+        return self.step("examine", self.model())["lacks"]
+
     def teardown(self, check=False):
         """The steps of teardown.yml."""
         model = without_vips(self.model())

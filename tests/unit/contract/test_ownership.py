@@ -105,6 +105,7 @@ def test_what_is_renamed_is_found_by_its_mark(cloud):
         for key in ours[kind]:
             cloud.rename(key)
     keys = set(cloud.snapshot())
+    assert site.lacks() == []
 
     site.vip("shop")["name"] = "store"
     site.run()
@@ -117,7 +118,7 @@ def test_what_is_renamed_is_found_by_its_mark(cloud):
 
 
 @each_cloud
-def test_what_a_colleague_deletes_is_made_again_and_does_not_hold_up_a_teardown(cloud):
+def test_what_a_colleague_deletes_is_reported_and_made_again_and_does_not_hold_up_a_teardown(cloud):
     site, before, _ = built(cloud)
 
     def delete(kind):
@@ -128,6 +129,7 @@ def test_what_a_colleague_deletes_is_made_again_and_does_not_hold_up_a_teardown(
     for kind in CLOUDS[cloud.name].kinds:
         old = assert_served(site)
         delete(kind)
+        assert site.lacks(), kind
         repair = site.run()
         assert repair.changes, kind
         assert ("new public address" in repair.said) == (kind == "public address"), kind

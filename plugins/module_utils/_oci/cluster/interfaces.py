@@ -63,7 +63,7 @@ def _update(seen: Survey, vnic: Vnic, skips: bool, owner: str | None) -> Step:
         seen.cloud.network.update_vnic(now, {"skip_source_dest_check": skips, "tags": tags})
 
     before, after = ("off" if each else "on" for each in (vnic.skip_source_dest_check, skips))
-    return Step(f"the source/destination check of {vnic.id}", before, after, take)
+    return Step(f"the source/destination check of {vnic.id}", before, after, take, serves=before != after)
 
 
 def _forward(todo: Plan, seen: Survey, vnic: Vnic) -> None:

@@ -82,7 +82,8 @@ def _keep(todo: Plan, seen: Survey, vip: Vip, table: str, destination: str, rule
     after = [request.private_ip_id, rule.description if rule and not is_ours else description]
     if before != after:
         write = partial(seen.cloud.routing.write, table, [request]) if private else None
-        todo.references.append(Step(f"the route to {destination} in {table}", before, after, write))
+        serves = rule is None or rule.network_entity_id != request.private_ip_id
+        todo.references.append(Step(f"the route to {destination} in {table}", before, after, write, serves))
 
 
 def _let_go(todo: Plan, seen: Survey, rule: Route) -> None:

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -43,11 +44,16 @@ TOLERATED = {
     "absent": cluster(node(holds=True, **NO_SPARE), None, absent=("n2",)),
     "one of two others is broken": cluster(HOLDER, node(kind=""), node()),
     "a service is down": cluster(node(holds=True, services={"nginx": "failed"}), node()),
+    "a unit is disabled": cluster(HOLDER, node(defects=[{"text": "why", "remedy": "how"}])),
     "no leader": cluster(node(engine="external"), node(engine="external")),
     "no elector": cluster(node(engine="external", kind="silent"), node(engine="external", kind="silent")),
 }
 HARMED = {
     "nobody serves": cluster(node(), node()),
+    "conntrackd does not answer": cluster(
+        HOLDER, node(connections={"running": False}, defects=[{"text": "why", "remedy": "how"}])
+    ),
+    "the cloud lacks a route": replace(cluster(HOLDER, node()), lacks=["a run would add the route"]),
     "two serve": cluster(HOLDER, HOLDER),
     "the other one is broken": cluster(HOLDER, node(kind="")),
     "the other one is dead": cluster(HOLDER, None),
@@ -82,7 +88,7 @@ def test_the_result_names_the_cause_the_remedy_and_the_consequence() -> None:
 def test_a_holder_that_forwards_nothing_is_not_said_to_serve() -> None:
     verdict = judge(HARMED["the holder forwards nothing"])
 
-    assert verdict.result == "Cluster 'web' routes nothing: n1 has the VIPs and does not forward."
+    assert verdict.result == "Cluster 'web' does not route everything: n1 has the VIPs and does not forward."
     assert not judge(cluster(HOLDER, node(kind="not forwarding"), node())).is_harmed
 
 
