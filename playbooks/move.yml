@@ -21,6 +21,7 @@
             answers: move_asked
             group: "{{ move_group | default('') }}"
             target: "{{ move_to | default('') }}"
+            force: "{{ move_force | default(false) }}"
           register: move_planned
 
         # The status relies on what the cloud has answered in the last minutes.

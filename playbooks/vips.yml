@@ -49,6 +49,7 @@
         - cloudvip_model.router or vips_site.router
         - >-
           cloudvip_model.router != vips_site.router
+          or cloudvip_model.has_routes | default(false) != vips_site.has_routes | default(false)
           or cloudvip_model | cloudvip.ha.vip_interfaces(node=inventory_hostname) != vips_site.interfaces
 
     - name: Set ARP up on the interfaces whose VIPs linger now

@@ -83,6 +83,26 @@ groups:
           description: >-
             `cloudvip check {{ $labels.check }}` on the node says why.
 
+      - alert: CloudvipNotAllIsWell
+        expr: cloudvip_defects > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has a defect that a failover or the next boot would bring out"
+          description: >-
+            `cloudvip doctor` on the node names it, and the remedy.
+
+      - alert: CloudvipConnectionTableFull
+        expr: cloudvip_connection_table_usage_ratio >= 0.9
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is about to drop new connections"
+          description: >-
+            Raise net.netfilter.nf_conntrack_max on all nodes.
+
       # All other alerts go by what the node wrote last.
       - alert: CloudvipMetricsTooOld
         expr: time() - node_textfile_mtime_seconds{file=~"(.*/)?cloudvip\\.prom"} > 300

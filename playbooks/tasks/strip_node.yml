@@ -13,6 +13,11 @@
 - name: Stop if a node of the cluster has failed
   ansible.builtin.import_tasks: whole.yml
 
+- name: Stop forwarding between customers, before their isolation goes
+  ansible.builtin.import_role:
+    name: cloudvip.ha.router
+    tasks_from: close
+
 - name: Remove the rules from the firewall
   ansible.builtin.import_role:
     name: cloudvip.ha.firewall

@@ -37,7 +37,10 @@ class ActionModule(Action):
             paths.append(program["path"])
         version = role_version(Path(self.variables["role_path"]))
         reasons = [*arguments["reasons"], *(f"{path} differs" for path in paths), *differences(arguments, found)]
-        if found["converged"] != version or self.variable("__cloudvip_assume_drift"):
+        files = [*(file["path"] for file in declared.files), *([program["path"]] if program else [])]
+        declaration = {"files": files, "units": arguments["units"], "users": arguments["users"]}
+        is_new = found["declared"] != declaration
+        if found["converged"] != version or is_new or self.variable("__cloudvip_assume_drift"):
             reasons.append("this version of the role has not run here")
         if found["has_apt"] and has_old_lists(found["lists_age"], arguments["package_lists_age"]):
             reasons.append("the package lists are old")
@@ -48,4 +51,6 @@ class ActionModule(Action):
             "missing": [path for path in paths if found["checksums"].get(path, {}) is None],
             "has_package_lists": found["lists_age"] is not None,
             "version": version,
+            "declared": declaration,
+            "declares_anew": is_new,
         }

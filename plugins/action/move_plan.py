@@ -22,6 +22,7 @@ class ActionModule(Action):
             if len(clusters) > 1:
                 raise RefusalError(f"Expected one cluster, not {', '.join(clusters)}: add --limit {clusters[0]}")
             answers = {node: self.variable_of(node, arguments["answers"])["answer"] for node in nodes}
-            return plan(answers, arguments["group"].strip(), arguments["target"].strip(), self.check_mode)
+            group, target = arguments["group"].strip(), arguments["target"].strip()
+            return plan(answers, group, target, self.check_mode, arguments["force"])
         except RefusalError as refusal:
             raise RefusalError(f"{refusal}. Nothing was moved.") from None

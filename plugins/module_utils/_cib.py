@@ -485,3 +485,16 @@ def _parse_status(status: str) -> ET.Element:
         return ET.fromstring(status)
     except (ET.ParseError, UnicodeError) as error:
         raise CibError(f"the cluster's status is not XML: {error}") from error
+
+
+def found_missing(root: ET.Element) -> List[Tuple[str, str]]:
+    """Return each node and resource for which a probe has not found our agent.
+
+    The cluster never starts the resource there again, even when the agent is back, and shows no failure.
+    """
+    return [
+        (node.get("uname", ""), resource.get("id", ""))
+        for node in root.iterfind("status/node_state[@crmd='online']")
+        for resource in node.iterfind(".//lrm_resource[@provider='cloudvip']")
+        if resource.find("lrm_rsc_op[@operation='monitor'][@interval='0'][@rc-code='5']") is not None
+    ]

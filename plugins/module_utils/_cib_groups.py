@@ -21,10 +21,30 @@ class Group(NamedTuple):
 
 
 class Tie(NamedTuple):
-    """A constraint between two resources or groups."""
+    """A constraint, or an element within one."""
 
     tag: str
     attributes: Mapping[str, str]
+    children: Tuple["Tie", ...] = ()
+
+    @classmethod
+    def of(cls, element: ET.Element) -> "Tie":
+        """Read an element."""
+        return cls(element.tag, dict(element.attrib), tuple(map(cls.of, element)))
+
+    def element(self) -> ET.Element:
+        """Return it as an element."""
+        element = ET.Element(self.tag, dict(self.attributes))
+        element.extend([child.element() for child in self.children])
+        return element
+
+
+def _last_choice(entry: Mapping[str, str]) -> Tie:
+    # No negative score for the others: if all nodes had that, the resource would stop.
+    name = entry["id"]
+    test = Tie("expression", {"id": f"{name}.test", "attribute": entry["attribute"], "operation": "not_defined"})
+    rule = Tie("rule", {"id": f"{name}.rule", "score": entry["score"]}, (test,))
+    return Tie("rsc_location", {"id": name, "rsc": entry["resource"]}, (rule,))
 
 
 class Alert(NamedTuple):
@@ -63,6 +83,7 @@ class Around(NamedTuple):
             )
             for entry in params.get("orders") or []
         ]
+        ties += map(_last_choice, params.get("last_choices") or [])
         return cls(
             tuple(Group(entry["id"], tuple(entry["members"])) for entry in params.get("groups") or []),
             tuple(ties),
@@ -156,12 +177,12 @@ def _put_ties(constraints: ET.Element, around: Around) -> None:
     for constraint in list(constraints):
         name = str(constraint.get("id"))
         tie = wanted.get(name)
-        if tie and (constraint.tag, dict(constraint.attrib)) == (tie.tag, dict(tie.attributes)):
+        if tie == Tie.of(constraint):
             del wanted[name]
         elif tie or (around.prefix and name.startswith(around.prefix)):
             constraints.remove(constraint)
     for tie in wanted.values():
-        ET.SubElement(constraints, tie.tag, dict(tie.attributes))
+        constraints.append(tie.element())
 
 
 def _put_alerts(configuration: ET.Element, around: Around) -> None:

@@ -94,6 +94,14 @@ has_package_lists:
   description: Whether apt has ever fetched its lists.
   returned: success
   type: bool
+declared:
+  description: What the role declares, for M(cloudvip.ha.record).
+  returned: success
+  type: dict
+declares_anew:
+  description: Whether the node's record has something else.
+  returned: success
+  type: bool
 version:
   description: The version of the role's tasks, for the option C(converged) of M(cloudvip.ha.record).
   returned: success

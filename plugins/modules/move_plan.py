@@ -29,6 +29,10 @@ options:
     description: The node to move it to. By default the first one that would take over.
     type: str
     default: ""
+  force:
+    description: Whether the target may lack the connections of the holder.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""

@@ -134,6 +134,10 @@ converged:
   description: The version of O(role) that has last run to its end on the node.
   returned: success
   type: str
+declared:
+  description: The files, units and users that O(role) has declared then.
+  returned: success
+  type: dict
 """
 
 import glob
@@ -251,6 +255,7 @@ def main() -> None:
     settings = module.params["settings"]
     names = [setting.partition("=")[0].strip() for setting in settings]
     in_force = ask("sysctl", "--ignore", "--", *names) if names else ""
+    noted = converged(module.params["role"]) if module.params["role"] else {}
     module.exit_json(
         changed=False,
         packages=packages,
@@ -266,7 +271,8 @@ def main() -> None:
         programs={path: installed(Path(path), python) for path, python in module.params["programs"].items()},
         file_states={unit: found.get("UnitFileState", "") for unit, found in zip(units, paragraphs(shown, "="))},
         missing_users=[name for name in module.params["users"] if not has_user(name)],
-        converged=converged(module.params["role"]) if module.params["role"] else None,
+        converged=noted.get("version"),
+        declared=noted.get("declared"),
     )
 
 

@@ -128,6 +128,29 @@ options:
         type: list
         elements: str
         required: true
+  last_choices:
+    description: Preferences of resources for the nodes that do not have an attribute.
+    type: list
+    elements: dict
+    default: []
+    version_added: "0.3.0"
+    suboptions:
+      id:
+        description: Id of the constraint.
+        type: str
+        required: true
+      resource:
+        description: Id of the resource.
+        type: str
+        required: true
+      attribute:
+        description: Name of the node attribute.
+        type: str
+        required: true
+      score:
+        description: Strength of the preference.
+        type: str
+        required: true
   colocations:
     description: Resources or groups that only run on the node of another one.
     type: list
@@ -346,6 +369,12 @@ ARGUMENTS: Dict[str, Any] = {
             "members": {"type": "list", "elements": "str", "required": True},
         },
     },
+    "last_choices": {
+        "type": "list",
+        "elements": "dict",
+        "default": [],
+        "options": {name: {"type": "str", "required": True} for name in ("id", "resource", "attribute", "score")},
+    },
     "colocations": {
         "type": "list",
         "elements": "dict",
@@ -546,6 +575,8 @@ def run(module: AnsibleModule, cluster: Cluster) -> Dict[str, Any]:
     resting = _cib.in_maintenance(before, params["nodes"]) if params["end_maintenance"] else []
     departed = _cib.departed(before, params["nodes"]) if params["purge_nodes"] else []
     shown = [f"node {node}\n" for node in departed] + [f"node {node} maintenance=true\n" for node in resting]
+    unprobed = _cib.found_missing(before)
+    shown += [f"node {node} lacks the agent of {resource}\n" for node, resource in unprobed]
     result: Dict[str, Any] = {
         "changed": changed or bool(shown),
         "awaited": [],
@@ -558,6 +589,8 @@ def run(module: AnsibleModule, cluster: Cluster) -> Dict[str, Any]:
             cluster.forget(node)
         for node in resting:
             cluster.end_maintenance(node)
+        for node, resource in unprobed:
+            cluster.run("crm_resource", "--refresh", f"--resource={resource}", f"--node={node}")
         wait_until_good(cluster.configuration, lambda text: left_over(text, departed, resting), params["wait_timeout"])
     if changed and text:
         # Rewrite the old one too: before Python 3.8, this sorts attributes, and the patch would contain the whole

@@ -74,6 +74,9 @@ options:
   converged:
     description: The version of the role, from M(cloudvip.ha.drift), whose tasks have just run to their end.
     type: str
+  declared:
+    description: The C(files), C(units) and C(users) of the role. C(cloudvip doctor) looks for them.
+    type: dict
 """
 
 EXAMPLES = r"""
@@ -132,8 +135,9 @@ def note(record: Record, given: Dict[str, Any]) -> None:
         record.note_setting(role, key)
     for name, what in given["watched"].items():
         record.note_watched(role, Path(name), what)
-    if given.get("converged"):
-        record.entries["converged"][role] = {"role": role, "version": given["converged"]}
+    for key, option in (("version", "converged"), ("declared", "declared")):
+        if given.get(option):
+            record.entries["converged"].setdefault(role, {"role": role})[key] = given[option]
     record.save()
 
 
@@ -149,6 +153,7 @@ def main() -> None:
             **dict.fromkeys(("units", "lasting_units", "users", "settings"), names),
             "watched": {"type": "dict", "default": {}},
             "converged": {"type": "str"},
+            "declared": {"type": "dict"},
         },
         supports_check_mode=True,
     )

@@ -14,6 +14,7 @@ from ._reports.status import obstacle, status_of
 
 Answers = Mapping[str, Mapping[str, Any]]
 PROGRAM = "/usr/sbin/cloudvip"
+_WOULD_NOT = "would not take over: "
 
 
 def can_move(status: Mapping[str, Any]) -> bool:
@@ -21,12 +22,13 @@ def can_move(status: Mapping[str, Any]) -> bool:
     return all("lingering" in group for group in status["groups"].values())
 
 
-def plan(answers: Answers, group: str, target: str, check_mode: bool = False) -> dict[str, Any]:
+def plan(answers: Answers, group: str, target: str, check_mode: bool = False, force: bool = False) -> dict[str, Any]:
     """Return the `moves`, their `targets`, and a `summary`. Raises RefusalError.
 
     :param answers: node -> the result of ``cloudvip status --json``, for all nodes of a cluster
     :param group: empty for the only group or, with a target, for all
     :param target: empty for any node that would take over
+    :param force: whether the target may lack the connections
     """
     if target and target not in answers:
         raise RefusalError(f"move_to = {target!r}: expected a node of the cluster: {', '.join(answers)}")
@@ -44,7 +46,7 @@ def plan(answers: Answers, group: str, target: str, check_mode: bool = False) ->
         if holder == target:
             summary.append(f"{name} is on {target} already")
         else:
-            moves.append(_move(statuses, name, holder, _target(answers, holder, target)))
+            moves.append(_move(statuses, name, holder, _target(answers, holder, target, force), force))
             summary.append(f"{name} {'would move' if check_mode else 'moves'} from {holder} to {moves[-1]['target']}")
     return {"moves": moves, "targets": sorted({move["target"] for move in moves}), "summary": summary}
 
@@ -57,15 +59,17 @@ def _holder(statuses: Answers, group: str) -> str:
     return holders[0]
 
 
-def _target(answers: Answers, holder: str, wanted: str) -> str:
+def _target(answers: Answers, holder: str, wanted: str, force: bool) -> str:
     obstacles = {node: obstacle(answers[node]) for node in ([wanted] if wanted else answers) if node != holder}
     ready = [node for node, why in obstacles.items() if not why]
-    if not ready:
-        raise RefusalError("; ".join(f"{node} would not take over: {why}" for node, why in obstacles.items()))
-    return ready[0]
+    able = [node for node in obstacles if not obstacle(answers[node], needs_connections=False)]
+    if ready or (force and able):
+        return (ready or able)[0]
+    reasons = (f"{node} {_WOULD_NOT}{why.replace(_WOULD_NOT, '')}" for node, why in obstacles.items())
+    raise RefusalError("; ".join(reasons) + (". To insist, add -e move_force=true" if able else ""))
 
 
-def _move(statuses: Answers, group: str, holder: str, target: str) -> dict[str, Any]:
+def _move(statuses: Answers, group: str, holder: str, target: str, force: bool) -> dict[str, Any]:
     """Return one move, with its command and the nodes that have to stand aside."""
     control = engine_of(statuses[holder]).control
     if control is None:
@@ -78,5 +82,11 @@ def _move(statuses: Answers, group: str, holder: str, target: str) -> dict[str, 
         "holder": holder,
         "target": target,
         "aside": [] if control.steers else others,
-        "argv": [PROGRAM, "move", group, *(["--to", target] if control.steers else [])],
+        "argv": [
+            PROGRAM,
+            "move",
+            group,
+            *(["--to", target] if control.steers else []),
+            *(["--force"] if force else []),
+        ],
     }

@@ -15,7 +15,7 @@ _FILE = "/etc/cloudvip/conntrackd/{}.conf"
 
 
 def plan(model: Mapping[str, Any], node: str, configured: Iterable[str]) -> dict[str, Any]:
-    """Return whether the node needs nftables, and its conntrackd for each other node.
+    """Return the node's conntrackd for each other node.
 
     :param configured: the files that it has for these now
     """
@@ -24,12 +24,9 @@ def plan(model: Mapping[str, Any], node: str, configured: Iterable[str]) -> dict
     ]
     had = {name.removesuffix(".conf") for name in configured if name.endswith(".conf")}
     former = sorted(had - {peer["name"] for peer in others})
-    subnets = model.get("routing", {}).get("subnets", ())
     bindings = [binding for group in model["groups"] for vip in group["vips"] for binding in vip["bindings"].values()]
     own = {*model["addresses"].values(), *(binding["primary"] for binding in bindings)}
     return {
-        "has_table": bool(others or model.get("routing", {}).get("aliases"))
-        or any(subnet["snat"] or subnet["isolated"] for subnet in subnets),
         "peers": others,
         "old_units": [_UNIT.format(name) for name in former],
         "old_files": [_FILE.format(name) for name in former],

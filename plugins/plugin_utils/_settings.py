@@ -82,6 +82,13 @@ class Settings:
         "Whether routers share their connections with conntrackd, so that those through SNAT or a stateful firewall "
         "survive a failover.",
     )
+    forwarding: str = setting(
+        "auto",
+        "What the firewall of routers is opened for. V(routed) is IPv4 between the routed interfaces, and "
+        "V(all) is everything that a node forwards. V(auto) keeps what the routers have, which is V(all) if version "
+        "0.2.0 or an earlier one has set them up, and gives new routers V(routed).",
+        choices=("auto", "routed", "all"),
+    )
     pods: object = setting(
         [],
         "VIPs for which the playbook attaches VNICs. The same as O(node_vips), and each also has C(subnet_id), the "

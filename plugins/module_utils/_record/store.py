@@ -42,11 +42,11 @@ def has_user(name: str) -> bool:
     return False
 
 
-def converged(role: str) -> Optional[str]:
-    """Return the version of a role that has last run to its end. None if the record does not say."""
+def converged(role: str) -> Dict[str, Any]:
+    """Return the `version` of a role that has last run to its end, and what it has `declared`, if the record says."""
     with suppress(OSError, ValueError, KeyError, TypeError):
-        return str(json.loads((disk.local(DIRECTORY) / "record.json").read_text())["converged"][role]["version"])
-    return None
+        return dict(json.loads((disk.local(DIRECTORY) / "record.json").read_text())["converged"][role])
+    return {}
 
 
 class Record:

@@ -10,11 +10,12 @@ from typing import Any
 
 from .._clouds import CLOUDS, cloud_name
 from .._clouds.oci.requests import oci_model
+from .._engines import engine_of, traffic_of
 from .._model import elector
 from .._model.notify import parse_hooks
 from .._problems import Problems, RefusalError
 from . import routing
-from .bindings import bound, configured_interfaces, neighbours
+from .bindings import bound, configured_interfaces, neighbours, vip_interfaces
 from .site import site
 
 
@@ -62,6 +63,10 @@ def agent_config(
         **configured_interfaces(model, node, vnics),
         "groups": groups,
         **({"routing": routing.of_node(model, node, vnics)} if "routing" in model else {}),
+        **({"routed_groups": model["routed_groups"]} if "routed_groups" in model else {}),
+        **({"watches_health": True} if _watches_health(model) else {}),
+        **({"peer_traffic": traffic} if (traffic := _peer_traffic(model)) else {}),
+        **({"engine_objects": objects} if (objects := engine_of(model).objects(model)) else {}),
         **({"services": services} if (services := _services(model)) else {}),
         "lingering": [name for name in model.get("lingering", ()) if name in groups],
         **elector.of_node(model, node),
@@ -79,6 +84,20 @@ def agent_config(
         # An ordinary host may change its MAC addresses, but answers for its own address with the new one.
         **({} if CLOUDS[cloud].has_ports else {"neighbours": neighbours(model, node)}),
     }
+
+
+def _peer_traffic(model: Mapping[str, Any]) -> list[dict[str, Any]]:
+    """Return what the nodes send to each other, each with its first port."""
+    return [
+        {"name": name, "protocol": protocol, "port": int(ports.partition("-")[0]) if ports else 0}
+        for protocol, ports, name in traffic_of(model)
+    ]
+
+
+def _watches_health(model: Mapping[str, Any]) -> bool:
+    """Tell whether a node can be unable to serve while its engine hears the others, and the engine could act on it."""
+    has_more = any(set(vip_interfaces(model, node)) - {first} for node, first in model.get("interfaces", {}).items())
+    return engine_of(model).control is not None and bool(model["router"] or has_more)
 
 
 def _services(model: Mapping[str, Any]) -> dict[str, list[dict[str, Any]]]:

@@ -9,10 +9,12 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from ipaddress import IPv4Address, IPv4Network
 from typing import Any
 
-from ...module_utils._peers import CONNTRACKD_PORTS
+from ...module_utils._peers import CONNTRACKD_PORTS, COROSYNC, PCS
 from .bindings import bound
 
 Vnics = Sequence[Mapping[str, Any]]
+# By its number: nft knows the name only from /etc/protocols.
+_VRRP = {"protocol": "112"}
 
 
 def peers(model: Mapping[str, Any], node: str) -> list[dict[str, Any]]:
@@ -58,6 +60,12 @@ def of_node(model: Mapping[str, Any], node: str, vnics: Vnics) -> dict[str, Any]
         "subnets": subnets,
         **({"aliases": aliases} if aliases else {}),
         **({"sync": sync} if sync["group"] else {}),
+        "cluster": {
+            "interface": model["interfaces"][node],
+            "addresses": [address for address in model["addresses"].values() if ":" not in address],
+            # Those of both engines, because they overlap when a cluster changes its engine.
+            "traffic": [_VRRP, *({"protocol": each.protocol, "ports": each.ports} for each in (COROSYNC, PCS))],
+        },
     }
 
 

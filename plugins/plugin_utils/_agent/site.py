@@ -21,7 +21,7 @@ _NOT_OF_SITE = (
     # vips.yml applies these.
     *("groups", "absent", "router", "routing", "services", "notify", "members", "lingering", "strict_arp"),
     # These are compared in a way of their own, or follow from others.
-    *("nodes", "addresses", "checks", "exclusive"),
+    *("nodes", "addresses", "checks", "exclusive", "routed_groups", "has_routes"),
     # These are facts of the nodes, which they may change at a boot.
     "interfaces",
 )
@@ -59,6 +59,7 @@ def site(model: Mapping[str, Any], node: str) -> dict[str, Any]:
         "members": dict(model.get("members", {})),
         "notify": bool(model.get("notify")),
         "units": [service["unit"] for service in model.get("services", ()) if service["unit"]],
+        **({"has_routes": True} if model.get("has_routes") else {}),
         **({"behind": behind(model)} if "routing" in model else {}),
     }
 

@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from ...module_utils._peers import Traffic
 
@@ -60,6 +60,7 @@ class Engine:
     :param preflights: the roles whose entry point `preflight` may refuse a run, its own and those that it replaces
     :param timers: the inputs of its role that are times
     :param control: how a playbook makes it move VIP groups; None if no playbook can
+    :param objects: returns the ids of what it is given for a model, for the nodes to look for
     :param check_user: the user that runs the health checks
     :param fences: whether it can switch off a silent node, and so run services that must not run twice
     :param has_quorum: whether it can use a quorum device
@@ -73,6 +74,7 @@ class Engine:
     preflights: tuple[str, ...] = ()
     timers: Mapping[str, Range] = field(default_factory=dict)
     control: Control | None = None
+    objects: Callable[[Mapping[str, Any]], list[str]] = lambda _model: []
     check_user: str = "root"
     fences: bool = False
     has_quorum: bool = False

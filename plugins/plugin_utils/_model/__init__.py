@@ -21,7 +21,7 @@ from .linger import linger_of
 from .notify import parse_hooks
 from .ports import Port, bind, check_capacity, check_ipv6, is_routed, is_unattached, only_of_absent_pods, read_ports
 from .quorum import check_quorum_device
-from .routing import routing_of
+from .routing import forwarding_of, routing_of
 from .services import parse_services
 from .settings import check_names, check_switches, plain_settings, read_settings
 from .vips import (
@@ -82,6 +82,7 @@ def build(raw: object, settings: Settings) -> dict[str, Any]:
         "cloud": settings.cloud,
         "exclusive": bool(cloud and cloud.exclusive),
         **plain_settings(settings),
+        "forwarding": forwarding_of(settings),
         **fencing,
         **({"quorum_device": settings.quorum_device} if settings.quorum_device else {}),
         **elector,

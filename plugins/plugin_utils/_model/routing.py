@@ -23,7 +23,7 @@ Ports = Mapping[str, Sequence[Port]]
 def routing_of(
     vips: Sequence[Vip], bindings: Bindings, ports: Ports, settings: Settings, all_read: bool, problems: Problems
 ) -> dict[str, Any]:
-    """Return the model's `router`, and its `routing` if the routers do more than to forward.
+    """Return the model's `router` with what they route, and its `routing` if the routers do more than to forward.
 
     :param vips: those that are present
     :param all_read: whether the inventory has no others that could not be read
@@ -38,8 +38,9 @@ def routing_of(
     # A POD without interfaces is not among the VIPs yet.
     if is_shared and all_read and (groups or not (settings.pods and settings.predicted)):
         _check_sync(groups, ports, problems)
+    router = {"router": True, "routed_groups": groups, "has_routes": any(vip.routes for vip in vips)}
     if not special and not (is_shared and groups):
-        return {"router": bool(groups)}
+        return router if groups else {"router": False}
     subnets = [
         {
             "vip": str(vip.address),
@@ -52,7 +53,18 @@ def routing_of(
         }
         for vip in special
     ]
-    return {"router": True, "routing": {"subnets": subnets, "synced_group": groups[0] if is_shared else ""}}
+    routing = {"subnets": subnets, "synced_group": groups[0] if is_shared else ""}
+    return {**router, "routing": routing}
+
+
+def forwarding_of(settings: Settings) -> str:
+    """Return what `auto` means for this cluster: `routed`, or `kept` if its routers forward everything so far."""
+    if settings.forwarding != "auto":
+        return settings.forwarding
+    sites = [fact.get("site") or {} for fact in (settings.vnics or {}).values() if fact and fact.get("vips")]
+    # The first version has not noted whether the nodes are routers.
+    is_wide = any(site.get("forwarding", "all" if site.get("router", True) else "routed") != "routed" for site in sites)
+    return "kept" if is_wide else "routed"
 
 
 def _routed_groups(vips: Sequence[Vip], bindings: Bindings) -> list[str]:

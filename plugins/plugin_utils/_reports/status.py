@@ -43,16 +43,20 @@ def status_of(node: str, answer: Mapping[str, Any]) -> dict[str, Any]:
     return dict(json.loads(answer["stdout"]))
 
 
-def obstacle(answer: Mapping[str, Any], needs_quorum: bool = False) -> str:
+def obstacle(answer: Mapping[str, Any], needs_quorum: bool = False, needs_connections: bool = True) -> str:
     """Return why a node would not take over, from the result of the command. Empty if it would.
 
     :param needs_quorum: whether it also counts that the cluster would lose its quorum with one more node
+    :param needs_connections: whether it also counts that the node lacks the holder's connections
     """
     if answer.get("rc") != 0:
         return why_silent(answer)
     status = json.loads(answer["stdout"])
     if not status.get("would_take_over", True):
         return "; ".join(problems_of(status)) or "it would not take over"
+    shared = status.get("connections", {})
+    if needs_connections and shared.get("problem") and shared.get("catching_up") is False:
+        return f"it would lose the connections: {shared['problem']}"
     return quorum_problem(status) if needs_quorum else ""
 
 

@@ -16,3 +16,11 @@
 
 - name: Apply changes of the groups
   ansible.builtin.import_tasks: vips.yml
+
+- name: Note what the role declares
+  cloudvip.ha.record:
+    role: external
+    declared:
+      files: "{{ __external_files | map(attribute='dest') | list }}"
+      units: "{{ ['cloudvip-elector.service'] if external_model.elector else [] }}"
+      users: []

@@ -29,3 +29,4 @@
   cloudvip.ha.record:
     role: keepalived
     converged: "{{ __keepalived_drift.version }}"
+    declared: "{{ __keepalived_drift.declared }}"

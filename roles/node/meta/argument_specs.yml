@@ -50,6 +50,13 @@ argument_specs:
             Whether routers share their connections with conntrackd, so that those through SNAT or a stateful firewall survive a failover.
           type: bool
           default: false
+        node_forwarding:
+          description: >-
+            What the firewall of routers is opened for. V(routed) is IPv4 between the routed interfaces, and V(all) is everything that a node
+            forwards. V(auto) keeps what the routers have, which is V(all) if version 0.2.0 or an earlier one has set them up, and gives new
+            routers V(routed). One of V(auto), V(routed), V(all).
+          type: str
+          default: "auto"
         node_pods:
           description: >-
             VIPs for which the playbook attaches VNICs. The same as O(node_vips), and each also has C(subnet_id), the OCID of its subnet.
@@ -179,6 +186,14 @@ argument_specs:
       - Stores the model, which all other roles read, in the fact C(node_built_model) of the cluster's first node.
     author: The cloudvip authors
     version_added: "0.1.0"
+    options: *checked
+  running:
+    short_description: Build the model of the VIPs that the nodes have been given
+    description:
+      - Changes nothing, and does not fail.
+      - Registers C(node_running) on the cluster's first node, with C(model), or with the reason why there is none in C(problem).
+    author: The cloudvip authors
+    version_added: "0.3.0"
     options: *checked
   neighbours:
     short_description: Refuse addresses that another device has in a plain network

@@ -19,3 +19,4 @@
   cloudvip.ha.record:
     role: node
     converged: "{{ __node_drift.version }}"
+    declared: "{{ __node_drift.declared }}"

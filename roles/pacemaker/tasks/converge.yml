@@ -56,3 +56,4 @@
   cloudvip.ha.record:
     role: pacemaker
     converged: "{{ __pacemaker_drift.version }}"
+    declared: "{{ __pacemaker_drift.declared }}"

@@ -10,8 +10,14 @@ argument_specs:
       router_model:
         description: The model, see P(cloudvip.ha.vip_model#filter).
         type: dict
+  close:
+    short_description: Stop forwarding what needs SNAT or isolation
+    description:
+      - Run it before C(remove) on a node that leaves its cluster. It lasts until the next boot.
+    author: The cloudvip authors
+    version_added: "0.3.0"
   remove:
-    short_description: Take all of that away
+    short_description: Take the routes, SNAT and isolation away, and stop sharing connections
     description:
       - The packages stay.
     author: The cloudvip authors

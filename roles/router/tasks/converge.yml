@@ -38,3 +38,4 @@
   cloudvip.ha.record:
     role: router
     converged: "{{ __router_drift.version }}"
+    declared: "{{ __router_drift.declared }}"

@@ -16,7 +16,6 @@
     ansible.builtin.dnf:
       install_weak_deps: false
       lock_timeout: 300
-  when: __router_packages | length > 0
 
 # On Debian, it would log every connection to a file from the next boot on.
 - name: Install | Disable the service that the package of conntrackd has just brought

@@ -7,7 +7,7 @@ __router_conntrackd_of:
   default: conntrackd
   RedHat: conntrack-tools
 __router_conntrackd: "{{ __router_conntrackd_of | cloudvip.ha.for_platform(ansible_facts) }}"
-__router_packages: "{{ (['nftables'] if __router_plan.has_table else []) + ([__router_conntrackd] if __router_shares else []) }}"
+__router_packages: "{{ ['nftables'] + ([__router_conntrackd] if __router_shares else []) }}"
 
 __router_unit_files:
   - {src: cloudvip-router.service.j2, dest: /etc/systemd/system/cloudvip-router.service}

@@ -21,6 +21,12 @@
     cmd: "! systemctl is-active --quiet cloudvip-elector.service || systemctl restart cloudvip-elector.service"
     removes: /etc/systemd/system/cloudvip-elector.service
 
+- name: Vip_agent | Restart the service that watches the node's health
+  listen: Vip_agent | Reload cloudvip-vrrp.service
+  ansible.builtin.command:
+    argv: [systemctl, try-restart, cloudvip-health.service]
+    removes: /etc/systemd/system/multi-user.target.wants/cloudvip-health.service
+
 # Routes, rules and connections stay in the kernel meanwhile.
 - name: Vip_agent | Restart the services of a router
   listen: Vip_agent | Reload cloudvip-vrrp.service

@@ -24,10 +24,13 @@
 - name: Configure | Configure the interfaces
   ansible.builtin.import_tasks: interfaces.yml
 
-- name: Configure | Configure the interfaces again at each boot and every 30 s
+- name: Configure | Keep the interfaces configured, and watch the node's health, where the VIPs need that
   ansible.builtin.systemd_service:
-    name: "{{ __vip_agent_interfaces_timer }}"
-    enabled: "{{ __vip_agent_plan.needs_timer }}"
-    state: "{{ 'started' if __vip_agent_plan.needs_timer else 'stopped' }}"
+    name: "{{ __vip_agent_unit.name }}"
+    enabled: "{{ __vip_agent_unit.runs }}"
+    state: "{{ 'started' if __vip_agent_unit.runs else 'stopped' }}"
+  loop: "{{ __vip_agent_optional_units }}"
+  loop_control:
+    loop_var: __vip_agent_unit
   # In check mode, a new node does not have the unit yet.
   when: not (ansible_check_mode and __vip_agent_installed | default({}) is changed)

@@ -15,3 +15,4 @@
   cloudvip.ha.record:
     role: vip_agent
     converged: "{{ __vip_agent_drift.version }}"
+    declared: "{{ __vip_agent_drift.declared }}"

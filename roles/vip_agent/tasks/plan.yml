@@ -20,8 +20,8 @@
       {{ __vip_agent_entry_points + __vip_agent_system_files + __vip_agent_plan.cloud_files + __vip_agent_config_files
          + __vip_agent_fencing_files + __vip_agent_notify_files + __vip_agent_service_files + __vip_agent_network_files }}
     users: "{{ __vip_agent_users }}"
-    units: "{{ __vip_agent_units + ([__vip_agent_interfaces_timer] if __vip_agent_plan.needs_timer else []) }}"
-    stopped_units: "{{ [] if __vip_agent_plan.needs_timer else [__vip_agent_interfaces_timer] }}"
+    units: "{{ __vip_agent_units + __vip_agent_optional_units | selectattr('runs') | map(attribute='name') | list }}"
+    stopped_units: "{{ __vip_agent_optional_units | rejectattr('runs') | map(attribute='name') | list }}"
   register: __vip_agent_drift
 
 - name: Plan | Skip clusters with a failed node

@@ -7,3 +7,9 @@
 
 - name: Configure the program and the interfaces
   ansible.builtin.import_tasks: configure.yml
+
+- name: Note what the role declares now
+  cloudvip.ha.record:
+    role: vip_agent
+    declared: "{{ __vip_agent_drift.declared }}"
+  when: __vip_agent_drift.declares_anew

@@ -22,6 +22,7 @@ __vip_agent_system_files:
   - *runtime_directory
   - {<<: *fence_agent, when: "{{ __vip_agent_plan.can_fence }}"}
   - {src: cloudvip-farewell.service.j2, dest: /etc/systemd/system/cloudvip-farewell.service}
+  - {src: cloudvip-health.service.j2, dest: /etc/systemd/system/cloudvip-health.service}
   - {src: cloudvip-history.path.j2, dest: /etc/systemd/system/cloudvip-history.path}
   - {src: cloudvip-history.service.j2, dest: /etc/systemd/system/cloudvip-history.service}
   - {src: cloudvip-interfaces.service.j2, dest: /etc/systemd/system/cloudvip-interfaces.service}
@@ -76,8 +77,10 @@ __vip_agent_users: "{{ ['cloudvip-notify'] if __vip_agent_plan.has_hooks else []
 # The units that run, such as the timer that renews the token of Oracle Cloud.
 __vip_agent_units: >-
   {{ ['cloudvip-history.path', 'cloudvip-shutdown.service'] + __vip_agent_plan.cloud_units + (['cloudvip-metrics.timer'] if vip_agent_metrics | bool else []) }}
-# It runs only on nodes with interfaces that cloudvip configures.
-__vip_agent_interfaces_timer: cloudvip-interfaces.timer
+# The units that only some VIPs need.
+__vip_agent_optional_units:
+  - {name: cloudvip-interfaces.timer, runs: "{{ __vip_agent_plan.needs_timer }}"}
+  - {name: cloudvip-health.service, runs: "{{ 'watches_health' in __vip_agent_plan.config }}"}
 
 __vip_agent_python_of:
   default: /usr/bin/python3

@@ -132,6 +132,11 @@ CAUSES: dict[str, tuple[dict[str, str | None], set[tuple[str, str]]]] = {
         {series("cloudvip_quorum_device", "n1"): always(0)},
         {("CloudvipQuorumDeviceSilent", "n1")},
     ),
+    "a defect": ({series("cloudvip_defects", "n2"): always(1)}, {("CloudvipNotAllIsWell", "n2")}),
+    "a full table": (
+        {series("cloudvip_connection_table_usage_ratio", "n1"): always(1)},
+        {("CloudvipConnectionTableFull", "n1")},
+    ),
     "a pending VIP": (
         {series("cloudvip_group_pending_vips", "n1", group="main"): always(1)},
         {("CloudvipVipPending", "n1")},

@@ -51,6 +51,11 @@ track_file cloudvip_{{}} {
     weight 1
     init_file 0
 }
+track_file cloudvip.health.{{}} {
+    file /run/cloudvip/unhealthy-{{}}.json
+    weight 1
+    init_file 0
+}
 vrrp_instance {{}} {
     state BACKUP
     interface {{}}
@@ -72,6 +77,7 @@ vrrp_instance {{}} {
     }
     track_file {
         cloudvip_{{}}
+        cloudvip.health.{{}}
     }
     virtual_ipaddress {
         {{}} dev lo scope host no_track

@@ -5,6 +5,7 @@
 
 from ....module_utils._peers import COROSYNC
 from ..record import Control, Engine, Range
+from .resources import object_ids
 
 _RESOURCE = ("crm_resource", "--resource", "cloudvip-{group}")
 
@@ -30,6 +31,7 @@ ENGINE = Engine(
         steers=True,
         has_cib=True,
     ),
+    objects=object_ids,
     fences=True,
     has_quorum=True,
     has_pcs=True,

@@ -17,6 +17,8 @@ FENCE = "cloudvip-fence"
 # The preference is below the stickiness: it decides where a group starts, but never moves a running one.
 STICKINESS = "100"
 PREFERENCE = "50"
+# Likewise for nodes that can serve a group, over one that says that it cannot. It outweighs the preference.
+HEALTH = "75"
 # One failure moves a group, so that it leaves a broken node at once. If the cloud has failed, every node fails in turn.
 # The first node must be allowed to try again by then. Otherwise no node would try, and the VIPs would stay away
 # although the cloud is back. The stickiness keeps a running group from moving back.
@@ -57,10 +59,18 @@ def pacemaker_resources(
         "resources": [*fences, *vips, *following["resources"]],
         "alerts": [ALERT] if model.get("notify") else [],
         "locations": [_location(name, groups[name]["preferred_node"]) for name in groups],
+        "last_choices": [_last_choice(name) for name in groups],
         # The nodes have no configuration for a removed group. Its resource would fail for ever, or keep addresses that
         # belong to another group now.
         "purge_agent": AGENT,
     }
+
+
+def object_ids(model: Mapping[str, Any]) -> list[str]:
+    """Return the ids of the resources, groups, constraints and alerts that the CIB has for a model."""
+    options = pacemaker_resources(model, {group["name"]: "" for group in model["groups"]})
+    entries = (entry for option in options.values() if isinstance(option, list) for entry in option)
+    return [entry["id"] for entry in entries if entry.get("state") != "absent"]
 
 
 def unit_problems(shown: str, node: str, model: Mapping[str, Any]) -> list[str]:
@@ -105,3 +115,13 @@ def _location(group: str, node: str | None) -> dict[str, Any]:
     if node is None:
         return location
     return {**location, "state": "present", "resource": _resource_id(group), "node": node, "score": PREFERENCE}
+
+
+def _last_choice(group: str) -> dict[str, str]:
+    attribute = f"cloudvip-unhealthy-{group}"
+    return {
+        "id": f"{services.PREFIX}health.{group}",
+        "resource": _resource_id(group),
+        "attribute": attribute,
+        "score": HEALTH,
+    }

@@ -19,7 +19,7 @@ MAIN = [
 ]
 CONVERGE = [
     {"cloudvip.ha.templates": {"record": "toy", "files": FILES}},
-    {"cloudvip.ha.record": {"role": "toy", "converged": "{{ drift.version }}"}},
+    {"cloudvip.ha.record": {"role": "toy", "converged": "{{ drift.version }}", "declared": "{{ drift.declared }}"}},
 ]
 
 

@@ -414,3 +414,14 @@ def test_a_property_that_is_requested_by_its_new_name_keeps_that_value() -> None
 def test_bytes_that_are_not_utf_8_are_refused() -> None:
     with pytest.raises(_cib.CibError, match="is not XML"):
         _cib.parse(FRESH.replace("vrouters", "\udcff"))
+
+
+@pytest.mark.parametrize(
+    ("provider", "code", "found"), [("cloudvip", 5, [("n1", "vips")]), ("cloudvip", 7, []), ("heartbeat", 5, [])]
+)
+def test_a_node_that_has_booted_without_our_agent_is_probed_again(provider, code, found):
+    probe = f'<lrm_rsc_op operation="monitor" interval="0" rc-code="{code}"/>'
+    history = f'<lrm_resource id="vips" provider="{provider}">{probe}</lrm_resource>'
+    root = ET.fromstring(f'<cib><status><node_state uname="n1" crmd="online">{history}</node_state></status></cib>')
+
+    assert _cib.found_missing(root) == found

@@ -16,6 +16,7 @@ from cloudvip.engines.keepalived import engine as keepalived
 from cloudvip.engines.keepalived.adverts import Adverts
 from cloudvip.engines.pacemaker import engine as pacemaker
 from cloudvip.engines.pacemaker.crm_mon import read
+from cloudvip.engines.pacemaker.scheduler import Scheduler
 from cloudvip.engines.registry import engine_status
 
 from tests.unit.roles.vip_agent.conftest import Bench
@@ -81,7 +82,10 @@ def systemd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
     """The state of each unit; all the cluster's are active at first."""
     units = dict.fromkeys(pacemaker.UNITS + keepalived.UNITS, "active")
 
-    def run(argv: Sequence[str], **_: float) -> bytes:
+    def run(argv: Sequence[str], *_input: object, **_: float) -> bytes:
+        if argv[0] == "crm_simulate":
+            then = units.get("then", "Started n2")
+            return f"Revised Cluster Status:\n  * cloudvip-main\t(ocf:cloudvip:vips):\t {then}".encode()
         if "--property=UnitFileState" in argv:
             return units.get("file", "enabled").encode()
         if argv[1] == "meta-data" and "agent" in units:
@@ -241,3 +245,41 @@ def test_a_keepalived_that_a_person_has_disabled_is_a_standby(bench: Bench, syst
 
     systemd["file"] = "disabled"
     assert look(bench).obstacles[0].kind == STANDBY
+
+
+def test_a_node_on_which_the_scheduler_would_not_start_the_group_for_any_reason(bench, systemd, tmp_path):
+    (tmp_path / "_PACEMAKER_MARK").touch()
+    systemd["then"] = "Stopped"
+
+    (found,) = look(bench).obstacles
+
+    assert found.text == "if n1 failed, Pacemaker would not start cloudvip-main on this node"
+
+
+@pytest.mark.parametrize("has_disk", [False, True])
+@pytest.mark.parametrize(
+    ("devices", "action", "said"),
+    [
+        ("<item/>", "Fence (reboot) n1 'lost'", []),
+        ("", "Fence (reboot) n1 'lost'", ["this node has no device"]),
+        ("<item/>", "", ["Pacemaker would not fence n1"]),
+    ],
+)
+def test_a_holder_that_would_not_be_fenced_prevents_the_takeover_of_a_disk(
+    monkeypatch, devices, action, said, has_disk
+):
+    disk = '<resource id="cloudvip.service.disk" resource_agent="ocf:heartbeat:Dummy"><node name="n1"/></resource>'
+    seen = ElementTree.fromstring(WELL.replace("<resources>", "<resources>" + disk) if has_disk else WELL)
+    started = "".join(f"  * {name} (agent): Started n2\n" for name in ("cloudvip-main", "cloudvip.service.disk"))
+    answers = {
+        "cibadmin": '<cib><primitive class="stonith"/></cib>',
+        "stonith_admin": f"<list>{devices}</list>",
+        "crm_simulate": f"{action}\nRevised Cluster Status:\n{started}",
+    }
+    monkeypatch.setattr(process, "run", lambda argv, *_, **__: answers[argv[0]].encode())
+
+    losses = Scheduler(seen).losses("n2", is_fencing=True)
+
+    assert [(text in loss.text, loss.is_vital) for text, loss in zip(said, losses, strict=True)] == [
+        (True, has_disk)
+    ] * len(said)

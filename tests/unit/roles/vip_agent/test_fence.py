@@ -25,6 +25,7 @@ from cloudvip.clouds.oci.signing import Request, signed_call
 from cloudvip.core.fencing import Fencing, configured, connect
 from cloudvip.core.mover import Mover
 from cloudvip.engines.pacemaker import fence
+from cloudvip.engines.pacemaker.crm_mon import fencing_findings
 from cloudvip.report.doctor import doctor
 
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
@@ -411,21 +412,13 @@ def test_doctor_says_who_could_not_be_fenced_and_status_how_it_is_done(agent: Ag
 
 
 STUCK = b"""<pacemaker-result>
-  <summary><cluster_options stonith-enabled="false"/></summary>
   <nodes><node name="vr1" unclean="false"/><node name="vr2" unclean="true"/></nodes>
-  <resources><resource id="cloudvip-fence" target_role="stopped"/></resources>
   <fence_history><fence_event target="vr2" status="failed" exit-reason="it is STOPPING"/></fence_history>
 </pacemaker-result>"""
 
 
-def test_doctor_says_why_the_cluster_fences_nobody(agent: Agent, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("cloudvip.engines.pacemaker.crm_mon.ask", lambda: ElementTree.fromstring(STUCK))
-
-    found = [f.text for f in doctor(agent.node.mover) if f.level is Level.WARNING and f.subject.startswith("fencing")]
-
-    assert found == [
-        "the cluster fences nobody: stonith-enabled is false",
-        "the cluster fences nobody: cloudvip-fence is disabled",
+def test_doctor_says_for_which_fencing_the_cluster_waits() -> None:
+    assert [finding.text for finding in fencing_findings(ElementTree.fromstring(STUCK))] == [
         "its services stay down until it is known to be off: it is STOPPING",
     ]
 

@@ -8,13 +8,11 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from cloudvip.base.findings import Finding, Level
 from cloudvip.base.packet_filter import Packet
-from cloudvip.report.doctor import doctor, forwarding
+from cloudvip.report.doctor import forwarding
 
 from lab.fabric import ns
-from tests.unit.roles.firewall.hosts import FAR, HTTP, STRANGER, Host
-from tests.unit.roles.vip_agent.emulated import Node
+from tests.unit.roles.firewall.hosts import ADDRESSES, FAR, HTTP, PEER, STRANGER, Host
 
 BOTH = ["near", "far"]
 # What Docker 28 has where it has switched forwarding on, with a container of which a port is published.
@@ -78,9 +76,9 @@ def passes_soon(host: Host) -> bool:
     return through
 
 
-def lost(host: Host, interfaces: list[str] | None = None) -> dict[Packet, forwarding.Filter]:
+def lost(host: Host) -> dict[Packet, forwarding.Filter]:
     with ns.enter(f"{host.name}-node"):
-        return forwarding.lost(interfaces or BOTH)
+        return forwarding.lost([Packet(*BOTH)])
 
 
 def mended(host: Host) -> bool:
@@ -110,7 +108,7 @@ def test_ufw_is_told_in_its_own_words(router: Host) -> None:
 
     (chain,) = lost(router).values()
 
-    assert forwarding.remedy(chain, BOTH) == "ufw default allow routed"
+    assert "ufw route allow" in forwarding.remedy(chain, BOTH)
 
 
 @pytest.mark.parametrize(
@@ -133,13 +131,6 @@ def test_a_rule_of_nftables_that_drops_is_found_and_the_command_mends_it(router:
     assert not passes(router)
 
     assert mended(router)
-
-
-def test_who_lets_nothing_pass_in_one_direction_may_want_it_so(router: Host) -> None:
-    router.run("iptables", "-A", "FORWARD", "-i", "near", "-j", "DROP")
-    assert not passes(router)
-
-    assert lost(router) == {}
 
 
 def test_what_nftables_drops_by_its_policy_passes_after_the_command(router: Host) -> None:
@@ -175,43 +166,13 @@ def test_a_node_whose_firewall_the_playbook_keeps_forwards(tmp_path: Path, provi
         assert (passes(host), len(lost(host))) == (True, 0)
 
 
-@pytest.fixture
-def settings(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """The kernel's settings, and the file with which the playbook makes a router of a node."""
-    (tmp_path / "ip_forward").write_text("1\n")
-    (tmp_path / "wanted").write_text("net.ipv4.ip_forward = 1\n")
-    monkeypatch.setattr("cloudvip.base.netdev._IPV4", f"{tmp_path}/")
-    monkeypatch.setattr("cloudvip.report.doctor.forwarding._WANTED", str(tmp_path / "wanted"))
-    return tmp_path
-
-
-def said(node: Node) -> list[Finding]:
-    """What doctor says about forwarding."""
-    return [finding for finding in doctor(node.mover) if finding.subject == "forwarding"]
-
-
-@pytest.mark.usefixtures("settings")
-def test_doctor_names_the_chain_that_drops_all(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
-    chain = forwarding.Filter("iptables", "filter", "FORWARD", "drop", {"FORWARD": [], "DOCKER-USER": []})
-    monkeypatch.setattr("cloudvip.report.doctor.forwarding.lost", lambda names: {Packet(*names): chain})
-
-    (finding,) = said(node)
-
-    assert finding.level is Level.FAILURE
-    assert finding.text == "all that goes between ens3 and ens5 is dropped by iptables, table filter, chain FORWARD"
-    assert finding.remedy.startswith("for i in ens3 ens5; do for o in ens3 ens5; do iptables -t filter -I DOCKER-USER ")
-
-
-def test_doctor_says_that_something_has_switched_forwarding_off(node: Node, settings: Path) -> None:
-    (settings / "ip_forward").write_text("0\n")
-
-    (finding,) = said(node)
-
-    assert (finding.level, finding.remedy.split(";")[0]) == (Level.FAILURE, "sysctl -w net.ipv4.ip_forward=1")
-    assert finding.kind == "not forwarding"
-
-
-def test_doctor_asks_no_firewall_of_a_node_that_is_no_router(node: Node, settings: Path) -> None:
-    (settings / "wanted").write_text("net.ipv4.conf.all.rp_filter = 2\n")
-
-    assert said(node) == []
+@pytest.mark.parametrize("provider", ["iptables", "nftables", "ufw"])
+def test_the_ports_that_are_closed_to_a_node_are_told_from_the_rules(tmp_path, provider):
+    peer, stranger = (
+        {Packet("near", "", ADDRESSES[who][0], *what) for what in (("udp", 5405), ("vrrp", 0))}
+        for who in (PEER, STRANGER)
+    )
+    with Host(tmp_path, provider).make() as host:
+        host.filter()
+        with ns.enter(f"{host.name}-node"):
+            assert set(forwarding.lost(peer | stranger)) == stranger

@@ -49,13 +49,18 @@ class Router:
         assert done.returncode == 0, done.stderr
         return done.stdout
 
-    def configure(self, has_pod=True, own="10.0.0.1", **subnet):
+    def configure(self, has_pod=True, own="10.0.0.1", more=(), **subnet):
         vips = [{"name": "transit", "address": "10.0.0.50", "prefix": 24, "interface": "eth0", "primary": "10.0.0.1"}]
         vips += [{"name": "pod", "address": POD_VIP, "prefix": 28, "interface": "pod", "primary": "10.1.0.5"}] * has_pod
         group = {"revision": "r1", "vips": [{**vip, "mac": mac("n1")} for vip in vips]}
         subnets = [{"vip": POD_VIP, "networks": CUSTOMERS, **subnet}] * has_pod
-        config = {"version": 1, "cloud": "none", "groups": {"main": group}, "routing": {"subnets": subnets}}
-        config.update(node="n1", site={"addresses": {"n1": own, "n2": "10.0.0.2"}})
+        config = {
+            "version": 1,
+            "cloud": "none",
+            "groups": {"main": group},
+            "routing": {"subnets": subnets, **dict(more)},
+        }
+        config.update(node="n1", routed_groups=["main"], site={"addresses": {"n1": own, "n2": "10.0.0.2"}})
         (self.machines.directory / "n1/config.json").write_text(json.dumps({**config, "router": True}))
 
     def run(self, command="apply"):

@@ -24,7 +24,7 @@ connections destroyed:\t\t           0\tfailed:\t0
 
 cache external:
 current active connections:\t{cached:12}
-connections created:\t\t{cached:12}\tfailed:\t0
+connections created:\t\t{created:12}\tfailed:\t0
 connections updated:\t\t           7\tfailed:\t0
 """
 
@@ -39,6 +39,7 @@ class Node:
             str(directory / "config.json"), State(str(directory / "run")), log=FakeLog(), clock=FakeClock()
         )
         self.cached, self.dead, self.told, self.sent, self.purges = dict.fromkeys(PEERS, 0), set(), [], [], []
+        self.forgotten = dict.fromkeys(PEERS, 0)
         monkeypatch.setattr("cloudvip.core.router.conntrackd.process.run", self._conntrackd)
         monkeypatch.setattr(sync, "repair", lambda _: "")
         monkeypatch.setattr(sync, "purge", lambda *_: self.purges.append(self.mover.clock.monotonic()))
@@ -56,8 +57,11 @@ class Node:
         if command != "-s":
             self.told.append((peer, command))
         if command == "-f external":
+            self.forgotten[peer] += self.cached[peer]
             self.cached[peer] = 0
-        return STATISTICS.format(own=500, cached=self.cached[peer]).encode()
+        return STATISTICS.format(
+            own=500, cached=self.cached[peer], created=self.cached[peer] + self.forgotten[peer]
+        ).encode()
 
     def claim(self, complete):
         self.mover.state.write_claim(Claim("main", "r1", complete, (), {}, {"vip": self.mover.clock.now()}))
@@ -144,11 +148,11 @@ def test_in_a_split_brain_a_standby_keeps_what_both_holders_know(node):
 
 
 @pytest.mark.parametrize(("known", "told"), [(100, ["-n"]), (5000, ["-f external", "-n"]), (990, [])])
-def test_a_standby_whose_connections_differ_asks_for_all_of_them_once(node, known, told):
+def test_a_standby_whose_connections_differ_asks_for_all_of_them_once_more(node, known, told):
     node.cached["a"] = known
     node.run(20, a=1000)
 
-    assert [command for _, command in node.told] == told
+    assert [command for _, command in node.told] == ["-n", *told]
     assert bool(node.status["problem"]) is bool(told)
 
 
@@ -203,3 +207,28 @@ def test_the_status_does_not_believe_a_service_that_has_stopped(node):
     node.mover.clock.sleep(60)
 
     assert (node.status["known"], node.status["problem"]) == (None, "the service cloudvip-sync does not run")
+
+
+def test_a_daemon_that_was_restarted_asks_for_all_connections_however_few_they_are(node):
+    node.cached["a"] = 3
+    node.run(10, a=3)
+    node.cached["a"] = 0
+    node.run(10, a=3)
+
+    assert node.told == [("a", "-n")] * 2
+
+
+def test_a_standby_gets_some_seconds_to_catch_up_before_that_is_a_defect(node):
+    node.run(10, a=1000)
+    assert (bool(node.status["problem"]), node.status["catching_up"]) == (True, True)
+
+    node.run(10, a=1000)
+    assert not node.status["catching_up"]
+
+
+def test_the_holder_sends_all_connections_again_long_before_a_standby_takes_them_for_expired(node, monkeypatch):
+    monkeypatch.setattr(sync, "sysctl", lambda _: "600")
+    node.claim(complete=True)
+    node.run(130)
+
+    assert node.told.count(("a", "-B")) == 3

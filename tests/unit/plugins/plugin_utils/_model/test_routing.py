@@ -8,6 +8,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils import _firewall, _rou
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import routing
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import site, site_changes
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import review
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.routing import forwarding_of
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._settings import Settings
 
 CUSTOMER = {"name": "one", "destination": "172.16.1.0/24"}
@@ -150,3 +151,21 @@ def test_a_network_may_contain_the_controller_only_if_its_way_stays_the_same(add
     path = {"address": address, "what": "a name server", "interface": interface, "via": via}
 
     assert bool(routing.cut_off(model({"networks": [CUSTOMER]}), "n0", vnics(0), [path])) is is_refused
+
+
+@pytest.mark.parametrize(
+    ("site", "setting", "expected"),
+    [
+        (None, "auto", "routed"),
+        ({"router": False}, "auto", "routed"),
+        ({"router": True, "forwarding": "routed"}, "auto", "routed"),
+        ({}, "auto", "kept"),
+        ({"router": True}, "auto", "kept"),
+        ({"router": True, "forwarding": "kept"}, "auto", "kept"),
+        ({"router": True}, "routed", "routed"),
+    ],
+)
+def test_routers_that_forward_everything_go_on_doing_so_until_a_person_narrows_it(site, setting, expected):
+    facts = {"old": {"site": site or {}, "vips": [] if site is None else ["10.0.0.4"]}, "new": {"site": {}, "vips": []}}
+
+    assert forwarding_of(Settings("web", list(facts), facts, forwarding=setting)) == expected

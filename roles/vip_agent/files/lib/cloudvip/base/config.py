@@ -122,6 +122,21 @@ class Config(NamedTuple):
         """The groups that linger after a planned stop."""
         return list(self.file.values().get("lingering") or ())
 
+    @property
+    def routed(self) -> List[str]:
+        """The groups through which packets are routed."""
+        return [name for name in self.file.values().get("routed_groups") or () if name in self.groups]
+
+    @property
+    def watches_health(self) -> bool:
+        """Whether the nodes tell each other which VIPs they could not serve."""
+        return self.file.values().get("watches_health") is True
+
+    @property
+    def site(self) -> Dict[str, Any]:
+        """What the playbook has noted of the whole cluster."""
+        return dict(self.file.values().get("site") or {})
+
     def holder(self, owner: Optional[str]) -> str:
         """What to call the node that has this interface."""
         return self.nodes.get(owner, owner) if owner else "nobody"

@@ -8,6 +8,8 @@ PLAYBOOK = "run the playbook again"
 # The kind of a warning that the cloud lacks what the configuration names. No other node is better off, so it keeps none
 # from taking over. But not all is well.
 MISSING = "missing"
+# The kind of a warning that a takeover would work today, but would lose something, or fail after the next boot.
+DEFECT = "defect"
 
 
 class Level(enum.Enum):
@@ -43,6 +45,11 @@ def ok(subject: str, text: str) -> Finding:
 def warning(subject: str, text: str, remedy: str) -> Finding:
     """A takeover would work, but something is odd."""
     return Finding(Level.WARNING, subject, text, remedy)
+
+
+def defect(subject: str, text: str, remedy: str) -> Finding:
+    """A takeover would work, but not all is well."""
+    return Finding(Level.WARNING, subject, text, remedy, kind=DEFECT)
 
 
 def failure(subject: str, text: str, remedy: str, temporary: bool = False) -> Finding:

@@ -11,7 +11,7 @@ import ipaddress
 import json
 import os
 import socket
-from typing import Any, Callable, Dict, FrozenSet, List, NamedTuple, Optional, Sequence, Tuple
+from typing import Any, Callable, Collection, Dict, FrozenSet, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Reader, is_mac
@@ -103,7 +103,7 @@ class Link(NamedTuple):
 
 
 class Route(NamedTuple):
-    """A route in one of our tables. gateway, source: empty where there is none."""
+    """A route in one of our tables. gateway, source: empty where there is none. Without an interface, main decides."""
 
     table: int
     destination: str
@@ -118,6 +118,7 @@ class Rule(NamedTuple):
     source: str
     table: int
     priority: int
+    needs_port: bool = False
 
 
 class Current(NamedTuple):
@@ -162,18 +163,35 @@ def _routes(interface: VipInterface, name: str, main: Sequence[Route]) -> List[R
 def _rules(interface: VipInterface, inside: bool) -> List[Rule]:
     sources = (interface.address, *interface.vips) if interface.mtu else interface.vips
     rules = [Rule(source, interface.table, PRIORITY) for source in sources]
-    return rules + [Rule(source, _MAIN, _INSIDE) for source in sources if inside]
+    return rules + [Rule(source, _MAIN, _INSIDE, ":" in source) for source in sources if inside]
+
+
+def _thrown(interface: VipInterface, main: Sequence[Route], outside: Collection[str]) -> List[Route]:
+    """The routes that lead IPv6 to the main table for containers and VPNs, where the rule for that does not apply.
+
+    firewalld's reverse-path check ignores what a rule suppresses (seen with Linux 7.3), and would expect all clients
+    behind the default route. That check knows no ports, so the rule is only for packets that have one.
+    """
+    if not any(":" in vip for vip in interface.vips):
+        return []
+    inside = {route.destination for route in main if route.interface not in outside and ":" in route.destination}
+    inside -= {route.destination for route in main if route.interface in outside}
+    return [
+        Route(interface.table, to, "", "", "") for to in sorted(inside) if ipaddress.ip_network(to).prefixlen > _WIDEST
+    ]
 
 
 def _route_words(route: Route) -> str:
     options = (("via", route.gateway), ("dev", route.interface), ("src", route.source), ("table", str(route.table)))
-    return " ".join([route.destination, *(f"{word} {value}" for word, value in options if value)])
+    target = route.destination if route.interface else "throw " + route.destination
+    return " ".join([target, *(f"{word} {value}" for word, value in options if value)])
 
 
 def _rule_words(rule: Rule) -> str:
     if rule.table == _MAIN:
         suppressed = f"suppress_prefixlength {_WIDEST} suppress_ifgroup {_GROUP}"
-        return f"from {rule.source} lookup main {suppressed} priority {rule.priority}"
+        ports = " sport 1-65534" if rule.needs_port else ""
+        return f"from {rule.source}{ports} lookup main {suppressed} priority {rule.priority}"
     return f"from {rule.source} lookup {rule.table} priority {rule.priority}"
 
 
@@ -209,6 +227,7 @@ def plan(desired: Sequence[VipInterface], current: Current) -> List[str]:
                 lines.append(f"address replace {interface.address}/{interface.prefix} dev {link.name}")
         if interface.vips or interface.mtu:
             routes += _routes(interface, link.name, current.main) if link.up or interface.mtu else []
+            routes += _thrown(interface, current.main, {each.name for each in known if each}) if has_all else []
             rules += _rules(interface, has_all)
     # A rule comes after the routes that it leads to and goes before them: no packet is to find half a table.
     # systemd-networkd takes away what it has not made itself and does not believe to be the kernel's.
@@ -279,7 +298,7 @@ def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rul
                     int(route["table"]),
                     _ALL_IPV6 if ipv6 and route["dst"] == "default" else str(route["dst"]),
                     str(route.get("gateway", "")),
-                    str(route.get("dev", "")),
+                    "" if route.get("type") == "throw" else str(route.get("dev", "")),
                     str(route.get("prefsrc", "")),
                 )
                 for ipv6, text in enumerate((routes, ipv6_routes))
@@ -291,6 +310,7 @@ def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rul
                     str(rule["src"]) + (f"/{rule['srclen']}" if "srclen" in rule else ""),
                     int(rule["table"]) if _is_ours(rule) else _MAIN,
                     int(rule["priority"]),
+                    "sport_start" in rule,
                 )
                 for text in (rules, ipv6_rules)
                 for rule in json.loads(text)

@@ -76,6 +76,12 @@ def find(interfaces: Iterable[Interface], vip: Vip) -> Optional[Interface]:
     return next((i for i in candidates if _is_in_subnet(i, vip)), named)
 
 
+def name_of(interfaces: Iterable[Interface], vip: Vip) -> str:
+    """What the interface of a VIP is called today, or was called if it has gone."""
+    interface = find(interfaces, vip)
+    return interface.name if interface else vip.interface
+
+
 def _by_own_address(interfaces: Iterable[Interface], vip: Vip) -> Optional[Interface]:
     """The interface with the node's own address. A network manager may take that off for a moment."""
     named = owner = None
@@ -219,3 +225,8 @@ def sysctl(name: str) -> str:
             return stream.read().strip()
     except OSError:
         return ""
+
+
+def dotted(path: str) -> str:
+    """What sysctl calls a file below /proc/sys, and the reverse. The name of an interface may have a full stop."""
+    return path.translate(str.maketrans("/.", "./"))

@@ -1,31 +1,62 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether the rules of iptables and nftables drop what a router forwards between two interfaces.
+"""Whether the rules of iptables and nftables drop what a router forwards, or what the other nodes send.
 
-No packet is sent. The rules are followed for the first packet of an IPv4 connection, of which only the interfaces are
+No packet is sent. The rules are followed for the first packet of an IPv4 connection, of which only a little is
 known: a rule that asks for more may match or not. A packet counts as lost if no rule can let it through.
 """
 
-import ctypes
+import contextlib
 import json
 import re
 import shlex
-from itertools import combinations
-from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Sequence, Set, Tuple
+from ipaddress import ip_address, ip_network
+from typing import Any, Dict, Iterable, Iterator, List, NamedTuple, Optional, Sequence, Set, Tuple
 
 from cloudvip.base import process
+from cloudvip.base.nftables import Nftables
 
 _ACCEPT, _DROP, _RETURN = "accept", "drop", "return"
 _VERDICTS = {"ACCEPT": _ACCEPT, "DROP": _DROP, "REJECT": _DROP, "RETURN": _RETURN, "QUEUE": _ACCEPT, "NFQUEUE": _ACCEPT}
-_JSON = 1 << 4
+_NUMBERS = {"udp": "17", "vrrp": "112"}
+# What iptables and nft call the fields of a packet. The nodes send from the port that they send to.
+_OPTIONS = {"-s": "source", "-p": "protocol", "--dport": "port", "--sport": "port"}
+_KEYS = {"ip saddr": "source", "ip protocol": "protocol", "l4proto": "protocol", "udp dport": "port"}
 # What it drops, the inventory has asked for.
 OWN_TABLE = "inet cloudvip"
 
 
 class Packet(NamedTuple):
-    """The interfaces by which it comes and goes."""
+    """The interfaces by which it comes and goes. One for the node itself goes by none, and has the other fields."""
 
     incoming: str
     outgoing: str
+    source: str = ""
+    protocol: str = ""
+    port: int = 0
+
+    @property
+    def hook(self) -> str:
+        """Where the kernel filters it."""
+        return "forward" if self.outgoing else "input"
+
+    def has(self, field: str, value: Any) -> Optional[bool]:
+        """Whether a field has a value, which is written as by iptables or nft. None if that is not known."""
+        if isinstance(value, dict):
+            ((kind, inner),) = value.items()
+            if kind == "set":
+                found = [self.has(field, each) for each in inner]
+                return True if True in found else None if None in found else False
+            value = "{addr}/{len}".format(**inner) if kind == "prefix" else ":".join(map(str, inner))
+        text = str(value)
+        if not self.source or text.startswith("@"):
+            return None
+        if field == "protocol":
+            return text in (self.protocol, _NUMBERS[self.protocol])
+        with contextlib.suppress(ValueError):
+            if field == "source":
+                return ip_address(self.source) in ip_network(text, strict=False)
+            return int(text.partition(":")[0]) <= self.port <= int(text.rpartition(":")[2])
+        return None
 
 
 class Rule(NamedTuple):
@@ -37,13 +68,16 @@ class Rule(NamedTuple):
 
 
 class Filter(NamedTuple):
-    """A chain through which the kernel sends all that it forwards, with those that it leads to."""
+    """A chain through which the kernel sends all such packets, with those that it leads to."""
 
     program: str
     table: str
     chain: str
     policy: str
     chains: Dict[str, List[Rule]]
+
+    def __str__(self) -> str:
+        return f"{self.program}, table {self.table}, chain {self.chain}"
 
     def drops(self) -> bool:
         """Whether the packet is lost here for certain."""
@@ -65,18 +99,15 @@ class Filter(NamedTuple):
         return ends | {_RETURN}
 
 
-def lost(interfaces: Sequence[str]) -> Dict[Packet, Filter]:
-    """Between which of these interfaces nothing passes, and by which chain. Raises process.ProcessError.
-
-    What may pass in one direction only, somebody has wanted so.
-    """
+def lost(packets: Iterable[Packet]) -> Dict[Packet, Filter]:
+    """Which of these packets do not pass, and in which chain. Raises process.ProcessError."""
     found = {}
     try:
         rules = _Rules()
-        for one, other in combinations(interfaces, 2):
-            there, back = (rules.dropping(packet) for packet in (Packet(one, other), Packet(other, one)))
-            if there and back:
-                found[Packet(one, other)] = there
+        for packet in packets:
+            chain = rules.dropping(packet)
+            if chain:
+                found[packet] = chain
     except (ValueError, LookupError, TypeError, AttributeError, RecursionError) as error:
         raise process.ProcessError(f"a rule is not understood: {error!r}") from error
     return found
@@ -115,23 +146,21 @@ def _ask(*argv: str) -> str:
 
 
 def _ruleset() -> List[Any]:
-    """What `nft --json list ruleset` says; firewalld brings the library along, and not the program."""
+    """What `nft --json list ruleset` says, without our own tables.
+
+    Before version 1.1, nftables uses freed memory when it prints a table with one flag as JSON, and ours may have one.
+    """
     try:
-        library = ctypes.CDLL("libnftables.so.1")
+        nftables = Nftables(json=True)
     except OSError:
         return []
-    library.nft_ctx_new.restype = ctypes.c_void_p
-    library.nft_ctx_get_output_buffer.restype = ctypes.c_char_p
-    context = ctypes.c_void_p(library.nft_ctx_new(0))
-    library.nft_ctx_output_set_flags(context, _JSON)
-    library.nft_ctx_buffer_output(context)
-    library.nft_ctx_buffer_error(context)
-    failed = library.nft_run_cmd_from_buffer(context, b"list ruleset")
-    said = library.nft_ctx_get_output_buffer(context)
-    if failed or not said:
-        raise process.ProcessError("nftables does not show its rules")
-    ruleset: List[Any] = json.loads(said.decode("utf-8", "replace"))["nftables"]
-    return ruleset
+    with contextlib.closing(nftables):
+        chains = [entry["chain"] for entry in json.loads(nftables.run("list chains"))["nftables"] if "chain" in entry]
+        tables = {
+            f"{chain['family']} {chain['table']}" for chain in chains if chain.get("hook") in ("input", "forward")
+        }
+        listed = [nftables.run("list table " + table) for table in sorted(tables) if not table.startswith(OWN_TABLE)]
+    return [entry for text in listed for entry in json.loads(text)["nftables"]]
 
 
 def _is(name: str, pattern: str) -> bool:
@@ -151,12 +180,12 @@ def _iptables(program: str, text: str, packet: Packet) -> Iterator[Filter]:
             if line.startswith(":"):
                 name, word = line[1:].split()[:2]
                 chains[name] = []
-                policy = word if name == "FORWARD" else policy
+                policy = word if name == packet.hook.upper() else policy
             elif line.startswith("-A"):
                 _, name, *words = shlex.split(line)
                 chains[name].append(_iptables_rule(words, packet))
         if policy:
-            yield Filter(program, table.split()[0], "FORWARD", _VERDICTS[policy], chains)
+            yield Filter(program, table.split()[0], packet.hook.upper(), _VERDICTS[policy], chains)
 
 
 def _iptables_rule(words: Sequence[str], packet: Packet) -> Rule:
@@ -171,9 +200,13 @@ def _iptables_rule(words: Sequence[str], packet: Packet) -> Rule:
             matches.append(_is(packet.incoming if word == "-i" else packet.outgoing, value) is expected)
         elif word in ("--ctstate", "--state"):
             matches.append(("NEW" in value.split(",")) is expected)
+        elif word in _OPTIONS:
+            found = packet.has(_OPTIONS[word], value)
+            matches.append(None if found is None else found is expected)
         elif word not in ("-m", "--comment", "!"):
             matches.append(None)
-        place += 1 if word == "!" else 2
+        # Not every option has a value.
+        place += 1 if word == "!" or (word != "--comment" and value.startswith(("-", "!"))) else 2
     return Rule(_all(matches), "")
 
 
@@ -186,7 +219,7 @@ def _nftables(ruleset: Sequence[Any], packet: Packet) -> Iterator[Filter]:
         tables[f"{rule['family']} {rule['table']}"][rule["chain"]] += _nftables_rules(rule["expr"], packet)
     for chain in made:
         table = f"{chain['family']} {chain['table']}"
-        if chain.get("hook") == "forward" and chain["family"] in ("ip", "inet") and table != OWN_TABLE:
+        if chain.get("hook") == packet.hook and chain["family"] in ("ip", "inet"):
             yield Filter("nft", table, chain["name"], chain.get("policy", _ACCEPT), tables[table])
 
 
@@ -195,8 +228,10 @@ def _nftables_rules(expressions: Sequence[Any], packet: Packet) -> Iterator[Rule
     matches: List[Optional[bool]] = []
     for expression in expressions:
         ((kind, value),) = expression.items()
+        if kind == "match" and _lacks_header(value["left"], packet):
+            return
         if kind == "match":
-            found = _among(_known(value["left"], packet), value["right"])
+            found = _matches(value["left"], value["right"], packet) if value["op"] in ("==", "!=", "in") else None
             matches.append(None if found is None else found is (value["op"] != "!="))
         elif kind == "vmap":
             data = value["data"]
@@ -206,7 +241,7 @@ def _nftables_rules(expressions: Sequence[Any], packet: Packet) -> Iterator[Rule
                 yield Rule(None, _ACCEPT)
         elif _verdict(expression)[0]:
             yield Rule(_all(matches), *_verdict(expression))
-        elif kind == "xt":
+        elif kind not in ("counter", "log"):
             matches.append(None)
 
 
@@ -217,13 +252,23 @@ def _verdict(expression: Any) -> Tuple[str, bool]:
     return {"accept": _ACCEPT, "queue": _ACCEPT, "drop": _DROP, "reject": _DROP, "return": _RETURN}.get(kind, ""), False
 
 
+def _lacks_header(left: Any, packet: Packet) -> bool:
+    """Whether a rule is about another protocol. It then does not match, not even with `!=`."""
+    header = left.get("payload", {}).get("protocol") if isinstance(left, dict) else None
+    return header == "ip6" or (header in ("tcp", "udp", "icmp", "icmpv6") and packet.protocol not in ("", header))
+
+
+def _matches(left: Any, right: Any, packet: Packet) -> Optional[bool]:
+    named = (left.get("payload") or left.get("meta") or {}) if isinstance(left, dict) else {}
+    key = named.get("key") or f"{named.get('protocol')} {named.get('field')}"
+    return packet.has(_KEYS[key], right) if key in _KEYS else _among(_known(left, packet), right)
+
+
 def _known(left: Any, packet: Packet) -> Optional[str]:
     """What the packet has there; None if that is not known, and nothing if it has none."""
     if not isinstance(left, dict):
         return None
     ((kind, value),) = left.items()
-    if kind == "payload" and value.get("protocol") == "ip6":
-        return ""
     key = value.get("key") if isinstance(value, dict) else ""
     facts = {
         "meta iifname": packet.incoming,

@@ -54,6 +54,12 @@ def _run_move(call: handlers.Call) -> int:
     return move.run(call)
 
 
+def _run_health(call: handlers.Call) -> int:
+    from cloudvip.report.health import watch
+
+    watch(call.mover)
+
+
 def _run_router(call: handlers.Call) -> int:
     from cloudvip.cli import router
 
@@ -113,6 +119,7 @@ COMMANDS = (
                 metavar="SECONDS",
                 help="end with status 3 after that long, and let the move go on in the background",
             ),
+            _flag("--force", "also to a node that lacks the connections, or says that it cannot serve the group"),
             _flag("--stand-aside", "only keep this node from getting the group in its next move; move.yml does this"),
             _flag("--at-shutdown", "only if the node shuts down, and wait for the last packets; a service does this"),
         ],
@@ -167,10 +174,12 @@ COMMANDS = (
         subcommands=[
             ("apply", "set the routes and the table of nftables; touches only what differs", []),
             ("remove", "delete both; the playbook does this", []),
-            ("watch", "set them again whenever something changes them; a service does this", []),
+            ("close", "stop forwarding what needs SNAT or isolation; a teardown does this", []),
+            ("watch", "set the routes and the table again whenever something changes them; a service does this", []),
             ("sync", "take the connections over together with the VIPs; a service does this", []),
         ],
     ),
+    Command("health", _run_health, "give groups that this node cannot serve to one that can; a service does this"),
     Command("apply", handlers.run_apply, "apply a changed configuration to what this node holds", [_ANY_GROUP]),
     Command(
         "vrrp",

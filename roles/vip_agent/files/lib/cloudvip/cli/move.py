@@ -4,12 +4,14 @@
 import contextlib
 from typing import Dict, List, Sequence
 
+from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
 from cloudvip.base.systemd import is_shutting_down
 from cloudvip.cli import background
 from cloudvip.cli.handlers import Call
+from cloudvip.cli.targets import PATIENCE, to_ready_node
 from cloudvip.core.mover import MOVING, Mover
 from cloudvip.engines.move import Move, delivered_to, move, wait_for_packets
 from cloudvip.engines.peers import peers
@@ -63,14 +65,26 @@ def _plan(call: Call, config: Config, groups: Sequence[str]) -> Dict[str, Steeri
         raise MoveError(f"--to {target!r}: expected a node of the cluster: {', '.join(nodes)}")
     if not groups:
         call.output.write("this node holds no group\n")
-    steerings = {}
+    steerings, deadline = {}, Deadline(mover.clock, PATIENCE)
     for group in groups:
-        steering = deciding(config).steering(mover, config, group, target)
+        steering = _steering(call, config, group, deadline)
         if steering.source == target:
             call.output.write(f"{group} is on {target} already\n")
         else:
             steerings[group] = steering
     return steerings
+
+
+def _steering(call: Call, config: Config, group: str, deadline: Deadline) -> Steering:
+    engine, options = deciding(config), call.options
+    if not options.force:
+        try:
+            return to_ready_node(engine, call.mover, config, group, options.to, deadline)
+        except MoveError:
+            # Any node is better than one that is off.
+            if not options.at_shutdown:
+                raise
+    return engine.steering(call.mover, config, group, options.to)
 
 
 def _examine(mover: Mover, config: Config, steerings: Dict[str, Steering]) -> None:

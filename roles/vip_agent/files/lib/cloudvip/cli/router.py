@@ -1,11 +1,20 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`cloudvip router`."""
 
+from typing import Callable, Dict, List
+
 from cloudvip.cli.handlers import Call
+from cloudvip.core.mover import Mover
 from cloudvip.core.router import kernel
 from cloudvip.core.router.settings import routing_of
 from cloudvip.core.router.sync import serve
 from cloudvip.core.router.watch import watch
+
+_CHANGES: Dict[str, Callable[[Mover], List[str]]] = {
+    "apply": kernel.apply,
+    "close": kernel.close,
+    "remove": kernel.remove,
+}
 
 
 def run(call: Call) -> int:
@@ -19,5 +28,5 @@ def run(call: Call) -> int:
             serve(mover, sync)
         call.output.write("the nodes share no connections: see cloudvip_sync_connections\n")
     else:
-        call.output.write("".join(f"{line}\n" for line in kernel.apply(mover, remove=command == "remove")))
+        call.output.write("".join(f"{line}\n" for line in _CHANGES[command](mover)))
     return 0

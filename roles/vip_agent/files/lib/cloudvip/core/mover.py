@@ -38,6 +38,8 @@ APPLY_LATER = "due-"
 _MACS = "macs-"
 # The lock that `cloudvip move` has.
 MOVING = "move."
+# The state file that says why, if the node moves a group because it cannot serve it.
+GIVING_WAY = "giving-way-"
 # Seconds: for how long a claim tells the neighbours where the addresses are now, and how long those may take to answer.
 _ANNOUNCED = 5.0
 _ANSWER = 10.0
@@ -235,7 +237,7 @@ class Mover:
         """The reason of a release for the history, if that is a planned move."""
         with contextlib.suppress(OSError):
             if self.state.is_locked(MOVING + name):
-                return "a planned move"
+                return str((self.state.read(GIVING_WAY + name) or {}).get("reason", "a planned move"))
         return ""
 
     def monitor(self, name: str, repair: bool) -> Result:

@@ -10,6 +10,7 @@ from cloudvip.base.findings import Finding
 from cloudvip.base.process import ProcessError
 from cloudvip.clouds.driver import NodeView
 from cloudvip.core.mover import Mover
+from cloudvip.engines.exchange import Exchange
 from cloudvip.engines.steering import MoveError, Steering
 
 # Kinds of obstacles. A person has asked for the first two.
@@ -44,6 +45,7 @@ class EngineStatus(NamedTuple):
 
     master_of: the groups for which the engine has chosen this node, where it may choose two. unheard: the nodes that
     this one does not hear, and which may be down. hearing_remedy: what to do if another node is up and not heard.
+    findings: what else is wrong with the engine, although the node would take over.
     """
 
     name: str
@@ -53,6 +55,7 @@ class EngineStatus(NamedTuple):
     unheard: Tuple[str, ...] = ()
     hearing_remedy: str = ""
     agents: Tuple[Agent, ...] = ()
+    findings: Tuple[Finding, ...] = ()
 
 
 class Votes(NamedTuple):
@@ -74,11 +77,12 @@ class Votes(NamedTuple):
 class Engine(abc.ABC):
     """One engine. Its methods ask only what is answered within seconds.
 
-    name: what the inventory calls it. has_membership: it knows of standby and quorum.
+    name: what the inventory calls it. has_membership: it knows of standby and quorum. steers: a move can tell it
+    to which node a group is to go.
     """
 
     name = ""
-    has_membership = False
+    has_membership = steers = False
 
     @abc.abstractmethod
     def is_set_up(self, config: Config) -> bool:
@@ -123,9 +127,9 @@ class Engine(abc.ABC):
         del node, before
         return iter(())
 
-    def examine_fencing(self) -> Iterator[Finding]:
-        """What keeps the engine from using the fencing that the cloud offers."""
-        return iter(())
+    def exchange(self, mover: Mover, config: Config) -> Exchange:
+        """How the nodes tell each other of their health; not at all with an engine that could not act on it."""
+        return Exchange(mover, config)
 
 
 def stopped_units(*units: str) -> Dict[str, Obstacle]:

@@ -10,6 +10,7 @@ from cloudvip.base.model import LINGER, Presence
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.state import BusyError
 from cloudvip.core.mover import Mover
+from cloudvip.engines.engine import Engine
 from cloudvip.engines.steering import MoveError, Steering
 
 # Seconds: between two looks, for the cloud's answer, and for how long a move may get nowhere while nothing is at work.
@@ -28,6 +29,16 @@ def delivered_to(mover: Mover, config: Config, group: str) -> Set[str]:
         )
     existing = (place for place in places if not place.gone)
     return {config.node if place.presence is Presence.HERE else config.holder(place.owner) for place in existing}
+
+
+def steering_to(engine: Engine, mover: Mover, config: Config, group: str, nodes: Sequence[str]) -> Steering:
+    """How to move a group to the first of these nodes that the engine accepts. Raises MoveError and ProcessError."""
+    # An engine that cannot be told knows which nodes are the last choice.
+    *first, last = nodes if engine.steers else [""]
+    for node in first:
+        with contextlib.suppress(MoveError):
+            return engine.steering(mover, config, group, node)
+    return engine.steering(mover, config, group, last)
 
 
 def _is_served_by(mover: Mover, config: Config, group: str, node: str) -> bool:

@@ -10,7 +10,7 @@ _UFW = "/etc/ufw/ufw.conf"
 
 def peers(config: Config) -> Dict[str, str]:
     """The names of the cluster's other nodes, by their addresses."""
-    addresses = (config.file.values().get("site") or {}).get("addresses") or {}
+    addresses = config.site.get("addresses") or {}
     return {address: name for name, address in addresses.items() if name != config.node}
 
 

@@ -4,12 +4,15 @@
 from typing import Any, Dict, Optional
 
 from cloudvip.base.config import Config
+from cloudvip.base.netdev import sysctl
 from cloudvip.core.mover import Mover
 from cloudvip.core.router.settings import routing_of
 from cloudvip.core.router.sync import REPORT, differs
 
 # Seconds. The service notes it every two, but not while it commits.
 _OLDEST = 30.0
+# For so long a standby may be behind the holder, as it is after each move and each start.
+_CATCHING_UP = 15.0
 
 
 def connections(mover: Mover, config: Config) -> Optional[Dict[str, Any]]:
@@ -20,18 +23,29 @@ def connections(mover: Mover, config: Config) -> Optional[Dict[str, Any]]:
     noted = mover.state.read(REPORT) or {}
     is_fresh = 0 <= mover.clock.monotonic() - noted.get("at", -_OLDEST) < _OLDEST
     found = {key: noted.get(key) if is_fresh else None for key in ("holder", "known", "of_holder", "commit_seconds")}
-    problem, remedy = "", "systemctl status cloudvip-sync 'cloudvip-conntrackd@*'"
+    units = " ".join(["cloudvip-sync", *(f"cloudvip-conntrackd@{name}" for name, _ in sync.peers)])
+    problem, remedy = "", f"systemctl restart {units}; journalctl -n 20 -u cloudvip-sync -u 'cloudvip-conntrackd@*'"
     if not is_fresh:
         problem = "the service cloudvip-sync does not run"
     elif noted.get("problems"):
         problem = f"conntrackd for {' and '.join(sorted(noted['problems']))} does not answer"
     elif found["holder"] is None:
         problem = "this node hears no holder"
+    elif not noted.get("settled") and found["holder"] != config.node:
+        problem = "the holder has not sent its connections"
     elif differs(found["known"] or 0, found["of_holder"] or 0):
         problem = "this node does not have the same connections as the holder"
-    if is_fresh and problem and not noted.get("problems"):
-        remedy = f"look again in a minute; then on the holder: {remedy}; is UDP {sync.port}-{sync.last_port} open?"
-    return dict(found, problem=problem, remedy=problem and remedy)
+    running = is_fresh and not noted.get("problems")
+    if running:
+        remedy = f"cloudvip doctor on the holder; is UDP {sync.port}-{sync.last_port} open?"
+    catching_up = bool(problem) and running and noted.get("behind_seconds", 0.0) < _CATCHING_UP
+    return dict(found, problem=problem, remedy=problem and remedy, running=running, catching_up=catching_up)
+
+
+def table_usage() -> Optional[float]:
+    """How full the kernel's table of connections is, from 0 to 1; None if it has none."""
+    count, limit = (int(sysctl("../netfilter/nf_conntrack_" + name) or 0) for name in ("count", "max"))
+    return count / limit if limit else None
 
 
 def in_words(found: Dict[str, Any], node: str) -> str:

@@ -15,7 +15,7 @@ from cloudvip.core import checks
 from cloudvip.core.mover import AUDITED, CLAIMS, Mover, observations
 from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, EngineStatus
 from cloudvip.engines.registry import ENGINES, quorum
-from cloudvip.report.connections import connections
+from cloudvip.report.connections import connections, table_usage
 from cloudvip.report.doctor import cached_node, examine
 
 FILE = "cloudvip.prom"
@@ -78,12 +78,15 @@ def collect(mover: Mover, config: Config) -> Iterator[Family]:
     """The metrics of a node."""
     known = checks.load(mover.checks_file)
     node = cached_node(mover, config)
-    ready = bool(examine(node).would_take_over)
+    verdict = examine(node)
+    ready = bool(verdict.would_take_over)
     engine, failing = node.engine_status, node.failing
     labels = {"version": VERSION, "cloud": config.cloud, "engine": engine.name}
     yield Family("cloudvip_build_info", "gauge", "The version, the cloud and the engine.", [Sample(1, labels)])
     text = "Whether this node is known to be able to take VIPs over."
     yield Family("cloudvip_takeover_ready", "gauge", text, [Sample(int(ready))])
+    text = "How many things on this node are not well, although they do not prevent a takeover."
+    yield Family("cloudvip_defects", "gauge", text, [Sample(len(verdict.defects))])
     yield from _membership(engine, config)
     results = [Sample(int(check.name not in failing), {"check": check.name}) for check in known]
     yield Family("cloudvip_check_success", "gauge", "Whether a health check passes on this node.", results)
@@ -164,6 +167,9 @@ def _durations(mover: Mover, group: str) -> Iterator[Sample]:
 
 
 def _connections(mover: Mover, config: Config) -> Iterator[Family]:
+    usage = table_usage()
+    text = "How full the kernel's table of connections is, from 0 to 1."
+    yield Family("cloudvip_connection_table_usage_ratio", "gauge", text, [] if usage is None else [Sample(usage)])
     found = connections(mover, config)
     if found is None:
         return

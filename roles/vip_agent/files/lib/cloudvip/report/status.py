@@ -5,7 +5,7 @@ from typing import Any, Dict, Optional, Tuple
 
 from cloudvip import VERSION
 from cloudvip.base.config import Config
-from cloudvip.base.findings import Level
+from cloudvip.base.findings import DEFECT, Level
 from cloudvip.base.model import Claim, Group, Observation, Presence
 from cloudvip.base.netdev import NetdevError
 from cloudvip.clouds.driver import Location
@@ -46,7 +46,8 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], Verdict]:
         # The keys beside it have the others.
         "obstacles": [reason["text"] for reason in verdict.reasons() if reason["kind"] not in (CHECK, UNKNOWN)],
         "reasons": verdict.reasons(),
-        "warnings": [f"{finding.subject}: {finding.text}" for finding in warnings],
+        "warnings": [f"{finding.subject}: {finding.text}" for finding in warnings if finding.kind != DEFECT],
+        "defects": [{"text": f"{f.subject}: {f.text}", "remedy": f.remedy} for f in verdict.defects],
         "missing": [{"text": f"{f.subject}: {f.text}", "remedy": f.remedy} for f in verdict.missing],
         "engine_problem": engine.unknown,
         "master_of": list(engine.master_of),

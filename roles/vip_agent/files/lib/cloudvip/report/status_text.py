@@ -93,7 +93,7 @@ def table(data: Dict[str, Any], verdict: Verdict) -> str:
         side = "behind" if skew > 0 else "ahead of"
         lines.append(f"clock: {duration(abs(skew))} {side} the cloud's, which is corrected for; is time synchronised?")
     lines += [f"warning: {text}" for text in data["warnings"]]
-    lines += [f"warning: {finding.subject}: {finding.text}\n  -> {finding.remedy}" for finding in verdict.missing]
+    lines += [f"warning: {f.subject}: {f.text}\n  -> {f.remedy}" for f in verdict.missing + verdict.defects]
     lines += [f"{verdict.sentence()}: {reason['text']}" for reason in verdict.reasons()] or [verdict.sentence()]
     widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
     cells = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in rows]

@@ -3,7 +3,7 @@
 
 from typing import Any, Dict, List, NamedTuple, Optional
 
-from cloudvip.base.findings import MISSING, Finding, Level
+from cloudvip.base.findings import DEFECT, MISSING, Finding, Level
 
 # The subject of what the engine says. During a run it may not be there yet, or the run may be about to start it.
 ENGINE = "cluster"
@@ -28,6 +28,11 @@ class Verdict(NamedTuple):
         return [finding for finding in self.findings if finding.kind == MISSING]
 
     @property
+    def defects(self) -> List[Finding]:
+        """What is not well, although it does not prevent a takeover."""
+        return [finding for finding in self.findings if finding.kind == DEFECT]
+
+    @property
     def would_take_over(self) -> Optional[bool]:
         """None if nothing is known against it, but there is no engine yet or it does not answer."""
         if any(finding.kind != UNKNOWN for finding in self.failures):
@@ -37,12 +42,14 @@ class Verdict(NamedTuple):
     @property
     def exit_status(self) -> int:
         """That of `cloudvip status` and `cloudvip doctor`."""
-        return 1 if self.failures or self.missing else 0
+        return 1 if self.failures or self.missing or self.defects else 0
 
     def sentence(self) -> str:
         """The last line of both commands."""
         if self.would_take_over and self.missing:
             return "this node would take over, but the cloud lacks something that the configuration names"
+        if self.would_take_over and self.defects:
+            return "this node would take over, but not all is well"
         if self.would_take_over:
             return "this node would take over"
         if self.would_take_over is False:

@@ -2,37 +2,23 @@
 """Compare the kernel's routes and rules with the configuration, and change what differs."""
 
 import contextlib
-from typing import Iterator, List, NamedTuple, Optional, Sequence, Set
+from typing import Iterable, Iterator, List, Optional, Sequence
 
 from cloudvip.base import process
 from cloudvip.base.model import Vip
-from cloudvip.base.netdev import Interface, NetdevError
+from cloudvip.base.netdev import Interface, NetdevError, dotted, sysctl
 from cloudvip.base.state import BusyError
 from cloudvip.core.mover import Mover
-from cloudvip.core.router import routes, rules
+from cloudvip.core.router import gate, routes, rules
+from cloudvip.core.router.copy import Copy, is_held
 from cloudvip.core.router.settings import Routing, routing_of
 
-# The state file of the table: as it was given to nft, as nft listed it then, and the VIPs that it isolates.
+# The state file of the table: as it was given to nft, as nft listed it then, the VIPs that it isolates, and the rules
+# that it has on the holder and the standbys alike.
 _LOADED = "router-table"
 # That of the claim whose connections are all in the kernel.
 SETTLED = "router-settled"
 _LOCK = "router."
-_FORWARD = "/proc/sys/net/ipv4/ip_forward"
-
-
-class Plan(NamedTuple):
-    """What differs. table: the one to load, empty to delete it; None if that in the kernel is right."""
-
-    table: Optional[str]
-    isolated: List[Vip]
-    missing: Set[routes.Route]
-    stale: Set[routes.Route]
-
-    def lines(self) -> List[str]:
-        """The same for people."""
-        table = [] if self.table is None else [f"nft {'replace' if self.table else 'delete'} table {rules.TABLE}"]
-        changes = (("add", self.missing), ("delete", self.stale))
-        return table + [f"ip route {verb} {route}" for verb, changed in changes for route in sorted(changed)]
 
 
 def claimed_at(mover: Mover, group: str) -> Optional[float]:
@@ -47,22 +33,19 @@ def is_settled(mover: Mover, group: str) -> bool:
     return at is not None and (mover.state.read(SETTLED) or {}).get("claimed_at") == at
 
 
-def plan(mover: Mover, routing: Routing) -> Plan:
-    """What differs. Raises NetdevError."""
-    interfaces, loaded = mover.netdev.read(), mover.state.read(_LOADED) or {}
-    isolated = [subnet.vip for subnet in routing.subnets if subnet.isolated]
-    isolated += _leaving(routing, interfaces, map(Vip.read, loaded.get("isolated", ())))
-    is_waiting = routing.sync is not None and not is_settled(mover, routing.sync.group)
-    table, listed = rules.table(routing, interfaces, isolated, is_waiting), _listed()
-    is_right = (table, listed) == ((loaded.get("table"), loaded.get("listed")) if table else ("", ""))
-    wanted, present = routes.wanted(routing, interfaces), routes.read(mover.netdev)
-    return Plan(None if is_right else table, isolated, wanted - present, present - wanted)
+def has_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> bool:
+    """Whether the kernel translates and blocks as the configuration says."""
+    loaded = mover.state.read(_LOADED) or {}
+    lasting = rules.chains_of(routing, interfaces, _isolated(mover, routing, interfaces), False)
+    return not lasting or (lasting, _listed()) == (loaded.get("lasting"), loaded.get("listed"))
 
 
-def _leaving(routing: Routing, interfaces: Sequence[Interface], before: "Iterator[Vip]") -> List[Vip]:
-    """The isolated VIPs that the configuration has dropped, but the cluster has not released yet."""
+def _isolated(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> List[Vip]:
+    """The isolated VIPs, with those that the configuration has dropped and the cluster has not released yet."""
     served = {address for interface in interfaces for address in interface.addresses}
-    return [vip for vip in before if vip.address in served - {configured.address for configured in routing.vips}]
+    leaving = served - {vip.address for vip in routing.vips}
+    before = map(Vip.read, (mover.state.read(_LOADED) or {}).get("isolated", ()))
+    return routing.isolated + [vip for vip in before if vip.address in leaving]
 
 
 def _listed() -> str:
@@ -73,38 +56,93 @@ def _listed() -> str:
         return ""
 
 
-def apply(mover: Mover, remove: bool = False) -> List[str]:
-    """Make it so, or take it all away, and return what was done.
+def apply(mover: Mover, copy: Optional[Copy] = None) -> List[str]:
+    """Make it so, and return what was done. copy: that of the caller, if it goes on running.
 
-    Raises ConfigError, OSError, and NetdevError or ProcessError for what could not be done; the rest is done then.
+    Raises ConfigError, OSError, and NetdevError or ProcessError for what could not be done.
     """
     with _alone(mover):
-        todo = plan(mover, Routing() if remove else routing_of(mover.config()))
-        if remove:
-            todo = todo._replace(table="" if _listed() else None)
+        config, interfaces = mover.config(), mover.netdev.read()
+        routing = routing_of(config)
         # The table first: a new customer is isolated before it has a route.
-        if todo.table is not None:
-            process.run(["nft", "--file", "-"], (rules.DELETE + todo.table).encode("utf-8"))
-            isolated = [vip.flat() for vip in todo.isolated]
-            mover.state.write(_LOADED, {"table": todo.table, "listed": _listed(), "isolated": isolated})
-        replaced = {route.destination for route in todo.missing}
-        lines = routes.commands("replace", todo.missing)
-        lines += routes.commands("delete", (route for route in todo.stale if route.destination not in replaced))
-        problem = mover.netdev.batch(lines) if lines else ""
-        switched = _forward() if not remove and mover.config().router else []
+        done = _put_table(mover, routing, interfaces, copy)
+        if config.router:
+            done += _switch(["ip_forward", *_forwarding(routing.names(interfaces))], "1")
+        return done + _put_routes(mover, routing, interfaces)
+
+
+def remove(mover: Mover) -> List[str]:
+    """Take it all away. Returns and raises the same."""
+    with _alone(mover):
+        return _put_routes(mover, Routing(), []) + _put_table(mover, Routing(), [], None)
+
+
+def close(mover: Mover) -> List[str]:
+    """Stop forwarding what the table would translate or block, before that goes for good. Raises the same."""
+    routing, interfaces = routing_of(mover.config()), mover.netdev.read()
+    names = set(routing.names(interfaces)) if routing.translated or routing.isolated else set()
+    if routing.cluster and routing.other_networks(interfaces):
+        # The answers for containers and VPNs arrive there.
+        names.discard(routing.cluster.interface)
+    return _switch(_forwarding(sorted(names)), "0")
+
+
+def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface], copy: Optional[Copy]) -> List[str]:
+    isolated = _isolated(mover, routing, interfaces)
+    is_waiting = routing.sync is not None and not is_settled(mover, routing.sync.group)
+    chains = rules.chains_of(routing, interfaces, isolated, is_waiting)
+    if copy:
+        copy.hold(chains)
+    gated = routing.names(interfaces) if (isolated or routing.translated) and not is_held(mover.state) else []
+    table, loaded = rules.table(chains, gated), mover.state.read(_LOADED) or {}
+    # An earlier version has not noted all that has_table() needs.
+    before = (loaded.get("table"), loaded.get("listed")) if table and "lasting" in loaded else ("", "")
+    if (table, _listed()) == before:
+        gate.put(mover.netdev, gated)
+        return []
+    # An interface has the gate only while the table marks its packets, or if the table cannot be loaded.
+    gate.put(mover.netdev, set(gated).intersection(gate.gated(mover.netdev)), bool(loaded))
+    try:
+        process.run(["nft", "--file", "-"], (rules.DELETE + table).encode("utf-8"))
+        loaded = {
+            "table": table,
+            "listed": _listed(),
+            "isolated": [vip.flat() for vip in isolated],
+            "lasting": rules.chains_of(routing, interfaces, isolated, False),
+        }
+        mover.state.write(_LOADED, loaded)
+    finally:
+        gate.put(mover.netdev, gated, bool(loaded))
+    return [f"nft {'replace' if table else 'delete'} table {rules.TABLE}"]
+
+
+def _put_routes(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> List[str]:
+    wanted, present = routes.wanted(routing, interfaces), routes.read(mover.netdev)
+    missing, stale = wanted - present, present - wanted
+    replaced = {route.destination for route in missing}
+    lines = routes.commands("replace", missing)
+    lines += routes.commands("delete", (route for route in stale if route.destination not in replaced))
+    problem = mover.netdev.batch(lines) if lines else ""
     if problem:
         raise NetdevError(f"not all routes can be set; are their interfaces up?{problem[:300]}")
-    return todo.lines() + switched
+    return [
+        f"ip route {verb} {route}" for verb, each in (("add", missing), ("delete", stale)) for route in sorted(each)
+    ]
 
 
-def _forward() -> List[str]:
-    """Switch forwarding on again. A holder without it would keep its VIPs and route nothing."""
-    with open(_FORWARD, encoding="ascii") as stream:
-        if stream.read().strip() == "1":
-            return []
-    with open(_FORWARD, "w", encoding="ascii") as stream:
-        stream.write("1")
-    return ["sysctl -w net.ipv4.ip_forward=1"]
+def _forwarding(interfaces: Iterable[str]) -> List[str]:
+    return [f"conf/{name}/forwarding" for name in interfaces]
+
+
+def _switch(settings: Iterable[str], value: str) -> List[str]:
+    """Give a value to those settings below net.ipv4 that exist."""
+    done = []
+    for setting in settings:
+        if sysctl(setting) not in ("", value):
+            with open("/proc/sys/net/ipv4/" + setting, "w", encoding="ascii") as stream:
+                stream.write(value)
+            done.append(f"sysctl -w net.ipv4.{dotted(setting)}={value}")
+    return done
 
 
 @contextlib.contextmanager

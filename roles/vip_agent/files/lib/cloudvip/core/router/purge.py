@@ -1,16 +1,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Delete the connections that a former holder has routed from its kernel, where they would stay for five days.
+"""Delete connections from the kernel: those that a former holder has routed, and those that lack their SNAT.
 
 conntrackd's own purge would also delete those of containers and VPNs. The numbers are those of the kernel's
 nfnetlink_conntrack.h.
 """
 
+import itertools
 import socket
 import struct
 from ipaddress import IPv4Address, IPv4Network
-from typing import Callable, Dict, Iterator, Sequence
+from typing import Callable, Collection, Dict, Iterable, Iterator, Sequence
 
-from cloudvip.core.router.watch import NETLINK_NETFILTER
+from cloudvip.base.netlink import NETLINK_NETFILTER
+from cloudvip.core.router.routes import ways_out
 
 _HEADER = struct.Struct("=IHHII")
 _ATTRIBUTE = struct.Struct("=HH")
@@ -19,26 +21,47 @@ _REQUEST, _DUMP = 0x1, 0x300
 # Messages of lower types end a dump, or report an error.
 _FIRST_TYPE = 0x10
 _IPV4 = struct.pack("=BBH", socket.AF_INET, 0, 0)
-_ORIGINAL, _REPLY, _ID, _ZONE = 1, 2, 12, 18
+_ORIGINAL, _REPLY, _STATUS, _ID, _ZONE = 1, 2, 3, 12, 18
+_HAS_SNAT = 1 << 4
 _ADDRESSES, _SOURCE = 1, 1
 
 
 def purge(kept: Sequence[IPv4Network], must_stop: Callable[[], bool]) -> int:
     """Delete the IPv4 connections of which neither end is in these networks. Returns their number. Raises OSError."""
-    count = 0
-    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER) as reader, socket.socket(
-        socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER
-    ) as writer:
+    return _delete(itertools.takewhile(lambda _: not must_stop(), _routed(kept)))
+
+
+def purge_untranslated(kept: Sequence[IPv4Network], translated: Collection[str]) -> int:
+    """The same for those only that leave by these interfaces without SNAT. Also raises ProcessError.
+
+    Their next packet begins a new connection, which the kernel translates.
+    """
+    entries = [entry for entry in _routed(kept) if not int.from_bytes(entry[_STATUS][4:], "big") & _HAS_SNAT]
+    ways = ways_out({str(_sender(entry, _REPLY)) for entry in entries})
+    return _delete(entry for entry in entries if ways.get((str(_sender(entry, _REPLY)), "")) in translated)
+
+
+def _routed(kept: Sequence[IPv4Network]) -> Iterator[Dict[int, bytes]]:
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER) as reader:
         reader.settimeout(10)
         _send(reader, _GET, _DUMP, b"")
         for entry in _entries(reader):
-            if must_stop():
-                break
-            ends = [IPv4Address(_value(_value(entry[way][4:], _ADDRESSES), _SOURCE)) for way in (_ORIGINAL, _REPLY)]
+            ends = _sender(entry, _ORIGINAL), _sender(entry, _REPLY)
             if not any(end in network for end in ends for network in kept):
-                # The kernel only answers if the connection has gone meanwhile.
-                _send(writer, _DELETE, 0, b"".join(entry.get(kind, b"") for kind in (_ORIGINAL, _ID, _ZONE)))
-                count += 1
+                yield entry
+
+
+def _sender(entry: Dict[int, bytes], direction: int) -> IPv4Address:
+    return IPv4Address(_value(_value(entry[direction][4:], _ADDRESSES), _SOURCE))
+
+
+def _delete(entries: Iterable[Dict[int, bytes]]) -> int:
+    count = 0
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER) as writer:
+        for entry in entries:
+            # The kernel only answers if the connection has gone meanwhile.
+            _send(writer, _DELETE, 0, b"".join(entry.get(kind, b"") for kind in (_ORIGINAL, _ID, _ZONE)))
+            count += 1
     return count
 
 

@@ -2,8 +2,10 @@
 """The routes to the networks behind the VIPs' subnets."""
 
 import json
-from typing import Iterable, List, NamedTuple, Sequence, Set
+import re
+from typing import Dict, Iterable, List, NamedTuple, Sequence, Set, Tuple
 
+from cloudvip.base import process
 from cloudvip.base.netdev import Interface, Ip, NetdevError, find
 from cloudvip.core.router.settings import Routing
 
@@ -53,3 +55,15 @@ def read(ip: Ip, ours: bool = True) -> Set[Route]:
 def commands(verb: str, routes: Iterable[Route]) -> List[str]:
     """The lines for `ip -batch`."""
     return [f"route {verb} {route} protocol {_PROTOCOL} metric {_METRIC}" for route in sorted(routes)]
+
+
+def ways_out(questions: Iterable[str]) -> Dict[Tuple[str, str], str]:
+    """Ask the kernel by which interface it would send packets, each given as for `ip route get`.
+
+    Returns the interface by the destination and the source, and nothing for a packet that the kernel refuses.
+    Raises ProcessError.
+    """
+    lines = "".join(f"route get {question}\n" for question in questions)
+    said = process.attempt(["ip", "-force", "-batch", "-"], lines.encode("utf-8"), 10.0)[1] if lines else ""
+    found = re.findall(r"^([\d.]+)(?: from (\S+))? .*?\bdev (\S+)", said, re.MULTILINE)
+    return {(destination, source): interface for destination, source, interface in found}

@@ -5,68 +5,109 @@ from ipaddress import IPv4Address
 from typing import Dict, Iterable, List, Sequence
 
 from cloudvip.base.model import Vip
-from cloudvip.base.netdev import Interface, find
+from cloudvip.base.netdev import Interface, name_of
 from cloudvip.base.packet_filter import OWN_TABLE
-from cloudvip.core.router.settings import Alias, Routing, Sync
+from cloudvip.core.router.gate import MARK
+from cloudvip.core.router.settings import Alias, Cluster, Routing, Sync
 
 TABLE = OWN_TABLE
 # It also works if there is no such table. nft does all of one input in one step.
 DELETE = f"table {TABLE}\ndelete table {TABLE}\n"
 # Before the usual priorities: firewalld would answer a packet that we drop, and masquerade one that we translate.
 _HOOKS = {
-    "arriving": "filter hook prerouting priority -300",
-    "input": "filter hook input priority -10",
-    "forward": "filter hook forward priority -10",
-    "postrouting": "nat hook postrouting priority 90",
-    "leaving": "filter hook postrouting priority 300",
+    "arriving": ("filter hook prerouting", -300),
+    "marking": ("filter hook prerouting", 1000),
+    "unmarking": ("filter hook forward", -1000),
+    "input": ("filter hook input", -10),
+    "forward": ("filter hook forward", -10),
+    "postrouting": ("nat hook postrouting", 90),
+    "untranslated": ("filter hook postrouting", 200),
+    "leaving": ("filter hook postrouting", 300),
 }
+Chains = Dict[str, List[str]]
 # The bit at which an ICMP error has the source address of the packet that it quotes.
 _QUOTED_SOURCE = 160
 # A TCP packet of a connection that the kernel does not know.
 _UNKNOWN = ("ct state new tcp flags & (syn | ack) != syn", "meta l4proto tcp ct state invalid")
 
 
-def table(routing: Routing, interfaces: Sequence[Interface], isolated: Sequence[Vip], is_waiting: bool) -> str:
-    """The table as nft reads it; empty if no rule is needed.
+def chains_of(routing: Routing, interfaces: Sequence[Interface], isolated: Sequence[Vip], is_waiting: bool) -> Chains:
+    """The rules of each chain that has any. A packet may pass them twice, with the same result.
 
     isolated: the VIPs whose interfaces are. is_waiting: the connections of the last holder may be yet to come.
     """
-    chains: Dict[str, List[str]] = {name: [] for name in _HOOKS}
+    chains: Chains = {name: [] for name in _HOOKS}
     if isolated:
         # By interface, so that no forged source address gets through, and none that the inventory does not list.
         names = _set(_name(interfaces, vip) for vip in isolated)
         chains["forward"].append(f"iifname {names} oifname {names} counter drop")
-    translated = [subnet.vip for subnet in routing.subnets if subnet.snat]
-    if translated:
-        others = [str(network) for network in routing.other_networks(interfaces)]
-        chains["postrouting"] += ["fib saddr type local return", *[f"ip saddr {_set(others)} return"] * bool(others)]
-        if routing.own:
-            # The address is not local while NetworkManager brings its interface up. One advert translated in that
-            # moment would have the kernel translate all later ones, and both nodes would stay master.
-            chains["postrouting"] += [f"ip {field} {routing.own} return" for field in ("saddr", "daddr")]
-        # Random ports keep a new connection from taking the port of one that is yet to come.
-        chains["postrouting"] += [
-            f"oifname {_name(interfaces, vip)} counter snat ip to {vip.address}{' fully-random' * bool(routing.sync)}"
-            for vip in translated
-        ]
+    if routing.translated:
+        _translate(chains, routing, interfaces, is_waiting)
     for alias in routing.aliases:
         _rename(chains, alias, _name(interfaces, alias.vip))
     if routing.sync:
         _protect(chains, routing.sync, interfaces)
-    if routing.sync and translated and is_waiting:
+    if routing.cluster:
+        _protect_cluster(chains, routing, routing.cluster, interfaces)
+    return {name: rules for name, rules in chains.items() if rules}
+
+
+def table(chains: Chains, gated: Sequence[str] = ()) -> str:
+    """The table as nft reads it; empty if no rule is needed. gated: the interfaces whose packets it marks."""
+    if gated:
+        names = _set(f'"{name}"' for name in gated)
+        chains = dict(
+            chains,
+            marking=[f"meta nfproto ipv4 iifname {names} meta mark 0 fib daddr type != local meta mark set {MARK}"],
+            unmarking=[f"meta mark {MARK} meta mark set 0"],
+        )
+    return f"table {TABLE} {{\n{_body(chains, 0)}}}\n" if chains else ""
+
+
+def owned_table(name: str, chains: Chains) -> str:
+    """A copy that only its owner can delete. Its chains come right after those of the table, which may be newer."""
+    return f"table {name} {{\n  flags owner\n{_body(chains, 1)}}}\n"
+
+
+def _body(chains: Chains, later: int) -> str:
+    lines = []
+    for name, rules in chains.items():
+        hook, priority = _HOOKS[name]
+        lines += [f"chain {name} {{", f"type {hook} priority {priority + later};", *rules, "}"]
+    return "".join(f"  {line}\n" for line in lines)
+
+
+def _translate(chains: Chains, routing: Routing, interfaces: Sequence[Interface], is_waiting: bool) -> None:
+    names = _set(_name(interfaces, vip) for vip in routing.translated)
+    spared = ["fib saddr type local return"]
+    others = routing.other_networks(interfaces)
+    if others:
+        spared.append(f"ip saddr {_set(map(str, others))} return")
+    if routing.own:
+        # The address is not local while NetworkManager brings its interface up. One advert translated in that moment
+        # would have the kernel translate all later ones, and both nodes would stay master.
+        spared += [f"ip {field} {routing.own} return" for field in ("saddr", "daddr")]
+    # Random ports keep a new connection from taking the port of one that is yet to come.
+    ports = " fully-random" if routing.sync else ""
+    chains["postrouting"] += spared
+    chains["postrouting"] += [
+        f"oifname {_name(interfaces, vip)} counter snat ip to {vip.address}{ports}" for vip in routing.translated
+    ]
+    # The kernel translates neither an invalid packet, nor a flow that began before its route or this table.
+    chains["untranslated"] += [
+        *("meta nfproto ipv6 return", f"oifname != {names} return"),
+        *("ct status snat return", "ct direction reply return"),
+        *spared,
+        *("ct state invalid drop", "ct direction original counter drop"),
+    ]
+    if routing.sync and is_waiting:
         # It would be answered with a reset. If it is dropped, its sender tries again.
-        names, addresses = _set(_name(interfaces, vip) for vip in translated), _set(vip.address for vip in translated)
+        addresses = _set(vip.address for vip in routing.translated)
         chains["forward"] += [f"meta nfproto ipv4 oifname {names} {match} counter drop" for match in _UNKNOWN]
         chains["input"] += [f"ip daddr {addresses} {match} counter drop" for match in _UNKNOWN]
-    body = "".join(
-        f"  chain {name} {{\n    type {_HOOKS[name]};\n" + "".join(f"    {rule}\n" for rule in rules) + "  }\n"
-        for name, rules in chains.items()
-        if rules
-    )
-    return body and f"table {TABLE} {{\n{body}}}\n"
 
 
-def _rename(chains: Dict[str, List[str]], alias: Alias, interface: str) -> None:
+def _rename(chains: Chains, alias: Alias, interface: str) -> None:
     """Swap the VIP and its alias where the kernel tracks no connections, so that these are the same on all nodes."""
     vip, leaving = alias.vip.address, f"oifname {interface} ip daddr != {_set(alias.inside)}"
     for chain, match, field, bit, old, new in (
@@ -81,7 +122,7 @@ def _rename(chains: Dict[str, List[str]], alias: Alias, interface: str) -> None:
         chains[chain] += [f"{match} ip {field} {old} {error} {quote}", f"{match} ip {field} {old} ip {field} set {new}"]
 
 
-def _protect(chains: Dict[str, List[str]], sync: Sync, interfaces: Sequence[Interface]) -> None:
+def _protect(chains: Chains, sync: Sync, interfaces: Sequence[Interface]) -> None:
     """conntrackd believes whoever reaches its port, and a customer can forge the address of a node."""
     ports, peers = f"udp dport {sync.port}-{sync.last_port}", _set(address for _, address in sync.peers)
     # Without a rule about connections, the kernel would track none.
@@ -94,9 +135,24 @@ def _protect(chains: Dict[str, List[str]], sync: Sync, interfaces: Sequence[Inte
     chains["forward"].append(f"ip daddr {peers} {ports} counter drop")
 
 
+def _protect_cluster(chains: Chains, routing: Routing, cluster: Cluster, interfaces: Sequence[Interface]) -> None:
+    """Keep customers and the internet from the engine's ports. Firewalls trust a node's address on any interface."""
+    nodes = _set(cluster.addresses)
+    customers = [_name(interfaces, each.vip) for each in routing.subnets if each.vip.interface != cluster.interface]
+    for protocol, ports in cluster.traffic:
+        match = f"{protocol} dport {ports}" if ports else f"meta l4proto {protocol}"
+        chains["forward"].append(f"ip saddr {nodes} ip daddr {nodes} {match} counter drop")
+        if customers:
+            chains["input"].append(f"iifname {_set(customers)} ip saddr {nodes} {match} counter drop")
+            # Whatever its source: a firewall that masquerades would pass it on in this node's name.
+            chains["forward"].append(f"iifname {_set(customers)} ip daddr {nodes} {match} counter drop")
+        for alias in routing.aliases:
+            internet = f"iifname {_name(interfaces, alias.vip)} ip saddr != {_set(alias.inside)}"
+            chains["input"].append(f"{internet} {match} ct direction original counter drop")
+
+
 def _name(interfaces: Sequence[Interface], vip: Vip) -> str:
-    interface = find(interfaces, vip)
-    return f'"{interface.name if interface else vip.interface}"'
+    return f'"{name_of(interfaces, vip)}"'
 
 
 def _set(elements: Iterable[str]) -> str:

@@ -6,7 +6,7 @@ from typing import Callable, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base.config import Config, Reader, is_group_name
 from cloudvip.base.model import Vip
-from cloudvip.base.netdev import LOOPBACK, Interface, find
+from cloudvip.base.netdev import LOOPBACK, Interface, find, name_of
 
 
 class Network(NamedTuple):
@@ -48,6 +48,14 @@ class Alias(NamedTuple):
     inside: Tuple[str, ...]
 
 
+class Cluster(NamedTuple):
+    """How the nodes talk to each other. traffic: each protocol, with its ports if it has any."""
+
+    interface: str
+    addresses: Tuple[str, ...]
+    traffic: Tuple[Tuple[str, Optional[str]], ...]
+
+
 class Routing(NamedTuple):
     """All of it. vips: those of all groups. own: the address at which the other nodes reach this one."""
 
@@ -56,6 +64,28 @@ class Routing(NamedTuple):
     vips: Tuple[Vip, ...] = ()
     aliases: Tuple[Alias, ...] = ()
     own: Optional[str] = None
+    cluster: Optional[Cluster] = None
+
+    @property
+    def translated(self) -> List[Vip]:
+        """The VIPs with SNAT."""
+        return [subnet.vip for subnet in self.subnets if subnet.snat]
+
+    @property
+    def isolated(self) -> List[Vip]:
+        """The VIPs whose interfaces are isolated."""
+        return [subnet.vip for subnet in self.subnets if subnet.isolated]
+
+    def names(self, interfaces: Sequence[Interface]) -> List[str]:
+        """The interfaces of the VIPs. Routers forward only IPv4."""
+        return sorted({name_of(interfaces, vip) for vip in self.vips if not vip.ipv6})
+
+    def local_networks(self, interfaces: Sequence[Interface]) -> List[ipaddress.IPv4Network]:
+        """The node's own addresses and other_networks(). Their connections are not the cluster's."""
+        own = [
+            ipaddress.IPv4Network(address) for each in interfaces for address in each.addresses if ":" not in address
+        ]
+        return [ipaddress.IPv4Network("127.0.0.0/8"), *self.other_networks(interfaces), *own]
 
     def other_networks(self, interfaces: Sequence[Interface]) -> List[ipaddress.IPv4Network]:
         """The networks of the interfaces that have no VIPs, such as those of containers. They stay with this node."""
@@ -97,6 +127,17 @@ def _sync(reader: Reader) -> Sync:
     return Sync(reader.text("group", is_group_name, "a group"), _address(reader, "address"), peers, *ports)
 
 
+def _cluster(reader: Reader) -> Cluster:
+    return Cluster(
+        reader.text("interface", bool, "the name of an interface"),
+        reader.texts("addresses", _is(ipaddress.IPv4Address), "IPv4 addresses"),
+        tuple(
+            (each.text("protocol", str.isalnum, "a protocol"), each.optional_text("ports"))
+            for each in reader.objects("traffic")
+        ),
+    )
+
+
 def routing_of(config: Config) -> Routing:
     """What the configuration says; nothing if it has no such part. Raises ConfigError."""
     if "routing" not in config.file.names():
@@ -124,4 +165,5 @@ def routing_of(config: Config) -> Routing:
     own = (
         _address(config.file.object("site").object("addresses"), config.node) if "site" in config.file.names() else None
     )
-    return Routing(subnets, sync, tuple(vips.values()), aliases, own)
+    cluster = _cluster(top.object("cluster")) if "cluster" in top.names() else None
+    return Routing(subnets, sync, tuple(vips.values()), aliases, own, cluster)

@@ -7,7 +7,6 @@ know whose connections to keep, and notice if they lack some.
 
 import contextlib
 import ctypes
-import ipaddress
 import json
 import os
 import select
@@ -15,7 +14,7 @@ import socket
 from typing import Any, Callable, Dict, List, NamedTuple, NoReturn, Optional
 
 from cloudvip.base.model import LINGER
-from cloudvip.base.netdev import NetdevError
+from cloudvip.base.netdev import NetdevError, sysctl
 from cloudvip.base.process import ProcessError
 from cloudvip.core.mover import Mover
 from cloudvip.core.router import kernel
@@ -33,6 +32,8 @@ ROUND, SILENCE = 2.0, 5.0
 _COMMITS = (0.0, 1.0, 2.0, 3.0)
 # For how long a standby's number of connections may differ from the holder's, and how soon it asks for all again.
 _PATIENCE, _AGAIN = 6.0, 30.0
+# The holder sends all connections again at least so often.
+_REFRESH = 3600
 _IN_MOVED_TO, _IN_DELETE = 0x80, 0x200
 
 
@@ -69,6 +70,10 @@ class Synchronizer:
         self._next_round = now
         self._ask_at = now + _PATIENCE
         self._purge_at: Optional[float] = now + 2 * LINGER
+        self._sent_at = self._synchronized_at = now
+        self._holder: Optional[str] = None
+        # How many changes each daemon had counted in the last round, once it has asked for all connections.
+        self._asked: Dict[str, int] = {}
 
     def hear(self, message: bytes, address: str) -> None:
         """Note what a holder says."""
@@ -83,6 +88,9 @@ class Synchronizer:
         mover, group = self._mover, self._sync.group
         if not mover.state.has_claim(group):
             self._committed = self._due = None
+            if mover.state.read(kernel.SETTLED):
+                mover.state.remove(kernel.SETTLED)
+                repair(mover)
         else:
             self._purge_at = mover.clock.monotonic() + 2 * LINGER
             if not kernel.is_settled(mover, group):
@@ -110,7 +118,7 @@ class Synchronizer:
             self._commit(self._committed)
         if not self._due:
             self._each(Conntrackd.forget)
-            self._each(Conntrackd.send_all)
+            self._send_all()
             mover.state.write(kernel.SETTLED, {"claimed_at": at})
             self._committed, self._due, self._next_round = None, None, now
             repair(mover)
@@ -131,6 +139,9 @@ class Synchronizer:
         counts, now = self._counts(), mover.clock.monotonic()
         holders = {name: heard for name, heard in self._heard.items() if now - heard.at < SILENCE}
         report: Dict[str, Any] = {"holder": None, "known": None, "of_holder": None}
+        settled = False
+        # A daemon that counts from the beginning was restarted.
+        self._asked = {n: c.changes for n, c in counts.items() if n in self._asked and c.changes >= self._asked[n]}
         if kernel.claimed_at(mover, group) is not None:
             settled = kernel.is_settled(mover, group)
             for name, address in self._sync.peers:
@@ -143,16 +154,35 @@ class Synchronizer:
             report = {"holder": mover.config().node, "known": own, "of_holder": own}
             if settled:
                 self._forget_others(counts, holders)
+                self._refresh()
         elif holders and not mover.state.has_claim(group):
             holder = max(holders, key=lambda name: holders[name].at)
             known = counts[holder].cached if holder in counts else None
             report = {"holder": holder, "known": known, "of_holder": holders[holder].connections}
-            if holders[holder].settled:
+            settled = holders[holder].settled
+            if settled:
                 self._forget_others(counts, holders)
                 self._catch_up(holder, known, holders[holder].connections)
                 self._purge()
+        is_new, self._holder = report["holder"] not in (None, self._holder), report["holder"] or self._holder
+        if is_new or (settled and not differs(report["known"] or 0, report["of_holder"] or 0)):
+            self._synchronized_at = now
+        report.update(settled=settled, behind_seconds=now - self._synchronized_at)
         report.update(at=mover.clock.monotonic(), problems=dict(self._problems), commit_seconds=self._commit_seconds)
         mover.state.write(REPORT, report)
+
+    def _send_all(self) -> None:
+        self._sent_at = self._mover.clock.monotonic()
+        self._each(Conntrackd.send_all)
+
+    def _refresh(self) -> None:
+        """Tell the standbys that old connections are still alive.
+
+        A packet renews a connection's timeout without an event. conntrackd would take it for expired, and give it 60 s.
+        """
+        timeout = int(sysctl("../netfilter/nf_conntrack_tcp_timeout_established") or 10 * _REFRESH)
+        if self._mover.clock.monotonic() - self._sent_at >= min(_REFRESH, timeout / 10):
+            self._send_all()
 
     def _forget_others(self, counts: Dict[str, Counts], holders: Dict[str, Heard]) -> None:
         """What a former holder has sent is out of date, and stays even if that node reboots."""
@@ -163,7 +193,11 @@ class Synchronizer:
     def _catch_up(self, holder: str, known: Optional[int], connections: int) -> None:
         """Ask for all connections again if some were missed, as when either daemon was restarted."""
         now = self._mover.clock.monotonic()
-        if known is None or not differs(known, connections):
+        if known is not None and holder not in self._asked:
+            # conntrackd's own StartupResync came with version 1.4.5, and Enterprise Linux 8 has 1.4.4.
+            self._asked[holder], self._ask_at = 0, now + _PATIENCE
+            self._tell(holder, Conntrackd.ask_for_all)
+        elif known is None or not differs(known, connections):
             self._ask_at = now + _PATIENCE
         elif now >= self._ask_at:
             self._ask_at = now + _AGAIN
@@ -178,9 +212,7 @@ class Synchronizer:
             return
         self._purge_at = None
         try:
-            interfaces = mover.netdev.read()
-            kept = [ipaddress.IPv4Network("127.0.0.0/8"), *routing_of(mover.config()).other_networks(interfaces)]
-            kept += [ipaddress.IPv4Network(own) for each in interfaces for own in each.addresses if ":" not in own]
+            kept = routing_of(mover.config()).local_networks(mover.netdev.read())
             count = purge(kept, lambda: mover.state.has_claim(self._sync.group))
         except (NetdevError, OSError) as error:
             mover.log.warning(f"router: the connections that this node has routed cannot be deleted: {error}")

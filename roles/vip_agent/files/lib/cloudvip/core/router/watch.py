@@ -1,62 +1,68 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The service that puts back the routes which a network manager removes, and the table which `flush ruleset` does."""
 
-import contextlib
-import select
-import socket
-from typing import List, NoReturn
+import re
+from typing import NoReturn, Optional
 
-from cloudvip.base import systemd
+from cloudvip.base import process, systemd
 from cloudvip.base.config import ConfigError
-from cloudvip.base.netdev import NetdevError
-from cloudvip.base.process import ProcessError
+from cloudvip.base.netdev import NetdevError, name_of
+from cloudvip.base.netlink import Changes
 from cloudvip.core.mover import Mover
-from cloudvip.core.router import kernel
+from cloudvip.core.router import kernel, rules
+from cloudvip.core.router.copy import Copy
+from cloudvip.core.router.purge import purge_untranslated
+from cloudvip.core.router.settings import routing_of
 
-NETLINK_NETFILTER = 12
-# The news of links, of IPv4's addresses, routes and settings, and those of nftables.
-_GROUPS = {socket.NETLINK_ROUTE: 0x1 | 0x10 | 0x40 | 0x800000, NETLINK_NETFILTER: 0x40}
 # Seconds. Changes come in bursts, and never end on a node with a routing daemon. It also looks without any news.
-_PAUSE, _LONGEST = 0.5, 30.0
+_PAUSE, _LONGEST = 0.5, 5.0
+_ERRORS = (ConfigError, NetdevError, process.ProcessError, OSError)
 
 
-def repair(mover: Mover) -> str:
+def repair(mover: Mover, copy: Optional[Copy] = None) -> str:
     """Change what differs, and log it. Returns what went wrong."""
     try:
-        done = kernel.apply(mover)
-    except (ConfigError, NetdevError, ProcessError, OSError) as error:
+        done = kernel.apply(mover, copy)
+    except _ERRORS as error:
         return str(error)
     if done:
-        mover.log.info(f"router: {'; '.join(done[:3])}" + f"; and {len(done) - 3} more" * (len(done) > 3))
+        mover.log.info(f"router: {'; '.join(done[:3])}" + (f"; and {len(done) - 3} more" if done[3:] else ""))
     return ""
 
 
 def watch(mover: Mover) -> NoReturn:
     """Repair whenever the kernel tells of a change."""
-    channels = _listen()
-    problem = repair(mover)
+    changes, copy = Changes(), Copy(mover.state)
+    problem = repair(mover, copy)
     systemd.notify("READY=1")
-    told = ""
+    told, dropped = "", 0
     while True:
+        try:
+            dropped = _restart_untranslated(mover, dropped)
+        except _ERRORS as error:
+            problem = problem or str(error)
         if problem and problem != told:
             mover.log.warning(f"router: {problem}")
         told = problem
         mover.clock.sleep(_PAUSE)
-        for channel in select.select(channels, [], [], _LONGEST)[0]:
-            # It ends when there is no more, or when news were lost.
-            with contextlib.suppress(OSError):
-                while channel.recv(1):
-                    pass
-        problem = repair(mover)
+        changes.wait(_LONGEST)
+        problem = repair(mover, copy)
 
 
-def _listen() -> List[socket.socket]:
-    channels = []
-    for protocol, groups in _GROUPS.items():
-        # A kernel without nftables has no table to lose.
-        with contextlib.suppress(OSError):
-            channel = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, protocol)
-            channel.bind((0, groups))
-            channel.setblocking(False)
-            channels.append(channel)
-    return channels
+def _restart_untranslated(mover: Mover, before: int) -> int:
+    """Have the kernel forget the flows that lack their SNAT, if the table has dropped more of their packets.
+
+    Returns how many it has dropped by now.
+    """
+    routing = routing_of(mover.config())
+    if not routing.translated:
+        return 0
+    listed = process.run(["nft", "list", "chain", *rules.TABLE.split(), "untranslated"])
+    dropped = sum(map(int, re.findall(rb"counter packets (\d+)", listed)))
+    if dropped not in (0, before):
+        interfaces = mover.netdev.read()
+        names = {name_of(interfaces, vip) for vip in routing.translated}
+        count = purge_untranslated(routing.local_networks(interfaces), names)
+        if count:
+            mover.log.info(f"router: deleted {count} connections that had begun without SNAT")
+    return dropped

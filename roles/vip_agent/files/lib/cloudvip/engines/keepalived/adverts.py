@@ -11,10 +11,10 @@ import struct
 import time
 from typing import Collection, Dict, NamedTuple
 
-_VRRP, _IPV4 = 112, 0x0800
+VRRP, _IPV4 = 112, 0x0800
 _SO_ATTACH_FILTER = 26
 # A socket filter: load the byte with the protocol, and keep 128 bytes of VRRP and nothing of the rest.
-_ONLY_VRRP = ((0x30, 0, 0, 9), (0x15, 0, 1, _VRRP), (0x06, 0, 0, 128), (0x06, 0, 0, 0))
+_ONLY_VRRP = ((0x30, 0, 0, 9), (0x15, 0, 1, VRRP), (0x06, 0, 0, 128), (0x06, 0, 0, 0))
 # Seconds that the firewall gets to pass on what has arrived.
 _GRACE = 0.1
 
@@ -29,7 +29,7 @@ class Adverts(NamedTuple):
 def listen(routers: Collection[int], seconds: float) -> Adverts:
     """Listen until an advert of each virtual router has got through, at most for so long. Raises OSError."""
     found = Adverts({}, {})
-    with socket.socket(socket.AF_INET, socket.SOCK_RAW, _VRRP) as inner, _wire() as outer:
+    with socket.socket(socket.AF_INET, socket.SOCK_RAW, VRRP) as inner, _wire() as outer:
         for channels, limit in (([inner, outer], seconds), ([inner], _GRACE)):
             end = time.monotonic() + limit
             while not set(routers) <= set(found.heard) and time.monotonic() < end:
@@ -46,8 +46,8 @@ def has_socket(table: str = "/proc/net/raw") -> bool:
     Raises OSError.
     """
     with open(table, encoding="ascii") as stream:
-        # The kernel lists the protocol in the place of a port.
-        return any(line.split()[1].endswith(f":{_VRRP:04X}") for line in stream)
+        # The kernel lists the protocol in the place of a port. Unlike ours, keepalived's sockets are not connected.
+        return any(f":{VRRP:04X} 00000000:" in line for line in stream)
 
 
 def _wire() -> socket.socket:
@@ -63,5 +63,5 @@ def note_advert(packet: bytes, senders: Dict[int, str]) -> None:
     """Add the sender of a unicast advert under its virtual router id. Other packets are ignored."""
     header = (packet[0] & 0x0F) * 4 if packet else 0
     # Ours are unicast. A multicast one is of somebody else's cluster.
-    if len(packet) > max(20, header + 1) and packet[9] == _VRRP and packet[16] < 224:
+    if len(packet) > max(20, header + 1) and packet[9] == VRRP and packet[16] < 224:
         senders[packet[header + 1]] = socket.inet_ntoa(packet[12:16])

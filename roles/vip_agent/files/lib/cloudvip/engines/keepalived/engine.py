@@ -18,8 +18,10 @@ from cloudvip.engines.engine import (
     stopped_units,
     unit_property,
 )
+from cloudvip.engines.exchange import Exchange
 from cloudvip.engines.keepalived.adverts import Adverts, has_socket, listen
 from cloudvip.engines.keepalived.config import KEEPALIVED
+from cloudvip.engines.keepalived.exchange import Messages
 from cloudvip.engines.keepalived.steering import VrrpSteering, stand_aside
 from cloudvip.engines.keepalived.worker import has_stepped_down, last_state
 from cloudvip.engines.peers import firewall_remedy, peers
@@ -66,6 +68,10 @@ class Keepalived(Engine):
     def stand_aside(self, mover: Mover, config: Config, group: str, ready: Callable[[], None]) -> None:
         """In the same way."""
         stand_aside(mover, config, group, ready)
+
+    def exchange(self, mover: Mover, config: Config) -> Exchange:
+        """By messages beside the adverts."""
+        return Messages(mover, config)
 
 
 def _instances(mover: Mover, config: Config) -> EngineStatus:

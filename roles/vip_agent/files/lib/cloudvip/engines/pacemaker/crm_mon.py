@@ -5,19 +5,23 @@ from typing import Dict, Iterator, List, Optional
 from xml.etree import ElementTree
 
 from cloudvip.base import process
-from cloudvip.base.findings import PLAYBOOK, Finding, warning
+from cloudvip.base.findings import Finding, warning
 from cloudvip.base.process import ProcessError
 from cloudvip.engines.engine import MAINTENANCE, NO_MEMBER, NO_QUORUM, SETUP, STANDBY, Agent, Obstacle
 
 _AGENT, _UNIT_AGENT = "ocf:cloudvip:vips", "ocf:cloudvip:unit"
-_SERVICE = "cloudvip.service."
-_DEVICE = "cloudvip-fence"
+SERVICE = "cloudvip.service."
+DEVICE = "cloudvip-fence"
 _SECONDS = 5.0
 
 
 def ask() -> ElementTree.Element:
     """The state of the cluster. Raises ProcessError."""
-    shown = process.run(["crm_mon", "--one-shot", "--include=all", "--output-as=xml"], timeout=_SECONDS)
+    return parse(process.run(["crm_mon", "--one-shot", "--include=all", "--output-as=xml"], timeout=_SECONDS))
+
+
+def parse(shown: bytes) -> ElementTree.Element:
+    """The XML that one of Pacemaker's tools has printed. Raises ProcessError."""
     try:
         return ElementTree.fromstring(shown)
     except ElementTree.ParseError as error:
@@ -50,12 +54,15 @@ def read(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
         )
     history = _named(seen.findall("node_history/node"), me)
     failed = {e.get("id") for e in history if _has_failed(e)} if history is not None else set()
-    bans = {b.get("resource"): b.get("id") for b in seen.findall("bans/ban") if b.get("node") == me}
+    bans = {b.get("resource", ""): b.get("id", "") for b in seen.findall("bans/ban") if b.get("node") == me}
     # The essential services of a VIP group are a group of resources, which takes the VIPs along.
     for name in [resource.get("id", "") for resource in seen.findall("resources/group/resource")]:
-        if name.startswith(_SERVICE) and name in failed:
-            text = f"service {name[len(_SERVICE) :]} has failed on this node"
+        if name.startswith(SERVICE) and name in failed:
+            text = f"service {name[len(SERVICE) :]} has failed on this node"
             yield Obstacle(text, f"repair it, and then: crm_resource --resource {name} --cleanup")
+        if name.startswith(SERVICE) and name in bans:
+            yield _ban(name, bans[name])
+    yield from (_ban(name, ban) for name, ban in bans.items() if name.startswith("cloudvip.services."))
     for resource in vip_resources(seen):
         name = resource.get("id", "")
         change = f"crm_resource --resource {name}"
@@ -64,11 +71,21 @@ def read(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
         if resource.get("target_role", "").lower() == "stopped":
             yield Obstacle(f"{name} is to be stopped", f"{change} --meta --delete-parameter target-role", SETUP)
         if name in bans:
-            yield Obstacle(
-                f"{name} is banned from this node by the constraint {bans[name]}", f"{change} --clear", SETUP
-            )
+            yield _ban(name, bans[name])
         if name in failed:
             yield Obstacle(f"{name} has failed on this node", f"journalctl -t cloudvip; {change} --cleanup")
+
+
+def _ban(resource: str, constraint: str) -> Obstacle:
+    text = f"{resource} is banned from this node by the constraint {constraint}"
+    if constraint.startswith("cli-"):
+        return Obstacle(text, f"crm_resource --resource {resource} --clear", SETUP)
+    return Obstacle(text, deletion(constraint), SETUP)
+
+
+def deletion(constraint: str) -> str:
+    """The command that deletes a constraint. crm_mon knows one with a rule by the id of that rule."""
+    return f"cibadmin --delete --xpath \"//constraints/*[.//@id='{constraint}']\""
 
 
 def _agent_of(resource: ElementTree.Element) -> str:
@@ -85,11 +102,9 @@ def agents(seen: ElementTree.Element) -> Iterator[Agent]:
     """The services that run by a resource agent of their own."""
     for resource in seen.iter("resource"):
         name = resource.get("id", "")
-        if name.startswith(_SERVICE) and _agent_of(resource) != _UNIT_AGENT:
+        if name.startswith(SERVICE) and _agent_of(resource) != _UNIT_AGENT:
             state = "FAILED" if resource.get("failed") == "true" else resource.get("role", "")
-            yield Agent(
-                name[len(_SERVICE) :], _agent_of(resource), _attributes(resource, "node").get("name", ""), state
-            )
+            yield Agent(name[len(SERVICE) :], _agent_of(resource), _attributes(resource, "node").get("name", ""), state)
 
 
 def _has_failed(entry: ElementTree.Element) -> bool:
@@ -112,13 +127,7 @@ def _named(elements: List[ElementTree.Element], name: str) -> Optional[ElementTr
 
 
 def fencing_findings(seen: ElementTree.Element) -> Iterator[Finding]:
-    """Why the cluster fences nobody, and which nodes it still waits to see off."""
-    if seen.find("summary/cluster_options[@stonith-enabled='false']") is not None:
-        yield warning("fencing", "the cluster fences nobody: stonith-enabled is false", PLAYBOOK)
-    # crm_mon shows the role as a person has written it, and Pacemaker ignores its case.
-    if any(r.get("target_role", "").lower() == "stopped" for r in seen.iterfind(f".//resource[@id='{_DEVICE}']")):
-        remedy = f"crm_resource --resource {_DEVICE} --meta --delete-parameter target-role"
-        yield warning("fencing", f"the cluster fences nobody: {_DEVICE} is disabled", remedy)
+    """The nodes that the cluster still waits to see off."""
     for node in seen.findall("nodes/node[@unclean='true']"):
         name = node.get("name", "")
         failed = seen.find(f"fence_history/fence_event[@target='{name}'][@status='failed']")

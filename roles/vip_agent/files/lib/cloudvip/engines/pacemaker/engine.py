@@ -1,17 +1,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What Pacemaker says of this node."""
 
-import contextlib
 import os
 import re
-from typing import Iterator
 
 from cloudvip.base import process
 from cloudvip.base.config import Config
-from cloudvip.base.findings import PLAYBOOK, Finding
+from cloudvip.base.findings import PLAYBOOK, defect
 from cloudvip.base.process import ProcessError
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import Engine, EngineStatus, Obstacle, Votes, stopped_units
+from cloudvip.engines.exchange import Exchange
+from cloudvip.engines.pacemaker.exchange import Attributes
 from cloudvip.engines.pacemaker.quorum import quorum
 from cloudvip.engines.peers import firewall_remedy
 from cloudvip.engines.steering import Steering
@@ -30,7 +30,7 @@ class Pacemaker(Engine):
     """crm_mon is imported late: it loads an XML parser, and `cloudvip claim` loads this module."""
 
     name = "pacemaker"
-    has_membership = True
+    has_membership = steers = True
 
     def is_set_up(self, config: Config) -> bool:
         """By corosync's configuration."""
@@ -38,8 +38,9 @@ class Pacemaker(Engine):
         return os.path.exists(_MARK)
 
     def engine_status(self, mover: Mover, config: Config) -> EngineStatus:
-        """By crm_mon, and by starting the resource agent."""
+        """By the scheduler, unless crm_mon or a start of the resource agent shows a cause that is easier to name."""
         from cloudvip.engines.pacemaker import crm_mon
+        from cloudvip.engines.pacemaker.scheduler import Scheduler
 
         del mover
         stopped = stopped_units(*UNITS)
@@ -54,9 +55,20 @@ class Pacemaker(Engine):
             process.run([_AGENT_FILE, "meta-data"], timeout=_SECONDS)
         except ProcessError as error:
             found.append(Obstacle(f"Pacemaker could not run the resource agent: {error}", PLAYBOOK))
+        objects = config.file.values().get("engine_objects", ())
+        scheduler, is_fencing = Scheduler(seen), crm_mon.DEVICE in objects
+        losses = [] if found else list(scheduler.losses(me, is_fencing))
+        found += [Obstacle(loss.text, loss.remedy) for loss in losses if loss.is_vital]
+        findings = [defect("failover", loss.text, loss.remedy) for loss in losses if not loss.is_vital]
+        lacking = scheduler.lacks(objects)
+        if lacking:
+            findings.append(defect("CIB", "lacks " + ", ".join(lacking), PLAYBOOK))
+        if is_fencing:
+            findings += crm_mon.fencing_findings(seen)
         return EngineStatus(
             self.name,
             tuple(found),
+            findings=tuple(findings),
             unheard=tuple(node.get("name", "") for node in seen.findall("nodes/node[@online='false']")),
             hearing_remedy=firewall_remedy(config, "corosync (UDP 5405)"),
             agents=tuple(crm_mon.agents(seen)),
@@ -83,9 +95,6 @@ class Pacemaker(Engine):
         """Those of corosync."""
         return quorum(config)
 
-    def examine_fencing(self) -> Iterator[Finding]:
-        """By crm_mon. If that does not answer, engine_status() says so."""
-        from cloudvip.engines.pacemaker import crm_mon
-
-        with contextlib.suppress(ProcessError):
-            yield from crm_mon.fencing_findings(crm_mon.ask())
+    def exchange(self, mover: Mover, config: Config) -> Exchange:
+        """By node attributes."""
+        return Attributes(mover, config)

@@ -7,8 +7,8 @@ from typing import Callable, Dict, Iterator, List, Optional, Tuple
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.findings import MISSING, PLAYBOOK, Finding, Level, failure, ok, warning
-from cloudvip.base.model import Presence, Vip
-from cloudvip.base.netdev import LOOPBACK, NetdevError, find, sysctl
+from cloudvip.base.model import Presence
+from cloudvip.base.netdev import LOOPBACK, find
 from cloudvip.base.systemd import RUNNING
 from cloudvip.clouds.driver import Location
 from cloudvip.core import checks
@@ -17,7 +17,18 @@ from cloudvip.core.mover import Mover
 from cloudvip.core.services import states
 from cloudvip.engines.engine import LASTING
 from cloudvip.engines.registry import ENGINES, engine_status, quorum
-from cloudvip.report.doctor import cloud_cache, devices, forwarding, hooks, prerequisites, router, routing
+from cloudvip.report.doctor import (
+    cloud_cache,
+    declared,
+    devices,
+    forwarding,
+    hooks,
+    links,
+    ports,
+    prerequisites,
+    router,
+    routing,
+)
 from cloudvip.report.doctor.node import Node
 from cloudvip.report.verdict import CHECK, ENGINE, NO_ENGINE, UNKNOWN, WOULD_NOT, Verdict
 
@@ -95,40 +106,6 @@ def _configuration(node: Node) -> Iterator[Finding]:
     yield ok("configuration", f"{groups} group{'s' * (groups != 1)}, {vips} VIP{'s' * (vips != 1)}")
 
 
-def _interfaces(node: Node) -> Iterator[Finding]:
-    """Whether each VIP has an interface that can carry it."""
-    try:
-        node.interfaces = node.mover.netdev.read()
-    except NetdevError as error:
-        yield failure("interfaces", str(error), "install iproute2")
-        return
-    for vip in node.by_interface.values():
-        problems = list(_interface(node, vip))
-        yield from problems
-        if not problems:
-            interface = find(node.interfaces, vip)
-            name = interface.name if interface else vip.interface
-            yield ok(name, f"has {vip.primary or vip.mac}, a carrier and no strict reverse-path check")
-
-
-def _interface(node: Node, vip: Vip) -> Iterator[Finding]:
-    """What is wrong with the interface of a VIP."""
-    interface = find(node.interfaces, vip)
-    name = interface.name if interface else vip.interface
-    if interface is None:
-        yield failure(name, vip.missing, f"attach it, or {PLAYBOOK}")
-        return
-    if not interface.carrier:
-        yield failure(name, "no carrier", f"ip link set {name} up; is it attached?")
-    if name != vip.interface:
-        yield warning(name, f"was called {vip.interface} when it was configured", PLAYBOOK)
-    # The kernel takes the higher one.
-    if max(sysctl(f"conf/{scope}/rp_filter") for scope in ("all", name)) == "1":
-        text = "strict reverse-path check: what arrives here and is answered through another is dropped"
-        key = f"net.ipv4.conf.{name.replace('.', '/')}.rp_filter"
-        yield warning(name, text, f"sysctl -w {key}=2, and the same in /etc/sysctl.d")
-
-
 def _engine(node: Node) -> Iterator[Finding]:
     """Whether the cluster would have this node take over."""
     found = node.engine_status = engine_status(node.mover, node.config)
@@ -142,6 +119,7 @@ def _engine(node: Node) -> Iterator[Finding]:
         yield Finding(Level.FAILURE, ENGINE, WOULD_NOT + text, remedy, kind not in LASTING, kind=kind)
     if found.name and not found.unknown and not found.obstacles:
         yield ok(ENGINE, f"{found.name} would have this node take over")
+    yield from found.findings
 
 
 def _quorum(node: Node) -> Iterator[Finding]:
@@ -159,8 +137,6 @@ def _election(node: Node) -> Iterator[Finding]:
 def _fencing(node: Node) -> Iterator[Finding]:
     if node.config.fence_agents:
         yield from devices.examine(node)
-    if node.engine_status.name and (node.config.fence_agents or "fencing" in node.driver.facts()):
-        yield from ENGINES[node.engine_status.name].examine_fencing()
 
 
 def _checks(node: Node) -> Iterator[Finding]:
@@ -309,15 +285,18 @@ def _stale(node: Node) -> Iterator[Finding]:
         yield ok("addresses", "none on the interfaces that is not claimed")
 
 
+# The steps that find out which VIPs the node could claim, but not serve. They ask only its kernel.
+SERVING = (links.examine, router.examine, forwarding.examine)
 # A step may use what an earlier one has stored in the node.
 _STEPS: Tuple[Callable[[Node], Iterator[Finding]], ...] = (
     _configuration,
-    _interfaces,
+    *SERVING,
     prerequisites.examine,
     routing.examine,
-    forwarding.examine,
-    router.examine,
     _engine,
+    declared.examine,
+    ports.examine,
+    router.examine_connections,
     _quorum,
     _checks,
     _services,

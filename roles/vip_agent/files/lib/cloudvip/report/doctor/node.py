@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What the steps of `cloudvip doctor` share."""
 
-from typing import Dict
+from typing import Dict, Iterable, List, Set
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
+from cloudvip.base.findings import Finding
+from cloudvip.base.model import Vip
+from cloudvip.base.netdev import name_of
 from cloudvip.clouds.driver import NodeView
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import EngineStatus
@@ -24,3 +27,19 @@ class Node(NodeView):
         self.failing: Dict[str, str] = {}
         # Whether what the cloud has answered lately may stand for a new answer.
         self.uses_cache = False
+        # The addresses of the VIPs whose clients this node could not serve, although it could claim them.
+        self.unserved: Set[str] = set()
+
+    @property
+    def routed(self) -> List[Vip]:
+        """The VIPs through which packets are routed."""
+        return [vip for name in self.config.routed for vip in self.config.groups[name].vips if not vip.ipv6]
+
+    def on(self, interface: str, vips: Iterable[Vip]) -> List[Vip]:
+        """Those of the VIPs that an interface carries."""
+        return [vip for vip in vips if name_of(self.interfaces, vip) == interface]
+
+    def cannot_serve(self, vips: Iterable[Vip], finding: Finding) -> Finding:
+        """Note which VIPs a failure concerns, and return it."""
+        self.unserved.update(vip.address for vip in vips)
+        return finding

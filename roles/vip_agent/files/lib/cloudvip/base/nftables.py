@@ -1,0 +1,34 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The library behind the program nft. firewalld brings it along without the program."""
+
+import ctypes
+
+from cloudvip.base.process import ProcessError
+
+_JSON = 1 << 4
+
+
+class Nftables:
+    """One connection to the kernel. Raises OSError if the node does not have the library."""
+
+    def __init__(self, json: bool = False) -> None:
+        library = self._library = ctypes.CDLL("libnftables.so.1")
+        library.nft_ctx_new.restype = ctypes.c_void_p
+        library.nft_ctx_get_output_buffer.restype = library.nft_ctx_get_error_buffer.restype = ctypes.c_char_p
+        self._context = ctypes.c_void_p(library.nft_ctx_new(0))
+        library.nft_ctx_output_set_flags(self._context, _JSON if json else 0)
+        library.nft_ctx_buffer_output(self._context)
+        library.nft_ctx_buffer_error(self._context)
+
+    def run(self, commands: str) -> str:
+        """Carry out all of the commands or none, and return their output. Raises ProcessError."""
+        failed = self._library.nft_run_cmd_from_buffer(self._context, commands.encode("utf-8"))
+        output: bytes = self._library.nft_ctx_get_output_buffer(self._context) or b""
+        errors: bytes = self._library.nft_ctx_get_error_buffer(self._context) or b""
+        if failed:
+            raise ProcessError("nftables: " + errors.decode("utf-8", "replace").partition("\n")[0])
+        return output.decode("utf-8", "replace")
+
+    def close(self) -> None:
+        """End the connection. The kernel then deletes the tables that it owns."""
+        self._library.nft_ctx_free(self._context)

@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The nodes' health as their attributes in Pacemaker."""
+
+import contextlib
+import re
+from typing import Collection, Dict, Optional, Set, Tuple
+
+from cloudvip.base import process
+from cloudvip.engines.exchange import Exchange, Health, decode
+
+# It is private, so a change of it does not start the scheduler.
+_HEALTH = "cloudvip-health"
+# A constraint of each group prefers the nodes without it.
+_UNHEALTHY = "cloudvip-unhealthy-"
+# Seconds. Pacemaker forgets a node's attributes when it leaves, and keeps them when only our service has ended.
+_AGAIN, _OLDEST = 10.0, 60.0
+_TOLD = re.compile(r'host="([^"]+)" value="(\d+)-((?:[0-9a-f]{2})+)"')
+
+
+def _attribute(name: str, *arguments: str) -> str:
+    return process.run(["attrd_updater", "--name", name, *arguments], timeout=5.0).decode("utf-8", "replace")
+
+
+class Attributes(Exchange):
+    """See Exchange."""
+
+    _told: Optional[Tuple[Health, Set[str]]] = None
+    _due = 0.0
+
+    def tell(self, health: Health, last_choice: Collection[str], seconds: float) -> None:
+        """Set the attributes when they change, and now and then."""
+        clock = self._mover.clock
+        if self._told != (health, set(last_choice)) or clock.monotonic() >= self._due:
+            # Pacemaker may be stopped.
+            with contextlib.suppress(process.ProcessError):
+                for group in {*last_choice, *(self._told[1] if self._told else self._config.groups)}:
+                    _attribute(_UNHEALTHY + group, "--update=1" if group in last_choice else "--delete")
+                _attribute(_HEALTH, "--private", f"--update={clock.now():.0f}-{health.encode().hex()}")
+                self._told, self._due = (health, set(last_choice)), clock.monotonic() + _AGAIN
+        clock.sleep(seconds)
+
+    def ask(self) -> Dict[str, Health]:
+        """Read the attributes."""
+        found = {}
+        # The command fails if no node has the attribute.
+        with contextlib.suppress(process.ProcessError):
+            for node, at, message in _TOLD.findall(_attribute(_HEALTH, "--query", "--all")):
+                health = decode(bytes.fromhex(message))
+                if health and node != self._config.node and self._mover.clock.now() - int(at) < _OLDEST:
+                    found[node] = health
+        return found

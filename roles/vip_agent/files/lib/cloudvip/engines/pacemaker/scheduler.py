@@ -1,0 +1,95 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Ask Pacemaker's scheduler and its fencer what they would do if a node failed now. Changes nothing."""
+
+import copy
+import re
+from typing import Dict, Iterator, List, NamedTuple, Sequence, Set
+from xml.etree import ElementTree
+
+from cloudvip.base import process
+from cloudvip.base.findings import PLAYBOOK
+from cloudvip.engines.pacemaker import crm_mon
+
+_SECONDS = 15.0
+_STARTED = re.compile(r"^[\s*]*(\S+)\s+\(.+?\):\s+Started (\S+)", re.MULTILINE)
+
+
+class Loss(NamedTuple):
+    """What would go wrong. is_vital: it concerns VIPs, an essential service or the data of a disk."""
+
+    text: str
+    remedy: str
+    is_vital: bool
+
+
+class Scheduler:
+    """The scheduler with the live CIB. seen: the output of crm_mon. All of it raises ProcessError."""
+
+    def __init__(self, seen: ElementTree.Element) -> None:
+        self._seen = seen
+        self._cib = crm_mon.parse(process.run(["cibadmin", "--query"], timeout=_SECONDS))
+        self._vips = {resource.get("id", "") for resource in crm_mon.vip_resources(seen)}
+        self._running: Dict[str, List[str]] = {}
+        for resource in seen.iter("resource"):
+            name = resource.get("id", "")
+            if name in self._vips or name.startswith(crm_mon.SERVICE):
+                for node in resource.findall("node"):
+                    self._running.setdefault(node.get("name", ""), []).append(name)
+
+    def lacks(self, ids: Sequence[str]) -> List[str]:
+        """Those of these objects that the CIB does not have."""
+        present = {element.get("id") for element in self._cib.iterfind("configuration//*")}
+        return [name for name in ids if name not in present]
+
+    def losses(self, successor: str, is_fencing: bool) -> Iterator[Loss]:
+        """What would go wrong if a node had to take over from any other one that runs something."""
+        disks = {crm_mon.SERVICE + agent.name for agent in crm_mon.agents(self._seen)}
+        for holder in sorted(set(self._running) - {successor}):
+            simulation = self._simulate(holder, successor)
+            if is_fencing:
+                yield from self._unfenced(simulation, holder, not disks.isdisjoint(self._running[holder]))
+            yield from self._stranded(simulation, holder, successor)
+
+    def _simulate(self, failed: str, successor: str) -> str:
+        cib = copy.deepcopy(self._cib)
+        # The other nodes keep their votes, but get nothing.
+        others = {node.get("name", "") for node in self._seen.findall("nodes/node")} - {failed, successor}
+        for constraints in cib.iterfind("configuration/constraints"):
+            for name, node in ((name, node) for name in self._running[failed] for node in others):
+                ban = {"id": f"cloudvip.simulated.{len(constraints)}", "rsc": name, "node": node, "score": "-INFINITY"}
+                ElementTree.SubElement(constraints, "rsc_location", ban)
+        command = ["crm_simulate", "--xml-pipe", "--simulate", "--node-fail", failed]
+        return process.run(command, ElementTree.tostring(cib), _SECONDS).decode("utf-8", "replace")
+
+    def _stranded(self, simulation: str, holder: str, successor: str) -> Iterator[Loss]:
+        revised = re.split("Revised cluster status:", simulation, flags=re.IGNORECASE)[-1]
+        stranded = set(self._running[holder]) - {name for name, node in _STARTED.findall(revised) if node == successor}
+        if stranded:
+            essential = {member.get("id") for member in self._seen.findall("resources/group/resource")}
+            text = f"if {holder} failed, Pacemaker would not start {', '.join(sorted(stranded))} on this node"
+            yield Loss(text, self._remedy(stranded, holder), bool(stranded & {*self._vips, *essential}))
+
+    def _remedy(self, stranded: Set[str], holder: str) -> str:
+        """Name the constraints that people have made for these resources, or else how to ask the scheduler."""
+        groups = (g for g in self._seen.findall("resources/group") if any(r.get("id") in stranded for r in g))
+        concerned = {*stranded, *(group.get("id") for group in groups)}
+        commands = [
+            crm_mon.deletion(each.get("id", ""))
+            for each in self._cib.iterfind("configuration/constraints/*")
+            if concerned.intersection(each.attrib.values()) and not each.get("id", "").startswith("cloudvip")
+        ]
+        if commands:
+            return "; ".join(commands) + "  # unless it is meant"
+        return f"{PLAYBOOK}; if that does not help: crm_simulate --live-check --run --show-scores --node-fail {holder}"
+
+    def _unfenced(self, simulation: str, holder: str, has_disk: bool) -> Iterator[Loss]:
+        # The scheduler takes it for granted that a fencing succeeds.
+        devices = crm_mon.parse(process.run(["stonith_admin", "--list", holder, "--output-as=xml"], timeout=_SECONDS))
+        if devices.find(".//item") is None or self._cib.find(".//primitive[@class='stonith']") is None:
+            change = f"crm_resource --resource {crm_mon.DEVICE}"
+            enable = f"{change} --meta --delete-parameter target-role; {change} --clear"
+            text = f"this node has no device that fences {holder}: {crm_mon.DEVICE} is deleted, disabled or banned"
+            yield Loss(text, PLAYBOOK if self.lacks([crm_mon.DEVICE]) else enable, has_disk)
+        elif not re.search(rf"Fence \(\w+\) {re.escape(holder)}\s", simulation):
+            harm = ", so a disk could run on two nodes" if has_disk else ""
+            yield Loss(f"Pacemaker would not fence {holder}{harm}: is stonith-enabled false?", PLAYBOOK, has_disk)

@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compare the node with what the roles have declared in its record: files, units, users and kernel settings."""
+
+import contextlib
+import hashlib
+import os
+import pwd
+import re
+from typing import Any, Dict, Iterator, List, Sequence
+
+from cloudvip.base.config import ConfigError, read
+from cloudvip.base.findings import PLAYBOOK, Finding, defect, ok
+from cloudvip.base.netdev import dotted
+from cloudvip.base.process import ProcessError
+from cloudvip.base.systemd import RUNNING, systemctl
+from cloudvip.engines.engine import STANDBY
+from cloudvip.engines.registry import ENGINES
+from cloudvip.report.doctor.node import Node
+
+RECORD = "/var/lib/cloudvip-record/record.json"
+_SUBJECT = "installation"
+_SETTING = re.compile(r"^([\w./-]+) = (.*)$", re.MULTILINE)
+_SECONDS = 5.0
+
+
+def examine(node: Node) -> Iterator[Finding]:
+    """What somebody has deleted, edited, stopped or disabled."""
+    if not node.config.site:
+        return
+    try:
+        found = list(_differences(node, read(RECORD)))
+    except (ConfigError, ProcessError, OSError) as error:
+        found = [defect(_SUBJECT, f"cannot be examined: {error}", PLAYBOOK)]
+    yield from found or [ok(_SUBJECT, "has all that the roles declare")]
+
+
+def _differences(node: Node, record: Dict[str, Any]) -> Iterator[Finding]:
+    is_standby = any(obstacle.kind == STANDBY for obstacle in node.engine_status.obstacles)
+    units: List[str] = []
+    for role, entry in record.get("converged", {}).items():
+        # A former engine stays in the record until a teardown.
+        if "declared" not in entry or (role in ENGINES and role != node.config.site.get("engine")):
+            continue
+        declared = entry["declared"]
+        for path in declared["files"]:
+            # A role that deletes a file takes it out of the record.
+            if path in record["files"] or os.path.dirname(path) in record.get("trees", ()):
+                yield from _file(path, record["files"].get(path, {}).get("digests", ()))
+        yield from (defect("user " + name, "is missing", PLAYBOOK) for name in declared["users"] if not _is_user(name))
+        if not (role in ENGINES and is_standby):
+            units += declared["units"]
+    yield from _units(units) if units else ()
+
+
+def _file(path: str, digests: Sequence[str]) -> Iterator[Finding]:
+    if not os.path.isfile(path):
+        yield defect(path, "is missing", PLAYBOOK)
+        return
+    with open(path, "rb") as stream:
+        content = stream.read()
+    if digests and hashlib.sha256(content).hexdigest() not in digests:
+        yield defect(path, "is not as the playbook has written it", PLAYBOOK)
+    elif os.path.basename(os.path.dirname(path)) == "sysctl.d":
+        yield from _settings(content.decode("utf-8", "replace"))
+
+
+def _settings(text: str) -> Iterator[Finding]:
+    for key, wanted in _SETTING.findall(text):
+        # An interface that is missing is a finding of its own.
+        with contextlib.suppress(FileNotFoundError), open("/proc/sys/" + dotted(key), encoding="ascii") as stream:
+            value = stream.read().strip()
+            if value != wanted:
+                yield defect(
+                    key, f"is {value} in the kernel, and the playbook has set {wanted}", f"sysctl -w {key}={wanted}"
+                )
+
+
+def _is_user(name: str) -> bool:
+    with contextlib.suppress(KeyError):
+        return bool(pwd.getpwnam(name))
+    return False
+
+
+def _units(units: Sequence[str]) -> Iterator[Finding]:
+    shown = systemctl(["show", "--property=ActiveState,UnitFileState,Job", "--", *units], _SECONDS)
+    for unit, block in zip(units, shown.decode("utf-8", "replace").split("\n\n")):
+        state = dict(line.partition("=")[::2] for line in block.splitlines())
+        at_boot = state.get("UnitFileState", "")
+        if not at_boot:
+            yield defect(unit, "is missing", PLAYBOOK)
+        elif at_boot.startswith("masked"):
+            yield defect(unit, "is masked", f"systemctl unmask {unit}; systemctl enable --now {unit}")
+        elif at_boot not in ("enabled", "static"):
+            yield defect(unit, "would not start at the next boot", f"systemctl enable --now {unit}")
+        # A unit with a job waits for its turn in the boot.
+        elif state["ActiveState"] not in RUNNING and state.get("Job", "") in ("", "0"):
+            yield defect(unit, f"does not run ({state['ActiveState']})", f"systemctl restart {unit}")

@@ -1,0 +1,66 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether each VIP has an interface that can carry it."""
+
+from typing import Iterator
+
+from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
+from cloudvip.base.interfaces import vip_interfaces
+from cloudvip.base.model import Vip
+from cloudvip.base.netdev import NetdevError, find, sysctl
+from cloudvip.engines.engine import is_active
+from cloudvip.report.doctor.node import Node
+
+
+def examine(node: Node) -> Iterator[Finding]:
+    """Read the interfaces, and say what is wrong with each."""
+    try:
+        node.interfaces = node.mover.netdev.read()
+    except NetdevError as error:
+        yield failure("interfaces", str(error), "install iproute2")
+        return
+    for vip in node.by_interface.values():
+        problems = list(_interface(node, vip))
+        yield from problems
+        if not problems:
+            interface = find(node.interfaces, vip)
+            name = interface.name if interface else vip.interface
+            yield ok(name, f"has {vip.primary or vip.mac}, a carrier and no strict reverse-path check")
+
+
+def _interface(node: Node, vip: Vip) -> Iterator[Finding]:
+    """What is wrong with the interface of a VIP."""
+    interface = find(node.interfaces, vip)
+    name = interface.name if interface else vip.interface
+    vips, own = node.on(name, node.vips), _own_address(node, vip)
+    if interface is None:
+        yield node.cannot_serve(vips, failure(name, vip.missing, f"attach it, or {PLAYBOOK}"))
+        return
+    if not interface.carrier:
+        yield node.cannot_serve(vips, failure(name, "no carrier", f"ip link set {name} up; is it attached?"))
+    elif own and not any(own in each.addresses for each in node.interfaces):
+        text = f"has lost the node's own address {own}, and its routes with it"
+        yield node.cannot_serve(vips, failure(name, text, _configure(node, name, own), temporary=True))
+    if name != vip.interface:
+        yield warning(name, f"was called {vip.interface} when it was configured", PLAYBOOK)
+    # The kernel takes the higher one.
+    if max(sysctl(f"conf/{scope}/rp_filter") for scope in ("all", name)) == "1":
+        text = "strict reverse-path check: what arrives here and is answered through another is dropped"
+        key = f"net.ipv4.conf.{name.replace('.', '/')}.rp_filter"
+        yield warning(name, text, f"sysctl -w {key}=2, and the same in /etc/sysctl.d")
+
+
+def _own_address(node: Node, vip: Vip) -> str:
+    """The node's address on the interface of a VIP; empty if the configuration does not say."""
+    vnics = node.config.site.get("members", {}).get(node.config.node, {}).get("vnics", ())
+    return vip.primary or next((vnic["private_ip"] for vnic in vnics if vnic["mac"].lower() == vip.mac), "")
+
+
+def _configure(node: Node, name: str, address: str) -> str:
+    """The command of whatever gives an interface its address."""
+    if any(each.mtu and each.address == address for each in vip_interfaces(node.config.file)):
+        return "cloudvip interfaces apply"
+    if is_active("NetworkManager.service"):
+        return f"nmcli device connect {name}"
+    if is_active("systemd-networkd.service"):
+        return f"networkctl reconfigure {name}"
+    return f"ifdown {name}; ifup {name}"

@@ -1,0 +1,75 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the roles have declared is looked for, whatever it is."""
+
+import hashlib
+import json
+
+import pytest
+from cloudvip.report.doctor import declared, doctor
+from cloudvip.report.metrics import metrics
+from cloudvip.report.verdict import Verdict
+
+WELL = "ActiveState=active\nUnitFileState=enabled\nJob=\n"
+
+
+@pytest.fixture
+def file(bench, tmp_path, monkeypatch):
+    """The file of a new role, which also has a unit. A former engine has lost its file."""
+    file = tmp_path / "sysctl.d/toy.conf"
+    file.parent.mkdir()
+    texts = ["kernel.ostype = Plan9\n", "kernel.ostype = Linux\n"]
+    file.write_text(texts[1])
+    record = {
+        "files": {str(file): {"digests": [hashlib.sha256(text.encode()).hexdigest() for text in texts]}, "/gone": {}},
+        "converged": {
+            "toy": {"declared": {"files": [str(file), "/given/back"], "units": ["toy.service"], "users": ["root"]}},
+            "keepalived": {"declared": {"files": ["/gone"], "units": [], "users": []}},
+            "older": {"version": "1"},
+        },
+    }
+    (tmp_path / "record.json").write_text(json.dumps(record))
+    bench.config_file.write_text(
+        json.dumps({**json.loads(bench.config_file.read_text()), "site": {"engine": "pacemaker"}})
+    )
+    monkeypatch.setattr(declared, "RECORD", str(tmp_path / "record.json"))
+    monkeypatch.setattr(declared, "systemctl", lambda *_: WELL.encode())
+    return file
+
+
+def remedies(bench):
+    return [finding.remedy for finding in Verdict(doctor(bench.mover)).defects]
+
+
+def test_a_file_that_is_edited_or_missing_and_a_setting_that_is_not_in_force(bench, file):
+    assert remedies(bench) == []
+
+    file.write_text("kernel.ostype = Plan9\n")
+    assert remedies(bench) == ["sysctl -w kernel.ostype=Plan9"]
+    file.write_text("")
+    assert remedies(bench) == ["run the playbook again"]
+    file.unlink()
+    assert remedies(bench) == ["run the playbook again"]
+    assert 'cloudvip_defects{vip_cluster=""} 1' in metrics(bench.mover)
+
+
+@pytest.mark.usefixtures("file")
+@pytest.mark.parametrize(
+    ("state", "expected"),
+    [
+        ("UnitFileState=disabled", ["systemctl enable --now toy.service"]),
+        ("UnitFileState=", ["run the playbook again"]),
+        ("ActiveState=failed", ["systemctl restart toy.service"]),
+        ("ActiveState=inactive\nJob=7", []),
+    ],
+)
+def test_a_unit_that_is_disabled_missing_or_stopped(bench, monkeypatch, state, expected):
+    monkeypatch.setattr(declared, "systemctl", lambda *_: (WELL + state).encode())
+
+    assert remedies(bench) == expected
+
+
+def test_a_table_of_connections_that_is_nearly_full(bench, monkeypatch):
+    monkeypatch.setattr("cloudvip.report.connections.sysctl", lambda name: "95" if name.endswith("count") else "100")
+
+    assert "nf_conntrack_max" in remedies(bench)[0]
+    assert 'cloudvip_connection_table_usage_ratio{vip_cluster=""} 0.95' in metrics(bench.mover)
