@@ -8,6 +8,7 @@ from typing import Any
 
 from ..plugin_utils import _firewall
 from ..plugin_utils._action import Action
+from ..plugin_utils._clouds.preview import succeeded
 from ..plugin_utils._engines import ENGINES
 from ..plugin_utils._problems import RefusalError
 
@@ -26,4 +27,8 @@ class ActionModule(Action):
             raise RefusalError(f"systemctl does not say whether the engines run: {answer['stderr']}")
         states = dict(zip(units, answer["stdout"].split(), strict=True))
         plan = _firewall.plan(arguments["model"], self.node, states, arguments["pcs"])
-        return {**plan, "firewalld_runs": states[_FIREWALLD] == "active"}
+        runs, zones = states[_FIREWALLD] == "active", []
+        if runs and arguments["firewalld"] and plan["interfaces"] and not plan["forwards_all"]:
+            asked = {"policies": {}, "interfaces": plan["interfaces"]}
+            zones = succeeded(self.module("cloudvip.ha.firewalld_policies", asked, check_mode=True))["closed_zones"]
+        return {**plan, "firewalld_runs": runs, "closed_zones": zones}

@@ -22,10 +22,11 @@ _TEXT = re.compile(r'"((?:\\.|[^"\\])*)"')
 
 
 class Policy(NamedTuple):
-    """A policy's file: its rules in firewalld's language, and whether they apply to packets for the node itself."""
+    """A policy's file: its rules in firewalld's language, whether they are for the node, and from which zones."""
 
     rules: Sequence[str]
     to_host: bool
+    ingress: Sequence[str] = ()
 
 
 class Zones(NamedTuple):
@@ -42,7 +43,8 @@ def read(text: str) -> Policy:
     except (ParseError, ValueError) as error:
         raise ValueError(f"expected a policy of firewalld in XML: {error}") from error
     zones = [zone.get("name") for zone in policy.iterfind("egress-zone")]
-    return Policy([" ".join(_words(rule)) for rule in policy.iterfind("rule")], zones == ["HOST"])
+    ingress = [zone.get("name", "") for zone in policy.iterfind("ingress-zone")]
+    return Policy([" ".join(_words(rule)) for rule in policy.iterfind("rule")], zones == ["HOST"], ingress)
 
 
 def _words(element: Element) -> List[str]:
@@ -57,7 +59,12 @@ def texts(answer: str) -> List[str]:
 
 def rules(answer: str) -> List[str]:
     """Return the rules in the settings of a policy that busctl has printed."""
-    found = re.search(r'"rich_rules" as (\d+) (.*)', answer, re.DOTALL)
+    return listed(answer, "rich_rules")
+
+
+def listed(answer: str, setting: str) -> List[str]:
+    """Return any list in these settings."""
+    found = re.search(rf'"{setting}" as (\d+) (.*)', answer, re.DOTALL)
     return texts(found.group(2))[: int(found.group(1))] if found else []
 
 
@@ -79,9 +86,14 @@ def bind(interfaces: Sequence[str], where: Zones) -> List[List[str]]:
 
 def common(interfaces: Sequence[str], where: Zones) -> str:
     """Return the zone that contains all interfaces, or will. Empty if there are several zones, or no interfaces."""
+    found = zones_of(interfaces, where)
+    return found[0] if len(found) == 1 else ""
+
+
+def zones_of(interfaces: Sequence[str], where: Zones) -> List[str]:
+    """Return the zones that contain the interfaces, or will."""
     places = {name: zone for zone, names in where.interfaces.items() for name in names}
-    found = {places.get(name, where.default) for name in interfaces}
-    return found.pop() if len(found) == 1 else ""
+    return sorted({places.get(name, where.default) for name in interfaces})
 
 
 def plan(

@@ -7,7 +7,9 @@ Our rules have a comment. All other rules keep their text and place.
 """
 
 import re
+import zlib
 from ipaddress import ip_address
+from itertools import product
 from typing import Any, Dict, Iterable, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
 
 MARK = "cloudvip"
@@ -49,11 +51,15 @@ class Service(NamedTuple):
 
 
 class Wanted(NamedTuple):
-    """The protocols and peers that the rules allow, and whether all packets are forwarded."""
+    """The protocols and peers that the rules allow, and whether packets are forwarded.
+
+    :param interfaces: those between which IPv4 is forwarded; without any, all packets are
+    """
 
     peers: Sequence[str] = ()
     services: Sequence[Service] = ()
     forward: bool = False
+    interfaces: Sequence[str] = ()
 
 
 class Rule(NamedTuple):
@@ -139,13 +145,14 @@ def iptables_rules(wanted: Wanted, version: int) -> Dict[str, List[str]]:
     """Return the rules of each chain for a version of IP."""
     end = f"-m comment --comment {MARK} -j ACCEPT"
     peers = [address for address in map(ip_address, wanted.peers) if address.version == version]
+    between = [f"-i {one} -o {other} {end}" for one, other in product(wanted.interfaces, repeat=2) if version == 4]
     return {
         "INPUT": [
             f"-s {peer}/{peer.max_prefixlen} {_iptables_match(service)} {end}"
             for peer in peers
             for service in wanted.services
         ],
-        "FORWARD": [end] if wanted.forward else [],
+        "FORWARD": (between if wanted.interfaces else [end]) if wanted.forward else [],
     }
 
 
@@ -284,6 +291,11 @@ def edit_configuration(text: str, present: bool) -> str:
 
 def _nftables_rules(wanted: Wanted, family: str, hook: str) -> Dict[str, str]:
     """Return the rules, each by the comment that identifies it."""
+    if hook == "forward" and wanted.forward and wanted.interfaces:
+        names = "{ " + ", ".join(f'"{name}"' for name in wanted.interfaces) + " }"
+        rule = f"{'meta nfproto ipv4 ' if family == 'inet' else ''}iifname {names} oifname {names} accept"
+        # A comment has no room for many names.
+        return {} if family == "ip6" else {f"{MARK} routed {zlib.crc32(names.encode()):08x}": rule}
     if hook == "forward":
         return {MARK: "accept"} if wanted.forward else {}
     return {

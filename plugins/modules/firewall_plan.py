@@ -20,6 +20,10 @@ options:
     description: Whether pcs commands the other nodes.
     type: bool
     required: true
+  firewalld:
+    description: Whether the role may use firewalld.
+    type: bool
+    default: true
 """
 
 EXAMPLES = r"""
@@ -42,6 +46,15 @@ services:
   elements: dict
 interfaces:
   description: The interfaces on which the node forwards packets.
+  returned: success
+  type: list
+  elements: str
+forwards_all:
+  description: Whether the firewall is also to let everything else through that the node forwards.
+  returned: success
+  type: bool
+closed_zones:
+  description: See M(cloudvip.ha.firewalld_policies). Empty with RV(forwards_all), or if firewalld does not run.
   returned: success
   type: list
   elements: str

@@ -53,6 +53,14 @@ commands:
   type: list
   elements: list
   sample: [["--reload"]]
+closed_zones:
+  description:
+    - The zones of O(interfaces), which need a policy to forward packets between them.
+    - Empty if all are in one zone whose permanent settings forward.
+  returned: success
+  type: list
+  elements: str
+  version_added: "0.3.0"
 left:
   description: With O(unload), a line for the empty policies that firewalld keeps until its next reload.
   returned: success
@@ -69,7 +77,8 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils import _firewalld as firewalld
 
 # firewall-cmd takes a second to start, even on an idle machine, so ask with busctl.
-_ASK = ("busctl", "call", "org.fedoraproject.FirewallD1", "/org/fedoraproject/FirewallD1")
+_CALL = ("busctl", "call", "org.fedoraproject.FirewallD1")
+_PATH = "/org/fedoraproject/FirewallD1"
 _ABOUT = "org.fedoraproject.FirewallD1"
 # How many seconds firewalld may take to load its rules, which it does after its service has started.
 _PATIENCE = 60.0
@@ -92,7 +101,7 @@ class Firewalld:
 
     def ask(self, about: str, *words: str, check: bool = True) -> str:
         """Return an answer of firewalld."""
-        return self.run(*_ASK, _ABOUT + about, *words, check=check)
+        return self.run(*_CALL, _PATH, _ABOUT + about, *words, check=check)
 
     def in_force(self, names: List[str]) -> Dict[str, Optional[List[str]]]:
         """Return the rules of policies, or None for those that firewalld does not know."""
@@ -113,6 +122,15 @@ class Firewalld:
     def forwards(self, zone: str) -> bool:
         """Tell whether a zone forwards packets between its interfaces."""
         return '"forward" b true' in self.ask(".zone", "getZoneSettings2", "s", zone)
+
+    def always_forwards(self, zone: str) -> bool:
+        """Tell the same of its permanent settings."""
+        (path,) = firewalld.texts(self.run(*_CALL, f"{_PATH}/config", f"{_ABOUT}.config", "getZoneByName", "s", zone))
+        return '"forward" b true' in self.run(*_CALL, path, f"{_ABOUT}.config.zone", "getSettings2")
+
+    def ingress(self, policy: str) -> List[str]:
+        """Return the zones to whose packets a loaded policy applies."""
+        return sorted(firewalld.listed(self.ask(".policy", "getPolicySettings", "s", policy), "ingress_zones"))
 
     def lost(self) -> List[str]:
         """Return what a reload would close or delete."""
@@ -167,15 +185,22 @@ def main() -> None:
     except ValueError as error:
         module.fail_json(msg=f"policies: {error}")
     in_force = node.in_force([*wanted, firewalld.STAND_IN])
-    commands, unknown = firewalld.plan(wanted, in_force)
+    # Only a reload gives a policy other zones in one step. Until then, it counts as unknown, and loses its rules.
+    loaded = [name for name, policy in wanted.items() if policy.rules and in_force[name] is not None]
+    moved = [name for name in loaded if not wanted[name].to_host and node.ingress(name) != sorted(wanted[name].ingress)]
+    commands, unknown = firewalld.plan({**wanted, **dict.fromkeys(moved, firewalld.Policy((), False))}, in_force)
+    unknown += moved
+    closed: List[str] = []
     interfaces = module.params["interfaces"]
     if interfaces:
         where = node.zones()
-        commands += firewalld.bind(interfaces, where)
-        zone = firewalld.common(interfaces, where)
-        if unknown and zone:
-            commands += [] if node.forwards(zone) else [[f"--zone={zone}", "--add-forward"]]
+        opening, zone = firewalld.bind(interfaces, where), firewalld.common(interfaces, where)
+        closed = [] if zone and node.always_forwards(zone) else firewalld.zones_of(interfaces, where)
+        if zone and (unknown or not closed):
+            opening += [] if node.forwards(zone) else [[f"--zone={zone}", "--add-forward"]]
             unknown = []
+        # Before a policy loses its rule.
+        commands = opening + commands
     if unknown:
         lost = node.lost()
         if lost:
@@ -194,7 +219,9 @@ def main() -> None:
             node.run("firewall-cmd", "--reload")
     left = [_KEPT.format(" and ".join(empty))] if empty else []
     prepared = "".join(f"firewall-cmd {' '.join(command)}\n" for command in commands)
-    module.exit_json(changed=bool(commands), commands=commands, left=left, diff={"prepared": prepared})
+    module.exit_json(
+        changed=bool(commands), commands=commands, closed_zones=closed, left=left, diff={"prepared": prepared}
+    )
 
 
 if __name__ == "__main__":

@@ -55,9 +55,15 @@ options:
           - Required with O(services[].protocol=tcp) and O(services[].protocol=udp).
         type: str
   forward:
-    description: Whether to let all forwarded packets through, from any source.
+    description: Whether to let forwarded packets through, from any source.
     type: bool
     default: false
+  interfaces:
+    description: Limits O(forward) to IPv4 between these interfaces.
+    type: list
+    elements: str
+    default: []
+    version_added: "0.3.0"
   state:
     description:
       - V(absent) removes what the module has added, and nothing else.
@@ -88,6 +94,11 @@ provider:
   returned: success
   type: str
   sample: iptables
+has_ufw:
+  description: Whether ufw filters on the node, or is installed and is the only firewall that could.
+  returned: success
+  type: bool
+  version_added: "0.3.0"
 """
 
 import glob
@@ -96,7 +107,7 @@ import os
 import tempfile
 from functools import partial
 from pathlib import Path
-from typing import Callable, Dict, List, NoReturn, Optional, Sequence, Set, Tuple
+from typing import Any, Callable, Dict, List, NoReturn, Optional, Sequence, Set, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -207,6 +218,13 @@ def plan_ufw(node: Node, wanted: rules.Wanted) -> None:
         node.replace(path, saved, rules.edit_iptables(saved, rules.ufw_rules(wanted, version, saved)).text)
 
 
+def read_ruleset(node: Node) -> List[Dict[str, Any]]:
+    """Return the tables of nftables, except a router's own. nft before 1.1 may garble the JSON of an owned table."""
+    names = [line.split()[1:3] for line in node.run("nft", "list", "tables").splitlines() if line.startswith("table ")]
+    listed = (node.run("nft", "--json", "list", "table", *name) for name in names if not name[1].startswith(rules.MARK))
+    return [entry for text in listed for entry in json.loads(text)["nftables"]]
+
+
 def plan_nftables(node: Node, configuration: Path, wanted: rules.Wanted) -> None:
     """Plan the changes of the loaded rules, of the file that loads them, and of the file that includes that one."""
     tables: Set[Tuple[str, str]] = set()
@@ -219,8 +237,7 @@ def plan_nftables(node: Node, configuration: Path, wanted: rules.Wanted) -> None
             tables |= rules.tables(texts[path])
             patterns = [os.path.join("/etc", pattern) for pattern in rules.included(texts[path])]
             files += [Path(name) for pattern in patterns for name in glob.glob(pattern)]
-    ruleset = json.loads(node.run("nft", "--json", "list", "ruleset"))["nftables"] if node.has("nft") else []
-    plan = rules.plan_nftables(ruleset, tables, wanted)
+    plan = rules.plan_nftables(read_ruleset(node) if node.has("nft") else [], tables, wanted)
     if plan.commands:
         node.change({"prepared": plan.commands}, partial(node.run, "nft", "--file", "-", stdin=plan.commands))
     ours, text = Path(rules.INCLUDE), texts[configuration]
@@ -281,6 +298,7 @@ def main() -> None:
                 "required_if": [("protocol", "tcp", ["ports"]), ("protocol", "udp", ["ports"])],
             },
             "forward": {"type": "bool", "default": False},
+            "interfaces": {"type": "list", "elements": "str", "default": []},
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
         },
         supports_check_mode=True,
@@ -288,16 +306,18 @@ def main() -> None:
     node, wanted = Node(module), None
     if module.params["state"] == "present":
         services = [rules.Service(**service) for service in module.params["services"]]
-        wanted = rules.Wanted(module.params["peers"], services, module.params["forward"])
+        wanted = rules.Wanted(module.params["peers"], services, module.params["forward"], module.params["interfaces"])
     try:
         provider = plan(node, module.params["provider"], wanted)
+        settings = read(Path(rules.UFW_SETTINGS))
+        has_ufw = rules.is_ufw_enabled(settings) or (bool(settings) and provider in ("ufw", "none"))
         if not module.check_mode:
             node.apply()
     except OSError as error:
         node.fail(f"{error.filename}: {error.strerror}")
     except ValueError as error:
         node.fail(str(error))
-    module.exit_json(changed=bool(node.diff), provider=provider, diff=node.diff)
+    module.exit_json(changed=bool(node.diff), provider=provider, has_ufw=has_ufw, diff=node.diff)
 
 
 if __name__ == "__main__":

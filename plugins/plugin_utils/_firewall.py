@@ -34,9 +34,15 @@ def plan(model: Mapping[str, Any], node: str, states: Mapping[str, str], pcs: bo
     return {
         "peers": [model["addresses"][other] for other in model["nodes"] if other != node],
         "services": services,
-        "interfaces": vip_interfaces(model, node) if model["router"] else [],
+        "interfaces": _routed(model, node) if model["router"] else [],
+        "forwards_all": model["router"] and model.get("forwarding") != "routed",
         "has_previous_engine": len(engines) > 1,
     }
+
+
+def _routed(model: Mapping[str, Any], node: str) -> list[str]:
+    """Return the interfaces with VIPs, and the first one if routes of the cloud may lead to what is behind that."""
+    return sorted({*vip_interfaces(model, node), *([model["interfaces"][node]] if model.get("has_routes") else [])})
 
 
 def rich_rules(policy: str) -> list[str]:

@@ -4,7 +4,7 @@ argument_specs:
     short_description: Open the cluster's ports to its nodes
     description:
       - Opens the ports of the cluster's engine. While the other engine still runs on the node, its ports stay open too.
-      - On routers, the firewall also lets all forwarded packets through.
+      - On routers, the firewall also lets through what C(cloudvip_forwarding) says.
     author: The cloudvip authors
     version_added: "0.1.0"
     options: &options

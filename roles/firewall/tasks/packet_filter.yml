@@ -5,6 +5,7 @@
     peers: "{{ __firewall_plan.peers }}"
     services: "{{ __firewall_plan.services }}"
     forward: "{{ firewall_model.router }}"
+    interfaces: "{{ [] if __firewall_plan.forwards_all else __firewall_plan.interfaces }}"
   register: __firewall_filter
 
 - name: Packet_filter | Say which ports the role could not open

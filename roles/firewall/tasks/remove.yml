@@ -5,7 +5,7 @@
     state: absent
   register: __firewall_filter
 
-- name: Remove | Delete the policies of firewalld
+- name: Remove | Delete the policies of firewalld, and the unit for ufw
   cloudvip.ha.record:
     role: firewall
     state: absent

@@ -340,3 +340,14 @@ def test_a_ufw_beside_another_firewall_is_opened_too(host: Host) -> None:
     assert host.filter()["provider"] == "nftables"
 
     assert host.heard() == OPEN
+
+
+@pytest.mark.parametrize("host", ["iptables", "nftables", "ufw"], indirect=True)
+def test_a_router_is_opened_only_for_ipv4_between_the_interfaces_that_it_routes(host):
+    host.filter(interfaces=["near", "other"])
+    assert host.forwards() == set()
+
+    host.filter(interfaces=["near", "far"])
+    host.boot()
+    assert host.forwards() == {4}
+    assert not host.filter(interfaces=["near", "far"])["changed"]

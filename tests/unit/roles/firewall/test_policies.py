@@ -32,8 +32,8 @@ def rendered(name: str, router: bool = True, engines: tuple[str, ...] = ("pacema
     environment.filters["comment"] = lambda text, _style: f"<!-- {text} -->"
     text = environment.get_template(f"{name}.xml.j2").render(
         ansible_managed="managed",
-        firewall_model={"router": router},
-        __firewall_plan=planned(engines[0], {ENGINES[name].units[0]: "active" for name in engines}, **more),
+        __firewall_plan=planned(engines[0], {ENGINES[name].units[0]: "active" for name in engines}, **more)
+        | {"forwards_all": router, "closed_zones": []},
     )
     return ET.fromstring(text)
 

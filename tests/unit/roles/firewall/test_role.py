@@ -27,12 +27,15 @@ if arguments[0] == "call":
         print('s "public"')
     elif arguments[-1] == "getActiveZones":
         print('a{{sa{{sas}}}} 2', zones.read_text())
-    elif "getZoneSettings2" in arguments:
+    elif "getZoneByName" in arguments:
+        print('o "/org/fedoraproject/FirewallD1/config/zone/0"')
+    elif "getZoneSettings2" in arguments or "getSettings2" in arguments:
         print('a{{sv}} 1 "forward" b true')
     elif arguments[-1] == "getPolicies":
         print("as", quoted([policy.name for policy in home.iterdir() if policy.name.startswith(("allow", "cloudvip"))]))
     else:
-        print('a{{sv}} 2 "rich_rules" as', quoted((home / arguments[-1]).read_text().splitlines()), '"priority" i -100')
+        rules = quoted((home / arguments[-1]).read_text().splitlines())
+        print('a{{sv}} 3 "ingress_zones" as 1 "ANY" "rich_rules" as', rules, '"priority" i -100')
     sys.exit()
 if "--list-all-zones" in arguments:
     print("public (default)\\n  ports: 22/tcp", "" if "--permanent" in arguments else (home / "ports").read_text())
@@ -171,7 +174,7 @@ def test_firewalld_is_not_reloaded_and_what_is_open_stays_so(firewalld: Host) ->
     with firewalld.make():
         assert [policies(firewalld)["changed"] for _ in range(2)] == [True, False]
 
-        peers, *bound = calls(firewalld)
+        *bound, peers = calls(firewalld)
         assert peers.startswith("--policy=allow-host-ipv6 --add-rich-rule=rule family")
         zone = "--zone=public --add-interface=near --add-interface=far"
         assert bound == [zone, f"--permanent {zone}"]
@@ -279,7 +282,7 @@ def test_firewalld_is_not_started_where_it_would_shut_out_whoever_is_connected(
         printed = firewalld.play("main", good=False, firewall_provider="firewalld")[1]
 
         assert ("firewall_provider = firewalld: expected" in printed) == refused
-        assert ("Converge | Write the policies" in printed) != refused
+        assert ("Firewalld | Write the policies" in printed) != refused
 
 
 def test_rules_of_policies_that_run_are_changed_without_a_reload(firewalld: Host) -> None:
