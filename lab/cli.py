@@ -22,7 +22,7 @@ from rich.markup import escape
 from rich.table import Table
 from typer.core import TyperGroup
 
-from lab import cli_campaign, cli_drill, host, network, paths, topology
+from lab import cli_campaign, cli_drill, cli_sweep, host, network, paths, topology
 from lab.cloud import pki
 from lab.control import Act, Control, FloatingIp, LabError, Status, parse_status
 from lab.nodes import image, podman
@@ -57,6 +57,7 @@ app = typer.Typer(
 )
 cli_drill.register(app)
 cli_campaign.register(app)
+cli_sweep.register(app)
 
 
 @app.callback()

@@ -20,10 +20,10 @@ import oci
 import pytest
 
 from lab import network, paths
+from lab.cloud import admin
 from lab.control import Control, LabError, Status
 from lab.fabric import ns
 from lab.nodes import image, inside, podman
-from lab.topology import API_ADDRESS
 
 ROOT = Path(__file__).resolve().parents[2]
 BIN = Path(sys.executable).parent
@@ -37,7 +37,7 @@ _ORDER = [
     "pair_failures", "services", "share", "fence_devices", "keepalived_pair", "external", "hosts", "ordinary_hosts",
     "life", "quorum_device", "update",
     "other_engines", "service_checks", "extending", "sabotage", "canary", "limits", "moves", "routers", "ipv6", "aws",
-    "missing", "lived_in", "tutorial",
+    "sick_routers", "router_firewalls", "missing", "lived_in", "tutorial",
 ]  # fmt: skip
 # What the playbook is told beyond the lab's inventories, which are for Pacemaker.
 ENGINES = {"pacemaker": (), "keepalived": ("-e", "cloudvip_engine=keepalived")}
@@ -253,22 +253,15 @@ class Lab:
 
     def network(self) -> oci.core.VirtualNetworkClient:
         """The cloud's API as its administrator sees it, through the unmodified SDK."""
-        return self._client(oci.core.VirtualNetworkClient)
+        return admin.client(oci.core.VirtualNetworkClient)
 
     def compute(self) -> oci.core.ComputeClient:
         """The part of it that is about instances."""
-        return self._client(oci.core.ComputeClient)
+        return admin.client(oci.core.ComputeClient)
 
     def identity(self) -> oci.identity.IdentityClient:
         """The part of it that is about who may do what."""
-        return self._client(oci.identity.IdentityClient)
-
-    def _client(self, factory: Any) -> Any:
-        config = oci.config.from_file(str(paths.STATE / "oci" / "config"))
-        client = factory(config, service_endpoint=f"https://{API_ADDRESS}")
-        client.base_client.session.trust_env = False  # REQUESTS_CA_BUNDLE would win over what is set here
-        client.base_client.session.verify = str(paths.STATE / "pki" / "ca.pem")
-        return client
+        return admin.client(oci.identity.IdentityClient)
 
 
 @pytest.fixture(scope="session")

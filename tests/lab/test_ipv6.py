@@ -22,11 +22,6 @@ def test_they_answer_before_and_after_a_power_cut(lab, engine, tmp_path):
     lab.down()
     lab.up(str(topology))
     lab.converge("inventory/lab", *ENGINES[engine], *extra(cloudvip_vips=VIPS, cloudvip_profile="balanced"))
-    # For the VIP on the second interface, as docs/support.md says.
-    for node in ("vr1", "vr2", "vr3"):
-        lab.sh(
-            node, "sed -i s/^IPv6_rpfilter=.*/IPv6_rpfilter=no/ /etc/firewalld/firewalld.conf; firewall-cmd --reload"
-        )
 
     report = lab.drill("kill")
 

@@ -127,6 +127,15 @@ def test_connections_survive_a_planned_move_and_two_power_cuts_and_customers_sta
     tell(routers.lab.sh(routers.holder, "journalctl --boot --output=cat --grep 'router: committed'"))
 
 
+@on(ALL[0])
+def test_a_few_things_that_somebody_undoes_are_repaired_or_reported(routers):
+    picks = ("--count", "6", "--seed", "1", "--only", "unit cloudvip-|setting|: route |rule \\w+:")
+
+    said = routers.lab.run("sweep", "--play", f"-i {routers.inventory}", *picks).stdout
+
+    assert said.splitlines()[-1].startswith("6 things"), said
+
+
 @pytest.mark.thorough
 @on(*ALL[:2])
 def test_connections_that_are_opened_during_a_planned_move_survive_it(routers):
@@ -201,13 +210,13 @@ def test_what_somebody_removes_comes_back_and_doctor_sees_it_if_not(routers):
 
     lab.sh(holder, f"{sabotage}; sysctl -w net.ipv4.ip_forward=0; firewall-cmd --reload")
     wait_until("the repair", lambda: routers.reached() == everything)
-    lab.sh(holder, f"systemctl stop cloudvip-router cloudvip-sync; {sabotage}")
+    lab.sh(holder, f"systemctl stop cloudvip-health cloudvip-router cloudvip-sync; {sabotage}")
     said, unprotected = lab.sh(holder, "cloudvip doctor", check=False), routers.reached()
-    lab.sh(holder, "systemctl start cloudvip-router cloudvip-sync")
+    lab.sh(holder, "systemctl start cloudvip-health cloudvip-router cloudvip-sync")
 
     assert "the table inet cloudvip of nftables is not as the configuration says" in said
     assert "customer3 has no route 172.16.3.0/24 via 10.0.0.33 dev ens6" in said
-    assert ("customer1", "customer2") in unprotected
+    assert unprotected == set()
     assert routers.reached() == everything
 
 
@@ -240,7 +249,7 @@ def test_a_dead_conntrackd_delays_no_claim_and_the_new_holder_stops_waiting_for_
         wait_until("a warning", lambda: "does not answer" in routers.status(standby)["connections"]["problem"])
         assert routers.status(standby)["would_take_over"]
         assert 'cloudvip_connections_synchronized{vip_cluster="vrouters"} 0' in lab.sh(standby, "cloudvip metrics")
-        lab.sh(routers.holder, "cloudvip move")
+        lab.sh(routers.holder, "cloudvip move --force")
 
         wait_until("the end of the wait", lambda: "ct state new" not in lab.sh(standby, "nft list table inet cloudvip"))
         assert connections.survival(3).survived == 0

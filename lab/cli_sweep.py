@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`lab sweep`."""
+
+from __future__ import annotations
+
+import random
+import re
+import shlex
+from collections import Counter
+from typing import Annotated
+
+import typer
+
+from lab.control import Control, LabError
+from lab.sweep.things import of_cib, of_node
+from lab.sweep.trial import FAILED, Sweep
+
+
+def register(app: typer.Typer) -> None:
+    """Add the command to `app`."""
+    app.command()(sweep)
+
+
+def sweep(
+    play: Annotated[str, typer.Option(help="What ansible-playbook was told to build the cluster.")],
+    only: Annotated[str, typer.Option(help="Only the things whose line matches this regular expression.")] = "",
+    count: Annotated[int, typer.Option(min=0, help="Only so many, picked at random (default: all).")] = 0,
+    seed: Annotated[int, typer.Option(help="What --count picks by.")] = 0,
+) -> None:
+    """Undo each thing that the cluster has been given, one at a time, on the holder and on a standby.
+
+    The cluster has to repair it, or to report it with a remedy that works, or to survive a power cut without it.
+    """
+    # The SDK takes long to load, and no other command needs it.
+    from lab.sweep.cloud import Tenancy
+
+    with Control() as control:
+        cluster, status = Sweep(control, shlex.split(play)), control.status()
+        cluster.gather()
+        standby = next(node for node in cluster.nodes if node != cluster.holder)
+        places = {cluster.holder: "holder", standby: "standby", "": "cluster"}
+        found = [*of_node(standby), *of_node(cluster.holder), *of_cib(standby)]
+        found += Tenancy(status).things() if status.cloud == "oci" else ()
+        things = {f"{places[thing.node]}: {thing.kind} {thing.name}": thing for thing in found}
+        lines = [line for line in things if re.search(only, line)]
+        if count:
+            lines = random.Random(seed).sample(lines, min(count, len(lines)))
+        ends: Counter[str] = Counter()
+        for number, line in enumerate(lines, 1):
+            try:
+                end, detail = cluster.attempt(things[line])
+                cluster.gather()
+            except LabError as error:
+                end, detail = FAILED, str(error)
+            ends[end] += 1
+            typer.echo(f"{number}/{len(lines)} {line}: {end}" + (f" ({detail})" if detail else ""))
+            if end == FAILED:
+                cluster.restore(things[line])
+                cluster.gather()
+        if cluster.postponed:
+            cluster.prove_postponed()
+    typer.echo(", ".join([f"{len(lines)} things", *(f"{number} {end}" for end, number in sorted(ends.items()))]))
+    if ends[FAILED]:
+        raise typer.Exit(1)

@@ -1,0 +1,208 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Undo one thing. The cluster has to repair it, or report it with a remedy that works, or survive a power cut."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from lab.connections import held
+from lab.control import Control, LabError
+from lab.probe import NS_PER_S, Probe, plan_targets
+from lab.shell import attempt, exec_in
+from lab.sweep.things import Thing
+
+REPAIRED, REPORTED, HARMLESS, FAILED = "repaired", "reported", "harmless", "FAILED"
+_CONNECTIONS = 50
+# Seconds: for the cluster to become well, and for a node's services to notice a change.
+_WITHIN, _NOTICED = 120.0, 1.0
+
+
+class Remedy(NamedTuple):
+    """What a verdict advises. node: where a command is to run; empty for the playbook."""
+
+    text: str
+    node: str = ""
+
+
+def _soon(condition: Callable[[], object], seconds: float) -> bool:
+    deadline = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > deadline:
+            return False
+        time.sleep(0.25)
+    return True
+
+
+def _await(what: str, condition: Callable[[], object]) -> None:
+    if not _soon(condition, _WITHIN):
+        raise LabError(f"not within {_WITHIN:.0f} s: {what}")
+
+
+def _status(node: str) -> dict[str, Any]:
+    return dict(json.loads(attempt(exec_in, node, ["cloudvip", "status", "--json"]) or "{}"))
+
+
+def _findings(status: dict[str, Any]) -> list[dict[str, Any]]:
+    return [each for key in ("defects", "missing", "reasons") for each in status.get(key, ())]
+
+
+class Sweep:
+    """A cluster in the lab. Every method raises LabError.
+
+    :param play: what ansible-playbook was told to build it
+    """
+
+    def __init__(self, control: Control, play: Sequence[str]) -> None:
+        self._control, self._play = control, play
+        self.nodes = [node.name for node in control.status().nodes]
+        self._await_well()
+        self.holder = min(self._holders())
+        # The files for which the verdict has named the playbook, and which that has yet to bring back.
+        self.postponed: list[Thing] = []
+
+    def gather(self) -> None:
+        """Have the cluster well, with all groups on the holder."""
+        self._await_well()
+        if self._holders() != {self.holder}:
+            self._run("playbooks/move.yml", "-e", f"move_to={self.holder}")
+
+    def attempt(self, thing: Thing) -> tuple[str, str]:
+        """Return how it has ended, and the remedy."""
+        boots = self._boots()
+        thing.undo()
+        if thing.kind != "file" and _soon(thing.is_there, _NOTICED):
+            return REPAIRED, ""
+        remedy = self._verdict()
+        if thing.is_there():
+            return REPAIRED, ""
+        if remedy is None:
+            self._cut_the_power()
+            self.restore(thing)
+            return HARMLESS, ""
+        if remedy.node:
+            attempt(exec_in, remedy.node, ["sh", "-c", remedy.text])
+        elif thing.kind == "file" and thing.put_back and _status(thing.node).get("would_take_over"):
+            thing.put_back()
+            self.postponed.append(thing)
+        else:
+            self._repair(boots)
+        if not thing.is_there():
+            raise LabError(f"the remedy has not brought it back: {remedy.text}")
+        return REPORTED, remedy.text
+
+    def prove_postponed(self) -> None:
+        """Delete these files all at once, and have one run bring them back. A run for each would take an hour."""
+        for thing in self.postponed:
+            thing.undo()
+        self._run("site.yml")
+        if lost := [thing.name for thing in self.postponed if not thing.is_there()]:
+            raise LabError(f"the playbook has not brought back {', '.join(lost)}")
+
+    def restore(self, thing: Thing) -> None:
+        """Put a thing back without the verdict's help."""
+        if thing.is_there():
+            return
+        if thing.put_back:
+            thing.put_back()
+        else:
+            self._run("site.yml")
+
+    def _boots(self) -> list[str | None]:
+        """Return when each node has booted; None for one that is not up."""
+        command = ["sh", "-c", "systemctl --quiet is-active multi-user.target && cut -d' ' -f22 /proc/1/stat"]
+        return [attempt(exec_in, node, command) for node in self.nodes]
+
+    def _repair(self, boots: list[str | None]) -> None:
+        """Run the playbook, and once more if the cluster has fenced a node meanwhile."""
+        try:
+            self._run("site.yml")
+        except LabError:
+            if self._boots() == boots:
+                raise
+            _await("the fenced node's return", lambda: all(self._boots()))
+            self._run("site.yml")
+
+    def _holders(self) -> set[str]:
+        status = self._control.status()
+        return {status.holder(each) or "" for each in status.floating}
+
+    def _statuses(self) -> dict[str, dict[str, Any]]:
+        with ThreadPoolExecutor() as pool:
+            return dict(zip(self.nodes, pool.map(_status, self.nodes), strict=True))
+
+    def _await_well(self) -> None:
+        def problems() -> list[str]:
+            statuses = self._statuses()
+            found = [f"{node}: {each['text']}" for node, status in statuses.items() for each in _findings(status)]
+            return found + [f"{node} has no status" for node, status in statuses.items() if not status]
+
+        if not _soon(lambda: not problems(), _WITHIN):
+            raise LabError(f"the cluster is not well: {'; '.join(problems())}")
+
+    def _verdict(self) -> Remedy | None:
+        """Return the first remedy, or None if all is well. status.yml says what the nodes say, and takes longer."""
+        found = [(node, each) for node, status in self._statuses().items() for each in _findings(status)]
+        if found:
+            node, finding = found[0]
+            return Remedy(finding["remedy"], "" if "playbook" in finding["remedy"] else node)
+        said = self._playbook("playbooks/status.yml").stdout.rpartition("PLAY RECAP")[2]
+        if "All is well" in said:
+            return None
+        if "site.yml" not in said and "playbook" not in said:
+            raise LabError(f"the verdict names no remedy that the sweep can try: {said}")
+        return Remedy("run site.yml")
+
+    def _cut_the_power(self) -> None:
+        """Insist that all VIPs, flows, services and connections survive that, and start the holder again."""
+        status, before = self._control.status(), _status(self.holder)
+        standbys = [node for node in self.nodes if node != self.holder]
+        with contextlib.ExitStack() as stack:
+            opened = stack.enter_context(held(status.flows[0], _CONNECTIONS)) if "connections" in before else None
+            if opened:
+                _await(
+                    "shared connections", lambda: (_status(standbys[0])["connections"]["known"] or 0) >= _CONNECTIONS
+                )
+            probe = stack.enter_context(Probe(plan_targets(status), interval_ms=100))
+            self._control.nemesis("kill", self.holder)
+            stack.callback(self._start_holder)
+            _await("a takeover", lambda: self._holders() <= set(standbys))
+            _await("answers", lambda: all(probe.steady(t, time.monotonic_ns(), NS_PER_S) for t in probe.targets))
+            _await(
+                "the services",
+                lambda: _services(before, self.holder) <= {s for n in standbys for s in _services(_status(n), n)},
+            )
+            if opened and (survival := opened.survival()).survived < _CONNECTIONS:
+                raise LabError(f"all was well, and then only {survival}")
+
+    def _start_holder(self) -> None:
+        # A cluster with fencing may be starting it already.
+        with contextlib.suppress(LabError):
+            self._control.nemesis("start", self.holder)
+        _await("the holder's return", lambda: _status(self.holder).get("would_take_over"))
+
+    def _playbook(self, *arguments: str) -> subprocess.CompletedProcess[str]:
+        argv = [str(Path(sys.executable).with_name("ansible-playbook")), *arguments, *self._play]
+        return subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+
+    def _run(self, *arguments: str) -> None:
+        done = self._playbook(*arguments)
+        if done.returncode:
+            raise LabError(f"{arguments[0]} has failed: {done.stdout.rpartition('PLAY RECAP')[2][-1500:]}")
+
+
+def _services(status: dict[str, Any], node: str) -> set[str]:
+    """Return the services that run on a node."""
+    units = {
+        unit for group in status["groups"].values() for unit, state in group["services"].items() if state == "active"
+    }
+    return units | {
+        name for name, agent in status["agents"].items() if (agent["node"], agent["state"]) == (node, "Started")
+    }
