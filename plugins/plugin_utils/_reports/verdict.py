@@ -21,6 +21,7 @@ Status = Mapping[str, Any]
 
 ALL_IS_WELL = "All is well: each node would take over."
 _NOBODY = "nobody"
+_RESET = "if it lasts, run site.yml, which puts back the settings of the engine"
 # The kinds of a node's reasons that a person has asked for, and the one of an elector that does not run yet.
 _WANTED = ("standby", "maintenance")
 _NO_ELECTOR = "silent"
@@ -231,7 +232,9 @@ def _of_serving(cluster: Cluster) -> Iterator[Problem]:
         elif not holders and unasked:
             yield Problem(f"{address} is on {unasked[0]}, which has not said that it serves it")
         elif not holders:
-            yield Problem(f"nobody serves {address}")
+            # A node that would not take over has a remedy of its own.
+            is_explained = cluster.silent or any(map(_reasons, cluster.statuses.values()))
+            yield Problem(f"nobody serves {address}", True, "" if is_explained else _RESET)
 
 
 def _of_cloud(cluster: Cluster) -> Iterator[Problem]:

@@ -83,4 +83,7 @@ def test_a_vip_that_nobody_serves_is_shown() -> None:
     lines = cluster_status(["web1"], {"web1": node(vip(cloud_node=None))}, "answer")
 
     assert lines[1].split() == ["web", "shop", "192.0.2.50", "nobody"]
-    assert lines[2:] == ["nobody serves 192.0.2.50"]
+    assert lines[2:] == [
+        "nobody serves 192.0.2.50",
+        "  -> if it lasts, run site.yml, which puts back the settings of the engine",
+    ]

@@ -206,7 +206,8 @@ def _with_unknown_holders(node: Node, findings: List[Finding]) -> List[Finding]:
     if not unknown or Verdict(findings).failures:
         return findings
     subject = "cloud" if node.config.exclusive else "network"
-    return [failure(subject, unknown[0], "cloudvip doctor", temporary=True), *findings]
+    remedy = f"cloudvip doctor says more; if a permission or an object is missing, {PLAYBOOK}"
+    return [failure(subject, unknown[0], remedy, temporary=True), *findings]
 
 
 def _holders(node: Node) -> Iterator[Finding]:
