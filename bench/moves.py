@@ -12,8 +12,9 @@ from collections.abc import Callable
 import oci
 
 from bench.failover import HOLDER, SUCCESSOR, Pair, Tutorial, until
-from bench.rig import CLI_ENVIRONMENT, COMMAND, administrator
+from bench.rig import CLI_ENVIRONMENT, COMMAND
 from bench.stats import Measure, Series
+from lab.cloud import admin
 from lab.cloud.names import COMPARTMENT_ID
 from lab.probe import NS_PER_S, Probe, Target
 
@@ -80,7 +81,7 @@ def _tutorial(pair: Pair, count: int) -> Series:
 
 def _ocivip(pair: Pair, count: int) -> Series:
     """The agent deletes the private IP when it stops, and makes a new one when it starts."""
-    identity = administrator(oci.identity.IdentityClient)
+    identity = admin.client(oci.identity.IdentityClient)
     statement = "allow dynamic-group cloudvip-failover to manage virtual-network-family"
     statement += f" in compartment id {COMPARTMENT_ID}"
     names = {"compartment_id": COMPARTMENT_ID, "name": "bench", "description": "bench"}

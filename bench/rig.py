@@ -14,14 +14,13 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from importlib.metadata import version
 from pathlib import Path
-from typing import Any
 
 import oci
 
 from lab import paths
+from lab.cloud import admin
 from lab.control import Control, LabError
 from lab.nodes import inside
-from lab.topology import API_ADDRESS
 
 ROOT = Path(__file__).resolve().parent.parent
 CACHE = ROOT / ".cache" / "bench"
@@ -152,15 +151,6 @@ class Node:
         return files
 
 
-def administrator(service: Any) -> Any:
-    """A client of Oracle's SDK, of the given class, that may do everything in the lab."""
-    config = oci.config.from_file(str(paths.STATE / "oci" / "config"))
-    client = service(config, service_endpoint=f"https://{API_ADDRESS}")
-    client.base_client.session.trust_env = False  # REQUESTS_CA_BUNDLE would win over what is set here
-    client.base_client.session.verify = str(paths.STATE / "pki" / "ca.pem")
-    return client
-
-
 @contextmanager
 def eighth_of_a_core() -> Iterator[int]:
     """A cgroup with an eighth of a core for its processes; the descriptor of the list that they enter it by."""
@@ -207,7 +197,7 @@ class Bed:
         if used:
             self.control.clear_faults()
             host("lab", "reset", "--fresh-cloud")
-        self._network = administrator(oci.core.VirtualNetworkClient)
+        self._network = admin.client(oci.core.VirtualNetworkClient)
 
     def _topology(self) -> str | None:
         try:
