@@ -103,7 +103,7 @@ class Link(NamedTuple):
 
 
 class Route(NamedTuple):
-    """A route in one of our tables. gateway, source: empty where there is none. Without an interface, main decides."""
+    """A route in one of our tables. gateway, source: empty where there is none."""
 
     table: int
     destination: str
@@ -166,25 +166,24 @@ def _rules(interface: VipInterface, inside: bool) -> List[Rule]:
     return rules + [Rule(source, _MAIN, _INSIDE, ":" in source) for source in sources if inside]
 
 
-def _thrown(interface: VipInterface, main: Sequence[Route], outside: Collection[str]) -> List[Route]:
-    """The routes that lead IPv6 to the main table for containers and VPNs, where the rule for that does not apply.
+def _inside_routes(interface: VipInterface, main: Sequence[Route], outside: Collection[str]) -> List[Route]:
+    """Copies of the main table's IPv6 routes to containers and VPNs, for where the rule for these does not apply.
 
     firewalld's reverse-path check ignores what a rule suppresses (seen with Linux 7.3), and would expect all clients
     behind the default route. That check knows no ports, so the rule is only for packets that have one.
     """
     if not any(":" in vip for vip in interface.vips):
         return []
-    inside = {route.destination for route in main if route.interface not in outside and ":" in route.destination}
-    inside -= {route.destination for route in main if route.interface in outside}
+    shared = {interface.ipv6[0], *(route.destination for route in main if route.interface in outside)}
+    inside = {r.destination: r for r in reversed(main) if ":" in r.destination and r.destination not in shared}
     return [
-        Route(interface.table, to, "", "", "") for to in sorted(inside) if ipaddress.ip_network(to).prefixlen > _WIDEST
+        r._replace(table=interface.table) for to, r in inside.items() if ipaddress.ip_network(to).prefixlen > _WIDEST
     ]
 
 
 def _route_words(route: Route) -> str:
     options = (("via", route.gateway), ("dev", route.interface), ("src", route.source), ("table", str(route.table)))
-    target = route.destination if route.interface else "throw " + route.destination
-    return " ".join([target, *(f"{word} {value}" for word, value in options if value)])
+    return " ".join([route.destination, *(f"{word} {value}" for word, value in options if value)])
 
 
 def _rule_words(rule: Rule) -> str:
@@ -227,7 +226,7 @@ def plan(desired: Sequence[VipInterface], current: Current) -> List[str]:
                 lines.append(f"address replace {interface.address}/{interface.prefix} dev {link.name}")
         if interface.vips or interface.mtu:
             routes += _routes(interface, link.name, current.main) if link.up or interface.mtu else []
-            routes += _thrown(interface, current.main, {each.name for each in known if each}) if has_all else []
+            routes += _inside_routes(interface, current.main, {each.name for each in known if each}) if has_all else []
             rules += _rules(interface, has_all)
     # A rule comes after the routes that it leads to and goes before them: no packet is to find half a table.
     # systemd-networkd takes away what it has not made itself and does not believe to be the kernel's.
@@ -298,7 +297,7 @@ def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rul
                     int(route["table"]),
                     _ALL_IPV6 if ipv6 and route["dst"] == "default" else str(route["dst"]),
                     str(route.get("gateway", "")),
-                    "" if route.get("type") == "throw" else str(route.get("dev", "")),
+                    str(route.get("dev", "")),
                     str(route.get("prefsrc", "")),
                 )
                 for ipv6, text in enumerate((routes, ipv6_routes))
