@@ -309,7 +309,8 @@ def main() -> None:
         wanted = rules.Wanted(module.params["peers"], services, module.params["forward"], module.params["interfaces"])
     try:
         provider = plan(node, module.params["provider"], wanted)
-        settings = read(Path(rules.UFW_SETTINGS))
+        # Debian keeps its settings when it removes the packages.
+        settings = read(Path(rules.UFW_SETTINGS)) if node.has("iptables") else ""
         has_ufw = rules.is_ufw_enabled(settings) or (bool(settings) and provider in ("ufw", "none"))
         if not module.check_mode:
             node.apply()
