@@ -128,9 +128,8 @@ def _measure_provisioning(results: Results, runs: int, cuts: int) -> None:
     before = provisioning.Site([], _step("released version", provisioning.released))
     now = provisioning.Site(["--name", "now"], ROOT)
     try:
-        _step("cluster of the released version", before.build)
-        _step("cluster of this version", now.build)
-        results.provisioning = _step("runs", lambda: provisioning.provisioning(before, now, runs))
+        results.provisioning = _step("first runs", lambda: provisioning.first_runs(before, now))
+        results.provisioning += _step("runs", lambda: provisioning.provisioning(before, now, runs))
         results.decision = _step("takeovers", lambda: decision.takeovers(before, now, 10 * cuts))
         results.decision += _step("power cuts", lambda: decision.failovers(before, now, cuts))
     finally:

@@ -4,6 +4,8 @@
 from __future__ import annotations
 
 import json
+import shlex
+from pathlib import Path
 
 from bench.measures import turns
 from bench.provisioning import Site
@@ -23,18 +25,34 @@ def claim(site: Site) -> float:
     return int(site.run(f"{_AGENT} stop >&2 && {timed}")) / 1e6
 
 
+def monitor(site: Site) -> float:
+    """Return the ms of processor time that a monitor takes on the first node. Raises BenchError."""
+    timer = shlex.quote(Path(__file__).with_name("timed.py").read_text(encoding="utf-8"))
+    took = json.loads(site.run(f"python3 -c {timer} -1 /usr/bin/env {_AGENT} monitor"))
+    if took["status"] != 0:
+        raise BenchError(f"The monitor has ended with status {took['status']}: expected that vr1 has the VIPs")
+    return float(took["cpu"]) * 1000
+
+
 def takeovers(before: Site, now: Site, repetitions: int) -> list[Measure]:
-    """Claims of the two clusters, in turns, while Pacemaker leaves the VIPs alone."""
+    """Claims and monitors of the two clusters, in turns, while Pacemaker leaves the VIPs alone."""
     theirs: list[float] = []
     ours: list[float] = []
+    their_cpu: list[float] = []
+    our_cpu: list[float] = []
     for site in (before, now):
         site.run(f"{_GROUP} --move --node vr1; {_SETTLE} && {_GROUP} --clear")
         site.run(f"crm_attribute --name maintenance-mode --update true && {_SETTLE}")
     turns(repetitions, lambda: theirs.append(claim(before)), lambda: ours.append(claim(now)))
+    turns(repetitions, lambda: their_cpu.append(monitor(before)), lambda: our_cpu.append(monitor(now)))
     for site in (before, now):
         site.run(f"crm_attribute --name maintenance-mode --delete && {_SETTLE}")
     claims = Series(tuple(ours), "ms"), Series(tuple(theirs), "ms")
-    return [Measure("takeover of three VIPs", "the released version", *claims, 1 + _ALLOWANCE / claims[1].median)]
+    monitors = Series(tuple(our_cpu), "ms"), Series(tuple(their_cpu), "ms")
+    return [
+        Measure("takeover of three VIPs", "the released version", *claims, 1 + _ALLOWANCE / claims[1].median),
+        Measure("CPU of a monitor", "the released version", *monitors, 1.2),
+    ]
 
 
 def cut_power(site: Site) -> float:

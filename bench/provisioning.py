@@ -17,7 +17,7 @@ from bench.measures import turns
 from bench.rig import CACHE, ROOT, BenchError, host
 from bench.stats import Measure, Series
 
-RELEASED = "766c948"
+RELEASED = "00ddd675"
 _INVENTORY = "inventory/lab"
 _VIPS = [
     {"name": "transit", "address": "172.20.136.140", "prefix": 28},
@@ -49,13 +49,14 @@ class Site:
         self._lab = ["lab", *lab]
         self._checkout = checkout
 
-    def build(self) -> None:
-        """Build the cluster in a fresh lab. Raises BenchError."""
+    def build(self) -> Took:
+        """Build the cluster in a fresh lab, and return what the first run took. Raises BenchError."""
         host(*self._lab, "up")
         host(*self._lab, "reset", "--fresh-cloud")
-        self.play()
+        first = self.play()
         # What only a second run finds, such as facts that a node caches, is no part of what is measured.
         self.play()
+        return first
 
     def play(self, playbook: str = "site.yml", *options: str) -> Took:
         """Run a playbook. Raises BenchError."""
@@ -99,6 +100,12 @@ def released() -> Path:
     return checkout
 
 
+def first_runs(before: Site, now: Site) -> list[Measure]:
+    """Build both clusters, one after the other."""
+    theirs, ours = (Series((site.build().wall,), "s") for site in (before, now))
+    return [Measure("first run, once", "the released version", ours, theirs, None)]
+
+
 def provisioning(before: Site, now: Site, repetitions: int) -> list[Measure]:
     """Runs with nothing to do and runs that add or remove a VIP, in turns."""
     theirs: list[Took] = []
@@ -132,9 +139,9 @@ def provisioning(before: Site, now: Site, repetitions: int) -> list[Measure]:
         return Series(tuple(run.cpu for run in runs), "s")
 
     return [
-        Measure("run with nothing to do, controller's CPU", "the released version", cpu(idle), cpu(theirs), 0.75),
+        Measure("run with nothing to do, controller's CPU", "the released version", cpu(idle), cpu(theirs), 0.5),
         Measure("the same, wall-clock time", "the released version", wall(idle), wall(theirs), None),
-        Measure("a VIP added or removed by vips.yml", "the released version", wall(daily), wall(their_daily), 0.75),
+        Measure("a VIP added or removed by vips.yml", "the released version", wall(daily), wall(their_daily), 0.6),
         Measure("the same", "this version's run with nothing to do", wall(daily), wall(idle), None),
         Measure("the same", "pcs on a node, without the cloud", wall(daily), Series(tuple(by_hand), "s"), None),
     ]
