@@ -8,7 +8,7 @@
   any_errors_fatal: true
   vars:
     # The node answers for the VIPs as long as it serves them.
-    model_ask_neighbours: false
+    model_questions: [hooks, elector, networks]
     node_leaving_node: "{{ cloudvip_removed_node | default('') }}"
     pacemaker_leaving_node: "{{ cloudvip_removed_node | default('') }}"
   tasks:

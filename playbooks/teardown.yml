@@ -61,6 +61,11 @@
         tasks_from: without_vips
         rolespec_validate: false
 
+    - name: Lock the cluster
+      ansible.builtin.import_tasks: tasks/lock.yml
+      vars:
+        lock_state: taken
+
     - name: Stop if a node of the cluster has failed
       ansible.builtin.import_tasks: tasks/whole.yml
 
@@ -103,6 +108,12 @@
   tasks:
     - name: Stop if a node of the cluster has failed
       ansible.builtin.import_tasks: tasks/whole.yml
+
+    # While the cloud still has all that SSH may depend on.
+    - name: Unlock the cluster
+      ansible.builtin.import_tasks: tasks/lock.yml
+      vars:
+        lock_state: released
 
     - name: Delete its objects
       ansible.builtin.include_role:

@@ -29,6 +29,11 @@
           cloudvip_absent_nodes: expected no node of cluster '{{ cloudvip_cluster }}', as the others serve its VIPs while one is updated. Nothing was touched.
       when: cloudvip_present_nodes | length < cloudvip_nodes | length
 
+    - name: Lock the cluster
+      ansible.builtin.import_tasks: tasks/lock.yml
+      vars:
+        lock_state: taken
+
     - name: Examine the nodes
       ansible.builtin.import_role:
         name: cloudvip.ha.vip_agent
@@ -73,6 +78,12 @@
         - update_planned.previous | length > 0
         - hostvars[update_planned.previous].update_done is undefined
 
+    # The reboot of a node may have deleted it.
+    - name: Renew the lock of the cluster
+      cloudvip.ha.run_lock:
+        state: renewed
+      delegate_to: "{{ cloudvip_present_nodes | min }}"
+
     - name: Find out whether there is anything to do
       ansible.builtin.import_tasks: tasks/update_needed.yml
 
@@ -97,6 +108,11 @@
 
     - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
+
+    - name: Unlock the cluster
+      ansible.builtin.import_tasks: tasks/lock.yml
+      vars:
+        lock_state: released
 
     - name: Sum up the update
       cloudvip.ha.report:

@@ -15,14 +15,8 @@
         tasks_from: only_vips
         rolespec_validate: false
 
-    - name: Look for the programs of hooks
-      ansible.builtin.import_tasks: tasks/hooks.yml
-
-    - name: Build the model
+    - name: Build the model, and refuse what cannot work
       ansible.builtin.import_tasks: tasks/model.yml
-
-    - name: Compare it with the nodes
-      ansible.builtin.import_tasks: tasks/changes.yml
 
 - name: Create what the cloud lacks
   hosts: cloudvip
@@ -37,8 +31,10 @@
   force_handlers: true
   become: true
   tasks:
-    - name: Skip clusters with a failed node
-      ansible.builtin.import_tasks: tasks/whole.yml
+    - name: Plan
+      ansible.builtin.import_tasks: tasks/plan.yml
+      vars:
+        plan_only_vips: true
 
     # VIPs of one group in several subnets make the nodes routers.
     - name: Let routers forward packets on the interfaces that have VIPs now
@@ -58,9 +54,6 @@
         tasks_from: forwarding
       when: cloudvip_model.strict_arp[inventory_hostname] != ansible_facts['cloudvip_vnic'].site.strict_arp
 
-    - name: Remove routes, SNAT and isolation if the inventory has none any more
-      ansible.builtin.import_tasks: tasks/no_routing.yml
-
     - name: Configure the program that moves VIPs
       ansible.builtin.import_role:
         name: cloudvip.ha.vip_agent
@@ -73,42 +66,15 @@
         rolespec_validate: false
       when: cloudvip_model.routing is defined
 
-    # With the old configuration, a holder would take a change of its group as done.
-    - name: Skip clusters with a failed node
-      ansible.builtin.import_tasks: tasks/whole.yml
-
-    # A VIP may have changed its group, or something else may serve a new one.
-    - name: Claim the VIPs that a node serves already
-      ansible.builtin.import_role:
-        name: cloudvip.ha.vip_agent
-        tasks_from: adopt
-        rolespec_validate: false
-
-    - name: Skip clusters with a failed node
-      ansible.builtin.import_tasks: tasks/whole.yml
-
-    - name: Change the groups of the engine
-      ansible.builtin.include_role:
-        name: cloudvip.ha.{{ cloudvip_model.engine }}
-        tasks_from: vips
-        rolespec_validate: false
-
-    - name: Skip clusters with a failed node
-      ansible.builtin.import_tasks: tasks/whole.yml
-
-    - name: Verify that the cloud, the interfaces and the clusters agree
-      ansible.builtin.import_role:
-        name: cloudvip.ha.vip_agent
-        tasks_from: verify
-        rolespec_validate: false
+    - name: Switch the engine to the new groups, and take away what only the old ones needed
+      ansible.builtin.import_tasks: tasks/switch.yml
+      vars:
+        switch_entry: vips
 
 - name: Update public IPs and routes, and delete absent VIPs
   hosts: cloudvip
   gather_facts: false
   tasks:
-    - name: Use only the first node of each cluster
-      ansible.builtin.import_tasks: tasks/first_nodes.yml
-
     - name: Update the cloud's objects
       ansible.builtin.import_tasks: tasks/references.yml
 

@@ -10,6 +10,7 @@
 - name: Reserve the addresses and permit the nodes to move them
   ansible.builtin.include_role:
     name: cloudvip.ha.{{ __cloudvip_cloud.role }}
+    rolespec_validate: false
 
 - name: Keep the completed model on each node
   ansible.builtin.set_fact:

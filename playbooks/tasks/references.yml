@@ -1,7 +1,6 @@
 ---
-- name: Skip clusters in a plain network
-  ansible.builtin.meta: end_host
-  when: not __cloudvip_cloud.role
+- name: Use only the first node of each cluster
+  ansible.builtin.import_tasks: first_nodes.yml
 
 # The cloud accepts both only for addresses that are on an interface, which they are by this point.
 - name: Give the VIPs public IPs and routes
@@ -9,6 +8,7 @@
     name: cloudvip.ha.{{ __cloudvip_cloud.role }}
     tasks_from: references
     rolespec_validate: false
+  when: __cloudvip_cloud.role is truthy
 
 # The cluster has released them.
 - name: Remove absent VIPs
@@ -16,3 +16,9 @@
     name: cloudvip.ha.{{ __cloudvip_cloud.role }}
     tasks_from: absent
     rolespec_validate: false
+  when: __cloudvip_cloud.role is truthy
+
+- name: Unlock the cluster
+  ansible.builtin.import_tasks: lock.yml
+  vars:
+    lock_state: released

@@ -17,7 +17,9 @@ class ActionModule(Action):
 
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
         """Return the answer, with the cluster that it belongs to."""
-        result = {**arguments, "answer": {}}
+        result = {"answer": arguments.pop("known"), **arguments}
+        if result["answer"]:
+            return result
 
         def awaited() -> str:
             result["answer"] = self._status()

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..plugin_utils._action import Action
-from ..plugin_utils._engines.pacemaker.resources import AGENT, pacemaker_resources
+from ..plugin_utils._roles.pacemaker import Pacemaker
 
 # The module prints nothing while it runs, so it returns after so many seconds if it still waits for nodes.
 _PATIENCE = 10
@@ -16,20 +16,10 @@ _PATIENCE = 10
 class ActionModule(Action):
     """Applies the model to the CIB in one transaction."""
 
-    def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
+    def act(self, _arguments: dict[str, Any]) -> dict[str, Any]:
         """Return the result of the module `pacemaker_cib`."""
-        units = [self.variable_of(node, arguments["registered"], {}).get("units", "") for node in arguments["nodes"]]
-        planned = pacemaker_resources(arguments["model"], arguments["revisions"], units)
-        options = {
-            **planned,
-            **{name: arguments[name] for name in ("nodes", "purge_nodes", "resource_defaults")},
-            "properties": {**arguments["base_properties"], **planned["properties"], **arguments["properties"]},
-            "protected_agent": AGENT,
-            # An interrupted change of the engine may have left the nodes in maintenance.
-            "end_maintenance": True,
-            "wait_timeout": arguments["timeout"],
-            "patience": min(_PATIENCE, arguments["timeout"]),
-        }
+        options = Pacemaker(self).cib()
+        options["patience"] = min(_PATIENCE, options["wait_timeout"])
         result: dict[str, Any] = {}
 
         def awaited() -> str:
@@ -37,5 +27,5 @@ class ActionModule(Action):
             result.update(self.module("cloudvip.ha.pacemaker_cib", options))
             return "; ".join(result.get("awaited", []))
 
-        self.wait(awaited, arguments["timeout"], pause=0)
+        self.wait(awaited, options["wait_timeout"], pause=0)
         return {**result, "failed": True} if result.get("awaited") else result

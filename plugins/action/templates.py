@@ -22,4 +22,8 @@ class ActionModule(Action):
         if program := arguments["program"]:
             options["programs"] = [{**program, "sources": sources(program["sources"])}]
             options["exact"] = [posixpath.dirname(program["path"])]
-        return self.module("cloudvip.ha.files", options)
+        result = self.module("cloudvip.ha.files", options)
+        paths = {*(each["path"] for each in (*declared.files, *options.get("programs", ()))), *declared.absent}
+        drift = self.variables.get(f"__{arguments['record']}_plan", {}).get("drift", {})
+        # Only a task that has changed something notifies its handlers.
+        return {**result, "changed": True} if paths.intersection(drift.get("unloaded", ())) else result

@@ -51,8 +51,9 @@ class CallbackModule(Default):
         self._changes: dict[str, list[str]] = {}
         self._said: dict[str, list[str]] = {}
         self._failures: dict[str, list[str]] = {}
-        # What the action cluster_changes has announced. It is true only once the run has succeeded.
+        # What the action `plan` has announced. It is true only once the run has succeeded.
         self._planned: list[str] = []
+        self._in_cloud: list[str] = []
         self._waiting: Any = None
         self._included: tuple[str, str] | None = None
         # An interrupted run never calls the method for its end.
@@ -91,6 +92,7 @@ class CallbackModule(Default):
             # One task changes all kinds of objects in a cloud, and says which.
             for change in outcome.get("cloud_changes") or [_name(task)]:
                 _note(self._changes, change, _target(task, host))
+            self._in_cloud += outcome.get("cloud_changes") or []
         self._planned += outcome.get("cluster_changes", [])
         if task.action in SAYING and "msg" in outcome and not task.loop and not self._display.verbosity:
             # A message of a task with `run_once` is about no host.
@@ -155,17 +157,23 @@ class CallbackModule(Default):
         parts += [(_headed(text, hosts), constants.COLOR_ERROR) for text, hosts in self._failures.items()]
         if self._changes:
             title = "Would change" if context.CLIARGS.get("check") else "Changed"
-            lines = self._planned if succeeded and self._planned else self._changed_tasks()
+            lines = self._changed_things() if succeeded and self._planned else self._changed_tasks()
             parts.insert(0, ("\n  ".join([f"{title}:", *lines]), constants.COLOR_CHANGED))
         for number, (text, color) in enumerate(parts):
             self._display.display("\n" * (number > 0) + text, color=color)
         for told in (self._changes, self._said, self._failures):
             told.clear()
 
+    def _changed_things(self) -> list[str]:
+        return [*self._planned, *_first(list(dict.fromkeys(self._in_cloud)), "changes in the cloud")]
+
     def _changed_tasks(self) -> list[str]:
-        lines = [f"{task} ({', '.join(sorted(hosts))})" for task, hosts in self._changes.items()]
-        more = len(lines) - MOST_CHANGES
-        return [*lines[:MOST_CHANGES], f"and {more} more tasks"] if more > 1 else lines
+        return _first([f"{task} ({', '.join(sorted(hosts))})" for task, hosts in self._changes.items()], "tasks")
+
+
+def _first(lines: list[str], what: str) -> list[str]:
+    more = len(lines) - MOST_CHANGES
+    return [*lines[:MOST_CHANGES], f"and {more} more {what}"] if more > 1 else lines
 
 
 def _name(task: Any) -> str:

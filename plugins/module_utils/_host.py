@@ -17,6 +17,7 @@ CONFIG_FILE = "/etc/cloudvip/config.json"
 # The directory in which NetworkManager keeps profiles that a reboot deletes.
 PROFILES = "/run/NetworkManager/system-connections"
 CHECKS_FILE = "/etc/cloudvip/checks.json"
+_ROUTER_UNIT = "/etc/systemd/system/cloudvip-router.service"
 
 # The protocol and priority of the rules that the mover makes. No other program uses both.
 _RULE_PRIORITY = 7000
@@ -179,13 +180,24 @@ def configured(path: str = CONFIG_FILE) -> Configured:
         vips = [vip for group in config.get("groups", {}).values() for vip in group["vips"]]
         served = frozenset(vip["mac"] for vip in vips)
         by_address = {entry.get("address"): entry["table"] for entry in config.get("shared_interfaces", [])}
-        return Configured(tables, shared, served, config.get("site", {}), [vip["address"] for vip in vips], by_address)
+        return Configured(tables, shared, served, _site(config), [vip["address"] for vip in vips], by_address)
     except FileNotFoundError:
         return Configured({}, {}, frozenset())
     except OSError as error:
         raise NodeError(f"{path}: {error.strerror}: expected to be able to read it; root is") from error
     except (ValueError, KeyError, TypeError, AttributeError) as error:
         raise NodeError(f"{path}: {error!r}: expected what the playbook wrote; restore it") from error
+
+
+def _site(config: Mapping[str, Any]) -> Dict[str, Any]:
+    """Return what the playbook has noted, with the groups and the router that a run may still have to take away."""
+    site = dict(config.get("site", {}))
+    if site:
+        groups = {name: [vip["address"] for vip in group["vips"]] for name, group in config.get("groups", {}).items()}
+        site["groups"] = {**config.get("former_groups", {}), **groups}
+        if os.path.exists(_ROUTER_UNIT):
+            site["routing"] = True
+    return site
 
 
 def automatic_profiles(run: Run, folder: str = PROFILES) -> FrozenSet[str]:

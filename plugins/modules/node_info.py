@@ -52,9 +52,11 @@ options:
     type: list
     elements: str
     default: []
-  role:
-    description: Internal to the collection. The role whose version to look up in the node's record.
-    type: str
+  roles:
+    description: Internal to the collection. The roles to look up in the node's record.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""
@@ -131,11 +133,7 @@ missing_users:
   type: list
   elements: str
 converged:
-  description: The version of O(role) that has last run to its end on the node.
-  returned: success
-  type: str
-declared:
-  description: The files, units and users that O(role) has declared then.
+  description: For each of O(roles), the C(version) that has last run to its end on the node, and what it C(declared).
   returned: success
   type: dict
 """
@@ -231,7 +229,7 @@ def main() -> None:
             "unwanted": {"type": "list", "elements": "path", "default": []},
             "programs": {"type": "dict", "default": {}},
             "users": {"type": "list", "elements": "str", "default": []},
-            "role": {"type": "str"},
+            "roles": {"type": "list", "elements": "str", "default": []},
         },
         supports_check_mode=True,
     )
@@ -255,7 +253,6 @@ def main() -> None:
     settings = module.params["settings"]
     names = [setting.partition("=")[0].strip() for setting in settings]
     in_force = ask("sysctl", "--ignore", "--", *names) if names else ""
-    noted = converged(module.params["role"]) if module.params["role"] else {}
     module.exit_json(
         changed=False,
         packages=packages,
@@ -271,8 +268,7 @@ def main() -> None:
         programs={path: installed(Path(path), python) for path, python in module.params["programs"].items()},
         file_states={unit: found.get("UnitFileState", "") for unit, found in zip(units, paragraphs(shown, "="))},
         missing_users=[name for name in module.params["users"] if not has_user(name)],
-        converged=noted.get("version"),
-        declared=noted.get("declared"),
+        converged={role: converged(role) for role in module.params["roles"]},
     )
 
 

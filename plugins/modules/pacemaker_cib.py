@@ -277,6 +277,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+harmful:
+  description: Whether the module has failed because a resource of O(protected_agent) would stop, or lose its takeover.
+  returned: failure
+  type: bool
+  version_added: "0.3.0"
 awaited:
   description: What the cluster still waits for, such as nodes that are not online. Empty if the module has finished.
   returned: success
@@ -515,6 +520,10 @@ class Cluster:
         self.run("crm_resource", "--wait", f"--timeout={timeout}s")
 
 
+class Harmful(_cib.CibError):
+    """A protected resource would fare worse with the new configuration."""
+
+
 class NotReady(_cib.CibError):
     """The cluster was not ready in time.
 
@@ -624,7 +633,7 @@ def run(module: AnsibleModule, cluster: Cluster) -> Dict[str, Any]:
 def prove(params: Dict[str, Any], cluster: Cluster, old: str, new: str) -> None:
     """Simulate the configurations in two files.
 
-    :raises CibError: if a protected resource would fare worse with the new one
+    :raises Harmful: if a protected resource would fare worse with the new one
     """
     agent = params["protected_agent"]
     protected = [r["id"] for r in params["resources"] if agent and r["agent"] == agent and r["state"] == "present"]
@@ -633,7 +642,7 @@ def prove(params: Dict[str, Any], cluster: Cluster, old: str, new: str) -> None:
     failover = "maintenance-mode" not in params["properties"]
     losses = _cib_proof.losses(partial(cluster.simulate, old), partial(cluster.simulate, new), protected, failover)
     if losses:
-        raise _cib.CibError(
+        raise Harmful(
             f"with this change, {'; '.join(losses)}. The cluster's configuration was not changed. Correct the cluster "
             f"properties {params['properties']} or the resource defaults {params['resource_defaults']}"
         )
@@ -668,7 +677,7 @@ def main() -> None:
             raise _cib.CibError(f"not installed: {', '.join(cluster.missing)} (package pacemaker-cli-utils)")
         result = run(module, cluster)
     except _cib.CibError as error:
-        module.fail_json(msg=str(error))
+        module.fail_json(msg=str(error), harmful=isinstance(error, Harmful))
     else:
         module.exit_json(**result)
 

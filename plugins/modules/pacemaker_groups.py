@@ -11,56 +11,11 @@ description:
   - Internal to the collection. It may change in any release.
   - Calls M(cloudvip.ha.pacemaker_cib) with them, and says which nodes it waits for meanwhile. Run it on one node.
 extends_documentation_fragment: cloudvip.ha.attributes
-options:
-  model:
-    description: The model.
-    type: dict
-    required: true
-  revisions:
-    description: The revision of each VIP group.
-    type: dict
-    required: true
-  nodes:
-    description: The nodes that the run has.
-    type: list
-    elements: str
-    required: true
-  purge_nodes:
-    description: Whether to delete all other nodes from the cluster.
-    type: bool
-    required: true
-  registered:
-    description: The variable in which each node has the result of M(cloudvip.ha.pacemaker_plan), if it has one.
-    type: str
-    required: true
-  base_properties:
-    description: The cluster properties that the model and O(properties) may override.
-    type: dict
-    required: true
-  properties:
-    description: The user's cluster properties.
-    type: dict
-    default: {}
-  resource_defaults:
-    description: Defaults for the meta attributes of all resources.
-    type: dict
-    default: {}
-  timeout:
-    description: How many seconds to wait for the nodes, and again for the resources.
-    type: int
-    required: true
 """
 
 EXAMPLES = r"""
-- name: Configure the VIP groups
+- name: Set the properties and VIP groups, by the inputs of the role
   cloudvip.ha.pacemaker_groups:
-    model: "{{ cloudvip_model }}"
-    revisions: {main: 0f3c2a9b71de}
-    nodes: [vr1, vr2]
-    purge_nodes: true
-    registered: plan
-    base_properties: {no-quorum-policy: stop}
-    timeout: 120
 """
 
 RETURN = r"""

@@ -72,11 +72,15 @@ options:
     type: dict
     default: {}
   converged:
-    description: The version of the role, from M(cloudvip.ha.drift), whose tasks have just run to their end.
+    description: The version of the role, from M(cloudvip.ha.role_plan), whose tasks have just run to their end.
     type: str
   declared:
     description: The C(files), C(units) and C(users) of the role. C(cloudvip doctor) looks for them.
     type: dict
+  writing:
+    description: Files that the role is about to change, and whose handlers are due until it notes O(declared).
+    type: list
+    elements: str
 """
 
 EXAMPLES = r"""
@@ -135,7 +139,9 @@ def note(record: Record, given: Dict[str, Any]) -> None:
         record.note_setting(role, key)
     for name, what in given["watched"].items():
         record.note_watched(role, Path(name), what)
-    for key, option in (("version", "converged"), ("declared", "declared")):
+    if given.get("declared"):
+        record.entries["converged"].get(role, {}).pop("writing", None)
+    for key, option in (("version", "converged"), ("declared", "declared"), ("writing", "writing")):
         if given.get(option):
             record.entries["converged"].setdefault(role, {"role": role})[key] = given[option]
     record.save()
@@ -154,6 +160,7 @@ def main() -> None:
             "watched": {"type": "dict", "default": {}},
             "converged": {"type": "str"},
             "declared": {"type": "dict"},
+            "writing": {"type": "list", "elements": "str"},
         },
         supports_check_mode=True,
     )

@@ -18,12 +18,17 @@ from typing import Any
 from ansible.module_utils.common.yaml import yaml_load
 from ansible.plugins.action import ActionBase
 from ansible.release import __version__
+from ansible.utils.unsafe_proxy import wrap_var
 
+from ._paths import ROLES
 from ._problems import RefusalError
 
 _SPEC_KEYS = ("type", "elements", "required", "default", "choices")
-# Before ansible-core 2.19, the lookup turns a text that looks like JSON into data.
-_AS_TEXT = {"convert_data": False} if tuple(map(int, __version__.split(".")[:2])) < (2, 19) else {}
+# Before ansible-core 2.19, every text is a template unless it is marked. Since then, it is the other way round.
+_TRUSTS_ALL = tuple(map(int, __version__.split(".")[:2])) < (2, 19)
+_AS_TEMPLATE = {} if _TRUSTS_ALL else {"trusted_as_template": True}
+# Those releases also turn a text that looks like JSON into data.
+_AS_TEXT = {"convert_data": False} if _TRUSTS_ALL else {}
 # A command's output begins after this line. Before it, a banner, a login script or sudo may have said something.
 _BEGIN = "cloudvip-output"
 # A task that waits says so this often, in seconds.
@@ -117,6 +122,31 @@ class Action(ActionBase):
         """Return the value of a variable of the task, such as an input of its role. None if it is not set."""
         return self._templar.template(self.variables.get(name))
 
+    def register(self, name: str, value: Any) -> None:
+        """Set a variable for the rest of this task, as `register` does for the next ones."""
+        self._use({**self.variables, name: wrap_var(value) if _TRUSTS_ALL else value})
+
+    def enter(self, role: str) -> None:
+        """Give the rest of this task the defaults, variables and templates of a role, as if it belonged to that."""
+        path, own = ROLES / role, {}
+        for file in (path / "defaults/main.yml", path / "vars/main.yml"):
+            # `unsafe` only spares the loader a copy.
+            own.update(self._loader.load_from_file(str(file), unsafe=True, **_AS_TEMPLATE))
+        self._use({**own, **self.variables, "role_path": str(path), "ansible_search_path": [str(path)]})
+
+    def _use(self, variables: dict[str, Any]) -> None:
+        self.variables = self._templar.available_variables = variables
+
+    def platform(self) -> dict[str, Any]:
+        """Gather the facts of the node's platform unless it has them. The task has to return what this returns."""
+        known = self.variables.get("ansible_facts") or {}
+        if "pkg_mgr" in known and "os_family" in known:
+            return {}
+        subsets = ["!all", "!min", "distribution", "pkg_mgr"]
+        facts = self.ask("ansible.builtin.setup", {"gather_subset": subsets})["ansible_facts"]
+        self.register("ansible_facts", {**known, **{name.removeprefix("ansible_"): facts[name] for name in facts}})
+        return {"ansible_facts": facts}
+
     @property
     def values(self) -> Mapping[str, Any]:
         """The variables of the task, each worked out when it is read."""
@@ -145,9 +175,9 @@ class Action(ActionBase):
         finally:
             self._task.check_mode = of_task
 
-    def ask(self, name: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
+    def ask(self, name: str, arguments: Mapping[str, Any], check_mode: bool | None = None) -> dict[str, Any]:
         """Run a module on the node, and return its result. Raises RefusalError if it has failed."""
-        result = self.module(name, arguments)
+        result = self.module(name, arguments, check_mode)
         if result.get("failed"):
             raise RefusalError("\n".join(filter(None, (result.get("msg"), result.get("module_stderr")))))
         return result

@@ -60,14 +60,14 @@ def differences(declared: Mapping[str, Any], found: Mapping[str, Any]) -> Iterat
     :param found: the result of the module `node_info`
     """
     yield from (f"{name} is not installed" for name in declared["packages"] if name not in found["packages"])
-    yield from (f"the user {name} is missing" for name in found["missing_users"])
+    yield from (f"the user {name} is missing" for name in declared["users"] if name in found["missing_users"])
     for unit in declared["units"]:
         if found["states"].get(unit) != "active" or found["file_states"].get(unit) not in ("enabled", "static"):
             yield f"{unit} is not running and enabled"
     for unit in declared["stopped_units"]:
         if found["states"].get(unit) not in ("inactive", "failed") or found["file_states"].get(unit) == "enabled":
             yield f"{unit} is running or enabled"
-    if not found["in_force"]:
+    if declared["settings"] and not found["in_force"]:
         yield "the kernel has other settings"
 
 

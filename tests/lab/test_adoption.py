@@ -9,10 +9,12 @@ import pytest
 from lab.cloud.names import COMPARTMENT_ID, COMPARTMENT_NAME, TENANCY_ID
 from lab.probe import Probe, plan_targets
 from tests.lab.conftest import Lab
+from tests.lab.inventories import extra
 from tests.lab.test_playbook import INVENTORY, VIPS, ids, interfaces_with
+from tests.lab.web import WANTED, install_service, pid
 
 pytestmark = pytest.mark.thorough
-OWNER = "vr2"
+NODES, OWNER = ("vr1", "vr2", "vr3"), "vr2"
 EVERYBODY = f"ANY {{instance.compartment.id = '{COMPARTMENT_ID}'}}"
 WIDE = f"allow dynamic-group OCIVIP to manage virtual-network-family in compartment {COMPARTMENT_NAME}"
 INTERFACES = {"transit": "ens3", "pod1": "ens5", "pod2": "ens6"}
@@ -50,12 +52,16 @@ def served(bare: Lab) -> Lab:
 def test_a_cluster_of_the_tutorials_make_is_adopted_without_the_loss_of_a_packet(served: Lab) -> None:
     before = ids(served)
     targets = plan_targets(served.control.status())
+    for node in NODES:
+        install_service(served, node)
+    process, services = pid(served, OWNER), extra(cloudvip_services=WANTED["cloudvip_services"])
     with Probe(targets) as probe:
-        served.converge(INVENTORY, "-e", "oci_dynamic_group=OCIVIP", "-e", "oci_policy=OCIVIP_policy")
+        served.converge(INVENTORY, *services, "-e", "oci_dynamic_group=OCIVIP", "-e", "oci_policy=OCIVIP_policy")
     measured = {t.name: probe.measure(t) for t in targets}
     assert all(m.sent > 500 for m in measured.values())
     assert {name: m.lost for name, m in measured.items() if m.lost} == {}
     assert ids(served) == before
+    assert {node: pid(served, node) for node in NODES} == {**dict.fromkeys(NODES, 0), OWNER: process}
     assert set(served.holders().values()) == {OWNER}
     assert all(interfaces_with(served, str(vip["address"])) == [OWNER] for vip in VIPS)
     assert {p["lifetime"] for p in served.control.raw_status()["private_ips"]} == {"RESERVED"}

@@ -157,6 +157,14 @@ def test_a_vip_is_added(life: Life) -> None:
     assert life.lab.holders() == dict.fromkeys(life.vips, life.holder())
 
 
+@with_engine("keepalived")
+def test_the_fence_agent_alone_is_refused_for_a_node_of_the_cluster(life: Life) -> None:
+    refused = life.play("--limit", "n1", playbook="playbooks/fence_agent.yml")
+
+    assert "expected a node of a cluster that another program has built" in refused.output
+    assert refused.changed == {"n1": 0}
+
+
 @with_engine("pacemaker")
 def test_a_setting_that_cannot_work_is_not_switched_to(life: Life) -> None:
     """The power cut of the next test shows that the nodes can still take over."""

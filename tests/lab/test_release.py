@@ -229,7 +229,7 @@ def test_so_are_routers_with_customers_routes_and_a_public_ip(lab, tmp_path):
     # Nothing proves that the release has made the public IP. So it stays, is free, and the user is told.
     left = public_ips()
     assert [(address in teardown.output, assigned) for _, address, assigned in left] == [(True, None)]
-    assert objects(lab) - {ocid for ocid, _, _ in left} == at_first
+    assert objects(lab) == at_first | {COMPARTMENT_ID, *(ocid for ocid, _, _ in left)}
     assert (routes(), lab.holders(), leftovers(lab, routers.nodes)) == (set(), {}, "")
 
 

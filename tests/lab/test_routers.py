@@ -39,8 +39,11 @@ class Routers:
         self.settings["cloudvip_profile"] = "balanced"
         self.networks = self.settings["cloudvip_vips"][1]["networks"]
 
-    def play(self, playbook, *arguments, checkout=ROOT):
+    def save(self):
         self._file.write_text(yaml.safe_dump(self.settings))
+
+    def play(self, playbook, *arguments, checkout=ROOT):
+        self.save()
         return self.lab.play(str(self.inventory), *arguments, playbook=playbook, checkout=checkout)
 
     def run(self, playbook, *arguments, checkout=ROOT):

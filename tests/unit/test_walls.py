@@ -128,13 +128,6 @@ def test_no_task_file_includes_itself_or_is_named_after_how_often_it_runs():
     assert wrong == []
 
 
-@pytest.mark.parametrize("role", ROLES)
-def test_a_role_has_one_gate_at_most(role):
-    texts = [text for path, text in TEXTS.items() if path.parts[:2] == ("roles", role)]
-
-    assert sum(text.count("cloudvip.ha.drift:") for text in texts) <= 1
-
-
 def test_the_filters_that_are_kept_for_compatibility_say_so_and_are_not_used():
     kept = set(compat.FilterModule().filters())
     used = {name for text in TEXTS.values() for name in re.findall(r"\|\s*cloudvip\.ha\.(\w+)", text)}

@@ -61,11 +61,17 @@ def archive() -> bytes:
 
 def request(model: Model) -> dict[str, Any]:
     """Return what a node is to try."""
+    addresses = {group["name"]: [vip["address"] for vip in group["vips"]] for group in model.get("groups", ())}
     return {
         "user": engine_of(model).check_user,
         "checks": list(model.get("checks", ())),
         "services": [
-            {"unit": unit, "group": service["group"], "check": _own_check(model, service)}
+            {
+                "unit": unit,
+                "group": service["group"],
+                "addresses": addresses.get(service["group"], []),
+                "check": _own_check(model, service),
+            }
             for unit, service in _units(model).items()
         ],
     }

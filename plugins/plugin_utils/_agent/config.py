@@ -86,6 +86,24 @@ def agent_config(
     }
 
 
+def with_former_groups(config: Mapping[str, Any], former: Mapping[str, Sequence[str]]) -> dict[str, Any]:
+    """Return a configuration with which the engine can still start groups by the names that it has for them.
+
+    :param former: the addresses that each of these groups had
+    """
+    owners = {vip["address"]: name for name, group in config["groups"].items() for vip in group["vips"]}
+    kept = {name: wanted for name, had in former.items() if (wanted := [each for each in had if each in owners])}
+    if not kept:
+        return dict(config)
+    services = dict(config.get("services", {}))
+    for name, addresses in kept.items():
+        successor = owners[addresses[0]]
+        # A group that was merged into another one must not start that one's services a second time.
+        if successor in services and set(addresses) == {each for each in owners if owners[each] == successor}:
+            services[name] = services[successor]
+    return {**config, "former_groups": kept, "services": services}
+
+
 def _peer_traffic(model: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Return what the nodes send to each other, each with its first port."""
     return [

@@ -24,10 +24,17 @@ def retired(model: Mapping[str, Any], node: str, vnic: Mapping[str, Any]) -> set
     return {interface["mac"] for interface in vnic["vnics"] if interface["owned"]} - _configured(model, node, vnic)
 
 
+def former_groups(model: Mapping[str, Any], vnic: Mapping[str, Any]) -> dict[str, list[str]]:
+    """Return the addresses of each group that the node knows and the model does not, such as a renamed one."""
+    wanted = {group["name"] for group in model["groups"]}
+    return {name: list(had) for name, had in vnic.get("site", {}).get("groups", {}).items() if name not in wanted}
+
+
 def has_leftovers(model: Mapping[str, Any], node: str, vnic: Mapping[str, Any]) -> bool:
-    """Tell whether the inventory has dropped VIPs or interfaces that the node had before this run."""
+    """Tell whether the inventory has dropped VIPs, groups or interfaces that the node had before this run."""
     wanted = {vip["address"] for group in model["groups"] for vip in group["vips"]}
-    return bool(set(vnic.get("vips", ())) - wanted or model["absent"] or retired(model, node, vnic))
+    dropped = set(vnic.get("vips", ())) - wanted
+    return bool(dropped or model["absent"] or former_groups(model, vnic) or retired(model, node, vnic))
 
 
 def plan(model: Mapping[str, Any], node: str, vnic: Mapping[str, Any], keep_retired: bool) -> dict[str, Any]:

@@ -26,7 +26,7 @@ def changes(model: Data, nodes: Mapping[str, Data], program: str) -> list[str]:
     :param nodes: the fact ``cloudvip_vnic`` of each node in the run, from before any change
     :param program: the fingerprint of the program that the run installs
     """
-    built = {name: facts for name, facts in nodes.items() if facts.get("site") or facts.get("vips")}
+    built = {name: facts for name, facts in nodes.items() if _is_built(name, facts)}
     if not built:
         lines = [f"new cluster of {', '.join(model['nodes'])} with the engine {model['engine']}", *_settings(model, {})]
     else:
@@ -36,8 +36,15 @@ def changes(model: Data, nodes: Mapping[str, Data], program: str) -> list[str]:
             lines += [f"node {name} removed" for name in site.get("addresses", ()) if name not in model["nodes"]]
             # The oldest versions kept only the VIPs on a node.
             lines += _settings(model, facts) if site else _vips(model, facts)
-            lines += ["cloudvip updated"] * (site.get("program") != program)
+            if site.get("program") != program:
+                lines.append("cloudvip updated")
     return [f"{model['cluster']}: {line}" for line in dict.fromkeys(lines)]
+
+
+def _is_built(node: str, facts: Data) -> bool:
+    """Tell whether a run has configured the node. The clone of a node has a configuration that does not name it."""
+    site = facts.get("site")
+    return node in site.get("addresses", [node]) if site else bool(facts.get("vips"))
 
 
 def _settings(model: Data, facts: Data) -> Iterator[str]:
@@ -48,6 +55,8 @@ def _settings(model: Data, facts: Data) -> Iterator[str]:
     if site.get("linger", model.get("linger")) != model.get("linger"):
         yield f"lingering switched {'on' if model['linger'] else 'off'}"
     yield from _vips(model, facts)
+    if "groups" in site:
+        yield from _listed("VIP group", site["groups"], (group["name"] for group in model["groups"]))
     yield from _routing(site.get("behind") or behind({}), behind(model))
     units = [service["unit"] for service in model.get("services", ()) if service["unit"]]
     yield from _listed("service", site.get("units", ()), units)

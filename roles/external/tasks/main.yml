@@ -1,4 +1,9 @@
 ---
+- name: Compare the node with what the role declares
+  cloudvip.ha.role_plan:
+    role: external
+  register: __external_plan
+
 - name: Stop Pacemaker if it is in charge
   ansible.builtin.include_role:
     name: cloudvip.ha.pacemaker
@@ -17,10 +22,8 @@
 - name: Apply changes of the groups
   ansible.builtin.import_tasks: vips.yml
 
-- name: Note what the role declares
+- name: Note that this version of the role has run
   cloudvip.ha.record:
     role: external
-    declared:
-      files: "{{ __external_files | map(attribute='dest') | list }}"
-      units: "{{ ['cloudvip-elector.service'] if external_model.elector else [] }}"
-      users: []
+    converged: "{{ __external_plan.drift.version }}"
+    declared: "{{ __external_plan.drift.declared }}"

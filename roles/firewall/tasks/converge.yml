@@ -10,5 +10,5 @@
 - name: Converge | Note that this version of the role has run
   cloudvip.ha.record:
     role: firewall
-    converged: "{{ __firewall_drift.version }}"
-    declared: "{{ __firewall_drift.declared }}"
+    converged: "{{ __firewall_plan.drift.version }}"
+    declared: "{{ __firewall_plan.drift.declared }}"

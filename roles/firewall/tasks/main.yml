@@ -1,29 +1,34 @@
 ---
-- name: Work out the rules
+- name: Compare the node with what the role declares
   ansible.builtin.import_tasks: plan.yml
 
-- name: Add rules to iptables, nftables or ufw, or find out which firewall the node uses
-  ansible.builtin.include_tasks: packet_filter.yml
-  when: firewall_provider not in ['firewalld', 'none']
+- name: Add rules to iptables, nftables or ufw
+  cloudvip.ha.packet_filter:
+    provider: "{{ firewall_provider }}"
+    peers: "{{ __firewall_plan.peers }}"
+    services: "{{ __firewall_plan.services }}"
+    forward: "{{ firewall_model.router }}"
+    interfaces: "{{ __firewall_plan.routed }}"
+  when: __firewall_plan.lacks_rules
 
-- name: Compare the node with what the role declares
-  cloudvip.ha.drift:
-    role: firewall
-    packages: "{{ __firewall_packages }}"
-    files: "{{ __firewall_files + __firewall_ufw_files }}"
-    units: "{{ __firewall_units + __firewall_ufw_units }}"
-  register: __firewall_drift
+- name: Say which ports the role could not open
+  ansible.builtin.debug:
+    msg: >-
+      This node has no firewall that the playbook knows how to open: neither firewalld nor ufw, nor iptables or nftables with rules that a
+      service loads. So nothing was changed. If other software filters packets here, it has to let in from {{ __firewall_plan.peers | join(', ') }}:
+      {% for service in __firewall_plan.services %}{{ service.values() | join(' ') }}{{ '.' if loop.last else ', ' }}{% endfor %}
+  when:
+    - firewall_provider == 'auto' and __firewall_plan.provider == 'none'
+    - __firewall_plan.services | length > 0
 
 - name: Install, configure and start what the firewall needs, if the node has drifted
   ansible.builtin.include_tasks: converge.yml
-  when: __firewall_drift.found
+  when: __firewall_plan.drift.found
 
 # Runs each time: an earlier run may have written the files and then failed. Check mode cannot ask a firewalld that it did not start.
 - name: Load the policies of firewalld that are not in force
   cloudvip.ha.firewalld_policies:
-    policies:
-      cloudvip-peers: "{{ lookup('cloudvip.ha.template', 'cloudvip-peers.xml.j2') }}"
-      cloudvip-forward: "{{ lookup('cloudvip.ha.template', 'cloudvip-forward.xml.j2') }}"
+    policies: "{{ __firewall_policies }}"
     interfaces: "{{ __firewall_plan.interfaces }}"
   when: __firewall_has_firewalld and (__firewall_plan.firewalld_runs or not ansible_check_mode)
 
@@ -32,4 +37,4 @@
     msg: >-
       The firewall lets everything through that this router forwards, also to VPNs and containers. Set cloudvip_forwarding to routed to open it
       only for IPv4 between {{ __firewall_plan.interfaces | join(', ') }}, or to all to keep it so.
-  when: firewall_model.router and firewall_model.forwarding | default('') == 'kept' and __firewall_found != 'none'
+  when: firewall_model.router and firewall_model.forwarding | default('') == 'kept' and __firewall_plan.provider != 'none'

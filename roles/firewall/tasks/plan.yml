@@ -1,7 +1,5 @@
 ---
-- name: Plan | Work out what the nodes send to each other, and what they forward
-  cloudvip.ha.firewall_plan:
-    model: "{{ firewall_model }}"
-    pcs: "{{ firewall_pcs | bool }}"
-    firewalld: "{{ firewall_provider in ['auto', 'firewalld'] }}"
+- name: Plan | Work out the rules, and compare the node with what the role declares
+  cloudvip.ha.role_plan:
+    role: firewall
   register: __firewall_plan

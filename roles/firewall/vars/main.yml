@@ -14,6 +14,15 @@ __firewall_ufw_files:
 __firewall_ufw_units: "{{ ['cloudvip-ufw.service'] if __firewall_has_ufw else [] }}"
 
 # The firewall that the node has.
-__firewall_found: "{{ __firewall_filter.provider | default('none') if firewall_provider == 'auto' else firewall_provider }}"
-__firewall_has_firewalld: "{{ __firewall_found == 'firewalld' }}"
-__firewall_has_ufw: "{{ firewall_provider in ['auto', 'ufw'] and __firewall_filter.has_ufw | default(false) }}"
+__firewall_has_firewalld: "{{ __firewall_plan.provider == 'firewalld' }}"
+__firewall_has_ufw: "{{ __firewall_plan.has_ufw }}"
+
+__firewall_policies:
+  cloudvip-peers: "{{ lookup('cloudvip.ha.template', 'cloudvip-peers.xml.j2') }}"
+  cloudvip-forward: "{{ lookup('cloudvip.ha.template', 'cloudvip-forward.xml.j2') }}"
+
+# All that a run compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
+__firewall_declared:
+  packages: "{{ __firewall_packages }}"
+  files: "{{ __firewall_files + __firewall_ufw_files }}"
+  units: "{{ __firewall_units + __firewall_ufw_units }}"

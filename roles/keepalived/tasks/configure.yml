@@ -8,6 +8,8 @@
     group: root
     mode: "0644"
     validate: sh -c 'trap "" TERM; exec /usr/sbin/keepalived --config-test --use-file=%s'
+  register: __keepalived_written
+  changed_when: __keepalived_written is changed or __keepalived_conf.dest in __keepalived_plan.drift.unloaded
   notify: Keepalived | Reload keepalived
   # A file that this role has not written may hold a password.
   diff: "{{ ansible_diff_mode and not __keepalived_owner.is_foreign | default(false) }}"

@@ -28,5 +28,5 @@
 - name: Converge | Note that this version of the role has run
   cloudvip.ha.record:
     role: keepalived
-    converged: "{{ __keepalived_drift.version }}"
-    declared: "{{ __keepalived_drift.declared }}"
+    converged: "{{ __keepalived_plan.drift.version }}"
+    declared: "{{ __keepalived_plan.drift.declared }}"

@@ -1,8 +1,9 @@
 ---
-- name: Install | Note the state of keepalived's service
+- name: Install | Note the state of keepalived's service, and which files change
   cloudvip.ha.record:
     role: keepalived
     units: "{{ __keepalived_units }}"
+    writing: "{{ __keepalived_plan.drift.writing }}"
 
 - name: Install | Install keepalived
   ansible.builtin.package:

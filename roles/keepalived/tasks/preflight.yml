@@ -1,9 +1,9 @@
 ---
 - name: Preflight | Refuse a keepalived of somebody else, and to remove lines that a person has added
-  cloudvip.ha.keepalived_owner:
-    conf: /etc/keepalived/keepalived.conf
-    consumer: /etc/systemd/system/cloudvip-vrrp.service
-    refuse: added_lines
+  cloudvip.ha.role_plan:
+    role: keepalived
+    purpose: added_lines
+    compare: false
   register: __keepalived_owner
   become: true
 

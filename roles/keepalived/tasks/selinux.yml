@@ -8,4 +8,4 @@
       && echo '(optional cloudvip_keepalived_optional (typepermissive keepalived_t))' > "$directory/cloudvip_keepalived.cil"
       && semodule --install="$directory/cloudvip_keepalived.cil"
     removes: /etc/selinux/config
-    creates: /var/lib/selinux/*/active/modules/400/cloudvip_keepalived
+    creates: "{{ __keepalived_selinux }}"

@@ -11,10 +11,10 @@
   when: keepalived_nodes | default(ansible_play_hosts) | difference(keepalived_absent_nodes | default([]) + ansible_play_hosts) | length > 0
 
 - name: Stop | Read whose configuration keepalived has by now
-  cloudvip.ha.keepalived_owner:
-    conf: /etc/keepalived/keepalived.conf
-    consumer: /etc/systemd/system/cloudvip-vrrp.service
-    refuse: nothing
+  cloudvip.ha.role_plan:
+    role: keepalived
+    purpose: owner
+    compare: false
   register: __keepalived_owner
   become: true
 

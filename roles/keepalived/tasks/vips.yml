@@ -2,14 +2,10 @@
 - name: Work out the node's configuration
   ansible.builtin.import_tasks: plan.yml
 
-- name: Write the units, and the directories for people's own lines
-  cloudvip.ha.templates:
-    record: keepalived
-    files: "{{ __keepalived_files }}"
-  notify: Keepalived | Reload systemd
-
-- name: Configure keepalived
-  ansible.builtin.import_tasks: start.yml
+# keepalived does not know the VIPs of a group.
+- name: Give keepalived the groups, if they have changed
+  ansible.builtin.include_tasks: groups.yml
+  when: __keepalived_present_nodes | map('extract', hostvars, ['__keepalived_plan', 'drift', 'found']) is any
 
 - name: Let the holders apply changes of their groups
   ansible.builtin.import_tasks: apply.yml

@@ -18,5 +18,5 @@
 - name: Converge | Note that this version of the role has run
   cloudvip.ha.record:
     role: node
-    converged: "{{ __node_drift.version }}"
-    declared: "{{ __node_drift.declared }}"
+    converged: "{{ __node_plan.drift.version }}"
+    declared: "{{ __node_plan.drift.declared }}"

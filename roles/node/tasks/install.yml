@@ -9,7 +9,7 @@
   changed_when: false
   when:
     - ansible_facts['pkg_mgr'] == 'apt'
-    - not __node_drift.has_package_lists
+    - not __node_plan.drift.has_package_lists
 
 - name: Install | Install the base packages
   ansible.builtin.package:

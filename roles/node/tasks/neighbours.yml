@@ -1,7 +1,7 @@
 ---
 # In a plain network, no cloud prevents two devices from using the same address.
 - name: Neighbours | Refuse an address that another device has
-  cloudvip.ha.cluster_neighbours:
+  cloudvip.ha.refusals:
+    of: [neighbours]
     model: "{{ node_model }}"
   become: true
-  when: inventory_hostname == __node_first_node

@@ -6,7 +6,7 @@ __node_base_packages_of:
   RedHat: [ca-certificates, iproute, openssl, procps-ng]
 __node_packages: "{{ node_packages + (['chrony'] if node_time_sync | bool else []) }}"
 # The other roles install from apt's lists too, so a run fetches them if they are older than so many seconds.
-__node_package_lists_age: 86400
+__node_package_lists_age: &lists_age 86400
 
 # needrestart would restart the engines on all nodes at once after a library's update, and unattended-upgrades would by updating them.
 __node_files:
@@ -29,3 +29,11 @@ __node_units: "{{ [__node_time_service_of | cloudvip.ha.for_platform(ansible_fac
 # The nodes that the run has, and the one of them that checks for the whole cluster.
 __node_present_nodes: "{{ node_nodes | reject('in', node_absent_nodes) | list }}"
 __node_first_node: "{{ __node_present_nodes | first }}"
+
+# All that a run compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
+__node_declared:
+  packages: "{{ __node_packages }}"
+  package_lists_age: *lists_age
+  files: "{{ __node_files + [__node_kernel_file, __node_modules_file] }}"
+  units: "{{ __node_units }}"
+  settings: "{{ __node_kernel_settings }}"

@@ -1,7 +1,7 @@
 ---
 - name: Agents | Install the packages with the common agents
   ansible.builtin.package:
-    name: "{{ __pacemaker_agent_packages_of | cloudvip.ha.for_platform(ansible_facts) }}"
+    name: "{{ __pacemaker_agent_packages }}"
   module_defaults:
     ansible.builtin.apt:
       cache_valid_time: 86400
@@ -15,12 +15,8 @@
       lock_timeout: 300
 
 - name: Agents | Refuse agents that the node still does not have
-  cloudvip.ha.pacemaker_plan:
-    purpose: check
-    model: "{{ pacemaker_model }}"
-    nodes: "{{ __pacemaker_present_nodes }}"
-    registered: __pacemaker_state
-    mark: "{{ __pacemaker_mark }}"
-    leaving: "{{ pacemaker_leaving_node | default('') }}"
-    shells: "{{ __pacemaker_shells_of | cloudvip.ha.for_platform(ansible_facts) }}"
+  cloudvip.ha.role_plan:
+    role: pacemaker
+    purpose: agents
+    compare: false
   when: not ansible_check_mode

@@ -55,5 +55,5 @@
 - name: Converge | Note that this version of the role has run
   cloudvip.ha.record:
     role: pacemaker
-    converged: "{{ __pacemaker_drift.version }}"
-    declared: "{{ __pacemaker_drift.declared }}"
+    converged: "{{ __pacemaker_plan.drift.version }}"
+    declared: "{{ __pacemaker_plan.drift.declared }}"

@@ -3,15 +3,13 @@
   cloudvip.ha.pacemaker_info:
     corosync: /etc/corosync
     cib: /var/lib/pacemaker/cib/cib.xml
-  register: __pacemaker_leaving
+  register: __pacemaker_state
 
 - name: Leave | Find out whether the role has built it
-  cloudvip.ha.pacemaker_plan:
+  cloudvip.ha.role_plan:
+    role: pacemaker
     purpose: leave
-    model: "{{ pacemaker_model }}"
-    nodes: ["{{ inventory_hostname }}"]
-    registered: __pacemaker_leaving
-    mark: "{{ __pacemaker_mark }}"
+    compare: false
   register: __pacemaker_left
 
 - name: Leave | Stop the cluster's daemons for good
@@ -24,4 +22,4 @@
     loop_var: __pacemaker_daemon
   when:
     - __pacemaker_left.is_own
-    - __pacemaker_leaving.services[__pacemaker_daemon].installed
+    - __pacemaker_state.services[__pacemaker_daemon].installed

@@ -4,23 +4,10 @@
   vars:
     __pacemaker_purpose: configure
 
-- name: Compare the node with what the role declares
-  cloudvip.ha.drift:
-    role: pacemaker
-    packages: "{{ __pacemaker_packages }}"
-    files: "{{ [__pacemaker_corosync_conf] + __pacemaker_files }}"
-    units: "{{ __pacemaker_units }}"
-    reasons: "{{ __pacemaker_plan.reasons }}"
-  register: __pacemaker_drift
-
-- name: Skip clusters with a failed node
-  ansible.builtin.meta: end_host
-  when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
-
 # All nodes take part, because a new one needs the others' key, and they need to learn of it.
 - name: Write corosync.conf, install the packages and start the cluster, if a node has drifted
   ansible.builtin.include_tasks: converge.yml
-  when: __pacemaker_present_nodes | map('extract', hostvars, ['__pacemaker_drift', 'found']) is any
+  when: __pacemaker_present_nodes | map('extract', hostvars, ['__pacemaker_plan', 'drift', 'found']) is any
 
 - name: Configure Pacemaker and its VIP groups
   ansible.builtin.import_tasks: resources.yml

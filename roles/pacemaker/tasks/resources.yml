@@ -5,16 +5,6 @@
 
 - name: Resources | Set the properties and VIP groups in one transaction
   cloudvip.ha.pacemaker_groups:
-    model: "{{ pacemaker_model }}"
-    revisions: "{{ pacemaker_revisions }}"
-    nodes: "{{ __pacemaker_present_nodes }}"
-    # Absent nodes stay members. Nodes that have left the inventory are deleted when all others are back.
-    purge_nodes: "{{ __pacemaker_present_nodes | length == pacemaker_nodes | length }}"
-    registered: __pacemaker_plan
-    base_properties: "{{ __pacemaker_properties }}"
-    properties: "{{ pacemaker_properties }}"
-    resource_defaults: "{{ pacemaker_resource_defaults }}"
-    timeout: "{{ pacemaker_wait_timeout }}"
   register: __pacemaker_applied
   when: inventory_hostname == __pacemaker_first_node
 

@@ -29,6 +29,7 @@ __pacemaker_units: [pacemaker.service]
 __pacemaker_agent_packages_of:
   default: [resource-agents]
   Ubuntu: [resource-agents-base, resource-agents-extra]
+__pacemaker_agent_packages: "{{ __pacemaker_agent_packages_of | cloudvip.ha.for_platform(ansible_facts) }}"
 
 # The packages with the fence agents. A node gets them if it lacks the agent of another node's device.
 __pacemaker_fence_packages_of:
@@ -39,6 +40,7 @@ __pacemaker_fence_packages_of:
 __pacemaker_shells_of:
   default: [pcs, crmsh]
   RedHat: [pcs]
+__pacemaker_shells: "{{ __pacemaker_shells_of | cloudvip.ha.for_platform(ansible_facts) }}"
 
 # The repositories with the packages, where a platform does not enable them itself.
 __pacemaker_repositories_of:
@@ -91,3 +93,10 @@ __pacemaker_certified: >-
   | hash('sha256') | truncate(16, true, '') }}
 # Always a text, also if the inventory has a number or nothing.
 __pacemaker_pcs_password: "{{ pacemaker_pcs_password | default('', true) | string }}"
+
+# All that a run compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
+__pacemaker_declared:
+  packages: "{{ __pacemaker_packages }}"
+  files: "{{ [__pacemaker_corosync_conf] + __pacemaker_files }}"
+  units: "{{ __pacemaker_units }}"
+  reasons: "{{ __pacemaker_plan.reasons }}"

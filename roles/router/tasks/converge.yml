@@ -11,6 +11,12 @@
   loop_control:
     loop_var: __router_unit
 
+- name: Converge | Note which files change, in case the run breaks off before their handlers
+  cloudvip.ha.record:
+    role: router
+    writing: "{{ __router_plan.drift.writing }}"
+  when: __router_plan.drift.writing is truthy
+
 - name: Converge | Write the units, and the configuration of conntrackd
   cloudvip.ha.templates:
     record: router
@@ -37,5 +43,5 @@
 - name: Converge | Note that this version of the role has run
   cloudvip.ha.record:
     role: router
-    converged: "{{ __router_drift.version }}"
-    declared: "{{ __router_drift.declared }}"
+    converged: "{{ __router_plan.drift.version }}"
+    declared: "{{ __router_plan.drift.declared }}"

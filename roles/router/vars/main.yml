@@ -19,3 +19,9 @@ __router_files: "{{ __router_unit_files + __router_plan.files }}"
 # The first one loads the table that protects the ports of the others.
 __router_units: "{{ ['cloudvip-router.service'] + (__router_plan.units + ['cloudvip-sync.service'] if __router_shares else []) }}"
 __router_old_units: "{{ __router_plan.old_units + (['cloudvip-sync.service'] if __router_plan.old_units and not __router_shares else []) }}"
+
+# All that a run compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
+__router_declared:
+  packages: "{{ __router_packages }}"
+  files: "{{ __router_files }}"
+  units: "{{ __router_units }}"

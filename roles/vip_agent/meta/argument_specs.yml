@@ -161,6 +161,7 @@ argument_specs:
     short_description: Claim the VIP groups that the node serves already
     description:
       - Run it before the cluster starts, which would stop and restart a group that nobody has claimed. Moves no VIP.
+      - Stops the services of a new group on the nodes that do not serve it.
     author: The cloudvip authors
     version_added: "0.1.0"
   verify:

@@ -14,5 +14,5 @@
 - name: Converge | Note that this version of the role has run
   cloudvip.ha.record:
     role: vip_agent
-    converged: "{{ __vip_agent_drift.version }}"
-    declared: "{{ __vip_agent_drift.declared }}"
+    converged: "{{ __vip_agent_plan.drift.version }}"
+    declared: "{{ __vip_agent_plan.drift.declared }}"

@@ -4,7 +4,7 @@
     name: cloudvip-metrics.timer
     enabled: false
     state: stopped
-  when: not vip_agent_metrics | bool and '/etc/systemd/system/cloudvip-metrics.timer' in __vip_agent_drift.paths
+  when: not vip_agent_metrics | bool and '/etc/systemd/system/cloudvip-metrics.timer' in __vip_agent_plan.drift.paths
 
 - name: Install | Write the program, its entry points and units
   cloudvip.ha.templates:

@@ -1,12 +1,15 @@
 ---
-- name: Leftovers | Work out the node's interfaces without the VIPs that have gone
-  cloudvip.ha.agent_plan:
-    model: "{{ vip_agent_model }}"
-    node: "{{ vip_agent_node }}"
-    vnic: "{{ vip_agent_vnic }}"
-    private_ips: "{{ vip_agent_private_ips }}"
-    released: true
+- name: Leftovers | Work out the node's configuration without the VIPs and groups that have gone
+  cloudvip.ha.role_plan:
+    role: vip_agent
+    purpose: released
+    compare: false
   register: __vip_agent_plan
 
-- name: Leftovers | Give the others back to the network managers
+- name: Leftovers | Forget the former names of groups
+  cloudvip.ha.templates:
+    record: vip_agent
+    files: "{{ __vip_agent_config_files }}"
+
+- name: Leftovers | Give the interfaces without VIPs back to the network managers
   ansible.builtin.import_tasks: interfaces.yml

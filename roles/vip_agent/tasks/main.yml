@@ -5,7 +5,7 @@
 # All nodes take part, because health checks are judged by the answers of all.
 - name: Install, configure and start the program, if a node has drifted
   ansible.builtin.include_tasks: converge.yml
-  when: __vip_agent_present_nodes | union([inventory_hostname]) | map('extract', hostvars, ['__vip_agent_drift', 'found']) is any
+  when: __vip_agent_present_nodes | union([inventory_hostname]) | map('extract', hostvars, ['__vip_agent_plan', 'drift', 'found']) is any
 
 # The command changes only what differs, so each run repairs what somebody has changed.
 - name: Repair the addresses, routing tables and rules of the interfaces that cloudvip configures

@@ -1,5 +1,5 @@
 ---
 - name: Networks | Refuse those whose routes would cut the node off from SSH, DNS or the cloud's API
-  cloudvip.ha.network_review:
+  cloudvip.ha.refusals:
+    of: [networks]
     model: "{{ vip_agent_model }}"
-    vnic: "{{ vip_agent_vnic }}"

@@ -35,11 +35,10 @@
       changed_when: __vip_agent_released.stdout | length > 0
 
     - name: Remove | Work out a configuration without VIPs
-      cloudvip.ha.agent_plan:
-        model: "{{ vip_agent_model }}"
-        node: "{{ vip_agent_node }}"
-        vnic: "{{ vip_agent_vnic }}"
-        private_ips: "{{ vip_agent_private_ips }}"
+      cloudvip.ha.role_plan:
+        role: vip_agent
+        purpose: released
+        compare: false
       register: __vip_agent_plan
 
     - name: Remove | Write the configuration without VIPs

@@ -23,23 +23,19 @@
         model: "{{ vip_agent_model }}"
         registered: __vip_agent_stopped
 
-- name: Services | Leave it to the cluster to start them
-  cloudvip.ha.templates:
-    record: vip_agent
-    files: "{{ __vip_agent_service_files }}"
-  register: __vip_agent_services_written
-  notify: Vip_agent | Reload systemd
-
-- name: Services | Reload systemd if a file has changed
-  ansible.builtin.meta: flush_handlers
-
 # The cluster would find a service on two nodes, and stop it on both. Where its VIPs are, it goes on, and the cluster takes it over as it runs.
+# Where the VIPs of a new group are is only known to `cloudvip adopt`, so the task leaves it a note. The drop-in says that this has been done.
 - name: Services | Stop new ones on nodes without their VIPs
   ansible.builtin.shell:
-    cmd: >-
-      if test -e "$CLAIM"; then mkdir -p /run/cloudvip/units && touch "/run/cloudvip/units/$UNIT"; else systemctl stop "$UNIT"; fi
+    cmd: |
+      mkdir -p /run/cloudvip/units && cd /run/cloudvip || exit
+      if test -e "claimed-$GROUP.json"; then touch "units/$UNIT"
+      elif test -n "$NEW_GROUP"; then printf 'until adoption' > "units/$UNIT"
+      else systemctl stop "$UNIT"
+      fi
   environment:
-    CLAIM: /run/cloudvip/claimed-{{ __vip_agent_service.group }}.json
+    GROUP: "{{ __vip_agent_service.group }}"
+    NEW_GROUP: "{{ '' if __vip_agent_service.group in vip_agent_vnic.site.groups | default({}) else 'yes' }}"
     UNIT: "{{ __vip_agent_service.unit }}"
   changed_when: true
   loop: "{{ __vip_agent_plan.services.following }}"
@@ -48,4 +44,13 @@
     label: "{{ __vip_agent_service.unit }}"
   when:
     - not ansible_check_mode
-    - __vip_agent_service.drop_in in __vip_agent_services_written.files
+    - __vip_agent_service.drop_in in __vip_agent_plan.drift.missing
+
+- name: Services | Leave it to the cluster to start them
+  cloudvip.ha.templates:
+    record: vip_agent
+    files: "{{ __vip_agent_service_files }}"
+  notify: Vip_agent | Reload systemd
+
+- name: Services | Reload systemd if a file has changed
+  ansible.builtin.meta: flush_handlers

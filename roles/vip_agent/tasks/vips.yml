@@ -11,5 +11,5 @@
 - name: Note what the role declares now
   cloudvip.ha.record:
     role: vip_agent
-    declared: "{{ __vip_agent_drift.declared }}"
-  when: __vip_agent_drift.declares_anew
+    declared: "{{ __vip_agent_plan.drift.declared }}"
+  when: __vip_agent_plan.drift.declares_anew or __vip_agent_plan.drift.writing is truthy

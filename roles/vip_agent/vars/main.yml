@@ -89,3 +89,13 @@ __vip_agent_python_of:
 
 # The nodes of the cluster that the play has, failed ones too.
 __vip_agent_present_nodes: "{{ vip_agent_model.nodes | reject('in', vip_agent_absent_nodes) | select('in', ansible_play_hosts_all) | list }}"
+
+# All that a run compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
+__vip_agent_declared:
+  program: "{{ __vip_agent_program }}"
+  files: >-
+    {{ __vip_agent_entry_points + __vip_agent_system_files + __vip_agent_plan.cloud_files + __vip_agent_config_files
+       + __vip_agent_fencing_files + __vip_agent_notify_files + __vip_agent_service_files + __vip_agent_network_files }}
+  users: "{{ __vip_agent_users }}"
+  units: "{{ __vip_agent_units + __vip_agent_optional_units | selectattr('runs') | map(attribute='name') | list }}"
+  stopped_units: "{{ __vip_agent_optional_units | rejectattr('runs') | map(attribute='name') | list }}"

@@ -206,5 +206,5 @@ def test_new_pods_get_their_interfaces_after_all_refusals_of_the_first_play(tmp_
     before, step, after = listed.partition("play #2")[0].partition("Give new PODs their interfaces")
 
     assert step
-    assert "Refuse to harm an engine that runs" in before
+    assert "harm to an engine" in before
     assert "Refuse" not in after

@@ -33,8 +33,10 @@ def change(name: str, **more: object) -> dict[str, object]:
 
 @pytest.mark.parametrize("fails", [False, True])
 def test_a_run_says_what_it_changed_in_the_words_of_the_inventory_unless_it_fails(tmp_path: Path, fails: bool) -> None:
+    survey = {"work": {"node": ["the node is new"]}, "outdated": []}
     tasks = [
-        {"cloudvip.ha.cluster_changes": {"model": {**MODEL, "fencing": "oci"}, "nodes": ["a"]}},
+        {"set_fact": {"cloudvip_model": {**MODEL, "nodes": ["a"], "fencing": "oci"}, "run_survey": survey}},
+        {"cloudvip.ha.plan": {}},
         change("Guard | Restart the guard", delegate_to="b", run_once=True),
         {"ansible.builtin.debug": {"msg": "The result"}, "run_once": True},
         {**fail("The failure"), "when": fails},
@@ -43,6 +45,6 @@ def test_a_run_says_what_it_changed_in_the_words_of_the_inventory_unless_it_fail
 
     said = last_lines(play(tmp_path, plays, {"all": {"hosts": {"a": {}, "b": {}}}}))
 
-    assert ("web: fencing switched on" in said) is not fails
+    assert said.count("web: fencing switched on") == (0 if fails else 1)
     assert ("  Restart the guard (b)" in said) is fails
     assert said.strip().endswith("The failure" if fails else "The result")

@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import inspect
+import itertools
 import re
 from collections.abc import Iterable, Iterator
 from functools import cache
@@ -14,6 +16,8 @@ import yaml
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.settings import CHOICES
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import PLANNERS, Role
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.refusals import entry_points
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._settings import TABLE
 from jinja2 import Environment, StrictUndefined, TemplateError, nodes
 from jinja2.nativetypes import NativeEnvironment
@@ -105,6 +109,11 @@ def used(role: str, entry: str, *, optional: bool) -> set[str]:
     handlers = {task["name"]: task for path in folder.glob("handlers/main.yml") for task in load(path)}
     seen: set[str | Path] = set()
     queue: list[str | Path] = [folder / "tasks" / f"{entry}.yml"]
+    if optional and entry == "main" and role in PLANNERS:
+        for kind, name in re.findall(
+            r'(input|internal)\("(\w+)"', inspect.getsource(PLANNERS[role]) + inspect.getsource(Role)
+        ):
+            queue.append(f"{role}_{name}" if kind == "input" else f"__{role}_{name}")
     while queue:
         item = queue.pop()
         if item in seen:
@@ -182,8 +191,8 @@ def meant(name: str, entry: str) -> Iterable[str]:
     """The roles that a playbook plays by this name, which may be a template for that of the cloud or the engine."""
     if name.isidentifier():
         return [name]
-    if "preflight_role" in name:
-        return {role for engine in ENGINES.values() for role in engine.preflights}
+    if "refusing" in name:
+        return []
     if "engine" in name:
         return CHOICES["engine"]
     flag = {
@@ -206,6 +215,10 @@ def test_what_is_played_is_an_entry_point_with_a_specification() -> None:
         )
         for role in meant(name, entry)
     }
+
+    for cloud, engine in itertools.product(CLOUDS, ENGINES):
+        model = {"cloud": cloud, "engine": engine, "addresses": {"a": ""}, "checks": [{}], "fence_agents": {}}
+        played.update((each["role"], each["entry"]) for each in entry_points(model, {}))
 
     assert {("oci", "main"), ("oci", "pods"), ("oci", "permissions")} <= played
     assert played <= set(ENTRIES)

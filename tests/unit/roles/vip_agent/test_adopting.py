@@ -3,9 +3,11 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import with_former_groups
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError
 from cloudvip.base.model import Outcome, Vip
@@ -117,3 +119,16 @@ def test_what_is_let_go_while_the_cloud_is_asked_is_not_adopted(bench: Bench, by
 def test_where_nothing_is_served_adopting_asks_nobody(bench: Bench) -> None:
     assert not adopt(bench.mover, "main", 20)
     assert bench.cloud.calls == []
+
+
+def test_an_engine_that_has_not_learnt_the_new_name_of_a_group_can_still_start_it(bench):
+    config = json.loads(bench.config_file.read_text())
+    former = {"old": [TRANSIT["address"], POD1["address"], "192.0.2.99"]}
+    bench.config_file.write_text(json.dumps(with_former_groups(config, former)))
+
+    assert bench.mover.claim("old", 20).outcome is Outcome.SUCCESS
+
+    assert adopt(bench.mover, "main", 20)
+    bench.mover.release("old")
+    assert bench.has(TRANSIT["address"])
+    assert bench.mover.monitor("main", False).outcome is Outcome.SUCCESS

@@ -5,6 +5,7 @@ import os
 import time
 from typing import Any, Dict, List, Mapping, Optional, Sequence
 
+from cloudvip.base import process
 from cloudvip.base.config import ConfigError, Reader, read
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import State
@@ -36,7 +37,7 @@ def _in_force(service: Mapping[str, Any]) -> Any:
 class Trial:
     """The checks and services of the inventory, on this node. Its methods raise ERRORS.
 
-    user: who runs the checks of the cluster. services: `unit`, `group` and, if it has one, `check`.
+    user: who runs the checks of the cluster. services: `unit`, `group`, its `addresses`, and perhaps `check`.
     """
 
     def __init__(
@@ -90,7 +91,7 @@ class Trial:
 
     def without_services(self) -> Dict[str, Any]:
         """Stop the new services that are not to run here, and report which checks of the cluster fail by that."""
-        stop = [s["unit"] for s in self._new_services() if s["group"] not in self._serves and self._runs(s)]
+        stop = [s["unit"] for s in self._new_services() if not self._may_serve(s) and self._runs(s)]
         if not stop:
             return {"stopped": [], "broken": {}}
         before = checks.failing_later(self._checks)
@@ -110,6 +111,13 @@ class Trial:
 
     def _new_services(self) -> List[Mapping[str, Any]]:
         return [service for service in self._services if not os.path.exists(_DROP_IN.format(service["unit"]))]
+
+    def _may_serve(self, service: Mapping[str, Any]) -> bool:
+        """Whether this node has claimed the service's group, or has one of its addresses and may adopt it."""
+        if service["group"] in self._serves:
+            return True
+        addresses = service.get("addresses", ())
+        return any(process.run(["ip", "-oneline", "address", "show", "to", address]) for address in addresses)
 
     def _unit(self, service: Mapping[str, Any]) -> Unit:
         return Unit(service["unit"], _ANSWER, self._run)

@@ -82,3 +82,11 @@ def test_a_node_that_replaces_another_is_named() -> None:
 
 def test_a_cluster_of_an_old_version_is_not_called_new() -> None:
     assert changes(MODEL, {"a": {"vips": ["192.0.2.50"]}}, program()) == ["web: cloudvip updated"]
+
+
+def test_the_clone_of_a_node_is_a_new_node_whatever_it_remembers():
+    clone = {**BUILT, "vips": ["192.0.2.49"]}
+
+    said = changes({**MODEL, "nodes": ["a", "b", "c"]}, {"a": BUILT, "b": BUILT, "c": clone}, program())
+
+    assert said == ["web: node c added"]

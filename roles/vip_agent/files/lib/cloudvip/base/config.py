@@ -148,6 +148,14 @@ class Config(NamedTuple):
             raise ConfigError(f"group {name!r} is not configured on this node; expected one of: {expected}")
         return self.groups[name]
 
+    def startable(self, name: str) -> Group:
+        """The same, also by a former name: a run tells the engine of a new one later than the nodes."""
+        addresses = (self.file.values().get("former_groups") or {}).get(name)
+        if not addresses or name in self.groups:
+            return self.group(name)
+        vips = (vip for group in self.groups.values() for vip in group.vips)
+        return Group(name, "former", tuple(vip for vip in vips if vip.address in addresses))
+
 
 def read(path: str) -> Any:
     """The decoded JSON of a file that the playbook writes. Raises ConfigError, also when there is none."""

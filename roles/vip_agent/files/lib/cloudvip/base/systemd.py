@@ -67,6 +67,12 @@ class Unit:
         with open(os.path.join(PERMITS, self.name), "w", encoding="utf-8") as stream:
             stream.write(resource)
 
+    def awaits_adoption(self) -> bool:
+        """Whether the playbook lets it run only until it is known where its group is."""
+        with contextlib.suppress(OSError), open(os.path.join(PERMITS, self.name), encoding="utf-8") as stream:
+            return stream.read() == "until adoption"
+        return False
+
     def forbid(self) -> None:
         """Have systemd not start it any more."""
         with contextlib.suppress(OSError):

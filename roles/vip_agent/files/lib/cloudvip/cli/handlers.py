@@ -219,10 +219,12 @@ def run_token(call: Call) -> int:
 
 def run_adopt(call: Call) -> int:
     """`cloudvip adopt`."""
-    from cloudvip.core.adopt import adopt
+    from cloudvip.core.adopt import adopt, settle_services
 
     adopted = [name for name in call.mover.config().groups if adopt(call.mover, name, _ADOPT_SECONDS)]
     call.output.write("".join(f"{name}: adopted\n" for name in adopted))
+    for name in call.mover.config().groups:
+        call.output.writelines(line + "\n" for line in settle_services(call.mover, name))
     return 0
 
 

@@ -1,11 +1,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Adopt the VIPs that a node serves before its cluster exists: write their claim, and move nothing."""
 
+from typing import Iterator
+
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Claim, Group, Operation, Outcome, Presence
+from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
+from cloudvip.base.systemd import Systemctl, Unit, systemctl
 from cloudvip.core.mover import Mover, observations
+from cloudvip.core.services import configured
+
+# Seconds for a service to stop. Its unit has a limit of its own.
+_STOP = 3600.0
 
 
 def adopt(mover: Mover, name: str, seconds: float) -> bool:
@@ -43,6 +51,25 @@ def adopt(mover: Mover, name: str, seconds: float) -> bool:
     took = round((mover.clock.monotonic() - began) * 1000)
     mover.log.decision(Operation.ADOPT.value, name, Outcome.SUCCESS.name.lower(), vips=len(group.vips), total_ms=took)
     return True
+
+
+def settle_services(mover: Mover, name: str, run: Systemctl = systemctl) -> Iterator[str]:
+    """Let the services of a new group go on if this node has the group, and stop them if not. Says what it does.
+
+    Raises ConfigError, OSError and ProcessError.
+    """
+    for service in reversed(configured(mover.config().file, name)):
+        unit = Unit(service.unit, _STOP, run)
+        if not unit.awaits_adoption():
+            continue
+        if mover.state.has_claim(name):
+            unit.permit()
+            continue
+        problem = unit.do("stop")
+        if problem:
+            raise ProcessError(problem)
+        unit.forbid()
+        yield f"{unit.name}: stopped"
 
 
 def _is_served(mover: Mover, group: Group) -> bool:

@@ -369,7 +369,7 @@ class Mover:
     def _claim(self, name: str, deadline: Deadline, may_send: Callable[[], str], fields: Dict[str, Any]) -> Result:
         began = self.clock.monotonic()
         config = self.config()
-        group = config.group(name)
+        group = config.startable(name)
         fields["vips"] = len(group.vips)
         before = self.state.claim(name)
         held = before if before and before.complete else None

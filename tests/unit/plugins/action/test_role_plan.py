@@ -14,12 +14,14 @@ FILES = [
     {"src": "motd.j2", "dest": "{{ home }}/extra", "wanted": "{{ extra }}"},
 ]
 MAIN = [
-    {"cloudvip.ha.drift": {"role": "toy", "files": FILES}, "register": "drift"},
+    {"cloudvip.ha.role_plan": {"role": "node"}, "register": "__node_plan"},
     {"include_tasks": "converge.yml", "when": "drift.found"},
 ]
 CONVERGE = [
-    {"cloudvip.ha.templates": {"record": "toy", "files": FILES}},
-    {"cloudvip.ha.record": {"role": "toy", "converged": "{{ drift.version }}", "declared": "{{ drift.declared }}"}},
+    {"cloudvip.ha.record": {"role": "node", "writing": "{{ drift.writing }}"}},
+    {"cloudvip.ha.templates": {"record": "node", "files": FILES}},
+    {"meta": "end_play", "when": "breaks_off"},
+    {"cloudvip.ha.record": {"role": "node", "converged": "{{ drift.version }}", "declared": "{{ drift.declared }}"}},
 ]
 
 
@@ -27,15 +29,16 @@ def test_the_tasks_run_when_a_file_or_the_role_itself_has_changed_and_only_then(
     role = tmp_path / "roles/toy"
     for name, text in {
         "tasks/main.yml": MAIN,
+        "vars/main.yml": {"__node_declared": {"files": FILES}, "drift": "{{ __node_plan.drift }}"},
         "tasks/converge.yml": CONVERGE,
         "templates/motd.j2": "{{ word }}",
     }.items():
         (role / name).parent.mkdir(parents=True, exist_ok=True)
         (role / name).write_text(json.dumps(text))
 
-    def run(word="hush", extra=True):
+    def run(word="hush", extra=True, breaks_off=False):
         playbook = [{"hosts": "all", "gather_facts": False, "roles": ["toy"]}]
-        variables = {"home": str(tmp_path), "word": word, "extra": extra}
+        variables = {"home": str(tmp_path), "word": word, "extra": extra, "breaks_off": breaks_off}
         played = play(tmp_path, playbook, "n1,", "--connection=local", "-v", **variables)
         assert played.good, played.output
         assert word not in played.output
@@ -45,6 +48,8 @@ def test_the_tasks_run_when_a_file_or_the_role_itself_has_changed_and_only_then(
     assert run() == (False, 0)
 
     (tmp_path / "motd").chmod(0o644)
+    assert run(breaks_off=True) == (True, 1)
+    # The file is right, and its handlers are still due.
     assert run() == (True, 1)
 
     assert run(extra=False) == (True, 1)
@@ -79,7 +84,7 @@ def test_an_entry_that_cannot_be_understood_is_refused(entry):
 )
 def test_a_unit_has_to_be_right_now_and_at_the_next_boot(state, file, runs, is_stopped):
     found = {"packages": [], "missing_users": [], "in_force": True, "states": {"a": state}, "file_states": {"a": file}}
-    declared = {"packages": [], "units": [], "stopped_units": []}
+    declared = {"packages": [], "units": [], "stopped_units": [], "users": [], "settings": []}
 
     assert (not list(differences(declared | {"units": ["a"]}, found))) is runs
     assert (not list(differences(declared | {"stopped_units": ["a"]}, found))) is is_stopped

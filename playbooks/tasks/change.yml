@@ -1,0 +1,61 @@
+---
+# What site.yml does on the nodes of a cluster that has work.
+
+# First, because such a node is about to get the program and the open ports with which it could claim VIPs.
+- name: Stop the old cluster on nodes that were removed and come back
+  ansible.builtin.import_role:
+    name: cloudvip.ha.pacemaker
+    tasks_from: rejoin
+    rolespec_validate: false
+
+- name: Set up what the other roles need
+  ansible.builtin.include_role:
+    name: cloudvip.ha.node
+    rolespec_validate: false
+  when: "'node' in run_plan.roles[inventory_hostname]"
+
+- name: Let the nodes reach each other
+  ansible.builtin.include_role:
+    name: cloudvip.ha.firewall
+    rolespec_validate: false
+  when: "'firewall' in run_plan.roles[inventory_hostname]"
+
+- name: Go on when all nodes are prepared
+  ansible.builtin.import_tasks: next_phase.yml
+
+- name: Try and install the program that moves VIPs, and its configuration
+  ansible.builtin.import_role:
+    name: cloudvip.ha.vip_agent
+    rolespec_validate: false
+
+- name: Set up routes, SNAT, isolation and the sharing of connections
+  ansible.builtin.include_role:
+    name: cloudvip.ha.router
+    rolespec_validate: false
+  when: cloudvip_model.routing is defined
+
+- name: Go on when all nodes have them
+  ansible.builtin.import_tasks: next_phase.yml
+
+# If a takeover could not work, the first claim would fail on every node. So look before the cluster starts.
+- name: Prove that a takeover would work
+  ansible.builtin.import_role:
+    name: cloudvip.ha.vip_agent
+    tasks_from: examine
+    rolespec_validate: false
+
+- name: Report what is wrong
+  ansible.builtin.include_tasks: report.yml
+  when: cloudvip_nodes | intersect(ansible_play_hosts) | map('extract', hostvars, 'vip_agent_failures') | flatten | length > 0
+
+- name: Switch the engine to the new configuration, and take away what only the old one needed
+  ansible.builtin.import_tasks: switch.yml
+  vars:
+    switch_entry: main
+
+- name: Close the ports that only a stopped engine needed
+  ansible.builtin.include_role:
+    name: cloudvip.ha.firewall
+    tasks_from: close
+    rolespec_validate: false
+  when: "'firewall' in run_plan.roles[inventory_hostname]"

@@ -1,0 +1,43 @@
+---
+# With the old configuration, a holder would take a change of its group as done.
+- name: Skip clusters with a failed node
+  ansible.builtin.import_tasks: whole.yml
+
+# A VIP may have changed its group, or something else may serve a new one.
+- name: Claim the VIPs that a node serves already
+  ansible.builtin.import_role:
+    name: cloudvip.ha.vip_agent
+    tasks_from: adopt
+    rolespec_validate: false
+
+- name: Skip clusters with a failed node
+  ansible.builtin.import_tasks: whole.yml
+
+# Each role first stops the other engine. No VIP moves.
+- name: Let the engine of the inventory serve the VIPs
+  ansible.builtin.include_role:
+    name: cloudvip.ha.{{ cloudvip_model.engine }}
+    tasks_from: "{{ switch_entry }}"
+    rolespec_validate: false
+
+- name: Reload what has changed
+  ansible.builtin.meta: flush_handlers
+
+- name: Skip clusters with a failed node
+  ansible.builtin.import_tasks: whole.yml
+
+- name: Verify that the cloud, the interfaces and the engine agree
+  ansible.builtin.import_role:
+    name: cloudvip.ha.vip_agent
+    tasks_from: verify
+    rolespec_validate: false
+
+- name: Skip clusters with a failed node
+  ansible.builtin.import_tasks: whole.yml
+
+- name: Remove the services of a router if the inventory has no routes, SNAT or isolation any more
+  ansible.builtin.include_role:
+    name: cloudvip.ha.router
+    tasks_from: remove
+    rolespec_validate: false
+  when: ansible_facts['cloudvip_vnic'].site.routing | default(false) and cloudvip_model.routing is undefined

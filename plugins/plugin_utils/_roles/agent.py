@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The roles `vip_agent` and `router`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from .. import _router
+from .._agent import network, plan
+from .._agent.config import agent_config, with_former_groups
+from .._clouds import cloud_of
+from .role import Role
+
+
+class Agent(Role):
+    """With a purpose, it plans for the time when the engine has released what the inventory has dropped."""
+
+    name = "vip_agent"
+
+    def plan(self) -> dict[str, Any]:
+        """Return the node's configuration, and what its network managers and services need."""
+        task, model, node, vnic = self.task, self.model, self.input("node"), self.input("vnic")
+        settings = cloud_of(model).node_settings(task.variable, vnic)
+        config = agent_config(model, node, vnic["vnics"], self.input("private_ips") or None, settings, task.check_mode)
+        # Check mode shows the files as the end of the run would leave them.
+        is_released = bool(self.purpose) or task.check_mode
+        return {
+            **plan.features(model, vnic, task.variable),
+            "config": config if is_released else with_former_groups(config, network.former_groups(model, vnic)),
+            "needs_timer": bool(config["interfaces"] or config["shared_interfaces"]),
+            "network": network.plan(model, node, vnic, keep_retired=not is_released),
+            "services": plan.services(model, vnic),
+        }
+
+    def other_work(self) -> Iterator[str]:
+        """Name what an earlier run has left for its last phase."""
+        if self.planned["services"]["have_checks"] and self.internal("reviewed")["pending"]:
+            yield "the check of a service is not in force"
+        if self.planned["network"]["has_retired"]:
+            yield "no VIP needs one of the interfaces"
+        if self.input("vnic")["site"].get("routing") and "routing" not in self.model:
+            yield "the node has the services of a router"
+
+
+class Router(Role):
+    """Its service repairs the routes and the table by itself."""
+
+    name = "router"
+
+    def plan(self) -> dict[str, Any]:
+        """Return the plan, with the file of each conntrackd."""
+        configured = self.task.command(["ls", "/etc/cloudvip/conntrackd"])["stdout"].split()
+        planned = _router.plan(self.model, self.task.node, configured)
+        files = [
+            {"src": "conntrackd.conf.j2", "dest": peer["file"], "vars": {"__router_peer": peer}}
+            for peer in planned["peers"]
+        ]
+        return {**planned, "files": files, "units": [peer["unit"] for peer in planned["peers"]]}

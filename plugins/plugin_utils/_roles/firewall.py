@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The role `firewall`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from .. import _firewall
+from .._engines import ENGINES
+from .._problems import RefusalError
+from .._values import switch
+from .role import Role
+
+_FIREWALLD = "firewalld.service"
+
+
+class Firewall(Role):
+    """Most of its rules are in no file of its own, so its modules predict their changes."""
+
+    name = "firewall"
+
+    def plan(self) -> dict[str, Any]:
+        """Return which firewall the node has, what the nodes send to each other, and what they forward."""
+        task, provider, states = self.task, self.input("provider"), self._states()
+        plan = _firewall.plan(self.model, task.node, states, bool(switch(self.input("pcs"))))
+        routed = [] if plan["forwards_all"] else plan["interfaces"]
+        plan |= {"firewalld_runs": states[_FIREWALLD] == "active", "closed_zones": [], "routed": routed}
+        if plan["firewalld_runs"] and provider in ("auto", "firewalld") and routed:
+            plan["closed_zones"] = self._predict("firewalld_policies", policies={}, interfaces=routed)["closed_zones"]
+        if provider in ("firewalld", "none"):
+            return {**plan, "provider": provider, "has_ufw": False, "lacks_rules": False}
+        rules = {"peers": plan["peers"], "services": plan["services"], "forward": self.model["router"]}
+        found = self._predict("packet_filter", provider=provider, interfaces=routed, **rules)
+        has_ufw = provider in ("auto", "ufw") and found["has_ufw"]
+        return {**plan, "provider": found["provider"], "has_ufw": has_ufw, "lacks_rules": found["changed"]}
+
+    def other_work(self) -> Iterator[str]:
+        """Compare the rules that are in force."""
+        if self.planned["lacks_rules"] or self.planned["has_previous_engine"]:
+            yield "the firewall has other rules"
+        elif self.planned["provider"] == "firewalld":
+            asked = {"policies": self.internal("policies"), "interfaces": self.planned["interfaces"]}
+            if self._predict("firewalld_policies", **asked)["changed"]:
+                yield "firewalld has other policies"
+
+    def _predict(self, module: str, **options: Any) -> dict[str, Any]:
+        return self.task.ask(f"cloudvip.ha.{module}", options, check_mode=True)
+
+    def _states(self) -> dict[str, str]:
+        units = [*(engine.units[0] for engine in ENGINES.values() if engine.traffic), _FIREWALLD]
+        # The command also fails when one of them does not run.
+        answer = self.task.command(["systemctl", "is-active", *units])
+        if len(answer["stdout"].split()) != len(units):
+            raise RefusalError(f"systemctl does not say whether the engines run: {answer['stderr']}")
+        return dict(zip(units, answer["stdout"].split(), strict=True))

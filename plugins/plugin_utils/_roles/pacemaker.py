@@ -1,0 +1,122 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The role `pacemaker`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import cached_property
+from typing import Any
+
+from .. import _units
+from .._engines.pacemaker import agents, plan
+from .._engines.pacemaker.resources import AGENT, pacemaker_resources
+from .._problems import RefusalError
+from .role import Role
+
+
+class Pacemaker(Role):
+    """It plans from what `pacemaker_info` has found on all nodes.
+
+    The purposes are to `check` the model, to check its `agents` after their installation, to `configure` or `survey`
+    the cluster, to `retire` it, and to `leave` it.
+    """
+
+    name = "pacemaker"
+
+    @cached_property
+    def _nodes(self) -> list[str]:
+        return [self.task.node] if self.purpose == "leave" else list(self.internal("present_nodes"))
+
+    def plan(self) -> dict[str, Any]:
+        """Compare the nodes with the model."""
+        task, model, nodes = self.task, self.model, self._nodes
+        serves = self.purpose not in ("retire", "leave")
+        if serves:
+            self._check_options()
+        states = {node: task.variable_of(node, "__pacemaker_state") for node in nodes}
+        judged = model if serves else plan.without_pacemaker(model)
+        cluster = plan.Cluster(judged, states, self.internal("mark"), self.input("leaving_node") or "")
+        result = cluster.place_of(task.node)
+        if self.purpose == "leave":
+            return result
+        if cluster.problems:
+            raise RefusalError("\n".join(cluster.problems))
+        if absent := [node for node in model["nodes"] if node not in nodes]:
+            # The command fails if Pacemaker does not run.
+            plan.check_absent(absent, task.command(["crm_node", "--list"])["stdout"])
+        if serves:
+            services = model.get("services", [])
+            result["units"] = self._units(_units.of_services(services))
+            if self.purpose == "check" and (unwatched := _units.unwatched(services, _units.parse(result["units"]))):
+                result["warnings"] = unwatched
+            result["lacks_agents"] = self._lacks_agents(agents.paths(services))
+        if self.purpose in ("configure", "survey"):
+            result["ids"] = cluster.node_ids()
+            result |= cluster.work_on(task.node, task.render("corosync.conf.j2", {"__pacemaker_ids": result["ids"]}))
+            result["reasons"] += ["an agent is missing"] if result["lacks_agents"] else []
+        return result
+
+    def cib(self) -> dict[str, Any]:
+        """Return the options of the module `pacemaker_cib`."""
+        units = [self.task.variable_of(node, "__pacemaker_plan", {}).get("units", "") for node in self._nodes]
+        planned = pacemaker_resources(self.model, self.input("revisions"), units)
+        return {
+            **planned,
+            "nodes": self._nodes,
+            # Absent nodes stay members. Nodes that have left the inventory are deleted when all others are back.
+            "purge_nodes": len(self._nodes) == len(self.input("nodes")),
+            "resource_defaults": self.input("resource_defaults"),
+            "properties": {**self.internal("properties"), **planned["properties"], **self.input("properties")},
+            "protected_agent": AGENT,
+            # An interrupted change of the engine may have left the nodes in maintenance.
+            "end_maintenance": True,
+            "wait_timeout": int(self.input("wait_timeout")),
+        }
+
+    @cached_property
+    def _prediction(self) -> dict[str, Any]:
+        """What the role would do to the CIB. One member finds that out for all."""
+        if self.internal("plan")["members"][:1] != [self.task.node]:
+            return {}
+        return self.task.module("cloudvip.ha.pacemaker_cib", self.cib(), check_mode=True)
+
+    def prove(self) -> None:
+        """Let the scheduler simulate the new CIB. Other failures may pass when the nodes have their new files."""
+        if self._prediction.get("harmful"):
+            raise RefusalError(self._prediction["msg"])
+
+    def other_work(self) -> Iterator[str]:
+        """Compare the CIB and the repositories."""
+        if self._prediction.get("changed") or self._prediction.get("failed"):
+            yield "the CIB differs"
+        if self.internal("pcs_password"):
+            yield "the password of pcs has to be tried"
+        if wanted := self.internal("repositories"):
+            enabled = self.task.command(["dnf", "--quiet", "repolist", "--enabled"])["stdout"].split()
+            yield from (f"the repository {name} is disabled" for name in wanted if name not in enabled)
+
+    def _check_options(self) -> None:
+        distribution = self.task.variables["ansible_facts"]["distribution"]
+        plan.check_shell(self.input("shell"), self.internal("shells"), bool(self.input("pcs_password")), distribution)
+        device = self.model.get("quorum_device")
+        if device and device not in self.task.hostvars:
+            raise RefusalError(
+                f"cloudvip_quorum_device = '{device}': expected a host of the inventory. Add it there, outside of the "
+                "group cloudvip. Nothing was touched."
+            )
+
+    def _units(self, units: list[str]) -> str:
+        shown: str = self.task.command(_units.command(units))["stdout"] if units else ""
+        if problems := _units.problems(self.task.node, units, _units.parse(shown)):
+            raise RefusalError("\n".join(problems))
+        return shown
+
+    def _lacks_agents(self, paths: list[str]) -> bool:
+        if not paths:
+            return False
+        found = self.task.ask("cloudvip.ha.node_info", {"package_manager": "auto", "checksums": paths})
+        missing = [path for path in paths if found["checksums"][path] is None]
+        has_packages = self.purpose == "agents" or set(self.internal("agent_packages")) <= set(found["packages"])
+        return agents.need_packages(self.task.node, missing, has_packages)

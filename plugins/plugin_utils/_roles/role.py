@@ -1,0 +1,159 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""What the controller works out for a role on a node, and how the node differs from what roles declare."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+from typing import Any, ClassVar, TypedDict
+
+from ...module_utils._program import fingerprint
+from .._action import Action
+from .._drift import Files, differences, differing, has_old_lists, rendered, role_version
+from .._files import sources
+
+
+@dataclass(frozen=True)
+class Declaration:
+    """The variable `__ROLE_declared`, with its files rendered.
+
+    :param version: a fingerprint of the role's tasks
+    :param program: a Python program: the `path` of its archive, its `python`, and the directory of its `sources`
+    :param units: those that are to run, and to be enabled if they can be
+    :param stopped_units: those that are neither to run nor to be enabled
+    :param settings: those of the kernel, each as `NAME = VALUE`
+    :param package_lists_age: how many seconds old the lists of apt may be
+    :param reasons: differences that the role's plan has found by itself
+    """
+
+    role: str
+    version: str
+    files: Files
+    program: Mapping[str, str] | None = None
+    packages: Sequence[str] = ()
+    units: Sequence[str] = ()
+    stopped_units: Sequence[str] = ()
+    users: Sequence[str] = ()
+    settings: Sequence[str] = ()
+    package_lists_age: int | None = None
+    reasons: Sequence[str] = ()
+
+
+class Drift(TypedDict):
+    """How a node differs from a declaration.
+
+    :param found: whether the role has to play its `converge.yml`
+    :param reasons: each difference, for people. Old package lists are none
+    :param paths: the files that differ, of which some may be `missing`
+    :param unloaded: those that a run may have written without living to run their handlers
+    :param writing: what the role is to note before it writes, so that the next run knows of these
+    :param declared: what the role is to note in the node's record, with its `version`
+    """
+
+    found: bool
+    reasons: list[str]
+    paths: list[str]
+    missing: list[str]
+    unloaded: list[str]
+    writing: list[str]
+    has_package_lists: bool
+    version: str
+    declared: dict[str, list[str]]
+    declares_anew: bool
+
+
+class Role:
+    """A role on one node. Its own tasks and the survey of a run both ask it. Each method may raise RefusalError."""
+
+    name: ClassVar[str]
+
+    def __init__(self, task: Action, purpose: str = "") -> None:
+        """Work with the variables and the node of a task."""
+        self.task, self.purpose = task, purpose
+        self.planned: dict[str, Any] = {}
+
+    @cached_property
+    def model(self) -> Any:
+        """The model of the cluster."""
+        return self.input("model")
+
+    def input(self, name: str) -> Any:
+        """Return the variable `ROLE_NAME`."""
+        return self.task.variable(f"{self.name}_{name}")
+
+    def internal(self, name: str) -> Any:
+        """Return the variable `__ROLE_NAME`."""
+        return self.task.variable(f"__{self.name}_{name}")
+
+    def plan(self) -> dict[str, Any]:
+        """Return what the role's tasks and templates read as `__ROLE_plan`."""
+        return {}
+
+    def other_work(self) -> Iterable[str]:
+        """Name what those tasks would change that the role also plays on a node that has not drifted."""
+        return ()
+
+    def prove(self) -> None:
+        """Refuse a change that would harm what is served, before any role has switched to it."""
+
+    def declaration(self) -> Declaration:
+        """Plan, and return what the role puts on the node."""
+        self.planned = self.plan()
+        self.task.register(f"__{self.name}_plan", self.planned)
+        declared = dict(self.internal("declared"))
+        files = rendered(declared.pop("files"), self.task.render)
+        return Declaration(self.name, role_version(Path(self.task.variables["role_path"])), files, **declared)
+
+
+def compare(task: Action, declarations: Sequence[Declaration]) -> list[Drift]:
+    """Ask the node about all of the declarations in one call. Raises RefusalError."""
+    found = task.ask(
+        "cloudvip.ha.node_info",
+        {
+            "roles": [each.role for each in declarations],
+            "package_manager": "auto" if any(each.packages for each in declarations) else None,
+            "checksums": [file["path"] for each in declarations for file in each.files.files],
+            "unwanted": [path for each in declarations for path in each.files.absent],
+            "programs": {each.program["path"]: each.program["python"] for each in declarations if each.program},
+            "units": sorted({unit for each in declarations for unit in (*each.units, *each.stopped_units)}),
+            "users": [user for each in declarations for user in each.users],
+            "settings": [setting for each in declarations for setting in each.settings],
+        },
+    )
+    return [_drift(each, found, bool(task.variable("__cloudvip_assume_drift"))) for each in declarations]
+
+
+def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> Drift:
+    files = [file["path"] for file in wanted.files.files]
+    paths = differing(wanted.files.files, found["checksums"])
+    paths += [path for path in wanted.files.absent if path in found["leftovers"]]
+    if program := wanted.program:
+        files.append(program["path"])
+        if found["programs"][program["path"]] != fingerprint(sources(program["sources"])):
+            paths.append(program["path"])
+    reasons = [*wanted.reasons, *(f"{path} differs" for path in paths), *differences(vars(wanted), found)]
+    declared = {"files": files, "units": list(wanted.units), "users": list(wanted.users)}
+    noted = found["converged"][wanted.role]
+    is_new = noted.get("declared") != declared
+    # So no task is skipped for ever.
+    if noted.get("version") != wanted.version or is_new or is_assumed:
+        reasons.append("this version of the role has not run here")
+    if unloaded := noted.get("writing", []):
+        reasons.append("a run has broken off")
+    return Drift(
+        found=bool(reasons) or (found["has_apt"] and has_old_lists(found["lists_age"], wanted.package_lists_age)),
+        reasons=reasons,
+        paths=paths,
+        missing=[path for path in paths if found["checksums"].get(path, {}) is None],
+        unloaded=unloaded,
+        # The agent reads its JSON files whenever it needs them.
+        writing=sorted({*unloaded, *(path for path in paths if not path.endswith(".json"))}),
+        has_package_lists=found["lists_age"] is not None,
+        version=wanted.version,
+        declared=declared,
+        declares_anew=is_new,
+    )

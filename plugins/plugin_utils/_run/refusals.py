@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""What a node has to be asked before a run changes anything. Each function that asks raises RefusalError."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+from urllib.parse import urlsplit
+
+from .._action import Action
+from .._agent import hooks
+from .._agent.routing import cut_off
+from .._clouds import cloud_of
+from .._engines import engine_of
+from .._inventory.inputs import refuse
+from .._problems import RefusalError
+
+Model = Mapping[str, Any]
+
+
+def _hooks(task: Action, model: Model) -> None:
+    """Refuse hooks whose programs the node could not run."""
+    if model.get("notify") and (programs := hooks.programs(task.variable("vip_agent_notify"))):
+        answer = task.command(hooks.command(programs))
+        if answer["rc"] != 0:
+            raise RefusalError(f"The programs of cloudvip_notify could not be looked for: {answer['stderr']}")
+        if problems := hooks.problems(task.node, programs, answer["stdout"]):
+            raise RefusalError("\n- ".join(["A hook would never run; nothing was touched.", *problems]))
+
+
+def _elector(task: Action, model: Model) -> None:
+    """Refuse an elector that is not on the node itself."""
+    if model.get("elector"):
+        url = model.get("electors", {}).get(task.node, model["elector"])
+        task.ask("cloudvip.ha.elector_info", {"host": urlsplit(url).hostname})
+
+
+def _networks(task: Action, model: Model) -> None:
+    """Refuse networks whose routes would cut the node off."""
+    if any(subnet["networks"] for subnet in model.get("routing", {}).get("subnets", ())):
+        vnic = task.variable("vip_agent_vnic")
+        settings = cloud_of(model).node_settings(task.variable, vnic).values()
+        hosts = [urlsplit(value).hostname for value in settings if isinstance(value, str) and "://" in value]
+        needed = task.ask("cloudvip.ha.path_info", {"api_hosts": [host for host in hosts if host]})["paths"]
+        refuse(cut_off(model, task.node, vnic["vnics"], needed))
+
+
+def _neighbours(task: Action, model: Model) -> None:
+    """Refuse addresses for which another device answers. One node asks for all."""
+    if model["exclusive"] or task.in_play(model["nodes"])[:1] != [task.node]:
+        return
+    vips = [vip for group in model["groups"] for vip in group["vips"]]
+    names = {vip["address"]: vip["name"] for vip in vips}
+    routed = {vip["address"]: vip["routed_to"] for vip in vips if "routed_to" in vip}
+    ours = [vnic["mac"] for member in model["members"].values() for vnic in member["vnics"]]
+    found = task.ask("cloudvip.ha.neighbour_info", {"addresses": list(names), "interfaces": routed, "expected": ours})
+    refusals = [
+        f"cloudvip_vips ({names[address]}).address = '{address}': expected one that nobody has, but "
+        f"{' and '.join(devices)} answers for it and is no node of this cluster. Choose another address, or give "
+        "that device another one. Nothing was touched."
+        for address, devices in found["strangers"].items()
+    ]
+    if refusals:
+        raise RefusalError("\n".join(refusals))
+
+
+QUESTIONS = {"hooks": _hooks, "elector": _elector, "networks": _networks, "neighbours": _neighbours}
+
+
+def entry_points(model: Model, known: Mapping[str, str]) -> list[dict[str, Any]]:
+    """Return the entry points of roles that may refuse the model, in their order.
+
+    :param known: the address of each node, as the cluster's first node remembers them
+    """
+    cloud, found = cloud_of(model), []
+    if cloud.checks_removal and model["addresses"] != known:
+        # The role checks this in every run, but only after fence agents, new PODs and the removal of a node.
+        found.append((cloud.role, "members"))
+    found += [(role, "preflight") for role in engine_of(model).preflights]
+    if model.get("checks") or any("check" in service for service in model.get("services", ())):
+        found.append(("vip_agent", "try"))
+    if "fence_agents" in model:
+        # Last, because it may have to install the agents.
+        found.append(("pacemaker", "devices"))
+    # Ansible plays equal items of several clusters together. With `after`, that keeps the order of each cluster.
+    return [{"role": role, "entry": entry, "after": str(found[:n])} for n, (role, entry) in enumerate(found)]

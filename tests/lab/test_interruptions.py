@@ -1,0 +1,153 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Kill a run after each step that changes something. The clients must not notice, and a power cut must be survived.
+
+Each run goes one step further than the one before it, so the last one shows that a run finishes what others have left.
+"""
+
+import contextlib
+import signal
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from unittest import mock
+
+import pytest
+
+from lab.probe import Probe, plan_targets
+from tests.lab.conftest import ENGINES, ENVIRONMENT, wait_until
+from tests.lab.inventories import extra
+from tests.lab.leaks import watched
+from tests.lab.test_routers import Routers, with_the_vendor
+from tests.lab.web import install_service, pid
+
+pytestmark = pytest.mark.thorough
+
+STAYING = ("172.20.136.140", "10.0.0.4", "10.0.0.36")
+NEW = {"name": "new", "address": "172.20.136.141/28"}
+CUSTOMER = {"name": "customer4", "destination": "172.16.0.0/24"}
+
+
+class Cluster(Routers):
+    @property
+    def holder(self):
+        holders = {self.lab.holders().get(address) for address in STAYING}
+        return holders.pop() if len(holders) == 1 else None
+
+    @property
+    def vips(self):
+        return self.settings["cloudvip_vips"]
+
+    def is_member(self, node):
+        engines = "crm_mon -1 | grep 'Online:.*vr1 vr2' || journalctl -b -t cloudvip | grep 'vrrp .*outcome=backup'"
+        return self.lab.sh(node, f"systemctl is-active --quiet ssh && {{ {engines}; }}", check=False)
+
+    def survives_a_power_cut(self):
+        reached = self.reached()
+        old = self.cut_the_power()
+        wait_until("the customers to be served as before", lambda: self.reached() == reached)
+        self.lab.control.nemesis("start", old)
+        wait_until(f"{old} to be back", lambda: self.is_member(old), 120)
+
+    @contextlib.contextmanager
+    def unnoticed(self, may_lose=False):
+        targets = [target for target in plan_targets(self.lab.control.status()) if target.address in STAYING]
+        with Probe(targets) as probe, watched() as leaks:
+            yield
+        assert may_lose or {probe.measure(target).lost for target in targets} == {0}
+        assert (leaks.between_customers, leaks.untranslated) == (0, 0)
+
+
+# Each makes a change, and the opposite one if that is a change of another kind. It yields whether packets may be lost.
+def vip(cluster):
+    cluster.vips.append(dict(NEW))
+    yield False
+    cluster.vips[-1]["state"] = "absent"
+    yield False
+    cluster.vips.pop()
+
+
+def customer(cluster):
+    cluster.networks.append(CUSTOMER)
+    yield False
+    cluster.networks.pop()
+    yield False
+
+
+def service(cluster):
+    for node in cluster.nodes:
+        install_service(cluster.lab, node)
+    for services in ([{"name": "site", "unit": "web"}], []):
+        cluster.settings["cloudvip_services"] = services
+        yield False
+
+
+def snat(cluster):
+    for is_on in (False, True):
+        cluster.vips[2]["snat"] = is_on
+        yield False
+
+
+def renaming(cluster):
+    for each in cluster.vips:
+        each["group"] = "renamed"
+    # The engine stops one group and starts another.
+    yield True
+
+
+@pytest.fixture(scope="module", params=ENGINES)
+def cluster(lab, request, tmp_path_factory):
+    built = Cluster(lab, tmp_path_factory.mktemp("routers"), 2, request.param)
+    lab.down()
+    lab.run("up", "--topology", "customers", "--nodes", "2")
+    built.save()
+    with ThreadPoolExecutor() as pool:
+        built.first_runs = list(pool.map(lab.play, [str(built.inventory)] * 2))
+    assert any(run.returncode == 0 for run in built.first_runs), built.first_runs[0].story + built.first_runs[1].story
+    yield built
+    lab.down()
+
+
+def test_of_two_first_runs_at_once_one_is_refused_before_it_changes_anything(cluster):
+    (refused,) = [run for run in cluster.first_runs if run.returncode != 0]
+
+    assert "Another run works on this cluster" in refused.output
+    assert set(refused.changed.values()) == {0}
+
+
+def test_a_run_with_nothing_to_do_ends_after_the_survey(cluster):
+    cluster.wait_until_known(0)
+
+    idle = cluster.run("site.yml", "-v")
+
+    assert "cloudvip.ha.vip_agent :" not in idle.output, idle.output.partition("which roles have work")[2][:9000]
+
+
+def test_isolation_goes_only_when_the_trial_has_passed(cluster):
+    plain = [{key: each[key] for key in ("name", "address", "routes")} for each in cluster.vips]
+    without = extra(cloudvip_vips=plain, cloudvip_sync_connections=False)
+
+    with cluster.unnoticed():
+        failed = cluster.play("site.yml", *without, *extra(vip_agent_oci_ca_bundle="/etc/ssl/certs/ISRG_Root_X1.pem"))
+
+    assert "Nothing was switched" in failed.output
+    assert cluster.reached() == with_the_vendor("customer1", "customer2", "customer3")
+
+
+@pytest.mark.parametrize("change", [vip, customer, service, snat, renaming])
+def test_a_run_may_be_killed_after_each_step(cluster, change, tmp_path, tell):
+    steps = tmp_path / "steps"
+    killing = {"ANSIBLE_CALLBACK_PLUGINS": str(Path(__file__).with_name("callbacks")), "INTERRUPTED_AFTER": str(steps)}
+    for may_lose in change(cluster):
+        steps.write_text("")
+        while True:
+            with cluster.unnoticed(may_lose), mock.patch.dict(ENVIRONMENT, killing):
+                play = cluster.play("site.yml")
+            if play.returncode != -signal.SIGKILL:
+                break
+            tell(f"{change.__name__}: killed after {steps.read_text().splitlines()[-1]}")
+            cluster.survives_a_power_cut()
+
+        assert play.returncode == 0, play.story
+        assert "All is well" in play.output
+        assert steps.read_text()
+        if cluster.settings.get("cloudvip_services"):
+            assert [node for node in cluster.nodes if pid(cluster.lab, node)] == [cluster.holder]
