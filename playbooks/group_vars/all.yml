@@ -6,9 +6,8 @@ cloudvip_nodes: "{{ groups[group_names | cloudvip.ha.cluster_of(groups, hostvars
 # The nodes that this run does not leave out. `-e` makes a text of the list.
 cloudvip_wanted_nodes: "{{ cloudvip_nodes | reject('in', cloudvip_absent_nodes | default('', true) | regex_findall('[A-Za-z0-9_.-]+')) }}"
 
-# What the playbooks need to know about the cluster's cloud and its engine.
+# What the playbooks need to know about the cluster's cloud.
 __cloudvip_cloud: "{{ cloudvip_cloud | default('') | cloudvip.ha.cloud_record }}"
-__cloudvip_engine: "{{ cloudvip_engine | default('') | cloudvip.ha.engine_record }}"
 
 # The model that all roles read. The role `node` builds it on the first node that is present; the cloud's role completes it there.
 cloudvip_newest_model: >-

@@ -12,7 +12,6 @@ from ansible.errors import AnsibleFilterError
 from ..plugin_utils._agent.bindings import vip_interfaces
 from ..plugin_utils._agent.config import notify_hooks, vip_revisions
 from ..plugin_utils._clouds import cloud_name, cloud_named
-from ..plugin_utils._engines import engine_name, engine_named
 from ..plugin_utils._inventory import clusters, files
 from ..plugin_utils._model.devices import fence_devices
 from ..plugin_utils._problems import RefusalError
@@ -48,11 +47,6 @@ def cloud_record(written: object) -> dict[str, Any]:
     return {"name": cloud_name(written), **_as_data(cloud_named(written))}
 
 
-def engine_record(written: object) -> dict[str, Any]:
-    """Return the name of an engine, and what its record says."""
-    return {"name": engine_name(written), **_as_data(engine_named(engine_name(written)))}
-
-
 def _as_data(record: object) -> dict[str, Any]:
     """Return the fields that Jinja can use: texts, switches, and lists of texts."""
     return {
@@ -80,7 +74,6 @@ class FilterModule:
             cluster_hosts,
             cluster_of,
             doctor_report,
-            engine_record,
             fence_devices,
             for_platform,
             notify_hooks,

@@ -1,11 +1,7 @@
 ---
 - name: Fit | Refuse a cluster if a node is unreachable, or runs although the run leaves it out
-  cloudvip.ha.cluster_nodes:
-    cluster: "{{ node_cluster }}"
-    nodes: "{{ node_nodes }}"
-    absent: "{{ node_absent_nodes }}"
-    vips: "{{ node_vips }}"
-    leaving: "{{ node_leaving_node }}"
+  cloudvip.ha.cluster:
+    step: nodes
   register: __node_cluster_nodes
   become: true
 
@@ -15,12 +11,8 @@
 
 # The playbook attaches the interfaces of PODs next, so find all other mistakes now.
 - name: Fit | Refuse VIPs that do not fit the nodes or the other clusters
-  cloudvip.ha.cluster_model:
-    cluster: "{{ node_cluster }}"
-    nodes: "{{ node_nodes }}"
-    vips: "{{ node_vips }}"
-    registered: __node_cluster_nodes
-    attached: false
+  cloudvip.ha.cluster:
+    step: fit
   register: __node_review
   when: inventory_hostname == __node_first_node
   any_errors_fatal: true

@@ -1,11 +1,7 @@
 ---
 - name: Model | Refuse VIPs that do not fit the interfaces of new PODs
-  cloudvip.ha.cluster_model:
-    cluster: "{{ node_cluster }}"
-    nodes: "{{ node_nodes }}"
-    vips: "{{ node_vips }}"
-    registered: __node_cluster_nodes
-    attached: true
+  cloudvip.ha.cluster:
+    step: model
   register: __node_review
   when: inventory_hostname == __node_first_node
 

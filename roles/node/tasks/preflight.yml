@@ -1,17 +1,13 @@
 ---
 - name: Preflight | Refuse bad input before any connection
-  cloudvip.ha.cluster_input:
-    cluster: "{{ node_cluster }}"
-    nodes: "{{ node_nodes }}"
-    absent: "{{ node_absent_nodes }}"
-    vips: "{{ node_vips }}"
+  cloudvip.ha.cluster:
+    step: input
   # A mistake in the inventory stops the run for all clusters, a node that does not answer only for its own.
   any_errors_fatal: true
 
 - name: Preflight | Learn the interfaces
-  cloudvip.ha.node_identity:
-    cloud: "{{ node_cloud }}"
-    absent: "{{ inventory_hostname in node_absent_nodes }}"
+  cloudvip.ha.cluster:
+    step: identity
   register: __node_asked
   # `fit` reports the nodes that did not answer.
   any_errors_fatal: false

@@ -34,4 +34,3 @@ def test_a_record_is_found_as_people_write_its_name():
     assert cluster.cloud_record(" OpenStack ")["role"] == "openstack"
     assert cluster.cloud_record("")["role"] == "oci"
     assert cluster.cloud_record("none")["role"] == ""
-    assert cluster.engine_record("Keepalived")["units"] == ["keepalived.service"]

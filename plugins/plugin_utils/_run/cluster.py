@@ -1,0 +1,153 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The steps from an inventory to the model of a cluster, by the inputs of the role `node`."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from .._action import Action
+from .._agent.site import site_changes
+from .._clouds import cloud_named
+from .._engines import ENGINES, engine_name, engine_named
+from .._inventory import clusters, inputs, rivals
+from .._inventory.role_inputs import role_input_problems
+from .._model import absence, review
+from .._problems import RefusalError, too_long
+from .._settings import TABLE, Settings
+
+Result = dict[str, Any]
+
+# The variable in which the first node of each cluster has the result of the step `nodes`.
+_COMPARED = "__node_cluster_nodes"
+
+
+def check_inventory(task: Action) -> None:
+    """Raise RefusalError unless every host has a cluster."""
+    # Before anything works them out, which takes minutes for a huge list.
+    lists = {
+        name: value
+        for name, value in task.variables.items()
+        if name.startswith("cloudvip_") and isinstance(value, list)
+    }
+    inputs.refuse(problem for name, value in lists.items() for problem in too_long(name, len(value)))
+    sources = task.variables["ansible_inventory_sources"]
+    inputs.refuse(review.inventory_problems(sources, task.variables["groups"], task.hostvars))
+
+
+class Steps:
+    """Each public method is a step, which returns the result of its task or raises RefusalError."""
+
+    def __init__(self, task: Action, absent: list[str]) -> None:
+        """Work for the cluster of a task's node, without the nodes that a person has listed as absent."""
+        self._task, self._absent = task, absent
+        self._name, self._nodes = str(task.variable("node_cluster")), task.variable("node_nodes")
+
+    def input(self) -> Result:
+        """Check the input before any connection. The first node does it for all."""
+        task, nodes, hosts = self._task, self._nodes, self._task.variables["ansible_play_hosts_all"]
+        if isinstance(nodes, str):
+            # The model says how to write a list.
+            inputs.refuse(self._review(inputs.settings_of(task.variable, self._name, nodes, {}))["problems"])
+        if task.node != next((node for node in nodes if node in hosts), None):
+            return {}
+        inputs.refuse(review.absent_problems(nodes, self._absent, task.variables["groups"]))
+        inputs.refuse(inputs.partial_run(self._name, nodes, self._absent, hosts))
+        shared = ["cloudvip_vips", *(f"cloudvip_{name}" for name, row in TABLE.items() if not row.per_node)]
+        # This fails for one that uses an undefined variable. The role's default would silently take its place.
+        for name in ("vips", *TABLE):
+            task.variable(f"cloudvip_{name}")
+        others = inputs.other_variables(task.variables, task.variable, nodes, task.hostvars)
+        settings = self._settings(predicted=task.check_mode, settings=others)
+        roles = ["node", "firewall", "vip_agent", engine_name(settings.engine), cloud_named(settings.cloud).role]
+        inputs.refuse(
+            [
+                *self._review(settings)["problems"],
+                *clusters.differences(nodes, task.hostvars, shared),
+                *role_input_problems(task.values, nodes, task.hostvars, filter(None, roles)),
+            ]
+        )
+        return {}
+
+    def identity(self) -> Result:
+        """Gather the fact `cloudvip_vnic` in the way of the cluster's cloud."""
+        task = self._task
+        result = task.module(*cloud_named(task.variable("node_cloud")).identity(task.variable))
+        if task.node in self._absent:
+            # A node may answer although a person has listed it: one that is back already, or a mistaken name.
+            units = [unit for engine in ENGINES.values() for unit in engine.units]
+            listing = ["systemctl", "list-units", "--no-legend", "--plain", "--state=active", *units]
+            result["engines"] = task.command(listing)["stdout"]
+        return result
+
+    def nodes(self) -> Result:
+        """Compare the nodes with those that answer, and return what these remember of absent ones."""
+        task, nodes, hostvars = self._task, self._nodes, self._task.hostvars
+        present = [node for node in nodes if node not in self._absent]
+        if task.in_play(present)[:1] != [task.node]:
+            return {}
+        engine, pods = engine_name(task.variable("node_engine")), task.variable("node_pods")
+        result: Result = {}
+        if engine_named(engine).has_virtual_routers:
+            facts, ids = inputs.facts_of(nodes, hostvars, {}), task.variable("node_virtual_router_ids")
+            result["virtual_routers"] = review.virtual_routers(task.variable("node_vips"), self._name, facts, pods, ids)
+        try:
+            if silent := clusters.silent(present, hostvars):
+                raise RefusalError("\n- ".join([f"Nothing was touched in cluster {self._name}.", *silent]))
+            if former := absence.former(present, hostvars, [*self._absent, task.variable("node_leaving_node")]):
+                running = task.ask("cloudvip.ha.vrrp_info", {"addresses": list(former.values())})["running"]
+                absence.check_former(self._name, former, running)
+            recalled = review.absent_nodes(nodes, self._absent, hostvars, pods, engine)
+            inputs.refuse(recalled["problems"])
+        except RefusalError as refusal:
+            # The routers of a cluster that is refused still run.
+            return {**result, "failed": True, "msg": str(refusal)}
+        return {**result, "remembered": recalled["facts"]}
+
+    def fit(self) -> Result:
+        """Build a model that predicts the interfaces of new PODs, and compare the cluster with the others."""
+        result, problems = self._build(predicted=True)
+        inputs.refuse([*self._conflicts(), *problems, *self._router_conflicts()])
+        return result
+
+    def model(self) -> Result:
+        """Build the model when new PODs have their interfaces."""
+        result, problems = self._build(predicted=self._task.check_mode)
+        if problems:
+            raise RefusalError("\n".join(problems))
+        return result
+
+    def running(self) -> Result:
+        """Return the model of what the nodes have been given, or why there is none."""
+        facts = inputs.facts_of(self._nodes, self._task.hostvars, {})
+        return review.running(self._task.variable("node_vips"), self._settings(vnics=facts))
+
+    def _settings(self, **more: Any) -> Settings:
+        return inputs.settings_of(self._task.variable, self._name, self._nodes, self._task.hostvars, **more)
+
+    def _review(self, settings: Settings) -> Result:
+        return review.review(self._task.variable("node_vips"), settings)
+
+    def _build(self, predicted: bool) -> tuple[Result, list[str]]:
+        remembered = (self._task.variable(_COMPARED) or {}).get("remembered", {})
+        facts = inputs.facts_of(self._nodes, self._task.hostvars, remembered)
+        reviewed = self._review(self._settings(vnics=facts, predicted=predicted))
+        if reviewed["problems"]:
+            return {}, reviewed["problems"]
+        return {"model": reviewed["model"], "site_changes": site_changes(reviewed["model"], facts)}, []
+
+    def _conflicts(self) -> list[str]:
+        # That takes the variables of every host, so only the first cluster compares all of them.
+        variables = self._task.variables
+        hosts = variables["ansible_play_hosts"]
+        if hosts[0] not in self._nodes:
+            return []
+        return rivals.conflicts(hosts, self._task.hostvars, variables["groups"], variables["ansible_play_hosts_all"])
+
+    def _router_conflicts(self) -> list[str]:
+        task = self._task
+        if not (own := (task.variable(_COMPARED) or {}).get("virtual_routers")):
+            return []
+        results = [task.variable_of(host, _COMPARED, {}) for host in task.variables["ansible_play_hosts_all"]]
+        return clusters.conflicts(own, [result["virtual_routers"] for result in results if "virtual_routers" in result])
