@@ -160,7 +160,7 @@ class CallbackModule(Default):
             lines = self._changed_things() if succeeded and self._planned else self._changed_tasks()
             parts.insert(0, ("\n  ".join([f"{title}:", *lines]), constants.COLOR_CHANGED))
         for number, (text, color) in enumerate(parts):
-            self._display.display("\n" * (number > 0) + text, color=color)
+            self._display.display(("\n" if number > 0 else "") + text, color=color)
         for told in (self._changes, self._said, self._failures):
             told.clear()
 

@@ -92,7 +92,7 @@ def _text(variable: str, text: str) -> str:
         return _url(text, with_path=setting != "notify")
     first, *arguments = text.split() or [""]
     if (key == "command" and not re.search(r"\.command\[[1-9]", variable)) or text.startswith("/"):
-        return first + f" {HIDDEN}" * bool(arguments) if _PROGRAM.fullmatch(first) else HIDDEN
+        return first + (f" {HIDDEN}" if arguments else "") if _PROGRAM.fullmatch(first) else HIDDEN
     if setting == "notify":
         harmless = bool(_OCID.fullmatch(text) or (key in ("on", "True") and _WORD.fullmatch(text)))
     else:

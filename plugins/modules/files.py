@@ -230,7 +230,7 @@ def _apply(module: AnsibleModule) -> Tuple[List[Path], List[Dict[str, str]]]:
         old, new = packed(path), program.parts()
         parts = sorted(part for part in {*old, *new} if old.get(part) != new.get(part))
         diff += [_diff(f"{path}/{part}", old.get(part, ""), new.get(part, "")) for part in parts]
-        built += [path] * bool(parts)
+        built += [path] if parts else []
     if not module.check_mode:
         os.umask(_UMASK)
         data = {path: pack(path, programs[path]) for path in built}

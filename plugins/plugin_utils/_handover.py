@@ -95,7 +95,7 @@ def judge(node: str, before: Groups, seen: Seen, clock: Mapping[str, Any], now: 
         for busy in look.get("busy", ()):
             what = f"{busy['name']} is {_VERBS[busy['operation']]} on {name}"
             # To Pacemaker, a bare number is seconds.
-            limit = seconds(busy["timeout"] + "s" * busy["timeout"].isdigit())
+            limit = seconds(busy["timeout"] + ("s" if busy["timeout"].isdigit() else ""))
             spent = now - since.setdefault(what, now)
             awaited.append(f"{what} ({spent:.0f} s of at most {limit} s)")
             if spent <= limit:

@@ -97,4 +97,4 @@ def _listed(
         if len(names) > 8:
             yield f"{len(names)} {what}s {verb}"
         elif names:
-            yield f"{what}{'s' * (len(names) > 1)} {', '.join(names)} {verb}"
+            yield f"{what}{'s' if len(names) > 1 else ''} {', '.join(names)} {verb}"

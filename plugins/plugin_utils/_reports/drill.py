@@ -184,7 +184,7 @@ def drill_result(
     counted = []
     if survival and "opened" in survival:
         counted = [f"{survival['survived']} of {survival['opened']} TCP connections survived"]
-        problems += [f"only {counted[0]}"] * (survival["survived"] < survival["opened"])
+        problems += [f"only {counted[0]}"] if survival["survived"] < survival["opened"] else []
     failover = pages.Failover(
         what=plan["what"],
         at=began,

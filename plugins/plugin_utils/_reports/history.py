@@ -45,8 +45,8 @@ def cluster_history(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, An
     rows[1:] = rows[1:][-SHOWN:]
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     lines = ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
-    lines += [CLAIM] * any(row[3] for row in rows[1:])
-    return [*lines, *(["Nothing has moved since the nodes keep a history."] * (not found)), *problems]
+    lines += [CLAIM] if any(row[3] for row in rows[1:]) else []
+    return [*lines, *(["Nothing has moved since the nodes keep a history."] if not found else []), *problems]
 
 
 def _merged(events: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:

@@ -31,7 +31,7 @@ def _vip_problems(
         found = f", but {seen['cloud_vnic_id']} has it" if seen["cloud_vnic_id"] else ""
         return [f"{node}: no node of the cluster has {address}{found}"]
     if owner != node:
-        return [f"{node}: {interface} has {address}, which {owner} serves"] * (seen["local"] == "here")
+        return [f"{node}: {interface} has {address}, which {owner} serves"] if seen["local"] == "here" else []
     problems = []
     if seen["local"] != "here":
         problems.append(f"{node}: this node must serve {address}, but {interface} does not have it")

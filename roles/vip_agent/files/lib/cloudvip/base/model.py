@@ -263,7 +263,7 @@ def _audit(
     lost = [s for s in existing if s.cloud is Presence.ELSEWHERE]
     if not lost:
         return local
-    doubt = ", or its answer is out of date" * any(s.doubtful for s in lost)
+    doubt = ", or its answer is out of date" if any(s.doubtful for s in lost) else ""
     reason = f"{'the cloud delivers elsewhere' + doubt if exclusive else 'another node has'}: {_names(lost)}"
     is_unrivalled = any(s.cloud is Presence.HERE or s.doubtful for s in existing) or all(s.free for s in existing)
     if len(lost) == len(existing) and not is_unrivalled:

@@ -79,7 +79,7 @@ def table(data: Dict[str, Any], verdict: Verdict) -> str:
         lines += [f"service {unit} of {name}: {state}" for unit, state in shown]
     for name, agent in data["agents"].items():
         lines.append(
-            f"service {name} ({agent['agent']}): {agent['state']}" + f" on {agent['node']}" * bool(agent["node"])
+            f"service {name} ({agent['agent']}): {agent['state']}" + (f" on {agent['node']}" if agent["node"] else "")
         )
     if "connections" in data and not data["connections"]["problem"]:
         lines.append(f"connections: {data['connections']['text']}")

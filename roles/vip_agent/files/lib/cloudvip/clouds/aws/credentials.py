@@ -44,7 +44,7 @@ class Metadata:
         except CloudError as error:
             raise CloudError(ErrorKind.RETRYABLE, f"metadata service: {error}") from error
         if answer.status != 200:
-            hint = "; the instance has no profile with a role yet" * (answer.status == 404 and _ROLES in path)
+            hint = "; the instance has no profile with a role yet" if answer.status == 404 and _ROLES in path else ""
             raise CloudError(ErrorKind.RETRYABLE, f"metadata service: {path}: status {answer.status}{hint}")
         return answer.body.decode("utf-8", "replace").strip()
 

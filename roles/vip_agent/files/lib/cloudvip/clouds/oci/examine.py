@@ -226,7 +226,7 @@ def _allowed(client: Client, vip: Vip, holder: Location, deadline: Deadline) -> 
     etag = read.headers.get("etag") or "none"
     write = attempt(writing, "PUT", {"vnicId": vnic_id} if vnic_id else as_it_is, etag)
     if not isinstance(write, CloudError) or write.kind is ErrorKind.CONFLICT:
-        untried = f"; {' and '.join(MOVE)} can only be tried while a VNIC has it" * (vip.ipv6 and not vnic_id)
+        untried = f"; {' and '.join(MOVE)} can only be tried while a VNIC has it" if vip.ipv6 and not vnic_id else ""
         yield ok(writing, f"allowed for {address} (it was left where it is{untried})")
         return
     part: Tuple[str, ...] = ()

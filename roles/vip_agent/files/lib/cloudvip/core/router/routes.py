@@ -41,7 +41,7 @@ def read(ip: Ip, ours: bool = True) -> Set[Route]:
     try:
         return {
             Route(
-                route["dst"] + "/32" * ("/" not in route["dst"]),
+                route["dst"] + ("/32" if "/" not in route["dst"] else ""),
                 route.get("gateway", ""),
                 route.get("dev", "no interface"),
             )

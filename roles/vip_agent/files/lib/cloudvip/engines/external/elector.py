@@ -111,7 +111,9 @@ class ElectorService:
             return
         if not (refusal and self._refusal):
             # The query may have a secret.
-            self._mover.log.decision("elector", url.partition("?")[0], answer.result, note=refusal or "paused" * paused)
+            self._mover.log.decision(
+                "elector", url.partition("?")[0], answer.result, note=refusal or ("paused" if paused else "")
+            )
         self._result, self._paused, self._refusal = answer.result, paused, refusal
         self._heard = self._heard or answer.result != SILENT
         said = {"word": self._result, "heard": self._heard, "paused": paused}

@@ -53,7 +53,7 @@ class PacemakerSteering(Steering):
             if not found:
                 return node
             reasons += found
-        raise MoveError(f"{wanted or 'no other node'} would {'not ' * bool(wanted)}take over: " + _listed(reasons))
+        raise MoveError(f"{wanted or 'no other node'} would {'not ' if wanted else ''}take over: " + _listed(reasons))
 
     def begin(self) -> None:
         """Unlike `crm_resource --move` and `--clear`, this touches no constraint that a person has made."""

@@ -103,7 +103,7 @@ def cached_node(mover: Mover, config: Config, held: Optional[Dict[str, Location]
 
 def _configuration(node: Node) -> Iterator[Finding]:
     groups, vips = len(node.config.groups), len(node.vips)
-    yield ok("configuration", f"{groups} group{'s' * (groups != 1)}, {vips} VIP{'s' * (vips != 1)}")
+    yield ok("configuration", f"{groups} group{'s' if groups != 1 else ''}, {vips} VIP{'s' if vips != 1 else ''}")
 
 
 def _engine(node: Node) -> Iterator[Finding]:

@@ -72,7 +72,7 @@ def _routes(node: Node, routing: Routing) -> Iterator[Finding]:
         vips = (vip for name in {route.interface for route in wanted - present} for vip in node.on(name, node.routed))
         yield node.cannot_serve(vips, failure("routes", text, _REPAIR, temporary=True))
     elif names:
-        yield ok("routes", f"to {len(names)} network{'s' * (len(names) > 1)}")
+        yield ok("routes", f"to {len(names)} network{'s' if len(names) > 1 else ''}")
     for route in sorted(present - wanted)[:1]:
         yield warning("routes", f"{route} is no longer configured", _REPAIR)
     ours = {ipaddress.IPv4Network(route.destination): route for route in wanted}
