@@ -4,12 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.1.0"
   short_description: Build the configuration of a node's mover
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Returns the content of C(/etc/cloudvip/config.json) for one node.
-    - Its C(interfaces) are the interfaces of secondary VNICs that carry a VIP and that no network manager configures. Each gets
-      the lowest free routing table from 7000 to 7999, and keeps it.
-    - With the engine keepalived, its C(vrrp) has the virtual router id of each group.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, node, vnics, private_ips, oci, predicted
   options:
     _input:
@@ -40,16 +35,3 @@ DOCUMENTATION:
       description: Whether private IPs may be missing, because check mode does not create them.
       type: bool
       default: false
-EXAMPLES: |
-  - name: Write the configuration
-    ansible.builtin.copy:
-      content: >-
-        {{ cloudvip_model
-           | cloudvip.ha.agent_config(node='vr1', vnics=ansible_facts['cloudvip_vnic'].vnics, oci=settings)
-           | to_nice_json }}
-      dest: /etc/cloudvip/config.json
-      mode: "0640"
-RETURN:
-  _value:
-    description: The configuration.
-    type: dict

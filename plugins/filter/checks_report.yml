@@ -4,9 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.1.0"
   short_description: Report the health checks that fail on a node
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Turns the output of C(cloudvip check --json) into a text that says what fails, where, and what to do.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, node, serving
   options:
     _input:
@@ -23,11 +21,3 @@ DOCUMENTATION:
         - With V(false), report only if it serves none.
       type: bool
       required: true
-EXAMPLES: |
-  - name: Refuse checks that would take a VIP away
-    ansible.builtin.assert:
-      that: tried.stdout | cloudvip.ha.checks_report(node=inventory_hostname, serving=true) == ''
-RETURN:
-  _value:
-    description: The text, empty if there is nothing to say.
-    type: str

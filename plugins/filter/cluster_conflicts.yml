@@ -4,10 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.1.0"
   short_description: List conflicts between the clusters of an inventory
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Compares each cluster with those before it in the inventory. Two clusters may not share a machine, the address of a VIP in the
-      same subnet, the name of a public IP, or a route rule.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, hostvars, groups, hosts
   options:
     _input:
@@ -28,15 +25,3 @@ DOCUMENTATION:
       type: list
       elements: str
       required: true
-EXAMPLES: |
-  - name: Refuse a VIP that two clusters have
-    ansible.builtin.fail:
-      msg: "{{ conflicts | join('; ') }}"
-    when: conflicts | length > 0
-    vars:
-      conflicts: "{{ cloudvip_nodes | cloudvip.ha.cluster_conflicts(hostvars, groups, ansible_play_hosts_all) }}"
-RETURN:
-  _value:
-    description: The conflicts. Each names both clusters.
-    type: list
-    elements: str

@@ -4,14 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.1.0"
   short_description: Choose the node ids of a corosync cluster
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Returns an id for each node. A running corosync fails if the id of any node changes in its configuration.
-    - So a node keeps the id that it has in the members' files, wherever it is in the list. A new node gets the next number above
-      all known ids, even if other nodes have left.
-    - Refuses files in which a node has several ids or an id several nodes, and members that are missing in their own file.
-    - Refuses a list that would cost the running nodes their quorum, for example more new nodes than members.
-    - Ignores nodes at 127.0.0.1, which are from the default configuration of the distributions.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, files, running, device, addresses
   options:
     _input:
@@ -40,26 +33,3 @@ DOCUMENTATION:
         - The address of each node. If a node's files have another one, a new machine has taken its name, and gets an id of its own.
       type: dict
       version_added: "0.2.0"
-EXAMPLES: |
-  - name: Show the ids
-    ansible.builtin.debug:
-      msg: "{{ ['vr1', 'vr2', 'vr4'] | cloudvip.ha.corosync_ids(files={'vr1': text}, running={}) }}"
-    vars:
-      text: |
-        nodelist {
-          node {
-            name: vr2
-            nodeid: 2
-            ring0_addr: 192.0.2.12
-          }
-          node {
-            name: vr1
-            nodeid: 1
-            ring0_addr: 192.0.2.11
-          }
-        }
-RETURN:
-  _value:
-    description: The node ids.
-    type: dict
-    sample: {vr1: 1, vr2: 2, vr4: 3}

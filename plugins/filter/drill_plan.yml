@@ -4,9 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.2.0"
   short_description: Plan a drill of a cluster
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Says what to do to the holder of a VIP group, and finds the reasons not to. Changes nothing.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, hostvars, answers
   options:
     _input:
@@ -53,12 +51,3 @@ DOCUMENTATION:
       type: str
       default: ""
       version_added: "0.2.0"
-EXAMPLES: |
-  - name: Plan the drill
-    ansible.builtin.set_fact:
-      plan: "{{ ansible_play_hosts_all | cloudvip.ha.drill_plan(hostvars, 'status_of_node', kind='freeze') }}"
-    run_once: true
-RETURN:
-  _value:
-    description: C(problems), the reasons why there can be no drill. If there are none, also what the playbook needs for one.
-    type: dict

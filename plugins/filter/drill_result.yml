@@ -4,9 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.2.0"
   short_description: Judge a drill, and draw it
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Makes a page for the browser of what a prober has measured and what the nodes have written.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, hostvars, answers, journals, plan, measured, began
   options:
     _input:
@@ -42,12 +40,3 @@ DOCUMENTATION:
       description: The result of M(cloudvip.ha.tcp_probe), if the drill has held connections open.
       type: dict
       version_added: "0.2.0"
-EXAMPLES: |
-  - name: Judge the drill
-    ansible.builtin.set_fact:
-      judged: "{{ nodes | cloudvip.ha.drill_result(hostvars, 'status_of_node', 'journal_of_node', plan, measured, began) }}"
-    run_once: true
-RETURN:
-  _value:
-    description: The C(verdict) in a sentence, whether all is C(well), the C(problems), and the C(page).
-    type: dict

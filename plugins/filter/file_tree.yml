@@ -4,10 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.1.0"
   short_description: Read all files of a directory
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Returns the files below a directory of the controller as a list for M(cloudvip.ha.files).
-    - Leaves out compiled Python (C(__pycache__)).
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input
   options:
     _input:
@@ -25,13 +22,3 @@ DOCUMENTATION:
       type: bool
       default: true
       version_added: "0.2.0"
-EXAMPLES: |
-  - name: Install a program
-    cloudvip.ha.files:
-      files: "{{ (role_path ~ '/files/example') | cloudvip.ha.file_tree('/usr/lib/example') }}"
-      exact: [/usr/lib/example]
-RETURN:
-  _value:
-    description: The path and the content of each file.
-    type: list
-    elements: dict

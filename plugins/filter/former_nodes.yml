@@ -4,11 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.2.0"
   short_description: Return the nodes that a cluster had and the inventory does not have any more
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Each node keeps the addresses of all nodes of its cluster. A node that another machine replaces counts too.
-    - Only for clusters with keepalived. Those with Pacemaker know who is a member.
-    - Run the role P(cloudvip.ha.node#role) first, which asks the nodes.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, hostvars
   options:
     _input:
@@ -25,11 +21,3 @@ DOCUMENTATION:
       type: list
       elements: str
       default: []
-EXAMPLES: |
-  - name: Show which nodes have left
-    ansible.builtin.debug:
-      msg: "{{ cloudvip_nodes | cloudvip.ha.former_nodes(hostvars) }}"
-RETURN:
-  _value:
-    description: The address of each node.
-    type: dict

@@ -4,10 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.1.0"
   short_description: List why an inventory has no usable clusters
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Lists files that are missing or that Ansible cannot read, with the line and the reason, and hosts that belong to no cluster or to
-      several.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, groups, hostvars, root
   options:
     _input:
@@ -27,15 +24,3 @@ DOCUMENTATION:
       description: The group that holds the hosts of all clusters.
       type: str
       default: cloudvip
-EXAMPLES: |
-  - name: Refuse an inventory without clusters
-    ansible.builtin.fail:
-      msg: "{{ problems | join('; ') }}"
-    when: problems | length > 0
-    vars:
-      problems: "{{ ansible_inventory_sources | cloudvip.ha.inventory_problems(groups, hostvars) }}"
-RETURN:
-  _value:
-    description: The problems.
-    type: list
-    elements: str

@@ -4,10 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.2.0"
   short_description: Tell whether a node has files as they should be
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Compares the input of M(cloudvip.ha.files) with what M(cloudvip.ha.node_info) has found.
-    - A file at which that module has not looked counts as different.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input
   options:
     _input:
@@ -24,12 +21,3 @@ DOCUMENTATION:
       type: list
       elements: path
       default: []
-EXAMPLES: |
-  - name: Write the files if they differ
-    cloudvip.ha.files:
-      files: "{{ wanted }}"
-    when: not wanted | cloudvip.ha.is_written(found)
-RETURN:
-  _value:
-    description: Whether nothing has to change.
-    type: bool

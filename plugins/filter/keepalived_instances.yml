@@ -4,11 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.1.0"
   short_description: List the VRRP instances of a node
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Returns the values for C(keepalived.conf) on one node, with an instance for each VIP group.
-    - The group's preferred node has the highest priority, and the others follow in their order. The priorities are far apart, because a
-      node with a higher one also takes over sooner.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, node, advert_int, down_timer_adverts, preempt_delay, known
   options:
     _input:
@@ -40,17 +36,3 @@ DOCUMENTATION:
       type: list
       elements: list
       default: []
-EXAMPLES: |
-  - name: Show the instances of this node
-    ansible.builtin.debug:
-      msg: "{{ cloudvip_model | cloudvip.ha.keepalived_instances(node='vr1', advert_int=0.1, down_timer_adverts=5) }}"
-RETURN:
-  _value:
-    description:
-      - The instances, in the order of the model's groups.
-      - Each has the keys C(name), C(interface), C(tracked), C(virtual_router_id), C(priority), C(advert_int),
-        C(down_timer_adverts), C(preempt_delay), C(source), C(peers), C(marker) and C(definitions).
-      - C(definitions) maps each interface to the variable that C(keepalived.conf) uses for it. The variable's name contains the interface's
-        IP or MAC address, by which C(cloudvip vrrp --interfaces) finds the interface after a boot has renamed it.
-    type: list
-    elements: dict

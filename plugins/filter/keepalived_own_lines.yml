@@ -4,10 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.1.0"
   short_description: Find lines that a person has added to keepalived.conf
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Looks at files that the role C(keepalived) has written, and returns the lines and blocks that no version of the role has written.
-    - Ignores different values, so a changed list of VIPs does not count as an addition.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, template
   options:
     _input:
@@ -18,12 +15,3 @@ DOCUMENTATION:
       description: The text of the role's template.
       type: str
       required: true
-EXAMPLES: |
-  - name: Show what would be lost
-    ansible.builtin.debug:
-      msg: "{{ {'n1': lookup('file', 'n1.conf')} | cloudvip.ha.keepalived_own_lines(lookup('file', 'keepalived.conf.j2')) }}"
-RETURN:
-  _value:
-    description: Each added line, with its node and the block that contains it. An added block appears only with its first line.
-    type: list
-    elements: str

@@ -4,10 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.1.0"
   short_description: List other members that a network security group would lose
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - A cluster's own group contains only the cluster's nodes, so the role removes all other members. If somebody else uses a group of
-      that name, its members must stay.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, name
   options:
     _input:
@@ -18,12 +15,3 @@ DOCUMENTATION:
       description: The name of the group.
       type: str
       required: true
-EXAMPLES: |
-  - name: Refuse the group of other servers
-    ansible.builtin.assert:
-      that: planned.diff | cloudvip.ha.oci_foreign_members('web') | length == 0
-RETURN:
-  _value:
-    description: The problems. Empty if there are none.
-    type: list
-    elements: str

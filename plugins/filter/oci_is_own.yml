@@ -4,9 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.1.0"
   short_description: Tell whether the role may change a dynamic group or a policy
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - The role C(oci) may change an object that has the description, and a rule or statements, as the role writes them.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, description
   options:
     _input:
@@ -17,11 +15,3 @@ DOCUMENTATION:
       description: The description of the cluster's own object.
       type: str
       required: true
-EXAMPLES: |
-  - name: Change the group only if it is ours
-    ansible.builtin.debug:
-      msg: "{{ planned.diff.before | cloudvip.ha.oci_is_own('The nodes of the cluster vrouters') }}"
-RETURN:
-  _value:
-    description: Whether the role may change it. Also true if the object does not exist.
-    type: bool

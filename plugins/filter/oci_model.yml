@@ -4,10 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.1.0"
   short_description: Complete a model with the private IPs of its VIPs
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Adds its private IP to each VIP, and its revision to each VIP group. When the revision changes, the group's holder applies the
-      changes.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, private_ips, predicted
   options:
     _input:
@@ -22,11 +19,3 @@ DOCUMENTATION:
       description: Whether private IPs may be missing, because check mode does not create them.
       type: bool
       default: false
-EXAMPLES: |
-  - name: Complete the model
-    ansible.builtin.set_fact:
-      model: "{{ cloudvip_model | cloudvip.ha.oci_model(reserved.private_ips) }}"
-RETURN:
-  _value:
-    description: The model.
-    type: dict

@@ -4,10 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.1.0"
   short_description: List the rules of a security group that only the previous engine needed
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Returns the option O(cloudvip.ha.oci_network_security_group#module:rules) that removes the rules of other engines from a cluster's group.
-    - Rules that somebody else has added stay.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input
   options:
     _input:
@@ -20,16 +17,3 @@ DOCUMENTATION:
       type: str
       choices: [pacemaker, keepalived, external]
       required: true
-EXAMPLES: |
-  - name: Remove what Pacemaker needed
-    cloudvip.ha.oci_network_security_group:
-      name: cloudvip-vrouters
-      compartment_id: ocid1.compartment.oc1..cccc
-      vcn_id: ocid1.vcn.oc1.iad.dddd
-      rules: "{{ found.network_security_groups[0].rules | cloudvip.ha.oci_old_rules(engine='keepalived') }}"
-      purge_rules: false
-RETURN:
-  _value:
-    description: The rules.
-    type: list
-    elements: dict

@@ -4,9 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.1.0"
   short_description: List the private IPs of a cluster's VIPs
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Turns the model into the option O(cloudvip.ha.oci_private_ip#module:private_ips).
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, state, vnics
   options:
     _input:
@@ -24,20 +22,3 @@ DOCUMENTATION:
         - VNICs by OCID, as M(cloudvip.ha.oci_vnic) returns them. If one of them can carry a VIP, the module need not look up the VIP's
           subnet.
       type: dict
-EXAMPLES: |
-  - name: Reserve the addresses
-    cloudvip.ha.oci_private_ip:
-      private_ips: "{{ cloudvip_model | cloudvip.ha.oci_private_ip_requests('present') }}"
-RETURN:
-  _value:
-    description: One entry per VIP.
-    type: list
-    elements: dict
-    sample:
-      - address: 192.0.2.50
-        vnic_ids: [ocid1.vnic.a, ocid1.vnic.b]
-        subnet_id: ocid1.subnet.c
-        state: present
-        display_name: vrouters-transit
-        tags: {}
-        label: cloudvip_vips (transit).address

@@ -4,10 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.1.0"
   short_description: Write the policy statements that a cluster needs
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - The statements permit the members of a dynamic group to do what the features need, and nothing else.
-    - By default, the members can neither create nor delete an address.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, compartment_id, features, whole_verbs, tag
   options:
     _input:
@@ -40,20 +37,3 @@ DOCUMENTATION:
       type: str
       default: ""
       version_added: "0.2.0"
-EXAMPLES: |
-  - name: Let the group move private IPs
-    cloudvip.ha.oci_policy:
-      name: cloudvip-vrouters
-      compartment_id: ocid1.compartment.oc1..cccc
-      statements: "{{ group_id | cloudvip.ha.oci_statements('ocid1.compartment.oc1..cccc') }}"
-
-  - name: Let the group move private IPs and IPv6 addresses
-    cloudvip.ha.oci_policy:
-      name: cloudvip-vrouters
-      compartment_id: ocid1.compartment.oc1..cccc
-      statements: "{{ group_id | cloudvip.ha.oci_statements('ocid1.compartment.oc1..cccc', ['move', 'ipv6']) }}"
-RETURN:
-  _value:
-    description: The statements.
-    type: list
-    elements: str

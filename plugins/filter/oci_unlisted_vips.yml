@@ -4,9 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.1.0"
   short_description: Write the lines that delete VIPs which the inventory no longer lists
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Returns a line of C(cloudvip_vips) with C(state=absent) for each private IP.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, cluster, vnics
   options:
     _input:
@@ -22,13 +20,3 @@ DOCUMENTATION:
       type: list
       elements: dict
       required: true
-EXAMPLES: |
-  - name: Say how to delete them
-    ansible.builtin.debug:
-      msg: "{{ planned.unlisted | cloudvip.ha.oci_unlisted_vips('web', ansible_facts.cloudvip_vnic.vnics) }}"
-RETURN:
-  _value:
-    description: The lines.
-    type: list
-    elements: str
-    sample: ["- {name: shop, address: '192.0.2.50', prefix: 24, state: absent}"]

@@ -4,10 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.2.0"
   short_description: List what the nodes that answer need in OpenStack
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Returns what P(cloudvip.ha.openstack_requests#filter) does. It needs no model, which can only be built while all nodes answer.
-    - Leaves out absent VIPs, and those that it cannot read.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, cluster, engine, vnics
   options:
     _input:
@@ -26,12 +23,3 @@ DOCUMENTATION:
       description: The fact C(cloudvip_vnic) of each node, by the node's name. It is empty for nodes that do not answer.
       type: dict
       required: true
-EXAMPLES: |
-  - name: Find the addresses that a node may not use
-    cloudvip.ha.openstack_address_pair:
-      pairs: "{{ (cloudvip_vips | cloudvip.ha.openstack_needed('web', 'pacemaker', vnics)).pairs }}"
-    check_mode: true
-RETURN:
-  _value:
-    description: The options of the modules.
-    type: dict

@@ -4,10 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.2.0"
   short_description: List the rules of a security group that only the previous engine needed
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Returns the option O(cloudvip.ha.openstack_security_group#module:rules) that removes the rules of other engines from a cluster's group.
-    - Rules that somebody else has added stay.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input
   options:
     _input:
@@ -20,15 +17,3 @@ DOCUMENTATION:
       type: str
       choices: [pacemaker, keepalived, external]
       required: true
-EXAMPLES: |
-  - name: Remove what Pacemaker needed
-    cloudvip.ha.openstack_security_group:
-      name: cloudvip-web
-      cluster: web
-      rules: "{{ planned.security_group.rules | cloudvip.ha.openstack_old_rules(engine='keepalived') }}"
-      purge_rules: false
-RETURN:
-  _value:
-    description: The rules.
-    type: list
-    elements: dict

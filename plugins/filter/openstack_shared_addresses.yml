@@ -4,10 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.2.0"
   short_description: List addresses that two clusters both want to use
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Compares the plans of M(cloudvip.ha.openstack_vip) for the clusters of a run. Two clusters may have the same address in different
-      subnets.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, hostvars
   options:
     _input:
@@ -19,15 +16,3 @@ DOCUMENTATION:
       description: The C(hostvars) of Ansible. The plans are in C(__openstack_planned).
       type: dict
       required: true
-EXAMPLES: |
-  - name: Refuse a VIP that two clusters have
-    ansible.builtin.fail:
-      msg: "{{ shared | join('; ') }}"
-    when: shared | length > 0
-    vars:
-      shared: "{{ ansible_play_hosts_all | cloudvip.ha.openstack_shared_addresses(hostvars) }}"
-RETURN:
-  _value:
-    description: The problems. Empty if there are none.
-    type: list
-    elements: str

@@ -4,9 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.2.0"
   short_description: Say how a node leaves its cluster, or why it may not
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - The others must be enough for a cluster, answer, and be able to take over. The node itself may be dead.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, node, present, hostvars, register
   options:
     _input:
@@ -31,12 +29,3 @@ DOCUMENTATION:
       description: The variable in which each node has the result of C(cloudvip status --json).
       type: str
       required: true
-EXAMPLES: |
-  - name: Plan the removal
-    ansible.builtin.set_fact:
-      remove_plan: "{{ cloudvip_nodes | cloudvip.ha.removal_plan('vr3', cloudvip_present_nodes, hostvars, 'status') }}"
-RETURN:
-  _value:
-    description:
-      - The C(problems), whether the node C(answers) and whether it C(serves) VIPs, and the C(others) that the cluster has already.
-    type: dict

@@ -4,9 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.2.0"
   short_description: Say in which order to take the nodes of a cluster out of service
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Those that serve the fewest VIP groups come first. Then a group moves to a node that has had its turn.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, hostvars, register
   options:
     _input:
@@ -22,12 +20,3 @@ DOCUMENTATION:
       description: The variable in which each node has the result of C(cloudvip status --json).
       type: str
       required: true
-EXAMPLES: |
-  - name: See which node to begin with
-    ansible.builtin.debug:
-      msg: "{{ cloudvip_nodes | cloudvip.ha.update_order(hostvars, 'status_of_node') | first }}"
-RETURN:
-  _value:
-    description: The nodes.
-    type: list
-    elements: str

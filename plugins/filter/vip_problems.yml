@@ -4,10 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.1.0"
   short_description: List what is wrong with the list of VIPs
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Returns every problem for which P(cloudvip.ha.vip_model#filter) would refuse the same input, each with the variable,
-      its value and what was expected.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input
   options:
     _input:
@@ -95,15 +92,3 @@ DOCUMENTATION:
     settings:
       description: More variables by name. A placeholder of the example inventory in one of them is an error.
       type: dict
-EXAMPLES: |
-  - name: Refuse bad input
-    ansible.builtin.assert:
-      that: problems | length == 0
-      fail_msg: "{{ problems | join('; ') }}"
-    vars:
-      problems: "{{ cloudvip_vips | cloudvip.ha.vip_problems(cluster='vrouters', nodes=['vr1', 'vr2']) }}"
-RETURN:
-  _value:
-    description: The problems.
-    type: list
-    elements: str

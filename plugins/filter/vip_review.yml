@@ -4,9 +4,7 @@ DOCUMENTATION:
   author: The cloudvip authors
   version_added: "0.1.0"
   short_description: Build the model, or list what is wrong with the list of VIPs
-  description:
-    - Kept for compatibility; the roles do not use it.
-    - Does the work of P(cloudvip.ha.vip_model#filter) and P(cloudvip.ha.vip_problems#filter) at once.
+  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input
   options:
     _input:
@@ -94,12 +92,3 @@ DOCUMENTATION:
     settings:
       description: More variables by name. A placeholder of the example inventory in one of them is an error.
       type: dict
-EXAMPLES: |
-  - name: Keep the model, or refuse the input
-    ansible.builtin.set_fact:
-      review: "{{ cloudvip_vips | cloudvip.ha.vip_review(cluster='vrouters', nodes=['vr1', 'vr2']) }}"
-    failed_when: review.problems | length > 0
-RETURN:
-  _value:
-    description: C(model), which is empty when something is wrong, and C(problems), a list of texts.
-    type: dict
