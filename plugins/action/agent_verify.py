@@ -11,6 +11,7 @@ from ..plugin_utils._action import Action
 from ..plugin_utils._agent.network import has_leftovers
 from ..plugin_utils._problems import RefusalError
 from ..plugin_utils._reports.nodes import vip_disagreements, vip_unsettled
+from ..plugin_utils._types import Model
 
 _PROGRAM = "/usr/sbin/cloudvip"
 
@@ -41,7 +42,7 @@ class ActionModule(Action):
         leftovers = has_leftovers(model, node, arguments["vnic"])
         return {"changed": changed, "stdout": self._answer["stdout"], "has_leftovers": leftovers}
 
-    def _ask(self, model: dict[str, Any], node: str) -> str:
+    def _ask(self, model: Model, node: str) -> str:
         self._answer = answer = self.command([_PROGRAM, "status", "--json"])
         if answer["rc"] == 0:
             self._problems = vip_unsettled(json.loads(answer["stdout"]), model, node)
@@ -49,7 +50,7 @@ class ActionModule(Action):
             self._problems = [f"{node}: {answer['stderr'] or answer['stdout']}"]
         return "; ".join(self._problems)
 
-    def _compare(self, model: dict[str, Any], registered: str) -> None:
+    def _compare(self, model: Model, registered: str) -> None:
         nodes = self.in_play(model["nodes"])
         if nodes[:1] == [self.node]:
             statuses = {node: json.loads(self.variable_of(node, registered)["stdout"]) for node in nodes}

@@ -18,7 +18,7 @@ class ActionModule(Action):
 
     def act(self, _arguments: dict[str, Any]) -> dict[str, Any]:
         """Return the roles of each cluster that has work, and what changes."""
-        work, lines, seen = {}, [], set()
+        work, lines, seen = {}, [], set[str]()
         for host in self.variables["ansible_play_hosts"]:
             if host in seen:
                 continue

@@ -12,9 +12,10 @@ from ..module_utils import _firewalld
 from ..module_utils._peers import PCS
 from ._agent.bindings import vip_interfaces
 from ._engines import ENGINES, traffic_of
+from ._types import Model
 
 
-def plan(model: Mapping[str, Any], node: str, states: Mapping[str, str], pcs: bool) -> dict[str, Any]:
+def plan(model: Model, node: str, states: Mapping[str, str], pcs: bool) -> dict[str, Any]:
     """Return the other nodes, what they send, and the interfaces on which the node forwards packets.
 
     :param states: the state of each engine's units on the node
@@ -40,7 +41,7 @@ def plan(model: Mapping[str, Any], node: str, states: Mapping[str, str], pcs: bo
     }
 
 
-def _routed(model: Mapping[str, Any], node: str) -> list[str]:
+def _routed(model: Model, node: str) -> list[str]:
     """Return the interfaces with VIPs, and the first one if routes of the cloud may lead to what is behind that."""
     return sorted({*vip_interfaces(model, node), *([model["interfaces"][node]] if model.get("has_routes") else [])})
 

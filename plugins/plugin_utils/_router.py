@@ -5,16 +5,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from typing import Any
 
 from ._agent.routing import peers
+from ._types import Model
 
 _UNIT = "cloudvip-conntrackd@{}.service"
 _FILE = "/etc/cloudvip/conntrackd/{}.conf"
 
 
-def plan(model: Mapping[str, Any], node: str, configured: Iterable[str]) -> dict[str, Any]:
+def plan(model: Model, node: str, configured: Iterable[str]) -> dict[str, Any]:
     """Return the node's conntrackd for each other node.
 
     :param configured: the files that it has for these now

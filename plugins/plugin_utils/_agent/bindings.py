@@ -10,6 +10,7 @@ from typing import Any
 
 from .._clouds import cloud_of
 from .._model.interfaces import Key, interfaces
+from .._types import Model
 
 
 def bound(group: Mapping[str, Any], node: str) -> list[tuple[Mapping[str, Any], Mapping[str, Any]]]:
@@ -17,12 +18,12 @@ def bound(group: Mapping[str, Any], node: str) -> list[tuple[Mapping[str, Any], 
     return [(vip, vip["bindings"][node]) for vip in group["vips"] if node in vip["bindings"]]
 
 
-def vip_interfaces(model: Mapping[str, Any], node: str) -> list[str]:
+def vip_interfaces(model: Model, node: str) -> list[str]:
     """Return the interfaces on which a node can have VIPs."""
     return sorted({binding["interface"] for group in model["groups"] for _, binding in bound(group, node)})
 
 
-def configured_interfaces(model: Mapping[str, Any], node: str, vnics: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+def configured_interfaces(model: Model, node: str, vnics: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     """Return how the node's program configures the interfaces for the VIPs of the model."""
     vips: dict[Key, list[str]] = {}
     for group in model["groups"]:
@@ -31,7 +32,7 @@ def configured_interfaces(model: Mapping[str, Any], node: str, vnics: Sequence[M
     return {**interfaces(vnics, vips, model["router"], cloud_of(model).has_ports), "router": model["router"]}
 
 
-def neighbours(model: Mapping[str, Any], node: str) -> dict[str, dict[str, str]]:
+def neighbours(model: Model, node: str) -> dict[str, dict[str, str]]:
     """Return the other nodes' interfaces on the link of each of a node's own, by the addresses of both."""
     found: dict[str, dict[str, str]] = {}
     for group in model["groups"]:

@@ -19,8 +19,8 @@ from typing import Any
 from .._engines import engine_of
 from .._model.checks import as_service_check
 from .._paths import ROLES
+from .._types import Model
 
-Model = Mapping[str, Any]
 Reports = Mapping[str, Mapping[str, Any]]
 
 _LIBRARY = ROLES / "vip_agent" / "files" / "lib"

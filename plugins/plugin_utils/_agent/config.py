@@ -14,14 +14,13 @@ from .._engines import engine_of, traffic_of
 from .._model import elector
 from .._model.notify import parse_hooks
 from .._problems import Problems, RefusalError
+from .._types import Model
 from . import routing
 from .bindings import bound, configured_interfaces, neighbours, vip_interfaces
 from .site import site
 
 
-def _completed(
-    model: Mapping[str, Any], private_ips: Mapping[str, Mapping[str, Any]] | None, predicted: bool
-) -> Mapping[str, Any]:
+def _completed(model: Model, private_ips: Mapping[str, Mapping[str, Any]] | None, predicted: bool) -> Model:
     """Return the model with the VIPs' private IPs, which the caller may also pass separately."""
     if private_ips is None:
         return model
@@ -30,14 +29,14 @@ def _completed(
 
 
 def vip_revisions(
-    model: Mapping[str, Any], private_ips: Mapping[str, Mapping[str, Any]] | None = None, predicted: bool = False
+    model: Model, private_ips: Mapping[str, Mapping[str, Any]] | None = None, predicted: bool = False
 ) -> dict[str, str]:
     """Return a fingerprint of each group's addresses and objects, which is the same for every node."""
     return {group["name"]: group["revision"] for group in _completed(model, private_ips, predicted)["groups"]}
 
 
 def agent_config(
-    model: Mapping[str, Any],
+    model: Model,
     node: str,
     vnics: Sequence[Mapping[str, Any]],
     private_ips: Mapping[str, Mapping[str, Any]] | None = None,
@@ -104,7 +103,7 @@ def with_former_groups(config: Mapping[str, Any], former: Mapping[str, Sequence[
     return {**config, "former_groups": kept, "services": services}
 
 
-def _peer_traffic(model: Mapping[str, Any]) -> list[dict[str, Any]]:
+def _peer_traffic(model: Model) -> list[dict[str, Any]]:
     """Return what the nodes send to each other, each with its first port."""
     return [
         {"name": name, "protocol": protocol, "port": int(ports.partition("-")[0]) if ports else 0}
@@ -112,13 +111,13 @@ def _peer_traffic(model: Mapping[str, Any]) -> list[dict[str, Any]]:
     ]
 
 
-def _watches_health(model: Mapping[str, Any]) -> bool:
+def _watches_health(model: Model) -> bool:
     """Tell whether a node can be unable to serve while its engine hears the others, and the engine could act on it."""
     has_more = any(set(vip_interfaces(model, node)) - {first} for node, first in model.get("interfaces", {}).items())
     return engine_of(model).control is not None and bool(model["router"] or has_more)
 
 
-def _services(model: Mapping[str, Any]) -> dict[str, list[dict[str, Any]]]:
+def _services(model: Model) -> dict[str, list[dict[str, Any]]]:
     """Return the units that follow each VIP group, in their order. With keepalived, the node's program runs them."""
     found: dict[str, list[dict[str, Any]]] = {}
     for service in model.get("services", ()):
@@ -132,12 +131,12 @@ def notify_hooks(value: object) -> list[dict[str, Any]]:
     return parse_hooks(value, None, Problems())
 
 
-def _fencing(model: Mapping[str, Any]) -> dict[str, Any]:
+def _fencing(model: Model) -> dict[str, Any]:
     """Return what a node needs to know to fence the others: the instance of each."""
     return {"instances": model["instances"]} if "instances" in model else {}
 
 
-def _groups(model: Mapping[str, Any], node: str, cloud: str) -> dict[str, Any]:
+def _groups(model: Model, node: str, cloud: str) -> dict[str, Any]:
     """Return the VIP groups, as one node serves them."""
     on_node = CLOUDS[cloud].on_node or (lambda _vip, _binding: {})
     return {

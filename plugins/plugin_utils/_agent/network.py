@@ -9,14 +9,15 @@ import posixpath
 from collections.abc import Mapping
 from typing import Any
 
+from .._types import Model
 from .bindings import configured_interfaces
 
 
-def _configured(model: Mapping[str, Any], node: str, vnic: Mapping[str, Any]) -> set[str]:
+def _configured(model: Model, node: str, vnic: Mapping[str, Any]) -> set[str]:
     return {interface["mac"] for interface in configured_interfaces(model, node, vnic["vnics"])["interfaces"]}
 
 
-def retired(model: Mapping[str, Any], node: str, vnic: Mapping[str, Any]) -> set[str]:
+def retired(model: Model, node: str, vnic: Mapping[str, Any]) -> set[str]:
     """Return the MAC addresses of the interfaces that cloudvip has configured, and that no VIP needs any more.
 
     :param vnic: the node's ``cloudvip_vnic`` fact
@@ -24,20 +25,20 @@ def retired(model: Mapping[str, Any], node: str, vnic: Mapping[str, Any]) -> set
     return {interface["mac"] for interface in vnic["vnics"] if interface["owned"]} - _configured(model, node, vnic)
 
 
-def former_groups(model: Mapping[str, Any], vnic: Mapping[str, Any]) -> dict[str, list[str]]:
+def former_groups(model: Model, vnic: Mapping[str, Any]) -> dict[str, list[str]]:
     """Return the addresses of each group that the node knows and the model does not, such as a renamed one."""
     wanted = {group["name"] for group in model["groups"]}
     return {name: list(had) for name, had in vnic.get("site", {}).get("groups", {}).items() if name not in wanted}
 
 
-def has_leftovers(model: Mapping[str, Any], node: str, vnic: Mapping[str, Any]) -> bool:
+def has_leftovers(model: Model, node: str, vnic: Mapping[str, Any]) -> bool:
     """Tell whether the inventory has dropped VIPs, groups or interfaces that the node had before this run."""
     wanted = {vip["address"] for group in model["groups"] for vip in group["vips"]}
     dropped = set(vnic.get("vips", ())) - wanted
     return bool(dropped or model["absent"] or former_groups(model, vnic) or retired(model, node, vnic))
 
 
-def plan(model: Mapping[str, Any], node: str, vnic: Mapping[str, Any], keep_retired: bool) -> dict[str, Any]:
+def plan(model: Model, node: str, vnic: Mapping[str, Any], keep_retired: bool) -> dict[str, Any]:
     """Return the interfaces that network managers have to ignore, and those on which they have to leave VIPs alone.
 
     :param keep_retired: whether interfaces that no VIP needs stay ours, because the cluster still has VIPs there

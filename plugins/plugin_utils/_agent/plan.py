@@ -12,13 +12,14 @@ from .._clouds import cloud_name, cloud_of
 from .._clouds.record import Inputs
 from .._engines import engine_of
 from .._model.devices import DEVICES
+from .._types import Model
 from .._units import of_services
 from .check_trial import SERVICE_CHECK, new_checks
 
 _DROP_IN = "/etc/systemd/system/{}.service.d/50-cloudvip.conf"
 
 
-def features(model: Mapping[str, Any], vnic: Mapping[str, Any], inputs: Inputs) -> dict[str, Any]:
+def features(model: Model, vnic: Mapping[str, Any], inputs: Inputs) -> dict[str, Any]:
     """Return what follows from the cluster's cloud, checks and hooks.
 
     :param vnic: the node's ``cloudvip_vnic`` fact
@@ -44,7 +45,7 @@ def features(model: Mapping[str, Any], vnic: Mapping[str, Any], inputs: Inputs) 
     }
 
 
-def services(model: Mapping[str, Any], vnic: Mapping[str, Any]) -> dict[str, Any]:
+def services(model: Model, vnic: Mapping[str, Any]) -> dict[str, Any]:
     """Return the units that follow VIP groups, their files, and the files of those that go back to systemd."""
     following = [service for service in model.get("services", []) if service["unit"]]
     units = of_services(following)

@@ -10,6 +10,7 @@ from ipaddress import IPv4Address, IPv4Network
 from typing import Any
 
 from ...module_utils._peers import CONNTRACKD_PORTS, COROSYNC, PCS
+from .._types import Model
 from .bindings import bound
 
 Vnics = Sequence[Mapping[str, Any]]
@@ -17,7 +18,7 @@ Vnics = Sequence[Mapping[str, Any]]
 _VRRP = {"protocol": "112"}
 
 
-def peers(model: Mapping[str, Any], node: str) -> list[dict[str, Any]]:
+def peers(model: Model, node: str) -> list[dict[str, Any]]:
     """Return the nodes with which a node shares connections. Each has a port of its own, the same at both ends."""
     if not model.get("routing", {}).get("synced_group"):
         return []
@@ -29,7 +30,7 @@ def peers(model: Mapping[str, Any], node: str) -> list[dict[str, Any]]:
     ]
 
 
-def _subnets(model: Mapping[str, Any], node: str, vnics: Vnics) -> Iterator[tuple[dict[str, Any], str]]:
+def _subnets(model: Model, node: str, vnics: Vnics) -> Iterator[tuple[dict[str, Any], str]]:
     """Yield each subnet with the router of each of its networks, and its interface."""
     gateways = {(vnic["vnic_id"], vnic["interface"]): vnic["virtual_router_ip"] for vnic in vnics}
     bindings = {vip["address"]: binding for group in model["groups"] for vip, binding in bound(group, node)}
@@ -40,7 +41,7 @@ def _subnets(model: Mapping[str, Any], node: str, vnics: Vnics) -> Iterator[tupl
             yield {**subnet, "networks": [{"via": via, **each} for each in subnet["networks"]]}, binding["interface"]
 
 
-def of_node(model: Mapping[str, Any], node: str, vnics: Vnics) -> dict[str, Any]:
+def of_node(model: Model, node: str, vnics: Vnics) -> dict[str, Any]:
     """Return the part `routing` of a node's configuration."""
     sync = {
         "group": model["routing"]["synced_group"],
@@ -69,7 +70,7 @@ def of_node(model: Mapping[str, Any], node: str, vnics: Vnics) -> dict[str, Any]
     }
 
 
-def cut_off(model: Mapping[str, Any], node: str, vnics: Vnics, needed: Iterable[Mapping[str, Any]]) -> list[str]:
+def cut_off(model: Model, node: str, vnics: Vnics, needed: Iterable[Mapping[str, Any]]) -> list[str]:
     """Return the networks whose routes would lead the node another way to something that it needs.
 
     :param needed: the `paths` of the module `path_info`

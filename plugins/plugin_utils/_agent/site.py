@@ -13,6 +13,7 @@ from typing import Any
 from ...module_utils._secrets import masked
 from .._model.settings import VARIABLES
 from .._paths import ROLES
+from .._types import Model
 from .bindings import vip_interfaces
 
 # The keys of the model that are no settings for `site_changes` to compare. Every other key is one that only the site
@@ -46,7 +47,7 @@ def program() -> str:
     return digest.hexdigest()[:16]
 
 
-def site(model: Mapping[str, Any], node: str) -> dict[str, Any]:
+def site(model: Model, node: str) -> dict[str, Any]:
     """Return what the site playbook has configured beyond the VIPs, for `site_changes`."""
     return {
         "program": program(),
@@ -64,7 +65,7 @@ def site(model: Mapping[str, Any], node: str) -> dict[str, Any]:
     }
 
 
-def behind(model: Mapping[str, Any]) -> dict[str, list[str]]:
+def behind(model: Model) -> dict[str, list[str]]:
     """Return the networks that routers reach, and the VIPs with SNAT and with isolation."""
     subnets = model.get("routing", {}).get("subnets", ())
     return {
@@ -73,7 +74,7 @@ def behind(model: Mapping[str, Any]) -> dict[str, list[str]]:
     }
 
 
-def site_changes(model: Mapping[str, Any], nodes: Mapping[str, Mapping[str, Any]]) -> list[str]:
+def site_changes(model: Model, nodes: Mapping[str, Mapping[str, Any]]) -> list[str]:
     """Return what a cluster's inventory asks for that only the site playbook can do."""
     changes = []
     for name in model["nodes"]:

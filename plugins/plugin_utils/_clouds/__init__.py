@@ -6,9 +6,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
 
 from .._settings import TABLE
+from .._types import Model
 from . import aws, oci, openstack
 from .record import Cloud
 
@@ -31,6 +31,6 @@ def cloud_named(written: object) -> Cloud:
     return CLOUDS.get(cloud_name(written), CLOUDS["none"])
 
 
-def cloud_of(model: Mapping[str, Any]) -> Cloud:
+def cloud_of(model: Model) -> Cloud:
     """Return the record of a cluster's cloud."""
     return cloud_named(model.get("cloud"))

@@ -15,6 +15,7 @@ from typing import Any
 from ...module_utils._peers import peer_rules
 from .._engines import traffic_of
 from .._model import complete
+from .._types import Model
 from . import CLOUDS
 from .record import Data
 
@@ -47,7 +48,7 @@ class Request:
     """
 
     cloud: str
-    model: Data
+    model: Model
     facts: Mapping[str, Data]
     settings: Data = field(default_factory=dict)
     former: Collection[str] = ()
@@ -120,7 +121,7 @@ def do_step(request: Request, step: str, earlier: Data, run: Run, always: bool =
     }
 
 
-def _public(model: Data, public: Mapping[str, str | None], new: Collection[str]) -> list[str]:
+def _public(model: Model, public: Mapping[str, str | None], new: Collection[str]) -> list[str]:
     return [
         f"VIP {vip['name']} {vip['address']} has the {'new ' if vip['address'] in new else ''}public address {address}."
         for group in model["groups"]
@@ -129,7 +130,7 @@ def _public(model: Data, public: Mapping[str, str | None], new: Collection[str])
     ]
 
 
-def _unlisted(model: Data, addresses: Sequence[str]) -> list[str]:
+def _unlisted(model: Model, addresses: Sequence[str]) -> list[str]:
     if not addresses:
         return []
     taken = {vip["name"] for vip in [*model["absent"], *(vip for group in model["groups"] for vip in group["vips"])]}

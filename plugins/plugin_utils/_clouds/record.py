@@ -11,6 +11,7 @@ from typing import Any
 
 from .._problems import Problems
 from .._settings import Settings
+from .._types import Model
 
 # Returns the value of a variable by its name.
 Inputs = Callable[[str], Any]
@@ -79,4 +80,4 @@ class Cloud:
     tries_assumptions: bool = False
     objects: str = ""
     kinds: tuple[str, ...] = ()
-    of_vips: Callable[[Data, Data], tuple[Data, Mapping[str, Data]]] = lambda model, _result: (model, {})
+    of_vips: Callable[[Model, Data], tuple[Model, Mapping[str, Data]]] = lambda model, _result: (model, {})

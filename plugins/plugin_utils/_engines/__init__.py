@@ -10,6 +10,7 @@ from typing import Any
 
 from ...module_utils._peers import CONNTRACKD, Traffic
 from .._settings import TABLE
+from .._types import Model
 from . import external, keepalived, pacemaker
 from .record import Engine
 
@@ -35,7 +36,7 @@ def engine_of(values: Mapping[str, Any]) -> Engine:
     return engine_named(values.get("engine"))
 
 
-def traffic_of(model: Mapping[str, Any], engine: object = None) -> tuple[Traffic, ...]:
+def traffic_of(model: Model, engine: object = None) -> tuple[Traffic, ...]:
     """Return what the nodes of a cluster send to each other, with the engine of the model or with a given one."""
     shared = [CONNTRACKD] if model.get("sync_connections") else []
     return (*engine_named(engine or model.get("engine")).traffic, *shared)

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from ...module_utils._peers import Traffic
+from .._types import Model
 
 
 class Range(NamedTuple):
@@ -74,7 +75,7 @@ class Engine:
     preflights: tuple[str, ...] = ()
     timers: Mapping[str, Range] = field(default_factory=dict)
     control: Control | None = None
-    objects: Callable[[Mapping[str, Any]], list[str]] = lambda _model: []
+    objects: Callable[[Model], list[str]] = lambda _model: []
     check_user: str = "root"
     fences: bool = False
     has_quorum: bool = False

@@ -8,11 +8,12 @@ from __future__ import annotations
 import hashlib
 import json
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, cast
 
 from .._clouds import CLOUDS, cloud_named
 from .._problems import ModelError, Problems, check_placeholders
 from .._settings import Settings
+from .._types import Group, Model, ModelVip
 from .absence import memory
 from .checks import parse_checks
 from .elector import parse_elector
@@ -37,7 +38,7 @@ from .vips import (
 from .virtual_routers import virtual_router_ids
 
 
-def build(raw: object, settings: Settings) -> dict[str, Any]:
+def build(raw: object, settings: Settings) -> Model:
     """Check the whole input and return the model.
 
     :raises ModelError: listing every problem found
@@ -76,20 +77,19 @@ def build(raw: object, settings: Settings) -> dict[str, Any]:
 
     groups = list(dict.fromkeys(vip.group for vip in present))
     cloud = CLOUDS.get(settings.cloud)
-    model = {
+    model: Model = {
         "cluster": str(settings.cluster),
         "engine": settings.engine,
         "cloud": settings.cloud,
         "exclusive": bool(cloud and cloud.exclusive),
-        **plain_settings(settings),
+        **cast("Model", plain_settings(settings)),
         "forwarding": forwarding_of(settings),
         **fencing,
-        **({"quorum_device": settings.quorum_device} if settings.quorum_device else {}),
         **elector,
         **routing,
         "nodes": [str(node) for node in settings.nodes],
         "addresses": {node: str(own[0].address) for node, own in ports.items()},
-        "interfaces": {node: own[0].interface for node, own in ports.items()},
+        "interfaces": {node: _name(own[0]) for node, own in ports.items()},
         # Kept on every node for a run in which others are down.
         "members": memory(settings.vnics, only_of_absent_pods(vips, bindings, ports)),
         "checks": checks,
@@ -107,20 +107,22 @@ def build(raw: object, settings: Settings) -> dict[str, Any]:
         ],
         "absent": [_as_data(vip, bindings[vip.name]) for vip in vips if vip.state == "absent"],
     }
+    if settings.quorum_device:
+        model["quorum_device"] = str(settings.quorum_device)
     model |= linger_of(model, settings)
     # In clouds where VIPs are objects, the cloud's role completes the model.
     return model if cloud and cloud.on_node else complete(model, {})
 
 
-def complete(model: Mapping[str, Any], objects: Mapping[str, Mapping[str, str | None]]) -> dict[str, Any]:
+def complete(model: Model, objects: Mapping[str, Mapping[str, str | None]]) -> Model:
     """Return the model with what the cloud says about each VIP, and the revision of each group.
 
     :param objects: VIP's address -> what the cloud says about the VIP. Only the cloud's own code reads it, except for
         the `id`: a group with a new object gets a new revision.
     """
-    groups = []
+    groups: list[Group] = []
     for group in model["groups"]:
-        vips = [{**vip, "cloud": dict(objects.get(vip["address"], {}))} for vip in group["vips"]]
+        vips: list[ModelVip] = [{**vip, "cloud": dict(objects.get(vip["address"], {}))} for vip in group["vips"]]
         groups.append({**group, "vips": vips, "revision": _revision(vips)})
     return {**model, "groups": groups}
 
@@ -162,7 +164,7 @@ def present_vips(raw: object, pods: object, cluster: str, nodes: Sequence[str]) 
     return [vip for vip in vips if vip.state == "present"]
 
 
-def build_part(raw: object, settings: Settings) -> dict[str, Any]:
+def build_part(raw: object, settings: Settings) -> Model:
     """Return the parts of the model that say which interfaces can carry the present VIPs, even if nodes are down.
 
     Bad input is ignored here; ``build`` reports it.
@@ -197,7 +199,13 @@ def new_pods(raw: object, cluster: str, nodes: Sequence[str]) -> list[Vip]:
     return [pod for pod in pods if pod is not None and pod.state == "present"]
 
 
-def _as_data(vip: Vip, bindings: Mapping[str, Port]) -> dict[str, Any]:
+def _name(port: Port) -> str:
+    """Return the name of an interface. `bind` has refused a VIP that needs one which the node does not have."""
+    return cast("str", port.interface)
+
+
+def _as_data(vip: Vip, bindings: Mapping[str, Port]) -> ModelVip:
+    routed: ModelVip = {"routed_to": _name(next(iter(bindings.values())))} if is_routed(vip, bindings) else {}
     return {
         "name": vip.name,
         "address": str(vip.address),
@@ -209,10 +217,10 @@ def _as_data(vip: Vip, bindings: Mapping[str, Port]) -> dict[str, Any]:
         "subnet_id": vip.subnet_id,
         "routes": [{"route_table_id": r.route_table_id, "destination": str(r.destination)} for r in vip.routes],
         "group": vip.group,
-        **({"routed_to": next(iter(bindings.values())).interface} if is_routed(vip, bindings) else {}),
+        **routed,
         "bindings": {
             node: {
-                "interface": port.interface,
+                "interface": _name(port),
                 "mac": port.mac,
                 "vnic_id": port.id,
                 "primary": str(port.address),

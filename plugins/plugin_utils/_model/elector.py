@@ -12,6 +12,7 @@ from typing import Any
 from .._engines import engine_named
 from .._problems import Problems, check_keys
 from .._settings import Settings
+from .._types import Model
 from .._values import structure, text
 from .checks import HOST, http_url
 
@@ -22,7 +23,7 @@ _TLS = {"cafile": _PATH, "certfile": _PATH, "keyfile": _PATH, "server_name": (HO
 
 def parse_elector(
     settings: Settings, checks: Sequence[object], services: Sequence[object], problems: Problems
-) -> dict[str, Any]:
+) -> Model:
     """Return what the model says about the elector, and refuse what nobody would do if somebody else elects."""
     if not engine_named(settings.engine).has_elector:
         return {}
@@ -41,11 +42,12 @@ def parse_elector(
         problems.say("cloudvip_checks: expected none, as cloudvip_engine is external: whoever elects has to check")
     if services and not any(urls.values()):
         problems.say("cloudvip_services: expected none, as cloudvip_elector is empty: nobody would start them")
-    return {
-        "elector": next(iter(urls.values()), ""),
-        **({"electors": urls} if "elector" in settings.differing else {}),
-        **({"elector_tls": tls} if tls else {}),
-    }
+    found: Model = {"elector": next(iter(urls.values()), "")}
+    if "elector" in settings.differing:
+        found["electors"] = urls
+    if tls:
+        found["elector_tls"] = tls
+    return found
 
 
 def _with_small_scheme(url: Any) -> Any:
@@ -69,7 +71,7 @@ def _tls(given: object, label: str, url: str, problems: Problems) -> dict[str, s
     return found
 
 
-def of_node(model: Mapping[str, Any], node: str) -> dict[str, Any]:
+def of_node(model: Model, node: str) -> dict[str, Any]:
     """Return what a node's configuration says about its elector."""
     if "elector" not in model:
         return {}

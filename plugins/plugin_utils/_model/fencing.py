@@ -12,11 +12,12 @@ from .._clouds import CLOUDS
 from .._engines import engine_named
 from .._problems import Problems
 from .._settings import Settings
+from .._types import Model
 from .devices import DEVICES, parse_devices
 from .vips import Vip
 
 
-def parse_fencing(settings: Settings, vips: Sequence[Vip], problems: Problems) -> dict[str, Any]:
+def parse_fencing(settings: Settings, vips: Sequence[Vip], problems: Problems) -> Model:
     """Return what the model says about fencing, and report one that the cluster cannot have.
 
     That is the agent of each node's device, or else each node's instance and the tag that they all have.

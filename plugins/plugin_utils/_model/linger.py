@@ -10,9 +10,10 @@ from typing import Any
 
 from .._engines import engine_named
 from .._settings import Settings
+from .._types import Model
 
 
-def linger_of(model: Mapping[str, Any], settings: Settings) -> dict[str, Any]:
+def linger_of(model: Model, settings: Settings) -> Model:
     """Return the model's `lingering`, the groups, and `strict_arp`, for each node the interfaces that need it.
 
     A stopped service would refuse the clients that silence makes try again. And only an engine that can be told to

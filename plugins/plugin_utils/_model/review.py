@@ -12,6 +12,7 @@ from typing import Any
 from .._inventory import clusters, files, rivals
 from .._problems import ModelError
 from .._settings import Settings
+from .._types import Model
 from . import absence, build, present_vips, routers_of
 
 # The settings from which security rules and permissions follow.
@@ -49,7 +50,7 @@ def _of_filter(inputs: Mapping[str, Any]) -> Settings:
     return Settings(**{"elector": "", **inputs})
 
 
-def vip_model(vips: object, **inputs: Any) -> dict[str, Any]:
+def vip_model(vips: object, **inputs: Any) -> Model:
     """Check ``cloudvip_vips`` and the PODs, and complete them with the nodes' interfaces. Raises ModelError."""
     return build(vips, _of_filter(inputs))
 

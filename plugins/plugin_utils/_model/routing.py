@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from ipaddress import ip_network
 from itertools import pairwise
-from typing import Any
 
 from .._problems import Problems
 from .._settings import Settings
+from .._types import Model, Routing, Subnet
 from .addresses import Network
 from .ports import Port
 from .vips import Vip
@@ -22,7 +22,7 @@ Ports = Mapping[str, Sequence[Port]]
 
 def routing_of(
     vips: Sequence[Vip], bindings: Bindings, ports: Ports, settings: Settings, all_read: bool, problems: Problems
-) -> dict[str, Any]:
+) -> Model:
     """Return the model's `router` with what they route, and its `routing` if the routers do more than to forward.
 
     :param vips: those that are present
@@ -38,10 +38,10 @@ def routing_of(
     # A POD without interfaces is not among the VIPs yet.
     if is_shared and all_read and (groups or not (settings.pods and settings.predicted)):
         _check_sync(groups, ports, problems)
-    router = {"router": True, "routed_groups": groups, "has_routes": any(vip.routes for vip in vips)}
+    router: Model = {"router": True, "routed_groups": groups, "has_routes": any(vip.routes for vip in vips)}
     if not special and not (is_shared and groups):
         return router if groups else {"router": False}
-    subnets = [
+    subnets: list[Subnet] = [
         {
             "vip": str(vip.address),
             "snat": vip.behind.snat,
@@ -53,7 +53,7 @@ def routing_of(
         }
         for vip in special
     ]
-    routing = {"subnets": subnets, "synced_group": groups[0] if is_shared else ""}
+    routing: Routing = {"subnets": subnets, "synced_group": groups[0] if is_shared else ""}
     return {**router, "routing": routing}
 
 

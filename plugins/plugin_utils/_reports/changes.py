@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from .._agent.site import behind
+from .._types import Model
 
 Data = Mapping[str, Any]
 
@@ -20,7 +21,7 @@ _SWITCHES = {
 }
 
 
-def changes(model: Data, nodes: Mapping[str, Data], program: str) -> list[str]:
+def changes(model: Model, nodes: Mapping[str, Data], program: str) -> list[str]:
     """Return a line for each difference.
 
     :param nodes: the fact ``cloudvip_vnic`` of each node in the run, from before any change
@@ -47,7 +48,7 @@ def _is_built(node: str, facts: Data) -> bool:
     return node in site.get("addresses", [node]) if site else bool(facts.get("vips"))
 
 
-def _settings(model: Data, facts: Data) -> Iterator[str]:
+def _settings(model: Model, facts: Data) -> Iterator[str]:
     site = facts.get("site") or {}
     for key in ("engine", "profile"):
         if site.get(key, model[key]) != model[key]:
@@ -66,12 +67,12 @@ def _settings(model: Data, facts: Data) -> Iterator[str]:
     had_device, wanted_device = (filter(None, [source.get("quorum_device")]) for source in (site, model))
     yield from _listed("quorum device", had_device, wanted_device)
     for key, name in _SWITCHES.items():
-        before, after = (bool(source.get(key)) and source[key] != "none" for source in (site, model))
+        before, after = (bool(source.get(key)) and source.get(key) != "none" for source in (site, model))
         if before != after:
             yield f"{name} switched {'on' if after else 'off'}"
 
 
-def _vips(model: Data, facts: Data) -> Iterator[str]:
+def _vips(model: Model, facts: Data) -> Iterator[str]:
     return _listed("VIP", facts.get("vips", ()), (vip["address"] for group in model["groups"] for vip in group["vips"]))
 
 

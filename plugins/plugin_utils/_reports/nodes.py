@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from .._engines import engine_named
+from .._types import Model
 from .update import least_serving_first
 
 
@@ -42,7 +43,7 @@ def _vip_problems(
     return problems
 
 
-def vip_unsettled(status: Mapping[str, Any], model: Mapping[str, Any], node: str) -> list[str]:
+def vip_unsettled(status: Mapping[str, Any], model: Model, node: str) -> list[str]:
     """Return what is wrong according to one node's ``cloudvip status --json``."""
     known = {group["name"] for group in model["groups"]}
     problems = [
@@ -84,7 +85,7 @@ def vip_unsettled(status: Mapping[str, Any], model: Mapping[str, Any], node: str
     return problems
 
 
-def vip_disagreements(statuses: Mapping[str, Mapping[str, Any]], model: Mapping[str, Any]) -> list[str]:
+def vip_disagreements(statuses: Mapping[str, Mapping[str, Any]], model: Model) -> list[str]:
     """Return what is wrong according to the ``cloudvip status --json`` of all nodes together."""
     problems = [problem for node, status in statuses.items() for problem in vip_unsettled(status, model, node)]
     for group in model["groups"]:

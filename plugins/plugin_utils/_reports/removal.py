@@ -14,18 +14,20 @@ from .._engines import engine_of
 from .._model import complete, present_vips
 from .._model.settings import MIN_NODES
 from .._problems import Problems
+from .._types import Model, ModelVip
 
 
-def without_vips(model: Mapping[str, Any], node: str = "") -> dict[str, Any]:
+def without_vips(model: Model, node: str = "") -> Model:
     """Return the model of a cluster that is to be removed, in which every VIP is absent.
 
     :param node: a node that leaves the cluster. The model is then that of a cluster of its own.
     """
     if node:
         return {**without_vips({**model, "groups": [], "absent": []}), "nodes": [node], "engine": "none"}
-    vips = [{**vip, "state": "absent"} for group in model["groups"] for vip in group["vips"]]
-    nothing: dict[str, Any] = {"checks": [], "services": [], "notify": [], "groups": [], "router": False}
-    rest = {key: value for key, value in model.items() if key != "routing"}
+    vips: list[ModelVip] = [{**vip, "state": "absent"} for group in model["groups"] for vip in group["vips"]]
+    nothing: Model = {"checks": [], "services": [], "notify": [], "groups": [], "router": False}
+    rest: Model = {**model}
+    rest.pop("routing", None)
     return complete({**rest, **nothing, "absent": [*model["absent"], *vips]}, {})
 
 
@@ -49,7 +51,7 @@ def belongings(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) 
 
 
 def teardown_summary(
-    cluster: str, model: Mapping[str, Any], left: Mapping[str, Sequence[str] | None], check_mode: bool
+    cluster: str, model: Model, left: Mapping[str, Sequence[str] | None], check_mode: bool
 ) -> list[str]:
     """Return the lines that say what stays of a cluster.
 

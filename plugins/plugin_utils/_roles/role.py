@@ -15,6 +15,7 @@ from ...module_utils._program import fingerprint
 from .._action import Action
 from .._drift import Files, differences, differing, has_old_lists, rendered, role_version
 from .._files import sources
+from .._types import Model
 
 
 @dataclass(frozen=True)
@@ -77,9 +78,10 @@ class Role:
         self.planned: dict[str, Any] = {}
 
     @cached_property
-    def model(self) -> Any:
+    def model(self) -> Model:
         """The model of the cluster."""
-        return self.input("model")
+        model: Model = self.input("model")
+        return model
 
     def input(self, name: str) -> Any:
         """Return the variable `ROLE_NAME`."""

@@ -6,14 +6,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
 
 from .._reports.nodes import vip_disagreements
 from .._reports.verdict import Cluster, judge
+from .._types import Model
 from .survey import PREPARING, Survey, roles_of
 
 
-def roles_with_work(model: Mapping[str, Any], surveys: Mapping[str, Survey]) -> list[str]:
+def roles_with_work(model: Model, surveys: Mapping[str, Survey]) -> list[str]:
     """Return the roles to play: none for a cluster that is as the inventory says, and well."""
     if not any(survey["work"] for survey in surveys.values()):
         return [] if _is_well(model, surveys) else roles_of(model)
@@ -21,7 +21,7 @@ def roles_with_work(model: Mapping[str, Any], surveys: Mapping[str, Survey]) -> 
     return [role for role in roles_of(model) if role in busy or role not in PREPARING]
 
 
-def _is_well(model: Mapping[str, Any], surveys: Mapping[str, Survey]) -> bool:
+def _is_well(model: Model, surveys: Mapping[str, Survey]) -> bool:
     cluster = Cluster(model["cluster"], list(model["nodes"]))
     for node, survey in surveys.items():
         cluster.take(node, survey["answer"])

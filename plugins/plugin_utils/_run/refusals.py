@@ -16,8 +16,7 @@ from .._clouds import cloud_of
 from .._engines import engine_of
 from .._inventory.inputs import refuse
 from .._problems import RefusalError
-
-Model = Mapping[str, Any]
+from .._types import Model
 
 
 def _hooks(task: Action, model: Model) -> None:

@@ -5,13 +5,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Any, TypedDict
 
 from .._action import Action
 from .._reports.status import STATUS
 from .._roles import PLANNERS
 from .._roles.role import Role, compare
+from .._types import Model
 
 # These only prepare a node. The other roles switch together, so they all play if one of them has work.
 PREPARING = ("node", "firewall")
@@ -32,12 +32,12 @@ class Survey(TypedDict):
     answer: dict[str, Any]
 
 
-def roles_of(model: Mapping[str, Any]) -> list[str]:
+def roles_of(model: Model) -> list[str]:
     """Return the roles that the nodes of a cluster get, in their order."""
     return [*PREPARING, "vip_agent", *(["router"] if "routing" in model else []), model["engine"]]
 
 
-def survey(task: Action, model: Mapping[str, Any], only_vips: bool) -> Survey:
+def survey(task: Action, model: Model, only_vips: bool) -> Survey:
     """Compare the node with all roles. Raises RefusalError if the engine would do harm with the model."""
     roles = [PLANNERS[name](task, "survey") for name in roles_of(model)]
     _entered(roles[-1]).prove()

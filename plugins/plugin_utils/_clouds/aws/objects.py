@@ -10,13 +10,14 @@ import json
 from collections.abc import Mapping
 from ipaddress import IPv4Network, collapse_addresses
 
+from ..._types import Model, Routing
 from ..record import Data
 
 # What a VPC reaches without its internet gateway.
 _PRIVATE = ("10.0.0.0/8", "100.64.0.0/10", "169.254.0.0/16", "172.16.0.0/12", "192.168.0.0/16")
 
 
-def of_vips(model: Data, result: Data) -> tuple[Data, Mapping[str, Data]]:
+def of_vips(model: Model, result: Data) -> tuple[Model, Mapping[str, Data]]:
     """Return the model with the anchors that stand for routed VIPs on the internet, and the objects of each VIP."""
     objects = {address: {**own, "id": _fingerprint(own)} for address, own in result["objects"].items()}
     inside = [str(each) for each in collapse_addresses(map(IPv4Network, [*result["ranges"], *_PRIVATE]))]
@@ -30,7 +31,7 @@ def of_vips(model: Data, result: Data) -> tuple[Data, Mapping[str, Data]]:
         for vip in group["vips"]
         if (anchors := objects.get(vip["address"], {}).get("anchors"))
     ]
-    routing = {"subnets": [], "synced_group": "", **model.get("routing", {}), "aliases": aliases}
+    routing: Routing = {"subnets": [], "synced_group": "", **model.get("routing", {}), "aliases": aliases}
     return {**model, "routing": routing} if aliases else model, objects
 
 

@@ -13,6 +13,7 @@ from ..._model import new_pods
 from ..._model.ports import Port
 from ..._model.vips import Vip
 from ..._problems import ModelError, RefusalError
+from ..._types import Model
 from ..preview import Preview, Result
 from .inputs import Inputs
 from .requests import vips_of
@@ -69,7 +70,7 @@ def _new_pods(pods: object, cluster: str, nodes: Iterable[str]) -> list[Vip]:
         raise RefusalError(str(error)) from error
 
 
-def oci_old_vnics(model: Mapping[str, Any], vnics: Mapping[str, Mapping[str, Any]]) -> list[dict[str, Any]]:
+def oci_old_vnics(model: Model, vnics: Mapping[str, Mapping[str, Any]]) -> list[dict[str, Any]]:
     """Return the option `attachments` of `cloudvip.ha.oci_vnic_attachment` for the VNICs of absent PODs."""
     used = {b["vnic_id"] for vip in vips_of(model, "present") for b in vip["bindings"].values()}
     unwanted = {

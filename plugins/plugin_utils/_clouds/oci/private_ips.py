@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ..._types import Model
+
 # The id of an object that check mode only predicts.
 _PREDICTED = "known after creation"
 
@@ -30,7 +32,7 @@ def objects(
     return found
 
 
-def of_vips(model: Mapping[str, Any], result: Mapping[str, Any]) -> tuple[Mapping[str, Any], dict[str, Any]]:
+def of_vips(model: Model, result: Mapping[str, Any]) -> tuple[Model, dict[str, Any]]:
     """Return the model, and `objects` for what the module `oci_cluster` has found or predicts."""
     return model, objects((vip for group in model["groups"] for vip in group["vips"]), result["vips"], predicted=True)
 

@@ -14,10 +14,11 @@ from ....module_utils._peers import old_rules, peer_rules
 from ..._engines import ENGINES
 from ..._inventory.clusters import shared_addresses
 from ..._problems import RefusalError
+from ..._types import Model
 from .requests import vips_of
 
 
-def oci_features(model: Mapping[str, Any]) -> list[str]:
+def oci_features(model: Model) -> list[str]:
     """Return the features for which the nodes need permissions, for `oci_statements`."""
     return features_of(model)
 
@@ -67,7 +68,7 @@ def oci_foreign_members(diff: Mapping[str, Mapping[str, Any]], name: str) -> lis
 
 
 def oci_foreign_routes(
-    model: Mapping[str, Any],
+    model: Model,
     private_ips: Mapping[str, Mapping[str, Any]],
     tables: Mapping[str, Mapping[str, Mapping[str, Any]]],
 ) -> list[str]:

@@ -12,12 +12,11 @@ from typing import Any
 from ..._model import complete
 from ..._model.ports import Port
 from ..._problems import RefusalError
+from ..._types import Model
 from .private_ips import objects
 
 
-def oci_model(
-    model: Mapping[str, Any], private_ips: Mapping[str, Mapping[str, Any]], predicted: bool = False
-) -> dict[str, Any]:
+def oci_model(model: Model, private_ips: Mapping[str, Mapping[str, Any]], predicted: bool = False) -> Model:
     """Return the model of a cluster with its VIPs' private IPs and the revisions of its groups."""
     try:
         return complete(model, objects(vips_of(model, "present"), private_ips, predicted))
@@ -26,7 +25,7 @@ def oci_model(
 
 
 def oci_private_ip_requests(
-    model: Mapping[str, Any], state: str | None = None, vnics: Mapping[str, Mapping[str, Any]] | None = None
+    model: Model, state: str | None = None, vnics: Mapping[str, Mapping[str, Any]] | None = None
 ) -> list[dict[str, Any]]:
     """Return the option `private_ips` of `cloudvip.ha.oci_private_ip` for the VIPs of the model."""
     if state not in (None, "present", "absent"):
@@ -54,7 +53,7 @@ def oci_private_ip_requests(
 
 
 def oci_public_ip_requests(
-    model: Mapping[str, Any], private_ips: Mapping[str, Mapping[str, Any]], state: str
+    model: Model, private_ips: Mapping[str, Mapping[str, Any]], state: str
 ) -> list[dict[str, Any]]:
     """Return the option `public_ips` of `cloudvip.ha.oci_public_ip` for VIPs with the key `public_ip`."""
     # Find a public IP to delete by its private IP, because others may have the same name.
@@ -73,7 +72,7 @@ def oci_public_ip_requests(
 
 
 def oci_route_rules(
-    model: Mapping[str, Any], private_ips: Mapping[str, Mapping[str, Any]], state: str
+    model: Model, private_ips: Mapping[str, Mapping[str, Any]], state: str
 ) -> dict[str, list[dict[str, Any]]]:
     """Return the option `rules` of `cloudvip.ha.oci_route_rule` by route table."""
     tables: dict[str, list[dict[str, Any]]] = {}
@@ -93,7 +92,7 @@ def oci_route_rules(
     return tables
 
 
-def oci_foreign_references(model: Mapping[str, Any], private_ips: Mapping[str, Mapping[str, Any]]) -> list[str]:
+def oci_foreign_references(model: Model, private_ips: Mapping[str, Mapping[str, Any]]) -> list[str]:
     """Return a message for each absent VIP with a reference that is not deleted with it."""
     problems = []
     # In check mode, a route that will get another VIP as its next hop still has this one.
@@ -127,7 +126,7 @@ def oci_unlisted_vips(
     return lines
 
 
-def vips_of(model: Mapping[str, Any], state: str | None = None) -> list[Mapping[str, Any]]:
+def vips_of(model: Model, state: str | None = None) -> list[Mapping[str, Any]]:
     """Return the VIPs of a model that have a state, or all of them."""
     vips = [vip for group in model["groups"] for vip in group["vips"]] + list(model["absent"])
     return [vip for vip in vips if state in (None, vip["state"])]
@@ -140,7 +139,7 @@ def _object_id(vip: Mapping[str, Any], private_ips: Mapping[str, Mapping[str, An
     return found.get("id") if found.get("vnic_id") in mine else None
 
 
-def oci_forwarding_vnics(model: Mapping[str, Any]) -> list[str]:
+def oci_forwarding_vnics(model: Model) -> list[str]:
     """Return the VNICs that must forward packets: those that can carry a router's VIPs, on every node."""
     if not model["router"]:
         return []

@@ -10,6 +10,7 @@ from typing import Any
 from ....module_utils._openstack.access_rules import CREATE
 from ..._problems import Problems
 from ..._settings import Settings
+from ..._types import Model
 from ..record import Cloud, Data, Inputs, Tags
 
 
@@ -34,7 +35,7 @@ def _identity(inputs: Inputs) -> tuple[str, dict[str, Any]]:
     return "cloudvip.ha.vnic_facts", {"cloud": "openstack", "metadata_url": inputs("node_openstack_metadata_url")}
 
 
-def _of_vips(model: Data, found: Data) -> tuple[Data, dict[str, Data]]:
+def _of_vips(model: Model, found: Data) -> tuple[Model, dict[str, Data]]:
     # Check mode creates no port, and Neutron has none for an address in a subnet with SLAAC.
     return model, {address: {"id": port["id"]} for address, port in found["vips"].items() if port["id"]}
 

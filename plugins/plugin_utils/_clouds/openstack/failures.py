@@ -10,11 +10,12 @@ from typing import Any
 
 from ..._model import build_part
 from ..._settings import Settings
+from ..._types import Model
 
 Vnics = Mapping[str, Mapping[str, Any]]
 
 
-def partial_model(vips: object, cluster: str, engine: str, vnics: Vnics) -> dict[str, Any]:
+def partial_model(vips: object, cluster: str, engine: str, vnics: Vnics) -> Model:
     """Return as much of the model as the nodes that answer allow."""
     return build_part(vips, Settings(cluster=cluster, nodes=list(vnics), engine=engine, cloud="openstack", vnics=vnics))
 

@@ -14,6 +14,7 @@ from ..._engines import ENGINES, traffic_of
 from ..._inventory.clusters import shared_addresses
 from ..._model import complete
 from ..._problems import RefusalError
+from ..._types import Model
 from . import CLOUD
 from .failures import Vnics, partial_model
 
@@ -28,13 +29,13 @@ def openstack_shared_addresses(hosts: Iterable[str], hostvars: Mapping[str, Mapp
     return shared_addresses(hosts, hostvars, "__openstack_planned", "vips")
 
 
-def openstack_model(model: Mapping[str, Any], ports: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
+def openstack_model(model: Model, ports: Mapping[str, Mapping[str, Any]]) -> Model:
     """Return the model of a cluster with its VIPs' Neutron ports and the revisions of its groups."""
     return complete(*CLOUD.of_vips(model, {"vips": ports}))
 
 
 def openstack_requests(
-    model: Mapping[str, Any],
+    model: Model,
     vnics: Vnics,
     state: str | None = None,
     ports: Mapping[str, Mapping[str, Any]] | None = None,
@@ -59,7 +60,7 @@ def openstack_needed(vips: object, cluster: str, engine: str, vnics: Vnics) -> d
     return openstack_requests(partial_model(vips, cluster, engine, vnics), vnics)
 
 
-def _vip(model: Mapping[str, Any], vip: Mapping[str, Any], vnics: Vnics) -> dict[str, Any]:
+def _vip(model: Model, vip: Mapping[str, Any], vnics: Vnics) -> dict[str, Any]:
     # A port that a person has made keeps its name, unless the inventory has one.
     named = vip["display_name"] != f"{model['cluster']}-{vip['name']}"
     return {

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ..._problems import RefusalError
+from ..._types import Model
 
 # The priority of a group's first node, and the largest step to the next one.
 _HIGHEST = 240
@@ -20,7 +21,7 @@ _RFC_ADVERTS = 3
 
 
 def keepalived_instances(
-    model: Mapping[str, Any],
+    model: Model,
     node: str,
     advert_int: float,
     down_timer_adverts: int,
@@ -55,9 +56,7 @@ def keepalived_instances(
     return [_instance(model, group, node, shared) for group in model["groups"]]
 
 
-def _instance(
-    model: Mapping[str, Any], group: Mapping[str, Any], node: str, shared: Mapping[str, Any]
-) -> dict[str, Any]:
+def _instance(model: Model, group: Mapping[str, Any], node: str, shared: Mapping[str, Any]) -> dict[str, Any]:
     # In check mode, the interfaces of new PODs are missing.
     bound = [vip["bindings"][node] for vip in group["vips"] if node in vip["bindings"]]
     interfaces = dict.fromkeys(binding["interface"] for binding in bound)
@@ -78,7 +77,7 @@ def _instance(
     }
 
 
-def _definitions(model: Mapping[str, Any], node: str) -> dict[str, str]:
+def _definitions(model: Model, node: str) -> dict[str, str]:
     """Return what the configuration calls each interface with VIPs, so that it is found again under another name."""
     vips = (vip for group in model["groups"] for vip in group["vips"] if node in vip["bindings"])
     bound = {vip["bindings"][node]["interface"]: vip["bindings"][node] for vip in vips}
@@ -99,9 +98,7 @@ def _priorities(nodes: Sequence[str], preferred: str | None) -> dict[str, int]:
     return {node: _HIGHEST - index * step for index, node in enumerate(order)}
 
 
-def keepalived_first_groups(
-    model: Mapping[str, Any], node: str, statuses: Mapping[str, Mapping[str, Any]]
-) -> list[str]:
+def keepalived_first_groups(model: Model, node: str, statuses: Mapping[str, Mapping[str, Any]]) -> list[str]:
     """Return the groups that get their first master on a node.
 
     These are the groups that the node holds. If keepalived runs on no node yet, they include groups that no node holds

@@ -5,8 +5,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Any
+
+from ..._types import Model
 
 AGENT = "stonith:fence_cloudvip"
 # How long a node may take to be off. The agent itself gives up after 150 s, so that it can say why.
@@ -24,7 +25,7 @@ ATTEMPTS = "100"
 WORTH, RANKS = 262144, 10
 
 
-def device(model: Mapping[str, Any]) -> dict[str, Any]:
+def device(model: Model) -> dict[str, Any]:
     """Return the options of ``pacemaker_cib`` for the fence device. Without fencing, it removes an earlier one."""
     if not is_on(model):
         return {"state": "absent"}
@@ -50,7 +51,7 @@ def _operation(name: str, interval: str) -> dict[str, Any]:
     return {"name": name, "interval": interval, "attributes": {"timeout": "60s"}, "params": {}}
 
 
-def meta(model: Mapping[str, Any], index: int) -> dict[str, str]:
+def meta(model: Model, index: int) -> dict[str, str]:
     """Return the meta attributes that a VIP group needs because of the fencing.
 
     :param index: the place of the group in the model
@@ -62,7 +63,7 @@ def meta(model: Mapping[str, Any], index: int) -> dict[str, str]:
     return {"requires": "quorum", "priority": str(WORTH >> index if index < RANKS else 1)}
 
 
-def properties(model: Mapping[str, Any]) -> dict[str, str]:
+def properties(model: Model) -> dict[str, str]:
     """Return the cluster properties for the fencing, besides the one that switches it on."""
     if not is_on(model):
         return {}
@@ -72,6 +73,6 @@ def properties(model: Mapping[str, Any]) -> dict[str, str]:
     return {"priority-fencing-delay": delay, "load-threshold": LOAD, "stonith-max-attempts": ATTEMPTS}
 
 
-def is_on(model: Mapping[str, Any]) -> bool:
+def is_on(model: Model) -> bool:
     """Return whether the cluster switches off silent nodes."""
     return bool(model.get("fencing", "none") != "none")

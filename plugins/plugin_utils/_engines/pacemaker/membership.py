@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ..._problems import RefusalError
+from ..._types import Model
 from . import corosync, owner
 from .node_ids import corosync_ids
 from .resources import AGENT, FENCE
@@ -17,9 +18,7 @@ from .services import PREFIX
 Look = Mapping[str, Any]
 
 
-def pacemaker_membership(
-    looks: Mapping[str, Look], model: Mapping[str, Any], mark: str, leaving: str = ""
-) -> dict[str, Any]:
+def pacemaker_membership(looks: Mapping[str, Look], model: Model, mark: str, leaving: str = "") -> dict[str, Any]:
     """Return the members, the nodes that they have removed, those that Pacemaker controls, and reasons to refuse a run.
 
     :param looks: node -> the result of ``pacemaker_info``
@@ -142,7 +141,7 @@ def _of_somebody_else(looks: Mapping[str, Look], mark: str) -> Iterator[str]:
         )
 
 
-def _new_names(current: Mapping[str, Look], model: Mapping[str, Any], mark: str) -> Iterator[str]:
+def _new_names(current: Mapping[str, Look], model: Model, mark: str) -> Iterator[str]:
     """Return members and clusters whose name would change."""
     marked = [look["conf"] for look in current.values() if owner.is_marked(look, mark)]
     for name in dict.fromkeys(map(corosync.cluster_name, marked)):
@@ -198,7 +197,7 @@ def _forgotten(current: Mapping[str, Look], addresses: Mapping[str, str], leavin
             )
 
 
-def _lost_references(current: Mapping[str, Look], model: Mapping[str, Any]) -> Iterator[str]:
+def _lost_references(current: Mapping[str, Look], model: Model) -> Iterator[str]:
     """Return constraints that a person has written for a VIP group that is to be removed."""
     staying = {f"cloudvip-{group['name']}" for group in model["groups"]}
     for resource in dict.fromkeys(

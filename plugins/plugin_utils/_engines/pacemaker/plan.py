@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..._problems import RefusalError
+from ..._types import Model
 from .membership import Look, pacemaker_membership
 from .node_ids import corosync_ids
 
@@ -26,7 +27,7 @@ class Cluster:
     :param leaving: a node that the same run removes
     """
 
-    def __init__(self, model: Mapping[str, Any], states: Mapping[str, Look], mark: str, leaving: str = "") -> None:
+    def __init__(self, model: Model, states: Mapping[str, Look], mark: str, leaving: str = "") -> None:
         """Compare the nodes."""
         self._model, self._states = model, states
         self._membership = pacemaker_membership(states, model, mark, leaving)
@@ -76,7 +77,7 @@ class Cluster:
         }
 
 
-def without_pacemaker(model: Mapping[str, Any]) -> Mapping[str, Any]:
+def without_pacemaker(model: Model) -> Model:
     """Return the model by which to judge the end of Pacemaker: if no other engine follows, the cluster is removed."""
     return {**model, "engine": "none"} if model["engine"] == "pacemaker" else model
 

@@ -10,6 +10,7 @@ from typing import Any
 
 from ... import _units
 from ..._problems import RefusalError
+from ..._types import Model
 from . import fencing, services
 
 AGENT = "ocf:cloudvip:vips"
@@ -31,9 +32,7 @@ MULTIPLE_ACTIVE = "stop_start"
 ALERT = {"id": "cloudvip.lost", "path": "/usr/lib/cloudvip/alert", "events": ["nodes", "fencing"]}
 
 
-def pacemaker_resources(
-    model: Mapping[str, Any], revisions: Mapping[str, str], units: Sequence[str] = ()
-) -> dict[str, Any]:
+def pacemaker_resources(model: Model, revisions: Mapping[str, str], units: Sequence[str] = ()) -> dict[str, Any]:
     """Return the options with which ``pacemaker_cib`` configures the model's VIP groups, and removes all others.
 
     Without services and notifications, the cluster gets nothing but these groups.
@@ -66,14 +65,14 @@ def pacemaker_resources(
     }
 
 
-def object_ids(model: Mapping[str, Any]) -> list[str]:
+def object_ids(model: Model) -> list[str]:
     """Return the ids of the resources, groups, constraints and alerts that the CIB has for a model."""
     options = pacemaker_resources(model, {group["name"]: "" for group in model["groups"]})
     entries = (entry for option in options.values() if isinstance(option, list) for entry in option)
     return [entry["id"] for entry in entries if entry.get("state") != "absent"]
 
 
-def unit_problems(shown: str, node: str, model: Mapping[str, Any]) -> list[str]:
+def unit_problems(shown: str, node: str, model: Model) -> list[str]:
     """Say why the units among a model's services cannot run on a node."""
     return _units.problems(node, _units.of_services(model.get("services", ())), _units.parse(shown))
 
