@@ -49,6 +49,7 @@ class Drift(TypedDict):
 
     :param found: whether the role has to play its `converge.yml`
     :param reasons: each difference, for people. Old package lists are none
+    :param others: those of packages, units, users and kernel settings
     :param paths: the files that differ, of which some may be `missing`
     :param unloaded: those that a run may have written without living to run their handlers
     :param writing: what the role is to note before it writes, so that the next run knows of these
@@ -57,6 +58,7 @@ class Drift(TypedDict):
 
     found: bool
     reasons: list[str]
+    others: list[str]
     paths: list[str]
     missing: list[str]
     unloaded: list[str]
@@ -137,7 +139,8 @@ def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> D
         files.append(program["path"])
         if found["programs"][program["path"]] != fingerprint(sources(program["sources"])):
             paths.append(program["path"])
-    reasons = [*wanted.reasons, *(f"{path} differs" for path in paths), *differences(vars(wanted), found)]
+    others = list(differences(vars(wanted), found))
+    reasons = [*wanted.reasons, *(f"{path} differs" for path in paths), *others]
     declared = {"files": files, "units": list(wanted.units), "users": list(wanted.users)}
     noted = found["converged"][wanted.role]
     is_new = noted.get("declared") != declared
@@ -149,6 +152,7 @@ def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> D
     return Drift(
         found=bool(reasons) or (found["has_apt"] and has_old_lists(found["lists_age"], wanted.package_lists_age)),
         reasons=reasons,
+        others=others,
         paths=paths,
         missing=[path for path in paths if found["checksums"].get(path, {}) is None],
         unloaded=unloaded,

@@ -32,5 +32,7 @@
   loop: "{{ __vip_agent_optional_units }}"
   loop_control:
     loop_var: __vip_agent_unit
-  # In check mode, a new node does not have the unit yet.
-  when: not (ansible_check_mode and __vip_agent_installed | default({}) is changed)
+  when:
+    - __vip_agent_plan.drift.others is truthy
+    # In check mode, a new node does not have the unit yet.
+    - not (ansible_check_mode and __vip_agent_installed | default({}) is changed)

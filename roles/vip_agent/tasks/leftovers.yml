@@ -3,13 +3,13 @@
   cloudvip.ha.role_plan:
     role: vip_agent
     purpose: released
-    compare: false
   register: __vip_agent_plan
 
 - name: Leftovers | Forget the former names of groups
   cloudvip.ha.templates:
     record: vip_agent
     files: "{{ __vip_agent_config_files }}"
+  when: __vip_agent_plan.drift.paths is truthy
 
 - name: Leftovers | Give the interfaces without VIPs back to the network managers
   ansible.builtin.import_tasks: interfaces.yml
