@@ -19,7 +19,8 @@
       become: true
 
     - name: Plan the drill, or refuse one that would do harm
-      cloudvip.ha.drill_setup:
+      cloudvip.ha.operation:
+        step: plan_drill
         nodes: "{{ ansible_play_hosts_all }}"
         answers: drill_before
         kind: "{{ drill_kind | default('move') }}"
@@ -226,7 +227,8 @@
       become: true
 
     - name: Judge the drill
-      cloudvip.ha.drill_verdict:
+      cloudvip.ha.operation:
+        step: judge_drill
         nodes: "{{ ansible_play_hosts_all }}"
         answers: drill_after
         journals: drill_journal

@@ -19,7 +19,8 @@
       ignore_unreachable: true
 
     - name: Merge the answers
-      cloudvip.ha.report:
+      cloudvip.ha.operation:
+        step: report
         of: history
         nodes: "{{ ansible_play_hosts_all }}"
         results: history_of_node

@@ -16,7 +16,8 @@
       run_once: true
       block:
         - name: Plan the move, or refuse one that would do harm
-          cloudvip.ha.move_plan:
+          cloudvip.ha.operation:
+            step: plan_move
             nodes: "{{ ansible_play_hosts_all }}"
             answers: move_asked
             group: "{{ move_group | default('') }}"

@@ -36,7 +36,8 @@
       become: true
 
     - name: Plan the removal, or refuse one that would do harm
-      cloudvip.ha.node_removal:
+      cloudvip.ha.operation:
+        step: plan_removal
         node: "{{ cloudvip_removed_node }}"
         cluster: "{{ cloudvip_cluster }}"
         nodes: "{{ cloudvip_nodes }}"
@@ -88,7 +89,8 @@
     keepalived_nodes: "{{ cloudvip_present_nodes }}"
   tasks:
     - name: Build the model of a cluster of one node without VIPs
-      cloudvip.ha.leaving_model:
+      cloudvip.ha.operation:
+        step: model_of_leaving
         model: "{{ hostvars[cloudvip_nodes | first].node_built_model }}"
       register: remove_leaving
 

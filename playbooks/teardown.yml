@@ -12,7 +12,8 @@
       ansible.builtin.import_tasks: tasks/inventory.yml
 
     - name: List what belongs to each cluster
-      cloudvip.ha.report:
+      cloudvip.ha.operation:
+        step: report
         of: clusters
         nodes: "{{ ansible_play_hosts_all }}"
       register: teardown_clusters
@@ -125,7 +126,8 @@
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Sum up what stays
-      cloudvip.ha.report:
+      cloudvip.ha.operation:
+        step: report
         of: teardown
         nodes: "{{ cloudvip_nodes }}"
         results: strip_left

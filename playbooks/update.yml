@@ -55,7 +55,8 @@
       register: update_asked
 
     - name: Plan the update, or refuse a cluster that cannot spare a node
-      cloudvip.ha.update_plan:
+      cloudvip.ha.operation:
+        step: plan_update
         cluster: "{{ cloudvip_cluster }}"
         nodes: "{{ cloudvip_present_nodes }}"
         answers: update_asked
@@ -115,7 +116,8 @@
         lock_state: released
 
     - name: Sum up the update
-      cloudvip.ha.report:
+      cloudvip.ha.operation:
+        step: report
         of: update
         nodes: "{{ update_planned.order }}"
         results: update_done

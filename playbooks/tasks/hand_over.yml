@@ -2,7 +2,8 @@
 # Take a node out of service, and wait until others serve its groups. Needs `handover_order`: the nodes of its cluster, in the order
 # in which they leave service. Registers `handover_planned`, which says how the node returns.
 - name: Plan the handover
-  cloudvip.ha.handover_plan:
+  cloudvip.ha.operation:
+    step: plan_handover
     order: "{{ handover_order }}"
   register: handover_planned
 

@@ -12,7 +12,8 @@
     loop_var: handover_node
 
 - name: Wait as long as the cluster gives its services
-  cloudvip.ha.handover_wait:
+  cloudvip.ha.operation:
+    step: await_handover
     before: "{{ handover_planned.groups }}"
     seen: "{{ handover_seen.results }}"
     clock: "{{ handover_found.clock | default({}) }}"

@@ -10,10 +10,11 @@ name in `plugins/modules/` has only its documentation, whose options are the arg
 from __future__ import annotations
 
 import importlib
+import inspect
 import shlex
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible.module_utils.common.yaml import yaml_load
 from ansible.plugins.action import ActionBase
@@ -23,6 +24,7 @@ from ansible.utils.unsafe_proxy import wrap_var
 from ._paths import ROLES
 from ._problems import RefusalError
 
+_TYPES = {"Any": "raw", "Model": "dict"}
 _SPEC_KEYS = ("type", "elements", "required", "default", "choices")
 # Before ansible-core 2.19, every text is a template unless it is marked. Since then, it is the other way round.
 _TRUSTS_ALL = tuple(map(int, __version__.split(".")[:2])) < (2, 19)
@@ -84,11 +86,15 @@ class Action(ActionBase):
         """Return the task's result. Raises RefusalError."""
         raise NotImplementedError
 
+    def spec(self) -> dict[str, dict[str, Any]]:
+        """Return the arguments that the task may have."""
+        return argument_spec(type(self).__module__.rpartition(".")[2])
+
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Validate the arguments and act. Ansible calls this."""
         result: dict[str, Any] = {**super().run(tmp, task_vars), "changed": False}
         self.variables = task_vars or {}
-        _, arguments = self.validate_argument_spec(argument_spec(type(self).__module__.rpartition(".")[2]))
+        _, arguments = self.validate_argument_spec(self.spec())
         try:
             return {**result, **self.act(arguments)}
         except RefusalError as refusal:
@@ -209,3 +215,27 @@ class Action(ActionBase):
                 self.progress(f"waiting, {waited} of at most {timeout:g} s: {reason}"[:300])
                 told = waited
             time.sleep(pause)
+
+
+class StepAction(Action):
+    """An action whose argument `step` names a function. That gets the action, and the other arguments as keywords."""
+
+    steps: ClassVar[Sequence[Callable[..., dict[str, Any]]]]
+
+    def spec(self) -> dict[str, dict[str, Any]]:
+        """Return the parameters of the step, so that Ansible converts each argument to the type of its annotation."""
+        spec: dict[str, dict[str, Any]] = {"step": {"required": True, "choices": [s.__name__ for s in self.steps]}}
+        for step in self._named(self._task.args.get("step")):
+            for name, parameter in list(inspect.signature(step).parameters.items())[1:]:
+                kind, is_required = parameter.annotation.partition("[")[0], parameter.default is parameter.empty
+                default = None if is_required else parameter.default
+                spec[name] = {"type": _TYPES.get(kind, kind), "required": is_required, "default": default}
+        return spec
+
+    def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
+        """Return the result of the step. Raises RefusalError."""
+        (step,) = self._named(arguments.pop("step"))
+        return step(self, **arguments)
+
+    def _named(self, name: object) -> list[Callable[..., dict[str, Any]]]:
+        return [step for step in self.steps if step.__name__ == name]

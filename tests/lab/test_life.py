@@ -139,13 +139,14 @@ def test_a_service_is_taken_over_as_it_runs_and_a_run_with_every_gate_open_chang
     life.variables = WANTED
 
     with life.undisturbed():
-        life.run()
+        summary = life.run().output.rpartition("PLAY RECAP")[2]
         again = life.run(*extra(__cloudvip_assume_drift=True))
 
     assert {node: pid(lab, node) for node in life.hosts} == {**dict.fromkeys(life.hosts, 0), holder: process}
     assert set(again.changed.values()) == {0}, again.output[-8000:]
     for role in ("node", "firewall", "vip_agent", life.engine):
         assert f"[cloudvip.ha.{role} : Converge | Note that this version of the role has run]" in again.output
+    assert summary.count("service web added") == 1
 
 
 def test_a_vip_is_added(life: Life) -> None:

@@ -1,6 +1,7 @@
 ---
 - name: Verify | Wait until every VIP is on one node
-  cloudvip.ha.agent_verify:
+  cloudvip.ha.role_step:
+    step: verify
     model: "{{ vip_agent_model }}"
     node: "{{ vip_agent_node }}"
     vnic: "{{ vip_agent_vnic }}"
@@ -13,10 +14,9 @@
   when: __vip_agent_status.has_leftovers
 
 - name: Verify | Compare the answers of all nodes
-  cloudvip.ha.agent_verify:
+  cloudvip.ha.role_step:
+    step: compare_statuses
     model: "{{ vip_agent_model }}"
-    node: "{{ vip_agent_node }}"
-    vnic: "{{ vip_agent_vnic }}"
     registered: __vip_agent_status
 
 - name: Verify | Prove new checks of services, and put them into force

@@ -1,0 +1,196 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The steps in which roles try something on a node, or wait for it. Each may raise RefusalError.
+
+`registered` is always the variable in which each node has the result of the step before.
+"""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from .._action import Action
+from .._agent import check_trial, trial
+from .._agent.network import has_leftovers
+from .._drift import rendered
+from .._engines.pacemaker import devices
+from .._files import sources
+from .._model.devices import fence_devices
+from .._problems import RefusalError
+from .._reports.nodes import doctor_awaited, doctor_report, vip_disagreements, vip_unsettled
+from .._reports.status import STATUS
+from .._types import Model
+from .pacemaker import Pacemaker
+
+Result = dict[str, Any]
+
+_PROGRAM = "/usr/sbin/cloudvip"
+# Seconds between two looks.
+_PAUSE = 2
+# A module prints nothing while it runs, so it returns after so many seconds if it still waits for nodes.
+_PATIENCE = 10
+_STAGES = {stage.__name__: stage for stage in (check_trial.before, check_trial.without_services, check_trial.by_engine)}
+
+
+def try_program(
+    task: Action, *, program: dict[str, str], files: list[dict[str, Any]], drift: dict[str, Any], timeout: int
+) -> Result:
+    """Fail unless a new program and configuration work beside those in force."""
+    if not trial.INTERPRETER.fullmatch(program["python"]):
+        raise RefusalError(
+            f"vip_agent_python = {program['python']!r}: expected an absolute path without spaces, such as "
+            "/usr/bin/python3. Nothing was switched."
+        )
+    files = rendered(files, task.render).files
+    is_new = program["path"] in drift["paths"]
+    differs = is_new or any(file["path"] in drift["paths"] for file in files)
+    # In check mode, the cloud may not have the objects that the configuration names.
+    if task.check_mode or not differs or trial.CONFIG_IN_FORCE in drift["missing"]:
+        return {"tried": False}
+    try:
+        failures = _stage(task, files, program if is_new else None)
+        failures = failures or _examine(task, program["python"], timeout)
+    finally:
+        task.command(["rm", "-rf", trial.DIRECTORY])
+    if failures:
+        raise RefusalError(
+            f"The new program or configuration does not work on {task.node}. Nothing was switched: all nodes "
+            f"of its cluster run what they ran before.\n{doctor_report(failures)}"
+        )
+    return {"tried": True}
+
+
+def _stage(task: Action, files: list[dict[str, str]], program: dict[str, str] | None) -> list[dict[str, Any]]:
+    programs = [{**program, "path": trial.ARCHIVE, "sources": sources(program["sources"])}] if program else []
+    candidate = trial.candidate(files, has_program=bool(program))
+    staged = task.module("cloudvip.ha.files", {"files": candidate, "programs": programs, "exact": [trial.DIRECTORY]})
+    return [trial.broken(staged["msg"])] if staged.get("failed") else []
+
+
+def _examine(task: Action, python: str, timeout: int) -> list[dict[str, Any]]:
+    failures: list[dict[str, Any]] = []
+
+    def awaited() -> str:
+        answer = task.command([python, "-IS", f"{trial.DIRECTORY}/cloudvip", "trial", trial.DIRECTORY])
+        failures[:] = trial.failures(answer)
+        may_heal = failures and all(failure["temporary"] for failure in failures)
+        return f"{failures[0]['subject']}: {failures[0]['text']}" if may_heal else ""
+
+    task.wait(awaited, timeout, _PAUSE)
+    return failures
+
+
+def review_checks(task: Action, *, stage: str, model: Model, registered: str, node: str = "") -> Result:
+    """Compare the nodes' trials of health checks. Every node comes to the same result, so all stop or none."""
+    node = node or task.node
+    hosts = {name: task.node if name == node else name for name in model["nodes"]}
+    present = set(task.variables["ansible_play_hosts"])
+    results = {name: task.variable_of(host, registered, {}) for name, host in hosts.items() if host in present}
+    reports = {name: result["report"] for name, result in results.items() if result.get("stage") == stage}
+    review = _STAGES[stage](model, reports)
+    # In check mode, no engine has tried anything, and the files are a prediction.
+    if review.refusals and (stage == "before" or not task.check_mode):
+        stopped = reports.get(node, {}).get("stopped")
+        if stopped:
+            started = task.command(["systemctl", "start", *(f"{unit}.service" for unit in stopped)])
+            review.refusals += [f"But on {node}: {started['stderr']}"] if started["rc"] else []
+        raise RefusalError("\n".join(review.refusals))
+    is_first = node == next(iter(reports), None)
+    return {
+        "notes": review.warnings if is_first else [],
+        "pending": review.pending,
+        "outdated": review.outdated,
+        "files": review.files,
+    }
+
+
+def examine(task: Action, *, cluster: bool, timeout: int) -> Result:
+    """Return the failures of `cloudvip doctor` that remain. Those of the engine count only with `cluster`."""
+    failures: list[dict[str, Any]] = []
+
+    def awaited() -> str:
+        answer = task.command([_PROGRAM, "doctor", "--json"])
+        if answer["rc"] not in (0, 1) or not answer["stdout"]:
+            raise RefusalError(f"cloudvip doctor has ended with status {answer['rc']}: {answer['stderr']}")
+        failures[:] = [
+            finding
+            for finding in json.loads(answer["stdout"])
+            if finding["level"] == "failure" and (cluster or finding["subject"] != "cluster")
+        ]
+        return doctor_awaited({task.node: failures})
+
+    if not task.check_mode:
+        task.wait(awaited, timeout, _PAUSE)
+    return {"failures": failures}
+
+
+def verify(task: Action, *, model: Model, node: str, vnic: dict[str, Any], timeout: int) -> Result:
+    """Return the node's status once it agrees with the model."""
+    if task.check_mode:
+        return {"stdout": "", "has_leftovers": False}
+    answer: Result = {}
+    problems: list[str] = []
+
+    def awaited() -> str:
+        answer.update(task.command(STATUS))
+        if answer["rc"] == 0:
+            problems[:] = vip_unsettled(json.loads(answer["stdout"]), model, node)
+        else:
+            problems[:] = [f"{node}: {answer['stderr'] or answer['stdout']}"]
+        return "; ".join(problems)
+
+    changed = False
+    if awaited() and answer["rc"] == 0:
+        # Pacemaker tells a holder of a change only once. A node that was down then would never apply it.
+        applied = task.command([_PROGRAM, "apply"])
+        if applied["rc"] != 0:
+            raise RefusalError(f"cloudvip apply: {applied['stderr']}")
+        changed = bool(applied["stdout"])
+    if problems:
+        task.wait(awaited, timeout)
+    if problems:
+        raise RefusalError("\n".join(problems))
+    return {"changed": changed, "stdout": answer["stdout"], "has_leftovers": has_leftovers(model, node, vnic)}
+
+
+def compare_statuses(task: Action, *, model: Model, registered: str) -> Result:
+    """Fail on the first node if the nodes disagree about who has the VIPs."""
+    nodes = task.in_play(model["nodes"])
+    if nodes[:1] == [task.node] and not task.check_mode:
+        statuses = {node: json.loads(task.variable_of(node, registered)["stdout"]) for node in nodes}
+        if problems := vip_disagreements(statuses, model):
+            raise RefusalError("\n".join(problems))
+    return {}
+
+
+def try_fence_devices(task: Action, *, model: Model, nodes: list[str], may_install: bool = False) -> Result:
+    """Have the node read the power of the others. With `may_install`, return the agents that it lacks for that."""
+    others = [node for node in nodes if node != task.node]
+    given = json.dumps(fence_devices(model["nodes"], task.hostvars))
+    answers = task.ask("cloudvip.ha.fence_device_info", {"devices": given, "nodes": others})["answers"]
+    missing = sorted({answer["missing"] for answer in answers.values()} - {""})
+    if missing and may_install:
+        return {"missing": missing}
+    if found := list(devices.problems(task.node, model["fence_agents"], answers)):
+        raise RefusalError("\n- ".join(["Fencing would not work; the cluster was not changed.", *found]))
+    return {"missing": []}
+
+
+def apply_cib(task: Action) -> Result:
+    """Apply the model in one transaction, and return the result of the module `pacemaker_cib`."""
+    options = Pacemaker(task).cib()
+    options["patience"] = min(_PATIENCE, options["wait_timeout"])
+    result: dict[str, Any] = {}
+
+    def awaited() -> str:
+        result.clear()
+        result.update(task.module("cloudvip.ha.pacemaker_cib", options))
+        return "; ".join(result.get("awaited", []))
+
+    task.wait(awaited, options["wait_timeout"], pause=0)
+    return {**result, "failed": True} if result.get("awaited") else result
+
+
+STEPS = (try_program, review_checks, examine, verify, compare_statuses, try_fence_devices, apply_cib)

@@ -1,0 +1,167 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The steps of the playbooks that move, update, drill and remove. Each may raise RefusalError.
+
+`answers` is always the variable in which each node has the result of the action `node_status`.
+"""
+
+from __future__ import annotations
+
+import secrets
+import time
+from typing import Any
+
+from .. import _handover, _move
+from .._action import Action
+from .._problems import RefusalError
+from .._reports import history, removal, update
+from .._reports.drill import drill_plan, drill_result
+from .._reports.status import STATUS, status_of
+from .._types import Model
+
+Result = dict[str, Any]
+
+
+def _answers(task: Action, nodes: list[str], variable: str) -> dict[str, Any]:
+    return {node: task.variable_of(node, variable)["answer"] for node in nodes}
+
+
+def plan_move(
+    task: Action, *, nodes: list[str], answers: str, group: str = "", target: str = "", force: bool = False
+) -> Result:
+    """Return the moves of a cluster's VIP groups."""
+    clusters = sorted({str(task.variable_of(node, "cloudvip_cluster")) for node in nodes})
+    try:
+        if len(clusters) > 1:
+            raise RefusalError(f"Expected one cluster, not {', '.join(clusters)}: add --limit {clusters[0]}")
+        return _move.plan(_answers(task, nodes, answers), group.strip(), target.strip(), task.check_mode, force)
+    except RefusalError as refusal:
+        raise RefusalError(f"{refusal}. Nothing was moved.") from None
+
+
+def plan_update(task: Action, *, cluster: str, nodes: list[str], answers: str) -> Result:
+    """Return the node's turn in the update of its cluster."""
+    return update.plan(cluster, task.node, _answers(task, nodes, answers))
+
+
+def plan_handover(task: Action, *, order: list[str]) -> Result:
+    """Return the commands with which the node leaves service and returns."""
+    status = status_of(task.node, task.command(STATUS))
+    units = task.ask("cloudvip.ha.node_info", {"units": list(_handover.control_of(task.node, status).daemons)})
+    return _handover.plan(task.node, order, status, units)
+
+
+def await_handover(
+    task: Action, *, before: dict[str, Any], seen: list[dict[str, Any]], clock: dict[str, Any]
+) -> Result:
+    """Say what the hand-over still needs, and pause if it needs anything. `clock` is that of the round before."""
+    looks = {look[look["ansible_loop_var"]]: look for look in seen}
+    found = _handover.judge(task.node, before, looks, clock, time.monotonic())
+    if found.overdue:
+        raise RefusalError(found.overdue)
+    if found.awaited:
+        task.progress(f"waiting, as {'; '.join(found.awaited)}")
+        time.sleep(found.pause)
+    return {"awaited": found.awaited, "clock": found.clock, "rounds": _handover.ROUNDS if found.awaited else []}
+
+
+def plan_removal(
+    task: Action, *, node: str, cluster: str, nodes: list[str], present: list[str], answers: str
+) -> Result:
+    """Return how a node is removed, and which ones remain."""
+    asked = {name: task.variable_of(name, answers) for name in nodes}
+    plan = removal.removal_plan(nodes, node, present, asked, "answer")
+    if problems := plan.pop("problems"):
+        raise RefusalError("\n- ".join(["No node was removed, and nothing was touched.", *problems]))
+    remaining = [name for name in nodes if name != node]
+    summary = removal.removal_summary(cluster, node, remaining, plan["answers"], task.check_mode)
+    return {**plan, "remaining": remaining, "summary": summary}
+
+
+def model_of_leaving(task: Action, *, model: Model) -> Result:
+    """Return the model with which the roles remove themselves from the node."""
+    return {"model": removal.without_vips(model, task.node)}
+
+
+def plan_drill(
+    task: Action,
+    *,
+    nodes: list[str],
+    answers: str,
+    prober: str,
+    kind: str = "move",
+    group: str = "",
+    flows: Any = "",
+    connections: int = 0,
+    server: str = "",
+) -> Result:
+    """Return what a drill will do."""
+    known = {
+        node: {
+            **{name: task.variable_of(node, name) for name in ("cloudvip_cluster", "cloudvip_cloud")},
+            "answer": task.variable_of(node, answers)["answer"],
+        }
+        for node in nodes
+    }
+    plan = drill_plan(nodes, known, "answer", kind, group, prober, flows, connections, server)
+    if problems := plan.pop("problems"):
+        raise RefusalError("\n- ".join(["There can be no drill. Nothing was moved.", *problems]))
+    return {**plan, "token": secrets.token_hex(8)}
+
+
+def judge_drill(
+    task: Action,
+    *,
+    nodes: list[str],
+    answers: str,
+    journals: str,
+    plan: dict[str, Any],
+    measured: dict[str, Any],
+    survival: dict[str, Any],
+    began: float,
+    path: str,
+) -> Result:
+    """Return the verdict of a drill, and its page."""
+    known = {
+        node: {
+            "answer": task.variable_of(node, answers)["answer"],
+            "journal": task.variable_of(node, journals),
+        }
+        for node in nodes
+    }
+    measurement = (plan, measured, began, survival)
+    result = drill_result(nodes, known, "answer", "journal", *measurement)
+    summary = "\n- ".join([f"{result['verdict']} See {path}", *result["problems"]])
+    return {"well": result["well"], "summary": summary, "page": result["page"]}
+
+
+def report(task: Action, *, of: str, nodes: list[str], results: str = "") -> Result:
+    """Return a text about the `clusters`, or from the nodes' results of a `history`, a `teardown` or an `update`."""
+    lines = _lines(task, of, nodes, results)
+    return {"text": "\n".join(lines), "lines": lines}
+
+
+def _lines(task: Action, subject: str, nodes: list[str], variable: str) -> list[str]:
+    if subject == "clusters":
+        return removal.belongings(nodes, task.hostvars).splitlines()
+    if subject == "history":
+        return history.cluster_history(nodes, task.hostvars, variable)
+    cluster = task.variable("cloudvip_cluster")
+    results = {node: task.variable_of(node, variable) for node in nodes}
+    if subject == "teardown":
+        return removal.teardown_summary(cluster, task.variable("cloudvip_model"), results, task.check_mode)
+    return update.summary(cluster, results, task.check_mode)
+
+
+STEPS = (
+    plan_move,
+    plan_update,
+    plan_handover,
+    await_handover,
+    plan_removal,
+    model_of_leaving,
+    plan_drill,
+    judge_drill,
+    report,
+)
