@@ -1,4 +1,10 @@
 ---
+- name: Ufw | Note which files change, in case the run breaks off before they are loaded
+  cloudvip.ha.record:
+    role: firewall
+    writing: "{{ __firewall_plan.drift.writing }}"
+  when: __firewall_plan.drift.writing is truthy
+
 - name: Ufw | Write the unit that opens the cluster's ports in front of ufw
   cloudvip.ha.templates:
     record: firewall

@@ -1,6 +1,7 @@
 ---
 # What the role puts on a node. The comparison in main.yml and the tasks both read these lists.
 
+# Only a node with firewalld gets these.
 __firewall_files:
   - {src: cloudvip-peers.xml.j2, dest: /etc/firewalld/policies/cloudvip-peers.xml, when: "{{ __firewall_has_firewalld }}"}
   - {src: cloudvip-forward.xml.j2, dest: /etc/firewalld/policies/cloudvip-forward.xml, when: "{{ __firewall_has_firewalld }}"}

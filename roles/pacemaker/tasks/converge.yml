@@ -33,6 +33,12 @@
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
+- name: Converge | Note which files change, in case the run breaks off before they are loaded
+  cloudvip.ha.record:
+    role: pacemaker
+    writing: "{{ __pacemaker_plan.drift.writing }}"
+  when: __pacemaker_plan.drift.writing is truthy
+
 # Before the packages: if corosync ever started with the distribution's file, each node would form a cluster of its own.
 - name: Converge | Write corosync.conf and the other files, and reload corosync
   ansible.builtin.import_tasks: configure.yml

@@ -13,3 +13,9 @@
 
 - name: Leftovers | Give the interfaces without VIPs back to the network managers
   ansible.builtin.import_tasks: interfaces.yml
+
+- name: Leftovers | Note what the role declares now
+  cloudvip.ha.record:
+    role: vip_agent
+    declared: "{{ __vip_agent_plan.drift.declared }}"
+  when: __vip_agent_plan.drift.declares_anew
