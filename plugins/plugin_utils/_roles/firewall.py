@@ -30,6 +30,9 @@ class Firewall(Role):
         plan |= {"firewalld_runs": states[_FIREWALLD] == "active", "closed_zones": [], "routed": routed}
         if plan["firewalld_runs"] and provider in ("auto", "firewalld") and routed:
             plan["closed_zones"] = self._predict("firewalld_policies", policies={}, interfaces=routed)["closed_zones"]
+        if provider == "firewalld" and routed and not (plan["firewalld_runs"] or task.check_mode):
+            # Its start must not cut off what the node forwards now. The role plans again when it knows the zones.
+            plan["forwards_all"] = True
         if provider in ("firewalld", "none"):
             return {**plan, "provider": provider, "has_ufw": False, "lacks_rules": False}
         rules = {"peers": plan["peers"], "services": plan["services"], "forward": self.model["router"]}
