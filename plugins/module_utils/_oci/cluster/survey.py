@@ -36,7 +36,9 @@ class Survey:
         identity = cloud.identity
         # A store remembers the home region, which knows changes first.
         self.groups: Store[DynamicGroup] = (
-            earlier.groups if earlier else identity.dynamic_groups(self.settings["tenancy_id"], self.settings["domain"])
+            earlier.groups
+            if earlier
+            else identity.dynamic_groups(self.settings["tenancy_id"], self.settings["domain"] or None)
         )
         self.policies: Callable[[str], Store[Policy]] = earlier.policies if earlier else cache(identity.policies)
         self.subnet: Callable[[str], Subnet] = earlier.subnet if earlier else cache(cloud.network.subnet)
