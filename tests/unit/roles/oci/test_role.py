@@ -115,7 +115,8 @@ def test_what_check_mode_predicts_is_done_once(player: Player) -> None:
         for permission in ("PRIVATE_IP_READ", "PRIVATE_IP_UPDATE", "VNIC_READ", "VNIC_ASSIGN", "VNIC_UNASSIGN"):
             assert all(cloud.iam.permitted(node, permission, c, {}) for c in (COMPARTMENT_ID, FURTHER_COMPARTMENT_ID))
 
-    forced = player.play(model, __cloudvip_assume_drift=True)
+    # Before ansible-core 2.19, a default of null arrives as an empty text.
+    forced = player.play(model, __cloudvip_assume_drift=True, oci_domain="")
     assert (forced.good, forced.changes) == (True, 0), forced.output
 
 
