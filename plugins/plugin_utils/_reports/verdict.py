@@ -232,9 +232,12 @@ def _of_serving(cluster: Cluster) -> Iterator[Problem]:
         elif not holders and unasked:
             yield Problem(f"{address} is on {unasked[0]}, which has not said that it serves it")
         elif not holders:
-            # A node that would not take over has a remedy of its own.
-            is_explained = cluster.silent or any(map(_reasons, cluster.statuses.values()))
-            yield Problem(f"nobody serves {address}", True, "" if is_explained else _RESET)
+            yield Problem(f"nobody serves {address}", True, _remedy_for_nobody(cluster))
+
+
+def _remedy_for_nobody(cluster: Cluster) -> str:
+    """Return what to do if the engine runs something nowhere. A node that would not take over has its own remedy."""
+    return "" if cluster.silent or any(map(_reasons, cluster.statuses.values())) else _RESET
 
 
 def _of_cloud(cluster: Cluster) -> Iterator[Problem]:
@@ -329,8 +332,10 @@ def _services(cluster: Cluster) -> dict[str, tuple[str, str]]:
 
 def _of_services(cluster: Cluster) -> Iterator[Problem]:
     for name, (node, state) in _services(cluster).items():
-        if state not in _RUNNING:
-            yield Problem(f"service {name} does not run" + ("" if node == _NOBODY else f" on {node}: {state}"))
+        if node == _NOBODY:
+            yield Problem(f"service {name} does not run", True, _remedy_for_nobody(cluster))
+        elif state not in _RUNNING:
+            yield Problem(f"service {name} does not run on {node}: {state}")
 
 
 def tables(clusters: Sequence[Cluster]) -> list[str]:

@@ -194,3 +194,9 @@ def test_what_the_cloud_lacks_is_said_once_and_is_not_taken_for_a_cluster_that_c
     assert verdict.fails(strict=False)
     assert verdict.lines() == ["it does not exist", "  -> run the playbook"]
     assert verdict.result == "Cluster 'web' cannot serve all clients of 192.0.2.50."
+
+
+def test_a_service_that_the_engine_runs_nowhere_has_a_remedy():
+    (problem,) = judge(cluster(HOLDER, node(agents={"disk": {"node": "", "state": "Stopped"}}))).problems
+
+    assert (problem.text, "run site.yml" in problem.remedy) == ("service disk does not run", True)
