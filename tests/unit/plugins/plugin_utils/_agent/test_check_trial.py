@@ -33,7 +33,7 @@ FILE = "/etc/cloudvip/check-nginx.service.json"
 
 
 def model(*services: dict[str, Any], checks: tuple[dict[str, Any], ...] = (PAGE,)) -> dict[str, Any]:
-    return {"groups": [{"vips": [{"address": "10.0.0.50"}]}], "checks": checks, "services": services}
+    return {"groups": [{"name": "main", "vips": [{"address": "10.0.0.50"}]}], "checks": checks, "services": services}
 
 
 def reports(*nodes: dict[str, Any], **all_nodes: Any) -> dict[str, Any]:
