@@ -67,7 +67,7 @@ upgrade-and-life:
 
 life-and-scenarios:
 	$(LAB_TESTS) -m '($(SELECT)) and life' -k pacemaker
-	tools/scenarios.py $(or $(SCENARIOS),pacemaker keepalived)
+	tools/scenarios.py $(or $(SCENARIOS),keepalived)
 
 test-all: export SELECT = not long
 test-all: export SCENARIOS = --every
