@@ -120,6 +120,14 @@ def test_a_disk_that_would_not_fail_over_is_not_well_and_the_remedy_works(router
 
 
 @pacemaker
+def test_a_cib_that_would_do_harm_is_refused_before_a_node_gets_its_configuration(routers):
+    refused = routers.play("site.yml", *extra(cloudvip_linger=False, pacemaker_properties={"stop-all-resources": True}))
+
+    assert "would stop" in refused.output
+    assert set(refused.changed.values()) == {0}
+
+
+@pacemaker
 def test_a_deleted_route_rule_is_not_well_and_without_a_login_the_status_says_what_it_has_not_seen(routers):
     routers.lab.network().update_route_table(routers.settings["route_tables"]["customer3"], {"routeRules": []})
     said = routers.verdict()
