@@ -68,4 +68,3 @@
       ansible.builtin.import_tasks: tasks/verdict.yml
       vars:
         verdict_expected: "{{ ansible_play_hosts_all }}"
-        verdict_known: "{{ {} if run_plan.roles else run_survey.answer }}"

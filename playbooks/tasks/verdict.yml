@@ -4,7 +4,6 @@
 #   verdict_strict    fail for every problem, also for a node in standby
 #   verdict_timeout   seconds to wait for what heals by itself
 #   verdict_expected  the nodes with which the run began, so that it names the nodes that were left out and the clusters that have failed
-#   verdict_known     the node's status, if it has just been asked and was well
 - name: Judge the clusters
   ansible.builtin.import_tasks: verdict_round.yml
   vars:

@@ -6,7 +6,6 @@
     present: "{{ cloudvip_present_nodes }}"
     # In check mode, a run has not made the changes that it would be judged by.
     ask: "{{ inventory_hostname in cloudvip_present_nodes and (verdict_strict | default(false) or not ansible_check_mode) }}"
-    known: "{{ verdict_known | default({}) }}"
   register: verdict_asked
   become: true
 

@@ -17,9 +17,7 @@ class ActionModule(Action):
 
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
         """Return the answer, with the cluster that it belongs to."""
-        result = {"answer": arguments.pop("known"), **arguments}
-        if result["answer"]:
-            return result
+        result = {**arguments, "answer": {}}
 
         def awaited() -> str:
             result["answer"] = self._status()

@@ -17,10 +17,6 @@ options:
     description: Whether to connect to the node. If not, the answer is empty.
     type: bool
     default: true
-  known:
-    description: An answer that the node has just given. It is returned instead of a new one.
-    type: dict
-    default: {}
   wait:
     description: For how many seconds to ask again while the node would not take over.
     type: int
