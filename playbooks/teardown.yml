@@ -110,7 +110,7 @@
     - name: Stop if a node of the cluster has failed
       ansible.builtin.import_tasks: tasks/whole.yml
 
-    # While the cloud still has all that SSH may depend on.
+    # Unlock first: the next task may delete a security group or an address that SSH needs.
     - name: Unlock the cluster
       ansible.builtin.import_tasks: tasks/lock.yml
       vars:

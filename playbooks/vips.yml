@@ -31,7 +31,7 @@
   force_handlers: true
   become: true
   tasks:
-    - name: Plan
+    - name: Prove the engine's new configuration, and list what changes
       ansible.builtin.import_tasks: tasks/plan.yml
       vars:
         plan_only_vips: true

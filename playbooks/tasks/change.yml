@@ -34,7 +34,7 @@
     rolespec_validate: false
   when: cloudvip_model.routing is defined
 
-- name: Go on when all nodes have them
+- name: Go on when all nodes have the new configuration
   ansible.builtin.import_tasks: next_phase.yml
 
 # If a takeover could not work, the first claim would fail on every node. So look before the cluster starts.

@@ -1,5 +1,5 @@
 ---
-- name: Finish the phase before
+- name: Run the handlers of the roles so far
   ansible.builtin.meta: flush_handlers
 
 - name: Renew the lock

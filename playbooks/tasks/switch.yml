@@ -35,7 +35,7 @@
 - name: Skip clusters with a failed node
   ansible.builtin.import_tasks: whole.yml
 
-- name: Remove the services of a router if the inventory has no routes, SNAT or isolation any more
+- name: Remove the services of a router if the inventory has no routes, SNAT or isolation
   ansible.builtin.include_role:
     name: cloudvip.ha.router
     tasks_from: remove

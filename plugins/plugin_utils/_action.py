@@ -24,6 +24,7 @@ from ansible.utils.unsafe_proxy import wrap_var
 from ._paths import ROLES
 from ._problems import RefusalError
 
+# Ansible's names for those annotations of steps that are not its names already.
 _TYPES = {"Any": "raw", "Model": "dict"}
 _SPEC_KEYS = ("type", "elements", "required", "default", "choices")
 # Before ansible-core 2.19, every text is a template unless it is marked. Since then, it is the other way round.

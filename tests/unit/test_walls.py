@@ -128,6 +128,15 @@ def test_no_task_file_includes_itself_or_is_named_after_how_often_it_runs():
     assert wrong == []
 
 
+@pytest.mark.parametrize("role", ROLES)
+def test_a_role_has_one_gate_at_most(role):
+    """A plan that compares nothing is no gate, and neither is that for the cleanup after VIPs have gone."""
+    texts = [text for path, text in TEXTS.items() if path.parts[:2] == ("roles", role)]
+    plans = [plan for text in texts for plan in re.findall(r"cloudvip\.ha\.role_plan:\n(?:.+\n)+", text)]
+
+    assert sum("compare: false" not in plan and "purpose: released" not in plan for plan in plans) <= 1
+
+
 def test_the_filters_that_are_kept_for_compatibility_say_so_and_are_not_used():
     kept = set(compat.FilterModule().filters())
     used = {name for text in TEXTS.values() for name in re.findall(r"\|\s*cloudvip\.ha\.(\w+)", text)}

@@ -144,7 +144,7 @@ def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> D
     declared = {"files": files, "units": list(wanted.units), "users": list(wanted.users)}
     noted = found["converged"][wanted.role]
     is_new = noted.get("declared") != declared
-    # So no task is skipped for ever.
+    # A new or changed task has to run once, also on a node whose files are right.
     if noted.get("version") != wanted.version or is_new or is_assumed:
         reasons.append("this version of the role has not run here")
     if unloaded := noted.get("writing", []):

@@ -5,7 +5,7 @@
 
 The lock is a file on one node, which names the run and the process of its SSH connection. A run that fails or is killed
 cannot remove it, so it counts only while the run lives. Its own controller knows that; others go by the connection,
-which ends with `ControlPersist`. A run renews the lock in each phase, and stops if another one has taken it.
+which ends with `ControlPersist`. A run that renews the lock stops if another one has taken it.
 """
 
 from __future__ import annotations

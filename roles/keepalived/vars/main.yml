@@ -23,7 +23,7 @@ __keepalived_units: [keepalived.service]
 
 __keepalived_selinux: /var/lib/selinux/*/active/modules/400/cloudvip_keepalived
 
-# Not every release knows these.
+# The keywords that only some releases of keepalived know.
 __keepalived_keywords: [down_timer_adverts]
 
 # advert_int in seconds.

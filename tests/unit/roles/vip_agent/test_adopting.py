@@ -12,7 +12,7 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError
 from cloudvip.base.model import Outcome, Vip
 from cloudvip.clouds.driver import Location
-from cloudvip.core.adopt import adopt
+from cloudvip.core.adopt import adopt, settle_services
 from cloudvip.core.mover import Mover
 
 from tests.unit.roles.vip_agent.conftest import Bench
@@ -132,3 +132,20 @@ def test_an_engine_that_has_not_learnt_the_new_name_of_a_group_can_still_start_i
     bench.mover.release("old")
     assert bench.has(TRANSIT["address"])
     assert bench.mover.monitor("main", False).outcome is Outcome.SUCCESS
+
+
+@pytest.mark.parametrize("holds", [True, False])
+def test_the_service_of_a_new_group_goes_on_only_where_the_group_is(bench, holds, tmp_path, monkeypatch):
+    stopped, permit = [], tmp_path / "web.service"
+    permit.write_text("until adoption")
+    monkeypatch.setattr("cloudvip.base.systemd.PERMITS", str(tmp_path))
+    monkeypatch.setattr("cloudvip.base.systemd.Unit.do", lambda unit, verb: stopped.append((verb, unit.name)))
+    config = json.loads(bench.config_file.read_text())
+    bench.config_file.write_text(json.dumps({**config, "services": {"main": [{"unit": "web"}]}}))
+    if holds:
+        bench.mover.claim("main", 20)
+
+    for _ in range(2):
+        list(settle_services(bench.mover, "main"))
+
+    assert (stopped, permit.exists()) == ([] if holds else [("stop", "web.service")], holds)

@@ -8,7 +8,7 @@ from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Claim, Group, Operation, Outcome, Presence
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
-from cloudvip.base.systemd import Systemctl, Unit, systemctl
+from cloudvip.base.systemd import Unit, systemctl
 from cloudvip.core.mover import Mover, observations
 from cloudvip.core.services import configured
 
@@ -53,13 +53,13 @@ def adopt(mover: Mover, name: str, seconds: float) -> bool:
     return True
 
 
-def settle_services(mover: Mover, name: str, run: Systemctl = systemctl) -> Iterator[str]:
+def settle_services(mover: Mover, name: str) -> Iterator[str]:
     """Let the services of a new group go on if this node has the group, and stop them if not. Says what it does.
 
     Raises ConfigError, OSError and ProcessError.
     """
     for service in reversed(configured(mover.config().file, name)):
-        unit = Unit(service.unit, _STOP, run)
+        unit = Unit(service.unit, _STOP, systemctl)
         if not unit.awaits_adoption():
             continue
         if mover.state.has_claim(name):
