@@ -1,6 +1,6 @@
 ---
 # Three routers between a vendor's network and its customers. A customer's network is peered with one POD, and can be reached from there alone.
-# The route tables are empty: the inventory fills them.
+# The route tables are empty: the inventory fills them. pod3 and customer4 are spare.
 name: customers
 cidrs: [172.20.136.0/24, 10.0.0.0/25, 172.16.0.0/22]
 subnets:
@@ -8,9 +8,11 @@ subnets:
   transit: {cidr: 172.20.136.128/28}
   pod1: {cidr: 10.0.0.0/28}
   pod2: {cidr: 10.0.0.32/28}
+  pod3: {cidr: 10.0.0.64/28}
   customer1: {cidr: 172.16.1.0/24, behind: pod1}
   customer2: {cidr: 172.16.2.0/24, behind: pod1}
   customer3: {cidr: 172.16.3.0/24, behind: pod2}
+  customer4: {cidr: 172.16.0.0/24, behind: pod1}
 nodes:
   vr1:
     availability_domain: AD-1
@@ -43,6 +45,9 @@ clients:
   customer3:
     vnics:
       eth0: {subnet: customer3, address: 172.16.3.10}
+  customer4:
+    vnics:
+      eth0: {subnet: customer4, address: 172.16.0.10}
 flows:
   - {from: vendor, to: customer1}
   - {from: customer3, to: vendor}

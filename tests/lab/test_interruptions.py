@@ -5,15 +5,14 @@ Each run goes one step further than the one before it, so the last one shows tha
 """
 
 import contextlib
-import signal
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
-from unittest import mock
 
 import pytest
 
 from lab.probe import Probe, plan_targets
-from tests.lab.conftest import ENGINES, ENVIRONMENT, wait_until
+from lab.topology import ocid
+from tests.lab.conftest import ENGINES, wait_until
+from tests.lab.interruptions import KILLED, killing
 from tests.lab.inventories import extra
 from tests.lab.leaks import watched
 from tests.lab.test_routers import Routers, with_the_vendor
@@ -23,10 +22,13 @@ pytestmark = pytest.mark.thorough
 
 STAYING = ("172.20.136.140", "10.0.0.4", "10.0.0.36")
 NEW = {"name": "new", "address": "172.20.136.141/28"}
+POD = {"name": "pod3", "address": "10.0.0.68/28", "subnet_id": ocid("subnet", "pod3")}
 CUSTOMER = {"name": "customer4", "destination": "172.16.0.0/24"}
 
 
 class Cluster(Routers):
+    command = ("site.yml",)
+
     @property
     def holder(self):
         holders = {self.lab.holders().get(address) for address in STAYING}
@@ -37,8 +39,12 @@ class Cluster(Routers):
         return self.settings["cloudvip_vips"]
 
     def is_member(self, node):
-        engines = "crm_mon -1 | grep 'Online:.*vr1 vr2' || journalctl -b -t cloudvip | grep 'vrrp .*outcome=backup'"
+        engines = f"crm_mon -1 | grep 'Online:.*{node}' || journalctl -b -t cloudvip | grep 'vrrp .*outcome=backup'"
         return self.lab.sh(node, f"systemctl is-active --quiet ssh && {{ {engines}; }}", check=False)
+
+    def has_an_engine(self):
+        """Two engines must never run at once, so a switch has a time without one."""
+        return all(self.lab.sh(node, "pgrep -x 'pacemakerd|keepalived'", check=False) for node in ("vr1", "vr2"))
 
     def survives_a_power_cut(self):
         reached = self.reached()
@@ -86,6 +92,37 @@ def snat(cluster):
         yield False
 
 
+def pod(cluster):
+    for state in ("present", "absent"):
+        cluster.settings["cloudvip_pods"] = [{**POD, "state": state}]
+        yield False
+    del cluster.settings["cloudvip_pods"]
+
+
+def node(cluster):
+    hosts = cluster.inventory / "hosts.yml"
+    pair = hosts.read_text()
+    hosts.write_text(f"{pair}        vr3: {{ansible_host: 172.20.136.133}}\n")
+    yield False
+    cluster.command = ("playbooks/remove_node.yml", *extra(cloudvip_removed_node="vr3"))
+    yield False
+    del cluster.command
+    hosts.write_text(pair)
+
+
+def fencing(cluster):
+    if cluster.settings["cloudvip_engine"] != "pacemaker":
+        pytest.skip("only Pacemaker fences")
+    for kind in ("oci", "none"):
+        cluster.settings["cloudvip_fencing"] = kind
+        yield False
+
+
+def engine(cluster):
+    (cluster.settings["cloudvip_engine"],) = set(ENGINES) - {cluster.settings["cloudvip_engine"]}
+    yield False
+
+
 def renaming(cluster):
     for each in cluster.vips:
         each["group"] = "renamed"
@@ -97,7 +134,7 @@ def renaming(cluster):
 def cluster(lab, request, tmp_path_factory):
     built = Cluster(lab, tmp_path_factory.mktemp("routers"), 2, request.param)
     lab.down()
-    lab.run("up", "--topology", "customers", "--nodes", "2")
+    lab.run("up", "--topology", "customers")
     built.save()
     with ThreadPoolExecutor() as pool:
         built.first_runs = list(pool.map(lab.play, [str(built.inventory)] * 2))
@@ -132,19 +169,21 @@ def test_isolation_goes_only_when_the_trial_has_passed(cluster):
     assert cluster.reached() == with_the_vendor("customer1", "customer2", "customer3")
 
 
-@pytest.mark.parametrize("change", [vip, customer, service, snat, renaming])
+@pytest.mark.parametrize("change", [vip, customer, service, snat, pod, fencing, node, renaming, engine])
 def test_a_run_may_be_killed_after_each_step(cluster, change, tmp_path, tell):
     steps = tmp_path / "steps"
-    killing = {"ANSIBLE_CALLBACK_PLUGINS": str(Path(__file__).with_name("callbacks")), "INTERRUPTED_AFTER": str(steps)}
     for may_lose in change(cluster):
         steps.write_text("")
         while True:
-            with cluster.unnoticed(may_lose), mock.patch.dict(ENVIRONMENT, killing):
-                play = cluster.play("site.yml")
-            if play.returncode != -signal.SIGKILL:
+            with cluster.unnoticed(may_lose), killing(steps):
+                play = cluster.play(*cluster.command)
+            if play.returncode != KILLED:
                 break
             tell(f"{change.__name__}: killed after {steps.read_text().splitlines()[-1]}")
-            cluster.survives_a_power_cut()
+            if change is engine and not cluster.has_an_engine():
+                tell("no engine runs")
+            else:
+                cluster.survives_a_power_cut()
 
         assert play.returncode == 0, play.story
         assert "All is well" in play.output

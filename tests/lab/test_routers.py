@@ -4,6 +4,7 @@
 import contextlib
 import itertools
 import json
+import random
 import shutil
 
 import pytest
@@ -12,6 +13,7 @@ import yaml
 from lab.connections import held
 from lab.probe import Probe, plan_targets
 from tests.lab.conftest import ROOT, Asker, wait_until
+from tests.lab.interruptions import KILLED, killing
 from tests.lab.inventories import as_host, extra
 from tests.lab.moves import slow_cloud
 
@@ -128,6 +130,25 @@ def test_connections_survive_a_planned_move_and_two_power_cuts_and_customers_sta
 
     assert [each.survived for each in seen] == [1000] * 3, [str(each) for each in seen]
     tell(routers.lab.sh(routers.holder, "journalctl --boot --output=cat --grep 'router: committed'"))
+
+
+@on(ALL[0])
+def test_a_run_that_is_killed_at_a_few_steps_costs_no_packet_and_the_next_one_finishes(routers, tmp_path):
+    """test_interruptions.py tries every step of every kind of change."""
+    draw, vips = random.Random(1), routers.settings["cloudvip_vips"]
+    targets = plan_targets(routers.lab.control.status())
+
+    with Probe(targets) as probe:
+        for state, steps in (("present", (1, 2)), ("absent", (0, 1))):
+            change = extra(cloudvip_vips=[*vips, {"name": "new", "address": "172.20.136.141/28", "state": state}])
+            with killing(tmp_path / state, spared=draw.choice(steps)):
+                killed = routers.play("playbooks/vips.yml", *change)
+            assert killed.returncode == KILLED, killed.story
+            assert routers.reached() == with_the_vendor("customer1", "customer2", "customer3")
+        routers.run("playbooks/vips.yml", *change)
+
+    assert {probe.measure(target).lost for target in targets} == {0}
+    assert "172.20.136.141" not in routers.lab.holders()
 
 
 @on(ALL[0])

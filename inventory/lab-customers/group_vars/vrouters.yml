@@ -31,3 +31,4 @@ route_tables:
   customer1: ocid1.routetable.oc99.lab.7741ad6c0afa4f46f8362d8aaf10a32b
   customer2: ocid1.routetable.oc99.lab.3d58d4c37495dc25f9b0271e960e3ff8
   customer3: ocid1.routetable.oc99.lab.01791b294a92c167df8fcd48c68e4922
+  customer4: ocid1.routetable.oc99.lab.46d5656953f7662555ad3d3388fc30dc

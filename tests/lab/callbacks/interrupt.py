@@ -15,6 +15,7 @@ class CallbackModule(CallbackBase):
     CALLBACK_NAME = "interrupt"
 
     task, has_changed = "", False
+    spared = int(os.environ.get("SPARED_STEPS", "0"))
 
     def v2_runner_on_ok(self, result):
         self.has_changed |= result.is_changed()
@@ -23,6 +24,8 @@ class CallbackModule(CallbackBase):
         file = Path(os.environ["INTERRUPTED_AFTER"])
         if self.has_changed and self.task not in file.read_text().splitlines():
             file.write_text(f"{file.read_text()}{self.task}\n")
+            self.spared -= 1
+        if self.spared < 0:
             for worker in multiprocessing.active_children():
                 worker.kill()
             os.kill(os.getpid(), signal.SIGKILL)
