@@ -1,0 +1,19 @@
+---
+# A run is about to take the permission and the credential away. Pacemaker would then wait for ever for a dead node to be fenced.
+- name: End fencing | Look whether Pacemaker fences, and has no resource such as a disk that needs it
+  ansible.builtin.command:
+    argv:
+      - cibadmin
+      - --query
+      - --xpath=/cib/configuration[not(.//primitive[@class!='stonith'][not(@provider='cloudvip')])]/crm_config//nvpair[@name='stonith-enabled'][@value='true']
+  register: __pacemaker_fences
+  changed_when: false
+  failed_when: false
+  check_mode: false
+  when: inventory_hostname == __pacemaker_first_node
+
+- name: End fencing | Let Pacemaker fail over without fencing
+  ansible.builtin.command:
+    argv: [crm_attribute, --type=crm_config, --name=stonith-enabled, --update=false]
+  changed_when: true
+  when: __pacemaker_fences.rc | default(1) == 0
