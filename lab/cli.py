@@ -22,7 +22,7 @@ from rich.markup import escape
 from rich.table import Table
 from typer.core import TyperGroup
 
-from lab import cli_campaign, cli_drill, cli_sweep, host, network, paths, topology
+from lab import cli_campaign, cli_cloud, cli_drill, cli_sweep, host, network, paths, topology
 from lab.cloud import pki
 from lab.control import Act, Control, FloatingIp, LabError, Status, parse_status
 from lab.nodes import image, podman
@@ -58,6 +58,7 @@ app = typer.Typer(
 cli_drill.register(app)
 cli_campaign.register(app)
 cli_sweep.register(app)
+cli_cloud.register(app)
 
 
 @app.callback()
@@ -128,7 +129,8 @@ def _wait_for_ssh(status: Status, nodes: Sequence[str] = ()) -> None:
     """Until these nodes let somebody in, or all."""
     for node in status.nodes:
         if not nodes or node.name in nodes:
-            _until(functools.partial(_answers_ssh, node.vnics[0].address), f"SSH on {node.name}")
+            address = node.vnics[0].address
+            _until(functools.partial(_answers_ssh, status.public.get(address, address)), f"SSH on {node.name}")
 
 
 def _install_openstack() -> None:
@@ -194,6 +196,8 @@ def up(
     shape = shape or _SHAPES[cloud]
     wanted = topology.load(shape)
     wanted = wanted.with_nodes(nodes or len(wanted.nodes))
+    if not wanted.subnets and cloud != "oci":
+        raise LabError(f"--cloud {cloud}: only Oracle Cloud can begin without a network")
     paths.STATE.mkdir(mode=0o755, exist_ok=True)
     keys = pki.ensure(paths.STATE, wanted)
     image.ensure_ssh_keys()
@@ -218,7 +222,7 @@ def up(
         lambda: _start_daemon(file, count, name, cloud),
     )
     _step("SSH", lambda: _wait_for_ssh(Control().status()))
-    _console.print(f"lab {wanted.name} is up: {', '.join(n.name for n in wanted.nodes)}")
+    _console.print(f"lab {wanted.name} is up: {', '.join(n.name for n in wanted.nodes) or 'no nodes'}")
 
 
 @app.command()

@@ -73,6 +73,8 @@ class Status:
     floating: tuple[FloatingIp, ...]
     flows: tuple[Flow, ...]
     cloud: str = "oci"
+    public: Mapping[str, str] = field(default_factory=dict)
+    """By a private address, the public one at which this machine reaches it."""
 
     def node(self, name: str) -> Machine:
         """The node of that name. Raises LabError with the names there are."""
@@ -101,6 +103,7 @@ def parse_status(data: Mapping[str, Any]) -> Status:
         ),
         tuple(Flow(f["from"], f["to"], f["address"]) for f in data["flows"]),
         data["cloud"],
+        data.get("public", {}),
     )
 
 

@@ -19,7 +19,7 @@ from lab import paths
 from lab.fabric import ns
 from lab.fabric.kernel import MTU
 from lab.fabric.links import UPLINK, UPLINK_ADDRESS, UPLINK_HOST, UPLINK_HOST_ADDRESS, UPLINK_PREFIX
-from lab.topology import API_ADDRESS, Topology
+from lab.topology import API_ADDRESS, PUBLIC_ADDRESSES, Topology
 
 PROGRAMS = {
     "podman": "podman",
@@ -76,11 +76,12 @@ def set_up(topology: Topology, cloud: str) -> None:
     run("ip", "address", "add", f"{UPLINK_HOST_ADDRESS}/{UPLINK_PREFIX}", "dev", UPLINK_HOST)
     run("ip", "link", "set", UPLINK_HOST, "up")
     # SSH needs the nodes' first subnets only, but no packet for another address of the lab may leave this machine.
-    for subnet in topology.subnets:
-        run("ip", "route", "add", str(subnet.cidr), "via", UPLINK_ADDRESS)
+    public = [PUBLIC_ADDRESSES] if cloud == "oci" else []
+    for cidr in {*([subnet.cidr for subnet in topology.subnets] or topology.cidrs), *public}:
+        run("ip", "route", "add", str(cidr), "via", UPLINK_ADDRESS)
     if cloud != "none":
         run("ip", "route", "add", f"{API_ADDRESS}/32", "via", UPLINK_ADDRESS)
-    forward(paths.PREFIX, UPLINK_HOST, [*(str(c) for c in topology.cidrs), UPLINK_ADDRESS])
+    forward(paths.PREFIX, UPLINK_HOST, [*map(str, {*topology.cidrs, *public}), UPLINK_ADDRESS])
     if (_RT_CGROUP.parent / "cpu.rt_runtime_us").exists():
         _RT_CGROUP.mkdir(exist_ok=True)
         # Another lab may have the budget. Without it corosync runs with a higher priority instead.

@@ -120,6 +120,9 @@ class Lan:
         places = {c.name: {v.subnet for v in c.vnics} for c in self._shape.clients}
         return [name for name, subnets in places.items() if subnet in subnets or not subnets & attached]
 
+    def ids(self) -> list[tuple[str, str]]:
+        return []
+
     def check(self, fault: Fault) -> None:
         if fault.service != "dns":
             raise ValueError(

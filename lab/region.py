@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from lab import paths, resolver, topology
-from lab.cloud import pki
+from lab.cloud import gateway, pki
 from lab.cloud.api import create_api
 from lab.cloud.auth import Authenticator
 from lab.cloud.faults import Fault, Faults
@@ -27,6 +27,7 @@ from lab.site import Host, PowerAction, Service, State
 class Region:
     def __init__(self, shape: topology.Topology, faults: Faults, host: Host) -> None:
         self._shape = shape
+        self._began_empty = not shape.subnets
         self._faults = faults
         self._host = host
         self.fabric = Fabric(self._moved)
@@ -45,7 +46,7 @@ class Region:
         delay, now = self._faults.turn_delay(), time.monotonic()
         self._view = view
         self._turns.note(view, now + delay)
-        await self.fabric.apply(self._turns.in_effect(view, now))
+        await self._enforce(self._turns.in_effect(view, now))
         if delay:
             task = asyncio.create_task(self._turn(now + delay))
             self._turning.add(task)
@@ -54,7 +55,15 @@ class Region:
 
     async def _turn(self, at: float) -> None:
         await asyncio.sleep(at - time.monotonic())
-        await self.fabric.apply(self._turns.in_effect(self._view, max(at, time.monotonic())))
+        await self._enforce(self._turns.in_effect(self._view, max(at, time.monotonic())))
+
+    async def _enforce(self, view: View) -> None:
+        await self.fabric.apply(view, gateway.commands(self.cloud, is_internet=self._began_empty))
+
+    async def reshape(self, shape: topology.Topology) -> None:
+        self._shape = shape
+        self._pki.instances.update(pki.ensure(paths.STATE, shape).instances)
+        await self._host.reshape(shape)
 
     async def power(self, instance: str, action: PowerAction) -> None:
         await self._host.power(instance, action)
@@ -64,7 +73,7 @@ class Region:
     async def start(self) -> None:
         view = self.cloud.view()
         await self.fabric.build(view)
-        await self.fabric.apply(view)
+        await self._enforce(view)
         for client in self._shape.clients:
             for port in self.ports(client.name):
                 await self._plug_configured(port, paths.NETNS / paths.client_netns(client.name))
@@ -89,7 +98,9 @@ class Region:
     def ports(self, instance: str) -> list[Port]:
         return [p for p in self.cloud.view().ports if p.instance == instance]
 
-    def prepare(self, _: str, root: Path) -> None:
+    def prepare(self, node: str, root: Path) -> None:
+        if (keys := self.cloud.instance_named(node).ssh_keys) is not None:
+            (root / "home/opc/.ssh/authorized_keys").write_text(keys, encoding="utf-8")
         podman.set_name_server(root, topology.METADATA_ADDRESS)
 
     async def plug(self, port: Port, pid: int) -> None:
@@ -121,6 +132,20 @@ class Region:
             }
             for p in addresses
         ]
+
+    def ids(self) -> list[tuple[str, str]]:
+        cloud = self.cloud
+        found = {key: given["displayName"] for key, given in cloud.given.items()}
+        found |= {each.id: each.name for each in cloud.subnets.values()}
+        found |= {each.id: each.subnet for each in cloud.route_tables.values()}
+        found |= {each.id: each.name for each in cloud.instances.values() if each.lifecycle_state != "TERMINATED"}
+        found |= {each.id: each.name for each in cloud.network_security_groups.values()}
+        found |= {each.id: str(each.address) for each in cloud.private_ips.values() if not each.is_primary}
+        found |= {each.id: str(each.address) for each in cloud.ipv6s.values()}
+        found |= {each.id: str(each.address) for each in cloud.public_ips.values()}
+        found |= {each.id: each.name for each in cloud.iam.dynamic_groups.values()}
+        found |= {each.id: each.name for each in cloud.iam.policies.values()}
+        return sorted(found.items())
 
     def check(self, fault: Fault) -> None:
         if fault.effect == "stale_reads":

@@ -23,6 +23,7 @@ from starlette.responses import JSONResponse, Response
 from starlette.routing import Route
 
 from lab import echo, paths, topology
+from lab.cloud import gateway
 from lab.cloud.faults import Fault, Faults
 from lab.cloud.http import server
 from lab.lan import Lan
@@ -62,6 +63,7 @@ class Lab:
 
     def __init__(self, shape: topology.Topology, image: str, cloud: str) -> None:
         self.topology = shape
+        self.first_shape = shape
         self.image = image
         self.cloud = cloud
         self.events: deque[dict[str, Any]] = deque(maxlen=50_000)
@@ -79,7 +81,8 @@ class Lab:
 
     def _node_state(self, node: str, state: State) -> None:
         self.event({"kind": "power", "node": node, "state": state})
-        self.site.set_state(node, state)
+        if node in self.machines:
+            self.site.set_state(node, state)
 
     # -- what the site asks for (lab.site.Host) ------------------------------------------------------------------------
 
@@ -103,6 +106,15 @@ class Lab:
                 self.site.set_state(instance, machine.state)
 
         self._background(act())
+
+    async def reshape(self, shape: topology.Topology) -> None:
+        self.topology = shape
+        for node in (node for node in shape.nodes if node.name not in self.machines):
+            self.machines[node.name] = Machine(node, self.site, self._node_state)
+            self._background(self._first_boot(self.machines[node.name]))
+        for machine in [self.machines.pop(name) for name in self.machines.keys() - {n.name for n in shape.nodes}]:
+            await machine.power_off()
+            await podman.remove(machine.node.name)
 
     def _background(self, coroutine: Any) -> None:
         task = asyncio.create_task(coroutine)
@@ -177,7 +189,7 @@ class Lab:
         return {
             "topology": self.topology.name,
             "cloud": self.cloud,
-            "digest": self.topology.digest,
+            "digest": self.first_shape.digest,
             "image": self.image,
             "ready": self.ready,
             "nodes": [
@@ -185,6 +197,8 @@ class Lab:
                 for m in self.machines.values()
             ],
             "clients": [{"name": c.name, "vnics": vnics(c.name)} for c in self.topology.clients],
+            "public": gateway.translated(self.site.cloud) if isinstance(self.site, Region) else {},
+            "ids": dict(self.site.ids()),
             "private_ips": await self.site.floating(),
             "flows": [
                 {
@@ -234,6 +248,8 @@ def control_app(lab: Lab) -> Starlette:
         return JSONResponse([f.to_json() for f in lab.faults.items()])
 
     async def reset(request: Request) -> Response:
+        if lab.topology != lab.first_shape:
+            return JSONResponse({"error": "a client has built this tenancy: use lab down and lab up"}, status_code=409)
         await lab.reset(fresh_cloud=(await request.json()).get("cloud") == "fresh")
         return JSONResponse(await lab.status())
 

@@ -10,6 +10,7 @@ from typing import Any, Literal, Protocol
 
 from lab.cloud.faults import Fault
 from lab.fabric.view import Port
+from lab.topology import Topology
 
 PowerAction = Literal["START", "STOP", "SOFTSTOP", "RESET", "SOFTRESET"]
 State = Literal["STOPPED", "STARTING", "RUNNING", "STOPPING"]
@@ -26,6 +27,9 @@ class Host(Protocol):
 
     async def power(self, instance: str, action: PowerAction) -> None:
         """Begin a power action. Its outcome is told by `Site.set_state`."""
+
+    async def reshape(self, shape: Topology) -> None:
+        """Begin to boot the nodes that are new, and remove those that are gone."""
 
 
 class Fabric(Protocol):
@@ -76,6 +80,9 @@ class Site(Protocol):
 
     async def floating(self) -> list[dict[str, Any]]:
         """The addresses that may move from node to node, and where each of them is."""
+
+    def ids(self) -> list[tuple[str, str]]:
+        """The ID and the name of each object in the cloud."""
 
     def check(self, fault: Fault) -> None:
         """Raises ValueError, with the reason, for a fault that cannot happen there."""

@@ -59,6 +59,9 @@ class Tenancy(Lan):
             *(Service(n, podman.gone(p.process.pid), p.stop) for n, p in self._plane.processes.items()),
         ]
 
+    def ids(self) -> list[tuple[str, str]]:
+        return [(each.id, each.name) for each in self._servers.values()]
+
     def check(self, fault: Fault) -> None:
         if fault.service not in ("api", "dns", "imds") and fault.effect != "slow_power":
             raise ValueError(

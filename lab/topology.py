@@ -18,6 +18,7 @@ REGION_KEY = "LAB"
 REALM_KEY = "oc99"
 REALM_DOMAIN = "ocilab.internal"
 API_ADDRESS = "198.18.0.1"
+PUBLIC_ADDRESSES = IPv4Network("203.0.113.0/24")
 METADATA_ADDRESS = "169.254.169.254"
 _PROTOCOLS = {"all": "all", "icmp": "1", "tcp": "6", "udp": "17", "vrrp": "112"}
 _ANYTHING = ({"from": "0.0.0.0/0", "protocol": "all"},)
@@ -161,6 +162,8 @@ class Topology:
     def with_nodes(self, count: int) -> Topology:
         """The same with so many nodes: the first ones, then more that are like the last. Raises TopologyError."""
         nodes = list(self.nodes[:count])
+        if count and not nodes:
+            raise TopologyError(f"--nodes {count}: the topology {self.name} has no node to copy")
         while len(nodes) < count:
             nodes.append(_next(nodes[-1]))
         changed = replace(self, instances=(*nodes, *self.clients))

@@ -108,6 +108,10 @@ class Vpc:
     async def floating(self) -> list[dict[str, Any]]:
         return picture.floating(self._shape, self._in_effect)
 
+    def ids(self) -> list[tuple[str, str]]:
+        names = {stable_id(kind, each.name): each.name for kind in ("subnet", "rtb") for each in self._shape.subnets}
+        return [(key, {**names, **self._names}.get(key, "")) for key in sorted(self._ec2.history.now.objects)]
+
     def check(self, fault: Fault) -> None:
         if fault.service == "federation":
             raise ValueError("In AWS, the credentials come from the metadata service (imds)")

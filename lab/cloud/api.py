@@ -18,7 +18,7 @@ from starlette.responses import Response
 from starlette.routing import Route
 from starlette.types import ASGIApp
 
-from lab.cloud import addresses, attachments, iaas, identity, nsg, objectstorage, scim
+from lab.cloud import addresses, attachments, building, iaas, identity, nsg, objectstorage, scim
 from lab.cloud.auth import Authenticator, Request
 from lab.cloud.call import Call, Operation, Reply
 from lab.cloud.errors import ApiError, body
@@ -31,6 +31,7 @@ FEDERATION_PATH = "/v1/x509"
 OPERATIONS: tuple[Operation, ...] = (
     *addresses.OPERATIONS,
     *attachments.OPERATIONS,
+    *building.OPERATIONS,
     *iaas.OPERATIONS,
     *identity.OPERATIONS,
     *nsg.OPERATIONS,

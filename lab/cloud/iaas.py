@@ -122,11 +122,12 @@ def _vcn(cloud: Cloud) -> dict[str, Any]:
         "vcnDomainName": f"{_VCN_NAME}.oraclevcn.com",
         "freeformTags": {},
         "definedTags": {},
+        **cloud.given.get(cloud.vcn_id, {}),
     }
 
 
 def _compartment_of(cloud: Cloud, table: RouteTable) -> str:
-    return next(s.compartment_id for s in cloud.subnets.values() if s.route_table_id == table.id)
+    return next((s.compartment_id for s in cloud.subnets.values() if s.route_table_id == table.id), COMPARTMENT_ID)
 
 
 def _route_table(cloud: Cloud, table: RouteTable) -> dict[str, Any]:
@@ -153,13 +154,13 @@ def _route_table(cloud: Cloud, table: RouteTable) -> dict[str, Any]:
     }
 
 
-def _instance(instance: Instance) -> dict[str, Any]:
+def _instance(cloud: Cloud, instance: Instance) -> dict[str, Any]:
     return {
         "id": instance.id,
         "availabilityDomain": instance.availability_domain,
         "compartmentId": COMPARTMENT_ID,
         "displayName": instance.name,
-        "faultDomain": "FAULT-DOMAIN-1",
+        "faultDomain": instance.fault_domain,
         "imageId": None,
         "launchMode": "PARAVIRTUALIZED",
         "lifecycleState": instance.lifecycle_state,
@@ -171,6 +172,7 @@ def _instance(instance: Instance) -> dict[str, Any]:
         "timeCreated": instance.time_created,
         "freeformTags": {},
         "definedTags": dict(instance.defined_tags),
+        **cloud.given.get(instance.id, {}),
     }
 
 
@@ -312,7 +314,9 @@ async def get_vcn(call: Call) -> Reply:
 
 async def list_vcns(call: Call) -> Reply:
     here = in_compartment(call, "VCN_READ")
-    found = filtered(call, [call.cloud] if here else (), ("displayName", lambda c: c.topology.name))
+    found = filtered(
+        call, [call.cloud] if here and call.cloud.vcn_id else (), ("displayName", lambda c: c.topology.name)
+    )
     return page(call, [_vcn(c) for c in found])
 
 
@@ -339,11 +343,11 @@ async def update_route_table(call: Call) -> Reply:
     rules = typed(call.body("routeRules"), "routeRules", list)
     if rules is None:
         raise invalid("The attribute routeRules is missing.")
-    table = await call.cloud.update_route_table(call.path["id"], [_rule(r) for r in rules], call.if_match)
+    table = await call.cloud.update_route_table(call.path["id"], [route_rule(r) for r in rules], call.if_match)
     return single(table, _route_table(call.cloud, table))
 
 
-def _rule(data: Any) -> RouteRule:
+def route_rule(data: Any) -> RouteRule:
     if not isinstance(data, dict):
         raise invalid("A route rule must be an object.")
     if data.get("destinationType") not in (None, "CIDR_BLOCK"):
@@ -363,7 +367,7 @@ def _rule(data: Any) -> RouteRule:
 async def get_instance(call: Call) -> Reply:
     call.require(COMPARTMENT_ID, "INSTANCE_READ")
     instance = find(call.cloud.instances, call.path["id"])
-    return single(instance, _instance(instance))
+    return single(instance, _instance(call.cloud, instance))
 
 
 async def list_instances(call: Call) -> Reply:
@@ -375,7 +379,7 @@ async def list_instances(call: Call) -> Reply:
         ("lifecycleState", lambda i: i.lifecycle_state),
         ("availabilityDomain", lambda i: i.availability_domain),
     )
-    return page(call, [_instance(i) for i in found])
+    return page(call, [_instance(call.cloud, i) for i in found])
 
 
 async def instance_action(call: Call) -> Reply:
@@ -385,7 +389,7 @@ async def instance_action(call: Call) -> Reply:
     if action not in get_args(Action):
         raise invalid(f"The query parameter action must be one of {', '.join(get_args(Action))}.")
     instance = await call.cloud.instance_action(call.path["id"], cast("Action", action), call.if_match)
-    return single(instance, _instance(instance))
+    return single(instance, _instance(call.cloud, instance))
 
 
 OPERATIONS = (

@@ -17,6 +17,7 @@ from lab.cloud.names import (
     REGIONS,
     TENANCY_ID,
     TENANCY_NAME,
+    availability_domain,
 )
 from lab.topology import REALM_DOMAIN, ocid
 
@@ -307,7 +308,7 @@ def _domain(call: Call, name: str) -> dict[str, Any]:
 async def list_availability_domains(call: Call) -> Reply:
     compartment_id = call.needed("compartmentId")
     call.require(compartment_id, "COMPARTMENT_INSPECT")
-    names = sorted({i.availability_domain for i in call.cloud.instances.values()})
+    names = sorted({availability_domain("AD-1"), *(i.availability_domain for i in call.cloud.instances.values())})
     return Reply([{"name": n, "id": ocid("availabilitydomain", n), "compartmentId": compartment_id} for n in names])
 
 

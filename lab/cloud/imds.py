@@ -32,7 +32,7 @@ def document(cloud: Cloud, pki: Pki, instance: Instance) -> dict[str, Any]:
         "instance": {
             "availabilityDomain": domain,
             "ociAdName": domain.split(":")[1].lower(),
-            "faultDomain": "FAULT-DOMAIN-1",
+            "faultDomain": instance.fault_domain,
             "compartmentId": COMPARTMENT_ID,
             "displayName": instance.name,
             "hostname": instance.name,

@@ -97,6 +97,7 @@ def _security_list(call: Call, found: SecurityList) -> dict[str, Any]:
         "timeCreated": found.time_created,
         "freeformTags": {},
         "definedTags": {},
+        **call.cloud.given.get(found.id, {}),
     }
 
 
@@ -181,7 +182,7 @@ async def list_rules(call: Call) -> Reply:
 
 
 async def add_rules(call: Call) -> Reply:
-    given = [_parsed(call, data) for data in _objects(call)]
+    given = [parse_rule(call, data) for data in _objects(call)]
     _require_update(call, given)
     group = find(call.cloud.network_security_groups, call.path["id"])
     await _replace_rules(call, group, [*group.rules, *given])
@@ -189,7 +190,7 @@ async def add_rules(call: Call) -> Reply:
 
 
 async def update_rules(call: Call) -> Reply:
-    given = {str(data.get("id")): _parsed(call, data) for data in _objects(call, "id")}
+    given = {str(data.get("id")): parse_rule(call, data) for data in _objects(call, "id")}
     _require_update(call, given.values())
     group = find(call.cloud.network_security_groups, call.path["id"])
     _check_known(group, given)
@@ -233,7 +234,7 @@ def _objects(call: Call, *more_keys: str) -> list[dict[str, Any]]:
     return [call.known(data, *_RULE_FIELDS, *more_keys) for data in given]
 
 
-def _parsed(call: Call, data: Mapping[str, Any]) -> SecurityRule:
+def parse_rule(call: Call, data: Mapping[str, Any]) -> SecurityRule:
     """Raises ApiError 400 for what is no rule. The codes for a bad one are not documented."""
     direction = _one_of(data, "direction", get_args(Direction))
     end, other = ("source", "destination") if direction == "INGRESS" else ("destination", "source")

@@ -24,7 +24,7 @@ from lab.fabric import ipv6, links, ns
 from lab.fabric.netlink import LinkWatch, RouteSocket
 from lab.fabric.nft import Nft
 from lab.fabric.plan import Desired, Member, Members, RuleSpec, Steps, plan, port_name, steps
-from lab.fabric.view import Port, View
+from lab.fabric.view import Port, SubnetView, View
 from lab.paths import VCN_NETNS
 from lab.topology import API_ADDRESS, METADATA_ADDRESS
 
@@ -114,8 +114,6 @@ class Fabric:
         # With a route for the whole subnet the fabric answers ARP for any address; what goes there is dropped.
         subprocess.run(["ip", "tuntap", "add", SINK, "mode", "tun"], check=True)
         self._ip.link("set", ifname=SINK, state="up")
-        for subnet in view.subnets:
-            self._ip.route("add", dst=str(subnet.cidr), oif=self._index(SINK))
         links.connect_uplink(self._ip)
         self._nft.run(resources.files("lab.fabric").joinpath("rules.nft").read_text(encoding="utf-8"))
         # A VCN is no router hop inside a subnet: give back the TTL that forwarding takes (VRRP checks for 255).
@@ -138,6 +136,10 @@ class Fabric:
             ],
             check=True,
         )
+
+    def _add_subnet(self, subnet: SubnetView) -> None:
+        self._ip.addr("replace", index=self._index("lo"), address=str(subnet.gateway), prefixlen=32)
+        self._ip.route("replace", dst=str(subnet.cidr), oif=self._index(SINK))
 
     # -- links -------------------------------------------------------------------------------------------------------
 
@@ -243,6 +245,8 @@ class Fabric:
         """Make the kernel agree with the control plane. commands: those of nftables for a table of the caller's."""
 
         def work() -> None:
+            for subnet in set(view.subnets) - set(self._view.subnets):
+                self._add_subnet(subnet)
             self._view = view
             self._reconcile()
             if commands != self._commands:

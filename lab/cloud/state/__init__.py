@@ -14,6 +14,7 @@ from lab.cloud.errors import incorrect_state, invalid
 from lab.cloud.records import Tags, added, changed, find
 from lab.cloud.security import Groups
 from lab.cloud.state.addresses import IPV6, PRIVATE_IP, AddressKind
+from lab.cloud.state.building import Building
 from lab.cloud.state.network import Effects, NullEffects
 from lab.cloud.state.objects import (
     ADDRESSES_PER_VNIC,
@@ -31,7 +32,6 @@ from lab.cloud.state.objects import (
     Vnic,
     VnicAttachment,
 )
-from lab.cloud.state.vnics import Vnics
 
 __all__ = [
     "ADDRESSES_PER_VNIC",
@@ -65,7 +65,7 @@ _FROM_STATE: dict[Action, tuple[str, str]] = {
 }
 
 
-class Cloud(Vnics):
+class Cloud(Building):
     """The emulated tenancy.
 
     Reading is free; the coroutines change something and raise ApiError when the change is refused. All of it belongs to
@@ -85,7 +85,10 @@ class Cloud(Vnics):
         table = find(self._state.route_tables, table_id, if_match)
         rules = tuple(rules)
         # A rule that is there already may point at a private IP that is gone.
-        for target in {r.network_entity_id for r in rules} - {r.network_entity_id for r in table.rules}:
+        for target in {r.network_entity_id for r in rules} - {
+            self.gateway_id,
+            *(r.network_entity_id for r in table.rules),
+        }:
             vnic_id = find(self._state.private_ips, target).vnic_id
             if vnic_id is not None and not self._state.vnics[vnic_id].skip_source_dest_check:
                 reason = "{The Private IP is attached to a VNIC whose SRC/DST check is enabled.}"

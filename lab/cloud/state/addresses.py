@@ -7,7 +7,7 @@ import secrets
 from collections.abc import Callable, Coroutine, Mapping
 from dataclasses import dataclass, replace
 from functools import partialmethod
-from ipaddress import IPv4Address, IPv4Network, IPv6Address
+from ipaddress import IPv4Address, IPv6Address
 from typing import Any, Generic, Literal, TypeAlias, TypeVar
 
 from lab.cloud.errors import ApiError, invalid, missing, not_found
@@ -26,11 +26,10 @@ from lab.cloud.state.objects import (
     bound,
     new_name,
 )
-from lab.topology import ocid
+from lab.topology import PUBLIC_ADDRESSES, ocid
 
 PUBLIC_IPS = 50
 """Reserved ones, in the region."""
-_PUBLIC = IPv4Network("203.0.113.0/24")
 _NOT_RESERVED = "A private IP that is not assigned to a VNIC must have the lifetime RESERVED."
 
 
@@ -214,8 +213,6 @@ class Addresses(Network):
     detach_ipv6: _Method[Ipv6] = partialmethod(detach_address, IPV6)
     delete_ipv6: _Method[None] = partialmethod(delete_address, IPV6)
 
-    # Public addresses exist in the API only.
-
     async def create_public_ip(
         self,
         private_ip_id: str | None = None,
@@ -229,7 +226,7 @@ class Addresses(Network):
         used = {p.address for p in self.public_ips.values()}
         if len(used) >= PUBLIC_IPS:
             raise ApiError(400, "LimitExceeded", f"The region has the maximum number of public IPs ({PUBLIC_IPS}).")
-        address = next(a for a in _PUBLIC.hosts() if a not in used)
+        address = next(a for a in PUBLIC_ADDRESSES.hosts() if a not in used)
         record = PublicIp(
             ocid("publicip", f"{address}/{secrets.token_hex(8)}"),
             address,
@@ -240,7 +237,7 @@ class Addresses(Network):
             defined_tags or {},
             lifetime,
         )
-        self._state = replace(self._state, public_ips=added(self._state.public_ips, record))
+        await self._set_public_ips(added(self._state.public_ips, record))
         return record
 
     def _check_assignment(self, private_ip_id: str | None) -> None:
@@ -261,13 +258,19 @@ class Addresses(Network):
         if changes.get("private_ip_id") != record.private_ip_id:
             self._check_assignment(changes.get("private_ip_id"))
         record = changed(record, **changes)
-        self._state = replace(self._state, public_ips=added(self._state.public_ips, record))
+        await self._set_public_ips(added(self._state.public_ips, record))
         return record
 
     async def delete_public_ip(self, public_ip_id: str, if_match: str | None = None) -> None:
         """Unassign and delete. Raises ApiError: 404 when there is none, 412 when it has another ETag."""
         record = find(self._state.public_ips, public_ip_id, if_match)
-        self._state = replace(self._state, public_ips=without(self._state.public_ips, record.id))
+        await self._set_public_ips(without(self._state.public_ips, record.id))
+
+    async def _set_public_ips(self, records: Mapping[str, PublicIp]) -> None:
+        self._state = replace(self._state, public_ips=records)
+        # Without an internet gateway, they exist in the API only.
+        if self.gateway_id:
+            await self._commit(self._state)
 
 
 def _check_detach(record: Address) -> None:

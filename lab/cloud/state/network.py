@@ -45,6 +45,9 @@ class Effects(Protocol):
     async def power(self, instance: str, action: Action) -> None:
         """Begin a power action. The outcome is reported by `Cloud.set_instance_state`."""
 
+    async def reshape(self, topology: Topology) -> None:
+        """Begin to boot the nodes that are new, and remove those that are gone."""
+
 
 class NullEffects:
     """A world that does as it is told and keeps a record, for tests."""
@@ -58,6 +61,9 @@ class NullEffects:
 
     async def power(self, instance: str, action: Action) -> None:
         self.actions.append((instance, action))
+
+    async def reshape(self, topology: Topology) -> None:
+        self.actions += [(node.name, "EXIST") for node in topology.nodes]
 
 
 @dataclass(frozen=True)
@@ -85,7 +91,10 @@ class Network:
         self._created = now()
         self.iam = Iam()
         self.power = SlowPower()
-        self.vcn_id = ocid("vcn", topology.name)
+        self.vcn_id = ocid("vcn", topology.name) if topology.subnets else ""
+        self.gateway_id = ""
+        # By OCID, the attributes with which a client has created a part of the network or an instance.
+        self.given: dict[str, dict[str, Any]] = {}
         self.vcn_etag = new_etag()
         self.subnets = self._fresh_subnets()
         self.security_lists: dict[str, SecurityList] = {
@@ -234,9 +243,9 @@ class Network:
             ),
             tuple(Floating(p.id, p.address, p.vnic_id) for p in floating),
             tuple(
-                Rule(t.subnet, r.destination, r.network_entity_id)
-                for t in self._state.route_tables.values()
-                for r in t.rules
+                Rule(s.name, r.destination, None if r.network_entity_id == self.gateway_id else r.network_entity_id)
+                for s in self.subnets.values()
+                for r in self._state.route_tables[s.route_table_id].rules
             ),
         )
 

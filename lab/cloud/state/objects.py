@@ -30,6 +30,8 @@ class Instance:
     availability_domain: str
     lifecycle_state: str
     time_created: str
+    fault_domain: str = "FAULT-DOMAIN-1"
+    ssh_keys: str | None = None
     defined_tags: Tags = field(default_factory=dict)
     etag: str = field(default_factory=new_etag)
 

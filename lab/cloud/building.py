@@ -1,0 +1,198 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The calls with which Terraform builds a network and instances in an empty tenancy, and removes them.
+
+The lab has one VCN with one internet gateway, and derives each OCID from the name, which therefore has to be unique.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from dataclasses import replace
+from ipaddress import IPv4Network
+from typing import Any, NamedTuple
+
+from lab.cloud import iaas, nsg
+from lab.cloud.call import Call, Operation, Reply, page
+from lab.cloud.errors import ApiError, invalid, missing, not_found
+from lab.cloud.names import COMPARTMENT_ID, availability_domain
+from lab.cloud.records import find, now
+from lab.cloud.security import SecurityList
+from lab.cloud.state import Cloud, Instance
+from lab.cloud.state.building import refuse_in_use
+from lab.topology import ocid
+
+_BASE = "/20160918"
+_IMAGE = ocid("image", "lab")
+_RULES = ("ingressSecurityRules", "egressSecurityRules")
+Body = dict[str, Any]
+
+
+def _network(cloud: Cloud, cidr: str) -> IPv4Network:
+    try:
+        network = IPv4Network(cidr)
+    except ValueError as error:
+        raise invalid(f"{cidr!r} is not an IPv4 CIDR block.") from error
+    if not any(map(network.subnet_of, cloud.topology.cidrs)):
+        raise invalid(f"The lab's topology has room only in {', '.join(map(str, cloud.topology.cidrs))}.")
+    return network
+
+
+async def _add_vcn(call: Call, key: str, body: Body) -> None:
+    if call.cloud.vcn_id:
+        raise ApiError(400, "LimitExceeded", "The lab has a VCN already. `lab up --topology empty` has none.")
+    for cidr in body["cidrBlocks"]:
+        _network(call.cloud, cidr)
+    call.cloud.vcn_id = key
+
+
+async def _delete_vcn(cloud: Cloud, key: str) -> None:
+    refuse_in_use(key, [*(other for other in cloud.given if other != key), *cloud.network_security_groups])
+    cloud.vcn_id = ""
+
+
+async def _add_gateway(call: Call, key: str, _: Body) -> None:
+    if call.cloud.gateway_id:
+        raise ApiError(400, "LimitExceeded", "A VCN can have one internet gateway.")
+    call.cloud.gateway_id = key
+
+
+async def _get_gateway(call: Call) -> Reply:
+    call.require(COMPARTMENT_ID, "INTERNET_GATEWAY_READ")
+    if (key := call.path["id"]) != call.cloud.gateway_id:
+        raise not_found()
+    return Reply({"id": key, "lifecycleState": "AVAILABLE", **call.cloud.given[key]})
+
+
+async def _delete_gateway(cloud: Cloud, key: str) -> None:
+    refuse_in_use(key, [t.id for t in cloud.route_tables.values() for r in t.rules if r.network_entity_id == key])
+    cloud.gateway_id = ""
+
+
+async def _add_route_table(call: Call, key: str, body: Body) -> None:
+    rules = [iaas.route_rule(rule) for rule in body.get("routeRules", ())]
+    call.cloud.add_route_table(key, body["displayName"])
+    await call.cloud.update_route_table(key, rules)
+
+
+async def _put_security_list(call: Call, key: str, body: Body) -> None:
+    # A rule for one type of ICMP is only shown: the fabric lets in the errors that belong to a connection.
+    rules = [
+        nsg.parse_rule(call, {**rule, "direction": "INGRESS", "sourceType": "CIDR_BLOCK"})
+        for rule in body.get("ingressSecurityRules", ())
+        if "icmpOptions" not in rule
+    ]
+    await call.cloud.put_security_list(SecurityList(key, body["displayName"], tuple(rules), now()))
+
+
+async def _update_security_list(call: Call) -> Reply:
+    call.require(COMPARTMENT_ID, "SECURITY_LIST_UPDATE")
+    old = find(call.cloud.security_lists, call.path["id"])
+    body = {"displayName": old.subnet, **call.body(*_RULES, "displayName", "freeformTags", "definedTags")}
+    await _put_security_list(call, old.id, body)
+    call.cloud.given[old.id] = body
+    return await nsg.get_security_list(call)
+
+
+async def _add_subnet(call: Call, _: str, body: Body) -> None:
+    if len(body["securityListIds"]) != 1:
+        raise invalid("A subnet of the lab has one security list.")
+    cidr, is_private = _network(call.cloud, body["cidrBlock"]), body.get("prohibitPublicIpOnVnic", False)
+    await call.cloud.add_subnet(
+        body["displayName"], cidr, body["routeTableId"], body["securityListIds"][0], private=is_private
+    )
+
+
+async def _launch(call: Call, key: str, body: Body) -> None:
+    known = ("subnetId", "privateIp", "assignPublicIp", "assignPrivateDnsRecord", "assignIpv6Ip", "skipSourceDestCheck")
+    # The provider sends empty lists and maps for what a configuration does not mention.
+    vnic = call.known({k: v for k, v in body.pop("createVnicDetails").items() if v not in ([], {}, "")}, *known)
+    if body["sourceDetails"]["imageId"] != _IMAGE or body["availabilityDomain"] != availability_domain("AD-1"):
+        raise not_found()
+    instance = Instance(
+        key, body["displayName"], body["availabilityDomain"], "PROVISIONING", now(), body["faultDomain"]
+    )
+    instance = replace(instance, ssh_keys=body.get("metadata", {}).get("ssh_authorized_keys", ""))
+    await call.cloud.launch(instance, vnic["subnetId"], vnic.get("privateIp"), public=vnic.get("assignPublicIp", True))
+
+
+async def _list_images(call: Call) -> Reply:
+    """Whatever is asked for, an instance has the release that `lab up` was given."""
+    call.require(COMPARTMENT_ID, "INSTANCE_IMAGE_INSPECT")
+    return page(call, [{"id": _IMAGE, "displayName": "lab", "lifecycleState": "AVAILABLE"}])
+
+
+async def _list_boot_volumes(call: Call) -> Reply:
+    call.require(COMPARTMENT_ID, "VOLUME_ATTACHMENT_INSPECT")
+    return page(call, [])
+
+
+class _Kind(NamedTuple):
+    """name: as in a permission. keys: the attributes that the lab knows, beside the name, compartment and VCN."""
+
+    name: str
+    path: str
+    keys: tuple[str, ...]
+    add: Callable[[Call, str, Body], Awaitable[None]]
+    get: Callable[[Call], Awaitable[Reply]]
+    remove: Callable[[Cloud, str], Awaitable[None]]
+
+    @property
+    def title(self) -> str:
+        return self.name.title().replace("_", "")
+
+    async def create(self, call: Call) -> Reply:
+        call.require(COMPARTMENT_ID, f"{self.name}_CREATE")
+        cloud, body = call.cloud, call.body("compartmentId", "vcnId", "displayName", *self.keys)
+        if body.get("compartmentId") != COMPARTMENT_ID or body.get("vcnId", cloud.vcn_id) != cloud.vcn_id:
+            raise not_found()
+        key = ocid(self.title.lower(), body.get("displayName", ""))
+        if key in {*cloud.given, *cloud.subnets, *cloud.route_tables, *cloud.security_lists}:
+            raise invalid("In the lab, the displayName has to be unique.")
+        try:
+            await self.add(call, key, body)
+        except KeyError as error:
+            raise missing(f"The attribute {error} is missing.") from error
+        cloud.given[key] = body
+        return await self.get(replace(call, path={"id": key}))
+
+    async def delete(self, call: Call) -> Reply:
+        call.require(COMPARTMENT_ID, f"{self.name}_DELETE")
+        key = call.path["id"]
+        if key not in call.cloud.given or not key.startswith(f"ocid1.{self.title.lower()}."):
+            raise not_found()
+        await self.remove(call.cloud, key)
+        del call.cloud.given[key]
+        return Reply(None, 204)
+
+
+_OF_SUBNET = ("cidrBlock", "routeTableId", "securityListIds", "prohibitPublicIpOnVnic")
+_OF_INSTANCE = (
+    "availabilityDomain",
+    "faultDomain",
+    "shape",
+    "shapeConfig",
+    "metadata",
+    "sourceDetails",
+    "createVnicDetails",
+)
+_KINDS = (
+    _Kind("VCN", "vcns", ("cidrBlocks",), _add_vcn, iaas.get_vcn, _delete_vcn),
+    _Kind("INTERNET_GATEWAY", "internetGateways", ("isEnabled",), _add_gateway, _get_gateway, _delete_gateway),
+    _Kind(
+        "ROUTE_TABLE", "routeTables", ("routeRules",), _add_route_table, iaas.get_route_table, Cloud.delete_route_table
+    ),
+    _Kind(
+        "SECURITY_LIST", "securityLists", _RULES, _put_security_list, nsg.get_security_list, Cloud.delete_security_list
+    ),
+    _Kind("SUBNET", "subnets", _OF_SUBNET, _add_subnet, iaas.get_subnet, Cloud.delete_subnet),
+    _Kind("INSTANCE", "instances", _OF_INSTANCE, _launch, iaas.get_instance, Cloud.scrap),
+)
+
+OPERATIONS = (
+    *(Operation(f"Create{kind.title}", "POST", f"{_BASE}/{kind.path}", kind.create) for kind in _KINDS),
+    *(Operation(f"Delete{kind.title}", "DELETE", f"{_BASE}/{kind.path}/{{id}}", kind.delete) for kind in _KINDS),
+    Operation("GetInternetGateway", "GET", f"{_BASE}/internetGateways/{{id}}", _get_gateway),
+    Operation("UpdateSecurityList", "PUT", f"{_BASE}/securityLists/{{id}}", _update_security_list),
+    Operation("ListImages", "GET", f"{_BASE}/images", _list_images),
+    Operation("ListBootVolumeAttachments", "GET", f"{_BASE}/bootVolumeAttachments", _list_boot_volumes),
+)
