@@ -85,7 +85,7 @@ lint:
 	antsibull-changelog lint
 	tools/reference.py --check
 	pre-commit validate-config
-	shellcheck tools/bootstrap tools/picture .ci/run lab/nodes/rootfs/*.sh lab/nodes/enterprise/*.sh
+	shellcheck tools/bootstrap tools/opentofu tools/picture .ci/run lab/nodes/rootfs/*.sh lab/nodes/enterprise/*.sh
 	codespell
 
 unit: $(if $(shell command -v promtool),,.cache/prometheus)

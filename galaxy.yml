@@ -23,11 +23,14 @@ build_ignore:
   - "*/.*"
   - "*.egg-info"
   - "*.tar.gz"
+  - "*.tfstate*"
+  - "*.tfvars"
   - Makefile
   - ansible.cfg
   - bench
   - campaign-*
   - collections
+  - drill.html
   - execution-environment.yml
   - extensions
   - inventory/[!p]*   # all but prod, the example

@@ -1,0 +1,50 @@
+# The playbook attaches the nodes to these subnets, and writes the rules that lead from one POD to the others through its VIP.
+
+resource "oci_core_route_table" "pod" {
+  for_each       = local.pod_cidrs
+  compartment_id = var.compartment_id
+  vcn_id         = oci_core_vcn.this.id
+  display_name   = "${var.name}-${each.key}"
+
+  lifecycle {
+    ignore_changes = [route_rules]
+  }
+}
+
+resource "oci_core_security_list" "pods" {
+  count          = min(var.pods, 1)
+  compartment_id = var.compartment_id
+  vcn_id         = oci_core_vcn.this.id
+  display_name   = "${var.name}-pods"
+
+  # Stateless, because the VNICs of a new holder know nothing of the connections that the old one has forwarded.
+  ingress_security_rules {
+    source    = local.vcn_cidr
+    protocol  = "all"
+    stateless = true
+  }
+
+  egress_security_rules {
+    destination = local.vcn_cidr
+    protocol    = "all"
+    stateless   = true
+  }
+}
+
+resource "oci_core_subnet" "pod" {
+  for_each                   = local.pod_cidrs
+  compartment_id             = var.compartment_id
+  vcn_id                     = oci_core_vcn.this.id
+  display_name               = "${var.name}-${each.key}"
+  cidr_block                 = each.value
+  route_table_id             = oci_core_route_table.pod[each.key].id
+  security_list_ids          = oci_core_security_list.pods[*].id
+  prohibit_public_ip_on_vnic = true
+
+  lifecycle {
+    precondition {
+      condition     = var.pods < max(2, var.ocpus)
+      error_message = "A node needs a VNIC for each POD and one more, and may have one for each core, or two. Set ocpus = ${var.pods + 1}, which is not free."
+    }
+  }
+}
