@@ -24,11 +24,12 @@ options:
     description:
       - How to authenticate.
       - V(api_key) and V(security_token) read the configuration file; V(instance_principal) works on an instance only.
+      - V(instance_obo_user) is for Cloud Shell, and uses the C(delegation_token_file) of the profile.
       - A profile with C(security_token_file) and without C(user), as C(oci session authenticate) writes it, is used
         with its token also for V(api_key).
       - E(OCI_CLI_AUTH) or E(OCI_ANSIBLE_AUTH_TYPE) is used when it is not given.
     type: str
-    choices: [api_key, instance_principal, security_token]
+    choices: [api_key, instance_principal, security_token, instance_obo_user]
     default: api_key
   region:
     description:

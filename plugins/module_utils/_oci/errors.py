@@ -93,9 +93,11 @@ class CloudError(AnyCloudError):
 
     def _hint(self) -> str:
         if self.kind == "absent":
+            is_iam = PERMISSIONS[self.operation].startswith(("DYNAMIC_GROUP_", "POLICY_", "DOMAIN_"))
+            way_out = " If an administrator has to see to IAM, set cloudvip_oci_iam: false." if is_iam else ""
             return (
                 "OCI gives the same answer if an object does not exist and if the caller may not use it. "
-                f"Permissions that this call needs: {PERMISSIONS[self.operation]}."
+                f"Permissions that this call needs: {PERMISSIONS[self.operation]}.{way_out}"
             )
         if self.kind == "changed":
             return "Something else changed the object at the same time; run again."

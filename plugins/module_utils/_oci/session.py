@@ -46,7 +46,7 @@ def argument_spec(**options: Any) -> dict[str, Any]:
         "config_profile_name": {"type": "str", "fallback": (env_fallback, ["OCI_CLI_PROFILE", "OCI_CONFIG_PROFILE"])},
         "auth_type": {
             "type": "str",
-            "choices": ["api_key", "instance_principal", "security_token"],
+            "choices": ["api_key", "instance_principal", "security_token", "instance_obo_user"],
             "default": "api_key",
             "fallback": (env_fallback, ["OCI_CLI_AUTH", "OCI_ANSIBLE_AUTH_TYPE"]),
         },
@@ -64,6 +64,13 @@ def connect(module: AnsibleModule) -> Cloud:
     if _IMPORT_ERROR is not None:
         module.fail_json(msg=missing_required_lib("oci"), exception=_IMPORT_ERROR)
     return Cloud(oci, module.params, Patience(module.params["timeout"]))
+
+
+def _token(profile: Mapping[str, str], key: str, hint: str) -> str:
+    if key not in profile:
+        raise ValueError(f"the profile has no {key}; {hint}")
+    with open(os.path.expanduser(profile[key]), encoding="utf-8") as file:
+        return file.read().strip()
 
 
 class Cloud:
@@ -99,12 +106,12 @@ class Cloud:
             return {"region": signer.region, "tenancy": signer.tenancy_id, **region}, signer
         given = {"file_location": params["config_file_location"], "profile_name": params["config_profile_name"]}
         config = {**oci.config.from_file(**{k: v for k, v in given.items() if v}), **region}
+        if params["auth_type"] == "instance_obo_user":
+            token = _token(config, "delegation_token_file", "Cloud Shell has one")
+            return config, oci.auth.signers.InstancePrincipalsDelegationTokenSigner(delegation_token=token)
         # `oci session authenticate` writes a profile without a user, which works only with a security token.
         if params["auth_type"] == "security_token" or ("security_token_file" in config and "user" not in config):
-            if "security_token_file" not in config:
-                raise ValueError("the profile has no security_token_file; `oci session authenticate` writes one")
-            with open(os.path.expanduser(config["security_token_file"]), encoding="utf-8") as file:
-                token = file.read().strip()
+            token = _token(config, "security_token_file", "`oci session authenticate` writes one")
             key = oci.signer.load_private_key_from_file(config["key_file"], config.get("pass_phrase"))
             return config, oci.auth.signers.SecurityTokenSigner(token, key)
         oci.config.validate_config(config)

@@ -29,6 +29,9 @@ oci_instance_ids: "{{ oci_nodes | map('extract', hostvars, ['ansible_facts', 'cl
 oci_dynamic_group: "cloudvip-{{ oci_cluster }}"
 oci_policy: "cloudvip-{{ oci_model.cluster }}"
 
+# Whether the role reads and writes these objects
+oci_iam: "{{ cloudvip_oci_iam | default(true) }}"
+
 # Whether the policy grants whole verbs instead of just the permissions that a move needs
 oci_whole_verbs: "{{ cloudvip_oci_whole_verbs | default(false) }}"
 

@@ -37,7 +37,7 @@ argument_specs:
         description: The profile in that file.
         type: str
       oci_auth_type: &auth_type
-        description: How the controller authenticates, V(api_key), V(instance_principal) or V(security_token).
+        description: How the controller authenticates, V(api_key), V(instance_principal), V(security_token) or, in Cloud Shell, V(instance_obo_user).
         type: str
       oci_region: &region
         description: The region. By default that of the first node, from its metadata service, even if the profile names another.
@@ -95,6 +95,10 @@ argument_specs:
           - In another compartment than the nodes', the name of the policy ends with the last eight characters of the compartment's OCID.
           - The role does not change a policy that somebody else has made, which must grant what the nodes need.
         type: str
+      oci_iam: &iam
+        description: Whether to make the nodes' dynamic group and policy. If not, the run reads nothing in IAM, and shows what they need.
+        type: bool
+        default: true
       oci_whole_verbs:
         description:
           - Whether the policy grants whole verbs, C(use private-ips) and C(use vnics), instead of just the permissions that
@@ -175,6 +179,7 @@ argument_specs:
       oci_cluster: *cluster
       oci_dynamic_group: *dynamic_group
       oci_domain: *domain
+      oci_iam: *iam
   assumptions:
     short_description: Test the assumptions that a failover makes about OCI
     description:

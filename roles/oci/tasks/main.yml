@@ -17,6 +17,11 @@
     __oci_step: main
     __oci_title: Reserve the addresses, and permit the nodes to move them and to reach each other
 
+- name: Say what an administrator has to write
+  ansible.builtin.debug:
+    msg: "{{ __oci_done.found.for_administrator }}"
+  when: __oci_done.found.for_administrator is defined
+
 - name: Store the private IPs and the completed model
   ansible.builtin.set_fact:
     oci_private_ips: "{{ __oci_done.vips }}"

@@ -1,7 +1,7 @@
 ---
 # The cloud gives a node the same answer whichever permission it lacks. So look for the needed ones in the policies.
 - name: Permissions | Work on the controller, once for the nodes that answer
-  when: inventory_hostname == __oci_answering_nodes | first
+  when: inventory_hostname == __oci_answering_nodes | first and oci_iam | bool
   delegate_to: localhost
   vars:
     # Not the keyword `become`: a variable of the inventory would override it.

@@ -22,6 +22,7 @@ __oci_settings:
   dynamic_group: "{{ oci_dynamic_group }}"
   domain: "{{ oci_domain }}"
   policy: "{{ oci_policy }}"
+  iam: "{{ oci_iam | bool }}"
   whole_verbs: "{{ oci_whole_verbs | bool }}"
   security: "{{ oci_security | bool }}"
   network_security_group: "{{ oci_network_security_group }}"

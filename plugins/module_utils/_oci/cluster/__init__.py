@@ -61,13 +61,14 @@ class Tenancy:
         """See Provider."""
         seen, self._seen = self._seen, self._seen.afresh()
         plan = Plan()
-        plan.include(iam.plan(seen))
+        permissions = plan.include(iam.plan(seen))
         plan.include(interfaces.plan(seen))
         vips = plan.include(addresses.plan(seen))
         public = plan.include(public_ips.plan(seen))
         plan.include(routes.plan(seen))
         unlisted = [seen.with_prefix(*place) for place in dict.fromkeys([*seen.unlisted, *public["unlisted"]])]
         plan.result = {"vips": vips, "public": public["addresses"], "unlisted": list(filter(None, unlisted))}
+        plan.result |= permissions
         return plan
 
 

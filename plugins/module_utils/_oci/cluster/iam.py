@@ -24,10 +24,13 @@ T = TypeVar("T", DynamicGroup, Policy)
 
 
 def plan(seen: Survey) -> Plan:
-    """Return the plan."""
-    todo, own = _group(seen), seen.settings["compartment_id"]
+    """Return the plan. If IAM is left to an administrator, its result has `for_administrator`."""
+    own = seen.settings["compartment_id"]
     # Oracle does not document in which of these compartments a VNIC is.
     needed = [own, *(seen.subnets[seen.subnet_of(vip)].compartment_id for vip in seen.cluster.wanted)]
+    if not seen.has_iam:
+        return Plan(result={"for_administrator": _for_administrator(seen, dict.fromkeys(needed))})
+    todo = _group(seen)
     for compartment_id in dict.fromkeys([*needed, *(subnet.compartment_id for subnet in seen.subnets.values())]):
         read = partial(seen.policies_in, compartment_id)
         # Names are unique in the tenancy.
@@ -39,6 +42,26 @@ def plan(seen: Survey) -> Plan:
         elif found:
             todo.include(_let_go(seen, seen.policies(compartment_id), "policy", found))
     return todo
+
+
+def _for_administrator(seen: Survey, compartments: Collection[str]) -> list[str]:
+    return [
+        "cloudvip_oci_iam is false. The nodes need a dynamic group with this rule:",
+        f"  {instances_rule(seen.settings['instance_ids'])}",
+        "and a policy with these statements, in which GROUP is the OCID of that group:",
+        *(f"  {text}" for compartment_id in compartments for text in _statements(seen, "GROUP", compartment_id)),
+    ]
+
+
+def _features(seen: Survey, compartment_id: str) -> list[str]:
+    # The nodes fence each other, and so need no power over the instances of other compartments.
+    is_own = compartment_id == seen.settings["compartment_id"]
+    return [each for each in features_of(seen.cluster.model) if each != "fence" or is_own]
+
+
+def _statements(seen: Survey, group_id: str, compartment_id: str) -> list[str]:
+    features, tag = _features(seen, compartment_id), seen.cluster.model.get("fencing_tag", "")
+    return statements(group_id, compartment_id, features, seen.settings["whole_verbs"], tag)
 
 
 def _group(seen: Survey) -> Plan:
@@ -65,11 +88,9 @@ def _group(seen: Survey) -> Plan:
 
 
 def _policy(seen: Survey, compartment_id: str, name: str, found: Policy | None) -> Plan:
-    settings, model = seen.settings, seen.cluster.model
-    # The nodes fence each other, and so need no power over the instances of other compartments.
-    features = [each for each in features_of(model) if each != "fence" or compartment_id == settings["compartment_id"]]
+    settings, features = seen.settings, _features(seen, compartment_id)
     group_id = seen.group.id if seen.group else "(known when the dynamic group exists)"
-    texts = statements(group_id, compartment_id, features, settings["whole_verbs"], model.get("fencing_tag", ""))
+    texts = _statements(seen, group_id, compartment_id)
     if found and not seen.is_own(found):
         group = "/".join(filter(None, (settings["domain"], settings["dynamic_group"])))
         lacking = missing(seen.cloud.identity, compartment_id, group_id, group, needed_for(features))

@@ -34,15 +34,15 @@ class Survey:
     def __init__(self, cloud: Cloud, cluster: Cluster, earlier: Survey | None = None) -> None:
         self.cloud, self.cluster, self.settings = cloud, cluster, cluster.settings
         identity = cloud.identity
+        self.has_iam: bool = self.settings.get("iam", True)
+        domain = self.settings["domain"] if self.has_iam else None
         # A store remembers the home region, which knows changes first.
         self.groups: Store[DynamicGroup] = (
-            earlier.groups
-            if earlier
-            else identity.dynamic_groups(self.settings["tenancy_id"], self.settings["domain"] or None)
+            earlier.groups if earlier else identity.dynamic_groups(self.settings["tenancy_id"], domain or None)
         )
         self.policies: Callable[[str], Store[Policy]] = earlier.policies if earlier else cache(identity.policies)
         self.subnet: Callable[[str], Subnet] = earlier.subnet if earlier else cache(cloud.network.subnet)
-        self.policies_in = cache(lambda compartment_id: self.policies(compartment_id).all())
+        self.policies_in = cache(lambda compartment_id: self.policies(compartment_id).all() if self.has_iam else [])
 
     def afresh(self) -> Survey:
         """Return a survey that reads again what a run changes."""
@@ -60,7 +60,7 @@ class Survey:
     @cached_property
     def group(self) -> DynamicGroup | None:
         """The dynamic group with the name that the cluster uses. Its name cannot change."""
-        return self.groups.find(self.settings["dynamic_group"])
+        return self.groups.find(self.settings["dynamic_group"]) if self.has_iam else None
 
     @property
     def grouped(self) -> list[str]:

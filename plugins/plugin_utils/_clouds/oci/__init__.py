@@ -30,7 +30,7 @@ CLOUD = Cloud(
         *("oci_auth_type", "oci_ca_bundle", "oci_config_file", "oci_config_profile", "oci_domain", "oci_endpoint"),
         *("oci_identity_endpoint", "oci_metadata_url", "oci_region", "oci_timeout"),
     ),
-    switches=("oci_cli", "oci_security", "oci_whole_verbs"),
+    switches=("oci_cli", "oci_iam", "oci_security", "oci_whole_verbs"),
     exclusive=True,
     has_ports=True,
     vip_keys=("display_name", "tags", "public_ip", "routes"),
