@@ -10,7 +10,7 @@ from ..plugin_utils._action import Action
 from ..plugin_utils._agent.site import program
 from ..plugin_utils._inventory.inputs import facts_of
 from ..plugin_utils._reports.changes import changes
-from ..plugin_utils._run.plan import roles_with_work
+from ..plugin_utils._run.plan import placement_warnings, roles_with_work
 
 
 class ActionModule(Action):
@@ -18,14 +18,17 @@ class ActionModule(Action):
 
     def act(self, _arguments: dict[str, Any]) -> dict[str, Any]:
         """Return the roles of each cluster that has work, and what changes."""
-        work, lines, seen = {}, [], set[str]()
+        work, lines, warnings, seen = {}, [], [], set[str]()
         for host in self.variables["ansible_play_hosts"]:
             if host in seen:
                 continue
             model = self.variable_of(host, "cloudvip_model")
             nodes = {node: self.hostvars[node] for node in self.in_play(model["nodes"])}
             seen.update(nodes)
+            facts = facts_of(list(nodes), nodes, {})
+            if len(nodes) == len(model["nodes"]):
+                warnings += placement_warnings(model["cluster"], facts)
             if roles := roles_with_work(model, {node: own["run_survey"] for node, own in nodes.items()}):
                 work.update(dict.fromkeys(nodes, roles))
-                lines += changes(model, facts_of(list(nodes), nodes, {}), program())
-        return {"roles": work, "cluster_changes": lines}
+                lines += changes(model, facts, program())
+        return {"roles": work, "cluster_changes": lines, **({"warnings": warnings} if warnings else {})}

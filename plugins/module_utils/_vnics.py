@@ -128,6 +128,7 @@ def facts(
             "region": region["regionIdentifier"],
             "realm_domain": region["realmDomainComponent"],
             "availability_domain": instance["availabilityDomain"],
+            **({"fault_domain": instance["faultDomain"]} if "faultDomain" in instance else {}),
             "network_managers": list(host.network_managers),
             "health_checks": dict(host.health_checks),
             "site": dict(host.site),

@@ -83,6 +83,10 @@ options:
       tags:
         description: Free-form tags to set. The object keeps its other tags.
         type: dict
+      defined_tags:
+        description: Defined tags to set, by namespace and key. The object keeps its others.
+        type: dict
+        version_added: "0.3.0"
       label:
         description: The name of the entry in error messages. By default, the option's name and index.
         type: str

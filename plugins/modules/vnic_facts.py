@@ -87,6 +87,11 @@ ansible_facts:
         availability_domain:
           description: Name of the availability domain.
           type: str
+        fault_domain:
+          description: Name of the fault domain.
+          returned: in Oracle Cloud
+          type: str
+          version_added: "0.3.0"
         network_managers:
           description: NetworkManager and systemd-networkd, if they run on the node.
           type: list

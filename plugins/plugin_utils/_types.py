@@ -38,6 +38,8 @@ class ModelVip(TypedDict, total=False):
     group: str
     display_name: str
     tags: dict[str, str]
+    # By namespace, and only if there are any.
+    defined_tags: dict[str, dict[str, str]]
     public_ip: bool | None
     subnet_id: str | None
     routes: list[Route]

@@ -47,6 +47,7 @@ cloudvip_vips:
     # interface: ens6             # only if a node has several VNICs in the subnet
     # display_name: vrouters-pod2 # in the cloud's console
     # tags: {team: network}       # free-form tags in the cloud
+    # defined_tags: {Operations: {CostCenter: web}}
     # public_ip: true             # a reserved public IP, which follows the VIP
     # routes:                     # rules of the VCN's route tables that lead to this VIP (IPv4
     #                             # only); makes the nodes routers

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 
@@ -57,11 +57,12 @@ class Vip:
     routes: Sequence[Route]
     subnet_id: str | None
     interfaces: Mapping[str, Interface]
+    defined_tags: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
 
     @property
     def label(self) -> str:
         """Its name in a message."""
-        return f"cloudvip_vips ({self.name})"
+        return f"cloudvip_{'pods' if self.subnet_id else 'vips'} ({self.name})"
 
     @classmethod
     def of(cls, vip: Mapping[str, Any], cluster: str, is_removed: bool) -> Vip:
@@ -71,6 +72,7 @@ class Vip:
             is_wanted=vip["state"] == "present" and not is_removed,
             is_named=vip["display_name"] != f"{cluster}-{vip['name']}",
             routes=[Route(route["route_table_id"], route["destination"]) for route in vip["routes"]],
+            defined_tags=vip.get("defined_tags", {}),
             subnet_id=vip["subnet_id"],
             interfaces={node: Interface(b["vnic_id"], b["primary"], b["mac"]) for node, b in vip["bindings"].items()},
         )

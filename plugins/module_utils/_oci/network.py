@@ -11,7 +11,7 @@ from typing import Any
 
 from .caller import Caller, unless_absent
 from .errors import CloudError, ModuleError
-from .records import RESERVED, Create, Family, PrivateIp, PublicIp, Reference, Route, Subnet, Vnic, family
+from .records import RESERVED, Create, DefinedTags, Family, PrivateIp, PublicIp, Reference, Route, Subnet, Vnic, family
 
 # IPv4 and IPv6 objects differ only in the names of operations, models and SDK methods.
 _NAMES: Mapping[Family, tuple[str, str]] = {"IPv4": ("PrivateIp", "private_ip"), "IPv6": ("Ipv6", "ipv6")}
@@ -80,6 +80,7 @@ class Network(Caller):
             lifetime=RESERVED if wanted.lifetime == RESERVED else None,
             display_name=wanted.display_name,
             freeform_tags=dict(wanted.tags) or None,
+            defined_tags=dict(wanted.defined_tags) or None,
             **prefix,
         )
         return _private_ip(self._create(f"Create{name}", f"create_{method}", details).data)
@@ -144,7 +145,12 @@ class Network(Caller):
         return self._unless_gone("GetPublicIpByPrivateIpId", "get_public_ip_by_private_ip_id", details)
 
     def create_public_ip(
-        self, compartment_id: str, private_ip_id: str | None, display_name: str, tags: Mapping[str, str]
+        self,
+        compartment_id: str,
+        private_ip_id: str | None,
+        display_name: str,
+        tags: Mapping[str, str],
+        defined_tags: DefinedTags | None = None,
     ) -> PublicIp:
         """Create a reserved public IP and wait until it is assigned. Raises ModuleError if that fails."""
         details = self._oci.core.models.CreatePublicIpDetails(
@@ -153,6 +159,7 @@ class Network(Caller):
             private_ip_id=private_ip_id,
             display_name=display_name,
             freeform_tags=dict(tags) or None,
+            defined_tags=defined_tags,
         )
         made = _public_ip(self._create("CreatePublicIp", "create_public_ip", details).data)
         return made if private_ip_id is None else self._assigned(made, private_ip_id)
@@ -256,6 +263,7 @@ def _private_ip(data: Any) -> PrivateIp:
         display_name=data.display_name or "",
         tags=dict(data.freeform_tags or {}),
         compartment_id=data.compartment_id,
+        defined_tags=data.defined_tags or {},
     )
 
 
@@ -268,4 +276,5 @@ def _public_ip(data: Any) -> PublicIp:
         lifecycle_state=data.lifecycle_state,
         display_name=data.display_name or "",
         tags=dict(data.freeform_tags or {}),
+        defined_tags=data.defined_tags or {},
     )

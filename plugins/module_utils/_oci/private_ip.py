@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 from ipaddress import ip_address
 from typing import Any, Literal
@@ -16,7 +16,7 @@ from .._cloud.steps import Plan, Step
 from .errors import PlanError
 from .marks import BROUGHT_TAG, mark_of, marked
 from .network import Network
-from .records import EPHEMERAL, PER_VNIC, RESERVED, Create, Family, PrivateIp, Reference, family
+from .records import EPHEMERAL, PER_VNIC, RESERVED, Create, DefinedTags, Family, PrivateIp, Reference, family, merged
 
 _EXPECTED = "expected an IPv4 or IPv6 address without a prefix"
 
@@ -64,6 +64,7 @@ class Request:
     subnet_id: str | None = None
     cluster: str | None = None
     renames: bool = True
+    defined_tags: DefinedTags = field(default_factory=dict)
 
     @classmethod
     def from_param(cls, index: int, param: Mapping[str, Any], cluster: str | None = None) -> Request:
@@ -92,6 +93,7 @@ class Request:
             delete_in_use=param["delete_in_use"],
             subnet_id=param["subnet_id"],
             cluster=cluster,
+            defined_tags=param.get("defined_tags") or {},
         )
 
 
@@ -172,7 +174,14 @@ def _new(todo: Plan, network: Network, request: Request, reserving: bool | None)
     tags = marked(request.tags, Mark(request.cluster, is_made=True)) if request.cluster else dict(request.tags)
     fallback = None if reserving else request.vnic_id or next(iter(request.vnic_ids), None)
     new = Create(
-        str(request.subnet_id), request.address, request.vnic_id, RESERVED, request.display_name, tags, fallback
+        str(request.subnet_id),
+        request.address,
+        request.vnic_id,
+        RESERVED,
+        request.display_name,
+        tags,
+        fallback,
+        request.defined_tags,
     )
     if reserving is False:
         new = new.unreserved()
@@ -196,6 +205,7 @@ def _keep(todo: Plan, network: Network, request: Request, found: PrivateIp) -> d
         "lifetime": found.lifetime and RESERVED,
         "display_name": request.display_name if is_renamed else found.display_name,
         "tags": tags,
+        "defined_tags": merged(found.defined_tags, request.defined_tags),
         "vnic_id": request.vnic_id or found.vnic_id,
     }
     todo.steps += _changing(network, found, wanted)

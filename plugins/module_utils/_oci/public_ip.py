@@ -6,14 +6,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any, Literal
 
 from .._cloud.steps import Plan, Step
 from .errors import PlanError
 from .network import Network
-from .records import RESERVED, PublicIp
+from .records import RESERVED, DefinedTags, PublicIp, merged
 
 
 @dataclass(frozen=True)
@@ -34,6 +34,7 @@ class Request:
     tags: Mapping[str, str]
     label: str
     subnet_id: str | None = None
+    defined_tags: DefinedTags = field(default_factory=dict)
 
 
 def parse(params: Iterable[Mapping[str, Any]], predict: bool) -> tuple[Request, ...]:
@@ -99,6 +100,8 @@ def keep(
         "display_name": found.display_name if found and not renames else name,
         "tags": {**(found.tags if found else {}), **request.tags},
     }
+    if request.defined_tags:
+        wanted["defined_tags"] = merged(found.defined_tags if found else {}, request.defined_tags)
     if found is None:
         create = partial(network.create_public_ip, compartment_id, **wanted)
         todo.references.append(Step(f"the public IP {name}", None, wanted, create if private_ip_id else None))

@@ -5,11 +5,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal
 
 Family = Literal["IPv4", "IPv6"]
+# By namespace and key.
+DefinedTags = Mapping[str, Mapping[str, str]]
 
 PER_VNIC: Mapping[Family, int] = {"IPv4": 64, "IPv6": 32}
 """How many addresses a VNIC can hold, including its primary one."""
@@ -21,6 +23,20 @@ RESERVED = "RESERVED"
 def family(address: str) -> Family:
     """Return the family of a valid address."""
     return "IPv6" if ":" in address else "IPv4"
+
+
+def merged(found: DefinedTags, wanted: DefinedTags) -> DefinedTags:
+    """Return the tags of an object with the wanted ones. It keeps its others, such as the tenancy's defaults."""
+    # The cloud ignores the case of names, and answers with that of their definition.
+    tags = {namespace: dict(keys) for namespace, keys in found.items()}
+    for namespace, keys in wanted.items():
+        own = tags.setdefault(_as_in(tags, namespace), {})
+        own.update({_as_in(own, key): value for key, value in keys.items()})
+    return tags
+
+
+def _as_in(names: Iterable[str], name: str) -> str:
+    return next((each for each in names if each.lower() == name.lower()), name)
 
 
 @dataclass(frozen=True)
@@ -40,6 +56,7 @@ class PrivateIp:
     display_name: str
     tags: Mapping[str, str] = field(default_factory=dict)
     compartment_id: str | None = None
+    defined_tags: DefinedTags = field(default_factory=dict)
 
     @property
     def family(self) -> Family:
@@ -124,6 +141,7 @@ class Create:
     display_name: str | None
     tags: Mapping[str, str]
     fallback_vnic_id: str | None
+    defined_tags: DefinedTags = field(default_factory=dict)
 
     @property
     def family(self) -> Family:
@@ -146,6 +164,7 @@ class PublicIp:
     lifecycle_state: str
     display_name: str
     tags: Mapping[str, str] = field(default_factory=dict)
+    defined_tags: DefinedTags = field(default_factory=dict)
 
     def __str__(self) -> str:
         return f"{self.address} ({self.id})"

@@ -213,6 +213,7 @@ def _as_data(vip: Vip, bindings: Mapping[str, Port]) -> ModelVip:
         "state": vip.state,
         "display_name": vip.display_name,
         "tags": dict(vip.tags),
+        **({"defined_tags": dict(vip.defined_tags)} if vip.defined_tags else {}),
         "public_ip": vip.public_ip,
         "subnet_id": vip.subnet_id,
         "routes": [{"route_table_id": r.route_table_id, "destination": str(r.destination)} for r in vip.routes],

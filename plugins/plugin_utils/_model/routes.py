@@ -30,6 +30,20 @@ def check_ocid(variable: str, value: object, kind: str, expectation: str, proble
         problems.add(variable, value, f"{expectation}, which begins with ocid1.{kind}.")
 
 
+def read_defined_tags(value: object, label: str, problems: Problems) -> dict[str, dict[str, str]]:
+    """Return the defined tags for a VIP's objects by namespace. Terraform's NAMESPACE.KEY is read too."""
+    value = structure(value)
+    if not isinstance(value, Mapping):
+        problems.add(label, value, "a mapping, such as {Operations: {CostCenter: web}}")
+        return {}
+    found: dict[str, dict[str, str]] = {}
+    for name, given in value.items():
+        namespace, dot, key = str(name).partition(".")
+        tags = read_tags({key: given} if dot else given, f"{label}.{namespace}", problems)
+        found.setdefault(namespace, {}).update(tags)
+    return {namespace: tags for namespace, tags in found.items() if tags}
+
+
 def read_tags(value: object, label: str, problems: Problems) -> dict[str, str]:
     """Return the free-form tags for a VIP's objects."""
     value = structure(value)

@@ -16,7 +16,7 @@ from .._values import node as meant_node
 from .._values import switch
 from .addresses import Address, read_address
 from .networks import ROUTER_KEYS, Behind, parse_behind
-from .routes import Route, check_ocid, parse_routes, read_tags
+from .routes import Route, check_ocid, parse_routes, read_defined_tags, read_tags
 
 STATES = ("present", "absent")
 VIP_KEYS = (
@@ -29,6 +29,7 @@ VIP_KEYS = (
     "state",
     "display_name",
     "tags",
+    "defined_tags",
     "public_ip",
     "routes",
     *ROUTER_KEYS,
@@ -40,7 +41,7 @@ REQUIRED_KEYS = {
 }
 EXAMPLE = "{name: shop, address: 192.0.2.50, prefix: 24}"
 # Keys that only some clouds know.
-CLOUD_KEYS = ("display_name", "tags", "public_ip", "routes")
+CLOUD_KEYS = ("display_name", "tags", "defined_tags", "public_ip", "routes")
 # A POD is a VIP with interfaces that serve only it.
 POD_KEYS = (*VIP_KEYS, "subnet_id")
 POD_REQUIRED_KEYS = {**REQUIRED_KEYS, "subnet_id": "the OCID of the POD's subnet"}
@@ -66,6 +67,7 @@ class Vip:
     state: str
     display_name: str
     tags: Mapping[str, str]
+    defined_tags: Mapping[str, Mapping[str, str]]
     public_ip: bool | None
     routes: tuple[Route, ...]
     behind: Behind
@@ -144,6 +146,7 @@ def parse_vip(
         expectation = f"one of the nodes {', '.join(settings.nodes)}{suggest(given['preferred_node'], settings.nodes)}"
         problems.add(f"{label}.preferred_node", given["preferred_node"], expectation)
     tags = read_tags(given.get("tags", {}), f"{label}.tags", problems)
+    defined_tags = read_defined_tags(given.get("defined_tags", {}), f"{label}.defined_tags", problems)
     behind = parse_behind(given, label, version, problems)
     if len(problems.messages) > before or address is None:
         return None
@@ -158,6 +161,7 @@ def parse_vip(
         state=str(state),
         display_name=texts.get("display_name") or f"{settings.cluster}-{names['name']}",
         tags=tags,
+        defined_tags=defined_tags,
         public_ip=public_ip,
         routes=routes,
         behind=behind,

@@ -27,3 +27,14 @@ def _is_well(model: Model, surveys: Mapping[str, Survey]) -> bool:
         cluster.take(node, survey["answer"])
     has_warnings = any(status.get("warnings") for status in cluster.statuses.values())
     return not (judge(cluster).fails(strict=True) or has_warnings or vip_disagreements(cluster.statuses, model))
+
+
+def placement_warnings(cluster: str, facts: Mapping[str, Mapping[str, object]]) -> list[str]:
+    """Warn of nodes that may all be on one machine of the cloud. `facts` has the fact `cloudvip_vnic` of each."""
+    places = {(fact.get("availability_domain"), fact.get("fault_domain")) for fact in facts.values()}
+    return [
+        f"All nodes of cluster {cluster} are in {domain} of {zone}, so one failure of hardware can stop them all. "
+        "Move a standby to another fault domain."
+        for zone, domain in places
+        if domain and len(places) == 1
+    ]

@@ -114,7 +114,8 @@ def _keep(todo: Plan, seen: Survey, vip: Vip, found: PublicIp | None) -> None:
     tags = {**(found.tags if found else {}), **vip.tags}
     if not old or seen.has_mark(old):
         tags = marked(tags, Mark(seen.cluster.name, is_made, details))
-    keep(todo, seen.cloud.network, seen.settings["compartment_id"], replace(request, tags=tags), found, renames=is_made)
+    request = replace(request, tags=tags, defined_tags=vip.defined_tags)
+    keep(todo, seen.cloud.network, seen.settings["compartment_id"], request, found, renames=is_made)
 
 
 def _let_go(todo: Plan, seen: Survey, found: PublicIp, must_unassign: bool) -> None:

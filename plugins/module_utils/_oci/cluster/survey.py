@@ -170,6 +170,7 @@ class Survey:
                 display_name=vip.display_name,
                 renames=vip.is_named,
                 tags=vip.tags,
+                defined_tags=vip.defined_tags,
                 label=f"{vip.label}.address",
             )
 

@@ -24,6 +24,7 @@ _OPTIONS = {
     "delete_in_use": {"type": "bool", "default": False},
     "display_name": {"type": "str"},
     "tags": {"type": "dict"},
+    "defined_tags": {"type": "dict"},
     "label": {"type": "str"},
 }
 

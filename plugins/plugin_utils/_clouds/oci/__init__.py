@@ -33,7 +33,7 @@ CLOUD = Cloud(
     switches=("oci_cli", "oci_iam", "oci_security", "oci_whole_verbs"),
     exclusive=True,
     has_ports=True,
-    vip_keys=("display_name", "tags", "public_ip", "routes"),
+    vip_keys=("display_name", "tags", "defined_tags", "public_ip", "routes"),
     pods=True,
     # A VNIC holds 64 IPv4 addresses, its own included, and 32 IPv6 addresses.
     most_vips={4: 63, 6: 32},

@@ -22,7 +22,10 @@ from .requests import vips_of
 def plan_pods(given: Inputs, _cloud: Preview) -> Result:
     """Return the addresses to reserve and the VNICs to attach for the PODs for which a node has no VNIC."""
     return {
-        "private_ips": oci_new_addresses(given.pods, given.cluster, given.vnics),
+        # The cluster's plan names them, because it knows which ones a person has brought.
+        "private_ips": [
+            {**each, "display_name": None} for each in oci_new_addresses(given.pods, given.cluster, given.vnics)
+        ],
         "attachments": oci_new_vnics(given.pods, given.cluster, given.vnics),
     }
 
@@ -56,6 +59,7 @@ def oci_new_addresses(pods: object, cluster: str, vnics: Mapping[str, Mapping[st
             ],
             "display_name": pod.display_name,
             "tags": dict(pod.tags),
+            **({"defined_tags": dict(pod.defined_tags)} if pod.defined_tags else {}),
             "label": f"cloudvip_pods ({pod.name}).address",
         }
         for pod in _new_pods(pods, cluster, vnics)
