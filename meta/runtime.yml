@@ -42,3 +42,9 @@ action_groups:
     - openstack_security_group
     - openstack_vip
     - openstack_vip_info
+plugin_routing:
+  modules:
+    aws_assumptions: {action_plugin: cloudvip.ha.on_controller}
+    oci_assumptions: {action_plugin: cloudvip.ha.on_controller}
+    oci_private_ip: {action_plugin: cloudvip.ha.on_controller}
+    openstack_credential_info: {action_plugin: cloudvip.ha.on_controller}

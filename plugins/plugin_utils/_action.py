@@ -12,6 +12,7 @@ from __future__ import annotations
 import importlib
 import inspect
 import shlex
+import sys
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, ClassVar
@@ -34,6 +35,7 @@ _AS_TEMPLATE = {} if _TRUSTS_ALL else {"trusted_as_template": True}
 _AS_TEXT = {"convert_data": False} if _TRUSTS_ALL else {}
 # A command's output begins after this line. Before it, a banner, a login script or sudo may have said something.
 _BEGIN = "cloudvip-output"
+_OWN_PYTHON = "{{ ansible_playbook_python }}"
 # A task that waits says so this often, in seconds.
 _PROGRESS_INTERVAL = 10
 
@@ -60,6 +62,18 @@ def argument_spec(name: str) -> dict[str, dict[str, Any]]:
     if isinstance(fragments := documentation.get("extends_documentation_fragment"), list):
         options |= fragment_options(fragments[0])
     return {name: {key: option[key] for key in _SPEC_KEYS if key in option} for name, option in options.items()}
+
+
+def with_own_python(task: Any, variables: dict[str, Any]) -> dict[str, Any]:
+    """Return the variables with which a task that asks for Ansible's own Python gets it.
+
+    That Python has the clouds' libraries. `-e ansible_python_interpreter` is meant for the nodes, but wins everywhere.
+    """
+    name = "ansible_python_interpreter"
+    if task.delegate_to != "localhost" or task.get_vars().get(name) not in (_OWN_PYTHON, sys.executable):
+        return variables
+    delegated = {**variables["ansible_delegated_vars"]["localhost"], name: sys.executable}
+    return {**variables, "ansible_delegated_vars": {"localhost": delegated}}
 
 
 class _Values(Mapping[str, Any]):
@@ -94,7 +108,7 @@ class Action(ActionBase):
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Validate the arguments and act. Ansible calls this."""
         result: dict[str, Any] = {**super().run(tmp, task_vars), "changed": False}
-        self.variables = task_vars or {}
+        self.variables = with_own_python(self._task, task_vars or {})
         _, arguments = self.validate_argument_spec(self.spec())
         try:
             return {**result, **self.act(arguments)}

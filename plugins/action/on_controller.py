@@ -1,0 +1,19 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The action of those modules that roles run on the controller by themselves; meta/runtime.yml lists them."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible.plugins.action.normal import ActionModule as Normal
+
+from ..plugin_utils._action import with_own_python
+
+
+class ActionModule(Normal):
+    """Runs a module as Ansible does, but with the Python that its task asks for."""
+
+    def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> Any:
+        """Return the module's result. Ansible calls this."""
+        return super().run(tmp, with_own_python(self._task, task_vars or {}))
