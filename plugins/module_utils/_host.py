@@ -61,6 +61,7 @@ class Host(NamedTuple):
     :param site: the cluster's settings that the site playbook has applied to the node
     :param vips: the addresses of the VIPs in the node's configuration
     :param tables_by_address: the same as `shared`, by the interface's own address
+    :param left_to_ocid: names of the interfaces that Oracle's daemon `ocid` may have configured
     """
 
     interfaces: Mapping[str, str]
@@ -78,6 +79,7 @@ class Host(NamedTuple):
     site: Mapping[str, Any] = {}
     vips: Sequence[str] = ()
     tables_by_address: Mapping[str, int] = {}
+    left_to_ocid: FrozenSet[str] = frozenset()
 
 
 def interfaces_by_mac(root: str = "/sys/class/net") -> Dict[str, str]:
@@ -217,6 +219,14 @@ def automatic_profiles(run: Run, folder: str = PROFILES) -> FrozenSet[str]:
     return frozenset(found)
 
 
+def left_to_ocid(run: Run, folder: str = "/etc/oci-utils.conf.d") -> FrozenSet[str]:
+    """Return the interfaces that NetworkManager does not configure, on a node on which `ocid` runs."""
+    if not os.path.isdir(folder) or run(["systemctl", "is-active", "ocid.service"]).strip() != "active":
+        return frozenset()
+    devices = (line.partition(":") for line in run(["nmcli", "--get-values", "DEVICE,STATE", "device"]).splitlines())
+    return frozenset(name for name, _, state in devices if state != "connected")
+
+
 def way_out(text: str) -> Optional[str]:
     """Return the interface from the output of ``ip -json -4 route get``, or None if there is no route."""
     found = re.search(r'"dev": *"([^"]+)"', text)
@@ -277,4 +287,5 @@ def read_host(run: Run = run_program, config_file: str = CONFIG_FILE) -> Host:
         site=config.site,
         vips=config.vips,
         tables_by_address=config.tables_by_address,
+        left_to_ocid=left_to_ocid(run) if "NetworkManager" in managers else frozenset(),
     )

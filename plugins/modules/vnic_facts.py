@@ -155,6 +155,11 @@ ansible_facts:
                 - One that NetworkManager has fetched by a profile of its own making does not count, unless the
                   interface carries a VIP already.
               type: bool
+            needs_ocid:
+              description: Oracle's C(ocid) seems to have addressed the interface, which does not count either.
+              returned: if that is so
+              type: bool
+              version_added: "0.3.0"
             network_file:
               description: The file with which systemd-networkd configures the interface, or null.
               type: str

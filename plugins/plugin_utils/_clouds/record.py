@@ -43,6 +43,7 @@ class Cloud:
     :param topic_settings: returns what more it needs to publish to a topic; None if there are no topics
     :param node_files: returns further files for a node with this fact, as entries of the role `vip_agent`
     :param units: the units that run on every node
+    :param time_server: the address of its NTP server, which needs no way to the internet
     :param fences: whether nodes can fence each other
     :param fencing_credential: whether they need the fact `NAME_fencing_credential` of the cloud's role for that
     :param standby_is_blind: whether only the controller can see what a standby lacks in the cloud
@@ -73,6 +74,7 @@ class Cloud:
     topic_settings: Callable[[Inputs], dict[str, Any]] | None = None
     node_files: Callable[[Mapping[str, Any]], list[dict[str, Any]]] = lambda _vnic: []
     units: tuple[str, ...] = ()
+    time_server: str = ""
     fences: bool = False
     fencing_credential: bool = False
     standby_is_blind: bool = False

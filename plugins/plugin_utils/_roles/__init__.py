@@ -9,15 +9,9 @@ from .agent import Agent, Router
 from .external import External
 from .firewall import Firewall
 from .keepalived import Keepalived
+from .node import Node
 from .pacemaker import Pacemaker
 from .role import Role
-
-
-class Node(Role):
-    """The role `node`, whose declaration says all."""
-
-    name = "node"
-
 
 PLANNERS: dict[str, type[Role]] = {
     role.name: role for role in (Node, Firewall, Agent, Router, Pacemaker, Keepalived, External)

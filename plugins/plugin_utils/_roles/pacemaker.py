@@ -10,7 +10,7 @@ from functools import cached_property
 from typing import Any
 
 from .. import _units
-from .._engines.pacemaker import agents, plan
+from .._engines.pacemaker import agents, plan, repositories
 from .._engines.pacemaker.resources import AGENT, pacemaker_resources
 from .._problems import RefusalError
 from .role import Role
@@ -47,6 +47,7 @@ class Pacemaker(Role):
             # The command fails if Pacemaker does not run.
             plan.check_absent(absent, task.command(["crm_node", "--list"])["stdout"])
         if serves:
+            result["repositories"] = self._repositories()
             services = model.get("services", [])
             result["units"] = self._units(_units.of_services(services))
             if self.purpose == "check" and (unwatched := _units.unwatched(services, _units.parse(result["units"]))):
@@ -93,9 +94,16 @@ class Pacemaker(Role):
             yield "the CIB differs"
         if self.internal("pcs_password"):
             yield "the password of pcs has to be tried"
-        if wanted := self.internal("repositories"):
-            enabled = self.task.command(["dnf", "--quiet", "repolist", "--enabled"])["stdout"].split()
-            yield from (f"the repository {name} is disabled" for name in wanted if name not in enabled)
+        yield from (f"the repository {name} is disabled" for name in self.planned["repositories"])
+
+    def _repositories(self) -> list[str]:
+        facts = self.task.variables["ansible_facts"]
+        if facts["pkg_mgr"] == "apt" or self.model.get("engine", self.name) != self.name:
+            return []
+        if self.purpose == "survey":
+            return list(self.internal("repositories"))
+        system = f"{self.task.node} ({facts['distribution']})"
+        return repositories.to_enable(system, self.internal("usual_repositories"), self.task.command)
 
     def _check_options(self) -> None:
         distribution = self.task.variables["ansible_facts"]["distribution"]

@@ -219,7 +219,8 @@ argument_specs:
     short_description: Install base packages, synchronise the time, enable forwarding, and protect the engines from automatic updates
     description:
       - Sets up what the other roles need on every node.
-      - On Debian and Ubuntu, keeps C(needrestart) and C(unattended-upgrades) from restarting the engines on all nodes at once.
+      - Keeps C(needrestart), C(unattended-upgrades) and C(dnf-automatic) from restarting the engines on all nodes at once.
+      - Keeps Oracle's C(ocid) from configuring addresses, unless an interface depends on that.
       - The nodes of a cluster of routers forward packets.
     author: The cloudvip authors
     version_added: "0.1.0"
@@ -230,7 +231,7 @@ argument_specs:
         type: list
         elements: str
       node_time_sync:
-        description: Install and enable chrony. The cloud refuses requests when the node's clock is off by five minutes.
+        description: Install and enable chrony, unless another service keeps the clock right. The cloud refuses a clock that is five minutes off.
         type: bool
         default: true
   without_vips:

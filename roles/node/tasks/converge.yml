@@ -6,11 +6,12 @@
     lasting_units: "{{ __node_units }}"
   when: __node_units | length > 0
 
-- name: Converge | Install packages
-  ansible.builtin.import_tasks: install.yml
-
+# First, because Debian starts chrony when it installs it.
 - name: Converge | Configure automatic updates and the time
   ansible.builtin.import_tasks: configure.yml
+
+- name: Converge | Install packages
+  ansible.builtin.import_tasks: install.yml
 
 - name: Converge | Configure forwarding
   ansible.builtin.import_tasks: forwarding.yml

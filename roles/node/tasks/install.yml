@@ -34,3 +34,13 @@
     install_recommends: false
     lock_timeout: 300
   when: "'Failed to update apt cache' in __node_installed.msg | default('')"
+
+- name: Install | Start time synchronisation
+  ansible.builtin.systemd_service:
+    name: "{{ __node_unit }}"
+    enabled: true
+    state: started
+  loop: "{{ __node_units }}"
+  loop_control:
+    loop_var: __node_unit
+  when: not (ansible_check_mode and __node_installed is changed)

@@ -4,12 +4,20 @@
 __node_base_packages_of:
   default: [ca-certificates, iproute2, openssl, procps]
   RedHat: [ca-certificates, iproute, openssl, procps-ng]
-__node_packages: "{{ node_packages + (['chrony'] if node_time_sync | bool else []) }}"
+__node_uses_chrony: "{{ node_time_sync | bool and __node_plan.uses_chrony }}"
+__node_packages: "{{ node_packages + (['chrony'] if __node_uses_chrony else []) }}"
 # The other roles install from apt's lists too, so a run fetches them if they are older than so many seconds.
 __node_package_lists_age: &lists_age 86400
 
-# needrestart would restart the engines on all nodes at once after a library's update, and unattended-upgrades would by updating them.
+__node_ocid_file: &ocid_file /etc/oci-utils.conf.d/zz-cloudvip.conf
 __node_files:
+  - {src: oci-utils.conf.j2, dest: *ocid_file, when: "{{ __node_plan.restrains_ocid }}"}
+  # Only Debian's chrony reads this directory. Images of Enterprise Linux come with a chrony that is set up.
+  - src: chrony.sources.j2
+    dest: /etc/chrony/sources.d/cloudvip.sources
+    when: "{{ __node_uses_chrony and __node_plan.time_server is truthy and ansible_facts['pkg_mgr'] == 'apt' }}"
+  # needrestart would restart the engines on all nodes at once after a library's update, and automatic updates would by updating them.
+  - {src: dnf-plugin.py.j2, dest: "{{ __node_plan.dnf_plugins }}"}
   - {src: needrestart.conf.j2, dest: /etc/needrestart/conf.d/cloudvip.conf, when: "{{ ansible_facts['pkg_mgr'] == 'apt' }}"}
   - {src: apt.conf.j2, dest: /etc/apt/apt.conf.d/52cloudvip-updates, when: "{{ ansible_facts['pkg_mgr'] == 'apt' }}"}
 
@@ -24,7 +32,7 @@ __node_kernel_names: "{{ __node_kernel_settings | map('split', ' = ') | map('fir
 __node_time_service_of:
   default: chrony.service
   RedHat: chronyd.service
-__node_units: "{{ [__node_time_service_of | cloudvip.ha.for_platform(ansible_facts)] if node_time_sync | bool else [] }}"
+__node_units: "{{ [__node_time_service_of | cloudvip.ha.for_platform(ansible_facts)] if __node_uses_chrony else [] }}"
 
 # The nodes that the run has, and the one of them that checks for the whole cluster.
 __node_present_nodes: "{{ node_nodes | reject('in', node_absent_nodes) | list }}"

@@ -21,7 +21,7 @@
           install_recommends: false
           lock_timeout: 300
         ansible.builtin.dnf:
-          enablerepo: "{{ __pacemaker_repositories }}"
+          enablerepo: "{{ __pacemaker_usual_repositories }}"
           install_weak_deps: false
           lock_timeout: 300
       vars:

@@ -52,7 +52,9 @@ __pacemaker_repositories_of:
   OracleLinux: ["ol{{ __pacemaker_platform['distribution_major_version'] }}_addons"]
   Rocky: [highavailability]
   Rocky 8: [ha]
-__pacemaker_repositories: "{{ __pacemaker_repositories_of | cloudvip.ha.for_platform(__pacemaker_platform) }}"
+__pacemaker_usual_repositories: "{{ __pacemaker_repositories_of | cloudvip.ha.for_platform(__pacemaker_platform) }}"
+# Those that the node has yet to enable, by the names that they have there.
+__pacemaker_repositories: "{{ __pacemaker_plan.repositories | default(__pacemaker_usual_repositories) }}"
 # The facts of the host that gets a package. That of the quorum device may have another platform than the nodes.
 __pacemaker_platform: "{{ ansible_facts }}"
 

@@ -78,6 +78,7 @@ CLOUD = Cloud(
     node_settings=_node_settings,
     node_files=_node_files,
     units=("cloudvip-token.timer",),
+    time_server="169.254.169.123",
     fences=True,
     checks_removal=True,
     tries_assumptions=True,

@@ -43,6 +43,7 @@ CLOUD = Cloud(
     node_settings=_node_settings,
     topic_settings=lambda inputs: {"notification_endpoint": inputs("vip_agent_oci_notification_endpoint")},
     units=("cloudvip-token.timer",),
+    time_server="169.254.169.254",
     fences=True,
     checks_removal=True,
     tries_assumptions=True,

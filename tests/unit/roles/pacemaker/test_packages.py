@@ -63,7 +63,7 @@ def test_a_missing_agent_is_refused_unless_a_package_may_bring_it(agent, has_pac
 def test_the_host_of_the_quorum_device_gets_its_own_repositories(tmp_path):
     replaced = {
         "ansible.builtin.setup:": "learn:",
-        "package:\n        name: corosync-qnetd": "fail:\n        msg: from {{ __pacemaker_repositories[0] }}.",
+        "package:\n        name: corosync-qnetd": "fail:\n        msg: from {{ __pacemaker_usual_repositories[0] }}.",
     }
     copy = role(tmp_path, **replaced)
     facts = {"ansible_distribution": "OracleLinux", "ansible_distribution_major_version": "8"}

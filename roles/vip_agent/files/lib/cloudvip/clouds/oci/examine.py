@@ -157,7 +157,9 @@ def ocid(node: NodeView) -> Iterator[Finding]:
         enabled = True
     if enabled:
         text = "is active: where it may read the API, it puts VIPs on the interfaces by itself, and leaves them there"
-        yield warning("ocid", text, "set enabled = false below [vnic] in /etc/oci-utils.conf.d, systemctl restart ocid")
+        yield warning(
+            "ocid", text, "give each interface that it configures a profile of NetworkManager, and " + PLAYBOOK
+        )
 
 
 def _token(client: Client, node: NodeView) -> Iterator[Finding]:
