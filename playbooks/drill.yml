@@ -49,40 +49,18 @@
             name: cloudvip.ha.{{ __cloudvip_cloud.role }}
             tasks_from: assumptions
 
-    - name: Make the prober's file
-      ansible.builtin.tempfile:
-        prefix: cloudvip-drill-
-      register: drill_file
-      changed_when: false
-      delegate_to: "{{ drill_prober }}"
-      run_once: true
-
     - name: Drill
       block:
+        - name: Ping the VIPs
+          ansible.builtin.import_tasks: tasks/drill_ping.yml
+
+        - name: Ping their public addresses if the prober is outside of their network
+          ansible.builtin.include_tasks: tasks/drill_public.yml
+          when: drill_heard.seen is falsy and __cloudvip_cloud.role is truthy and drill_flows | default([]) is falsy
+
         - name: Prove that the pings arrive, and disturb the holder
           run_once: true
           block:
-            # It only sends a few pings until the file says that the holder has seen them: elsewhere, somebody else may have the addresses.
-            - name: Start the prober
-              cloudvip.ha.probe:
-                addresses: "{{ drill_planned.pinged | list }}"
-                token: "{{ drill_planned.token }}"
-                file: "{{ drill_file.path }}"
-              async: 1200
-              poll: 0
-              register: drill_probing
-              changed_when: false
-              delegate_to: "{{ drill_prober }}"
-
-            - name: Ask the holder whether it sees the pings
-              cloudvip.ha.probe:
-                addresses: "{{ drill_planned.pinged | list }}"
-                token: "{{ drill_planned.token }}"
-                listen: true
-              register: drill_heard
-              delegate_to: "{{ drill_planned.holder }}"
-              become: true
-
             - name: Ask the prober why its pings do not arrive
               ansible.builtin.async_status:
                 jid: "{{ drill_probing.ansible_job_id }}"
@@ -204,6 +182,7 @@
             path: "{{ drill_file.path }}"
             state: absent
           changed_when: false
+          when: drill_file.path is defined
           delegate_to: "{{ drill_prober }}"
           run_once: true
 

@@ -35,6 +35,7 @@ class ActionModule(CloudAction):
             return do_step(request, arguments["step"], arguments["earlier"], run, always)
         connection["timeout"] = min(int(connection["timeout"]), _EXAMINING)
         try:
-            return {"examined": {"lacks": do_step(request, "examine", {}, run)["lacks"]}}
+            found = do_step(request, "examine", {}, run)
         except RefusalError as refusal:
             return {"examined": {"unexamined": str(refusal).partition("\n")[0]}}
+        return {"examined": {key: found[key] for key in ("lacks", "public")}}

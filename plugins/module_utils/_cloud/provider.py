@@ -46,7 +46,8 @@ def carry_out(cluster: Cluster, provider: Provider, step: str, check_mode: bool)
     if step == "examine":
         plan = provider.plan()
         needed = [f"a run would {each}" for each in (*plan.steps, *plan.references) if each.serves]
-        return {"changed": False, "lacks": list(dict.fromkeys([*plan.problems, *needed]))}
+        lacks = list(dict.fromkeys([*plan.problems, *needed]))
+        return {"changed": False, "lacks": lacks, "public": plan.result.get("public", {})}
     if problems := strangers(cluster, provider):
         raise PlanError(problems)
     if step == "members":

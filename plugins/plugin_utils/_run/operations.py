@@ -110,6 +110,13 @@ def plan_drill(
     return {**plan, "token": secrets.token_hex(8)}
 
 
+def plan_public_drill(_task: Action, *, plan: dict[str, Any], public: dict[str, Any]) -> Result:
+    """Return the plan for a prober in the internet, or the same one if no VIP has a public address."""
+    pinged = {public[address]: name for address, name in plan["pinged"].items() if public.get(address)}
+    unpinged = [name for address, name in plan["pinged"].items() if not public.get(address)]
+    return {**plan, "pinged": pinged, "unpinged": unpinged, "token": secrets.token_hex(8)} if pinged else plan
+
+
 def judge_drill(
     task: Action,
     *,
@@ -132,7 +139,8 @@ def judge_drill(
     }
     measurement = (plan, measured, began, survival)
     result = drill_result(nodes, known, "answer", "journal", *measurement)
-    summary = "\n- ".join([f"{result['verdict']} See {path}", *result["problems"]])
+    notes = [f"{name} was not measured: it has no public address" for name in plan.get("unpinged", ())]
+    summary = "\n- ".join([f"{result['verdict']} See {path}", *result["problems"], *notes])
     return {"well": result["well"], "summary": summary, "page": result["page"]}
 
 
@@ -162,6 +170,7 @@ STEPS = (
     plan_removal,
     model_of_leaving,
     plan_drill,
+    plan_public_drill,
     judge_drill,
     report,
 )
