@@ -79,7 +79,7 @@
       changed_when: false
 
 - name: Remove the cluster from the node
-  hosts: cloudvip_leaving
+  hosts: "{{ groups.cloudvip_leaving | default('!all') }}"
   gather_facts: false
   any_errors_fatal: true
   force_handlers: true

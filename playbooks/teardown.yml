@@ -95,7 +95,7 @@
       changed_when: false
 
 - name: Remove the cluster from its nodes
-  hosts: cloudvip_leaving
+  hosts: "{{ groups.cloudvip_leaving | default('!all') }}"
   gather_facts: false
   force_handlers: true
   become: true
@@ -104,7 +104,7 @@
       ansible.builtin.import_tasks: tasks/strip_node.yml
 
 - name: Remove the cluster from the cloud
-  hosts: cloudvip_leaving
+  hosts: "{{ groups.cloudvip_leaving | default('!all') }}"
   gather_facts: false
   tasks:
     - name: Stop if a node of the cluster has failed

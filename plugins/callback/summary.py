@@ -90,8 +90,8 @@ class CallbackModule(Default):
         host, task, outcome = _parts(result)
         if outcome.get("changed"):
             # One task changes all kinds of objects in a cloud, and says which.
-            for change in outcome.get("cloud_changes") or [_name(task)]:
-                _note(self._changes, change, _target(task, host))
+            if not outcome.get("cloud_changes"):
+                _note(self._changes, _name(task), _target(task, host))
             self._in_cloud += outcome.get("cloud_changes") or []
         self._planned += outcome.get("cluster_changes", [])
         if task.action in SAYING and "msg" in outcome and not task.loop and not self._display.verbosity:
@@ -155,17 +155,15 @@ class CallbackModule(Default):
         """Print the messages once, at the end."""
         parts = [(_headed(text, hosts), None) for text, hosts in self._said.items()]
         parts += [(_headed(text, hosts), constants.COLOR_ERROR) for text, hosts in self._failures.items()]
-        if self._changes:
+        if self._changes or self._in_cloud:
             title = "Would change" if context.CLIARGS.get("check") else "Changed"
-            lines = self._changed_things() if succeeded and self._planned else self._changed_tasks()
+            lines = self._planned if succeeded and self._planned else self._changed_tasks()
+            lines = [*lines, *_first(list(dict.fromkeys(self._in_cloud)), "changes in the cloud")]
             parts.insert(0, ("\n  ".join([f"{title}:", *lines]), constants.COLOR_CHANGED))
         for number, (text, color) in enumerate(parts):
             self._display.display(("\n" if number > 0 else "") + text, color=color)
-        for told in (self._changes, self._said, self._failures):
+        for told in (self._changes, self._in_cloud, self._said, self._failures):
             told.clear()
-
-    def _changed_things(self) -> list[str]:
-        return [*self._planned, *_first(list(dict.fromkeys(self._in_cloud)), "changes in the cloud")]
 
     def _changed_tasks(self) -> list[str]:
         return _first([f"{task} ({', '.join(sorted(hosts))})" for task, hosts in self._changes.items()], "tasks")

@@ -180,11 +180,13 @@ class Removal:
 
     def _report(self) -> None:
         # Something else may have come to need them, as Docker needs forwarding.
-        for key, entry in self._of("settings").items():
-            now, before = setting(key), entry.get("before")
-            if now and now != before:
-                was = f". Before cloudvip, it was {before}" if before else ""
-                self.left.append(f"the kernel setting {key} is {now} until the next boot{was}")
+        changed = [
+            f"{key} is {setting(key)}" + (f" (was {entry['before']})" if entry.get("before") else "")
+            for key, entry in self._of("settings").items()
+            if setting(key) not in ("", entry.get("before"))
+        ]
+        if changed:
+            self.left.append(f"kernel settings until the next boot: {', '.join(changed)}")
         for name, entry in self._of("watched").items():
             if disk.tree_digest(Path(name)) != entry["digest"]:
                 self.left.append(f"{name}: {entry['what']}")

@@ -27,7 +27,7 @@ _NOT_OF_SITE = (
     "interfaces",
 )
 # What `site` notes beside the settings.
-_NOTED = ("program", "units", "behind")
+_NOTED = ("program", "units", "behind", "agents")
 
 
 def _of_site(values: Mapping[str, Any]) -> dict[str, Any]:
@@ -60,15 +60,22 @@ def site(model: Model, node: str) -> dict[str, Any]:
         "members": dict(model.get("members", {})),
         "notify": bool(model.get("notify")),
         "units": [service["unit"] for service in model.get("services", ()) if service["unit"]],
+        **({"agents": agents(model)} if agents(model) else {}),
         **({"has_routes": True} if model.get("has_routes") else {}),
         **({"behind": behind(model)} if "routing" in model else {}),
     }
+
+
+def agents(model: Model) -> list[str]:
+    """Return the names of the services that are no units."""
+    return [service["name"] for service in model.get("services", ()) if not service["unit"]]
 
 
 def behind(model: Model) -> dict[str, list[str]]:
     """Return the networks that routers reach, and the VIPs with SNAT and with isolation."""
     subnets = model.get("routing", {}).get("subnets", ())
     return {
+        "places": [f"{each['name']} {subnet['vip']}" for subnet in subnets for each in subnet["networks"]],
         "networks": [f"{each['destination']} of {each['name']}" for subnet in subnets for each in subnet["networks"]],
         **{key: [subnet["vip"] for subnet in subnets if subnet[key]] for key in ("snat", "isolated")},
     }

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from .._agent.site import behind
+from .._agent.site import agents, behind
 from .._types import Model
 
 Data = Mapping[str, Any]
@@ -60,7 +60,7 @@ def _settings(model: Model, facts: Data) -> Iterator[str]:
         yield from _listed("VIP group", site["groups"], (group["name"] for group in model["groups"]))
     yield from _routing(site.get("behind") or behind({}), behind(model))
     units = [service["unit"] for service in model.get("services", ()) if service["unit"]]
-    yield from _listed("service", site.get("units", ()), units)
+    yield from _listed("service", [*site.get("units", ()), *site.get("agents", ())], [*units, *agents(model)])
     had, wanted = (_by_name(source.get("checks", ())) for source in (facts.get("health_checks") or {}, model))
     yield from _listed("health check", had, wanted)
     yield from (f"health check {name} changed" for name in wanted if had.get(name, wanted[name]) != wanted[name])
@@ -78,6 +78,10 @@ def _vips(model: Model, facts: Data) -> Iterator[str]:
 
 def _routing(had: Data, wanted: Data) -> Iterator[str]:
     yield from _listed("network", had["networks"], wanted["networks"])
+    placed = {place.split()[0] for place in had.get("places", ())}
+    for name, vip in (place.split() for place in wanted["places"] if place not in had.get("places", ())):
+        if name in placed:
+            yield f"network {name} moved behind VIP {vip}"
     for key, name in (("snat", "SNAT"), ("isolated", "isolation")):
         yield from (
             f"{name} of {line}" for line in _listed("VIP", had[key], wanted[key], "switched on", "switched off")

@@ -174,7 +174,7 @@ def test_what_stays_is_reported(node: Node) -> None:
         "/etc/b: it is not as cloudvip wrote it",
         "/etc/a: the directory has files that cloudvip did not write: theirs",
         "chrony.service is running and not enabled. Before cloudvip, it was stopped and not enabled",
-        "the kernel setting net.ipv4.conf.all.rp_filter is 2 until the next boot. Before cloudvip, it was 1",
+        "kernel settings until the next boot: net.ipv4.conf.all.rp_filter is 2 (was 1)",
         "/w: why",
     ]
     assert node.at("/etc/b").read_text() == "theirs"

@@ -115,7 +115,10 @@ class HistoryWriter:
             verb = "started it here" if event["event"] == MOVED else "stopped it here"
             reason = f"the cluster {verb}"
             if event["event"] == MOVED and members.lost:
-                reason += f", and has lost {', '.join(members.lost)}"
+                left = [node for node in members.lost if alerts.has_left_cleanly(node, self._ask)]
+                lost = [node for node in members.lost if node not in left]
+                reason += f", without {', '.join(left)}" if left else ""
+                reason += f", and has lost {', '.join(lost)}" if lost else ""
         elif vrrp:
             reason = f"keepalived says {vrrp.lower()}"
         else:

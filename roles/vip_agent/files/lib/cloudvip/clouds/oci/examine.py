@@ -2,6 +2,7 @@
 """The part of `cloudvip doctor` that asks Oracle Cloud: every call of a takeover, tried without moving anything."""
 
 import configparser
+import contextlib
 import glob
 import ipaddress
 import json
@@ -20,7 +21,7 @@ from cloudvip.clouds.driver import Location, NodeView
 from cloudvip.clouds.oci.client import Client, Kind, ids, kind_of, quote
 from cloudvip.clouds.oci.lookup import holders, refresh_token, within
 from cloudvip.clouds.oci.metadata import Metadata
-from cloudvip.clouds.oci.permissions import MOVE, NEEDED, refused
+from cloudvip.clouds.oci.permissions import MOVE, NEEDED, refused, scope
 
 # Limits, in seconds: for all that is asked of the API, for the metadata service, and for a new token.
 _SECONDS = 20.0
@@ -80,8 +81,8 @@ def examine(client: Client, node: NodeView) -> Iterator[Finding]:
     # The calls are tried on an object that the cloud has as it is configured, if there is one.
     for vip in sorted(node.vips, key=lambda vip: bool(node.held[vip.address].detail)):
         places.setdefault((kind_of(vip), ids(vip).subnet_id), vip)
-    for vip in places.values():
-        yield from _allowed(client, vip, node.held[vip.address], deadline)
+    tried = [found for vip in places.values() for found in _allowed(client, vip, node.held[vip.address], deadline)]
+    yield from _completed(client, node, tried)
     if client.instances:
         # Imported here: few clusters have fencing.
         from cloudvip.clouds.fencing import examine_fencing
@@ -97,6 +98,23 @@ def examine(client: Client, node: NodeView) -> Iterator[Finding]:
     if node.config.router and sysctl("ip_forward") == "1":
         for vip in node.by_interface.values():
             yield _forwarding(client, vip, deadline)
+
+
+def _completed(client: Client, node: NodeView, findings: Sequence[Finding]) -> Iterator[Finding]:
+    """Each refusal once, however many subnets it concerns, and with the names that the playbook would use."""
+    compartment_id = "<compartment>"
+    if any(compartment_id in finding.remedy for finding in findings):
+        with contextlib.suppress(CloudError):
+            service = Metadata(client.settings.metadata_url)
+            compartment_id = within(node.at_most(_METADATA_SECONDS), lambda: service.get("instance/compartmentId"))
+    group = f"cloudvip-{node.config.cluster}" if node.config.cluster else "<group>"
+    said = set()
+    for finding in findings:
+        remedy = finding.remedy.replace(scope(""), scope(compartment_id)).replace("<group>", group)
+        refusal = (finding.operation, finding.permissions, remedy)
+        if not finding.permissions or refusal not in said:
+            yield finding._replace(remedy=remedy)
+        said.add(refusal)
 
 
 def _metadata(client: Client, node: NodeView) -> Iterator[Finding]:

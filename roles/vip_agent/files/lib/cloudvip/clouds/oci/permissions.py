@@ -25,12 +25,16 @@ _REFUSED = (
 )
 
 
-def statement(permissions: Sequence[str], compartment_id: str = "") -> str:
-    """The policy statement that allows it, with placeholders for what this node does not know."""
+def scope(compartment_id: str) -> str:
+    """Where a statement holds."""
     # A tenancy's root compartment has the tenancy's OCID, and the policy language another word for it.
     root = compartment_id.startswith("ocid1.tenancy.")
-    scope = "tenancy" if root else f"compartment id {compartment_id or '<compartment>'}"
-    return f"allow dynamic-group <group> to {{{', '.join(permissions)}}} in {scope}"
+    return "tenancy" if root else f"compartment id {compartment_id or '<compartment>'}"
+
+
+def statement(permissions: Sequence[str], compartment_id: str = "") -> str:
+    """The policy statement that allows it, with placeholders for what this node does not know."""
+    return f"allow dynamic-group <group> to {{{', '.join(permissions)}}} in {scope(compartment_id)}"
 
 
 def refused(operation: str, text: str, lacking: Sequence[str] = (), compartment_id: str = "") -> Finding:

@@ -70,7 +70,7 @@ def events(names: Sequence[str], before: Sequence[Dict[str, Any]], ask: Ask) -> 
         if (alert == RETURNED and node not in last) or (alert != LOST and last.get(node) == alert):
             continue
         # The cluster no longer expects a fenced node either.
-        planned = alert == LOST and node not in fenced and last.get(node) != FENCED and _has_left_cleanly(node, ask)
+        planned = alert == LOST and node not in fenced and last.get(node) != FENCED and has_left_cleanly(node, ask)
         kind = last[node] = LEFT if planned else alert
         event = {"event": kind, "at": at, "peer": node, "reason": _REASONS[kind]}
         new.append(dict(event, lost=node) if kind == LOST else event)
@@ -82,7 +82,7 @@ def about(event: Dict[str, Any]) -> str:
     return str(event.get("peer") or event.get("lost") or "")
 
 
-def _has_left_cleanly(node: str, ask: Ask) -> bool:
+def has_left_cleanly(node: str, ask: Ask) -> bool:
     """Whether a node has told the cluster that it leaves. The alert is the same as for one that has died."""
     try:
         ask(["cibadmin", "--query", "--no-children", "--xpath", f"//node_state[@uname='{node}' and @expected='down']"])
