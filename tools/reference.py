@@ -58,6 +58,7 @@ VIP = {
     "state": "str | `present` | `absent` removes the VIP and its objects in the cloud.",
     "display_name": "str | `CLUSTER-NAME` | The name of its object in the cloud.",
     "tags": "mapping | `{}` | Tags of that object.",
+    "defined_tags": "mapping | `{}` | Its defined tags in Oracle Cloud, by namespace. A run removes none.",
     "public_ip": "bool | | `true` gives it a public IP, `false` deletes that one. Without the key, nothing changes.",
     "routes": "list | `[]` | [Routes](inventory.md#routes) of the cloud that lead to the VIP.",
     "networks": "list | `[]` | Networks that [routers](routers.md) reach through the VIP's subnet.",

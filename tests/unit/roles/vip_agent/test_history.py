@@ -86,6 +86,13 @@ def test_a_takeover_is_kept_with_the_lost_node_and_the_outage(bench: Bench, hist
     assert "the claim alone took" in table([event])
 
 
+def test_a_node_that_was_shut_down_is_not_called_lost(bench, history):
+    history.members, history.expected_down = "1 vr1 lost\n2 vr2 member\n", True
+    bench.mover.claim("main", 50)
+
+    assert history.events()[0]["reason"] == "the cluster started it here, without vr1"
+
+
 def test_a_release_names_the_service_that_has_failed(bench: Bench, history: Kept) -> None:
     config = json.loads(bench.config_file.read_text())
     bench.config_file.write_text(json.dumps({**config, "services": {"main": [{"unit": "web", "essential": True}]}}))

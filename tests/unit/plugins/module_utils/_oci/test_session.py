@@ -102,6 +102,17 @@ def test_a_token_authenticates_with_the_key_of_its_session(on_vr1: World, tmp_pa
     assert reaches_the_cloud(cloud, on_vr1)
 
 
+def test_cloud_shell_signs_as_its_machine_and_sends_the_token_of_its_user(on_vr1, tmp_path):
+    (tmp_path / "token").write_text("of-the-user\n")
+    profile = f"[DEFAULT]\ntenancy={TENANCY_ID}\nregion=lab-emu-1\ndelegation_token_file={tmp_path}/token\n"
+    (tmp_path / "config").write_text(profile)
+
+    cloud = on_vr1.session(auth_type="instance_obo_user", config_file_location=str(tmp_path / "config"))
+
+    assert reaches_the_cloud(cloud, on_vr1)
+    assert cloud._signer.delegation_token == "of-the-user"
+
+
 @pytest.mark.parametrize(
     ("params", "text"),
     [

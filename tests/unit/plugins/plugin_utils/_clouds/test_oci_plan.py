@@ -121,6 +121,29 @@ def test_a_switch_leaves_security_to_the_user(cluster: Cluster) -> None:
     assert cluster.lab.cloud.network_security_groups == {}
 
 
+def test_without_iam_nothing_is_read_there_and_an_administrator_is_told_what_the_run_would_write(cluster):
+    cluster.build(web(cluster), iam=False, domain="Other")
+    told = "\n".join(cluster.step(web(cluster), iam=False)["found"]["for_administrator"])
+    cluster.step(web(cluster), "remove", iam=False)
+    asked = {event["path"].split("/")[2] for event in cluster.lab.events}
+    cluster.build(web(cluster))
+
+    (group,), (policy,) = cluster.lab.cloud.iam.dynamic_groups.values(), cluster.lab.cloud.iam.policies.values()
+    assert not asked & {"dynamicGroups", "policies", "domains", "tenancies", "compartments"}
+    assert all(text.replace(group.id, "GROUP") in told for text in (group.matching_rule, *policy.statements))
+
+
+def test_both_addresses_of_a_vip_are_made_with_its_defined_tags_and_keep_other_ones(cluster):
+    made = cluster.build(web(cluster, public_ip=True, defined_tags={"Ops": {"Team": "web", "Cost": "1"}}))
+    edited = web(cluster, public_ip=True, defined_tags={"ops": {"cost": "2"}})
+    cluster.build(edited)
+
+    both = [cluster.addresses()[WEB], *cluster.lab.cloud.public_ips.values()]
+    assert not [line for line in made if "change" in line and " IP " in line]
+    assert [each.defined_tags for each in both] == [{"Ops": {"Team": "web", "Cost": "2"}}] * 2
+    assert cluster.build(edited) == []
+
+
 def test_a_policy_is_changed_when_only_its_statements_differ(cluster: Cluster) -> None:
     cluster.build(web(cluster))
 

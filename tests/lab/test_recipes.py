@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the manual offers in the place of the defaults, on the cluster of the demo; and its teardown."""
+
+import pytest
+
+from tests.lab.conftest import wait_until
+from tests.lab.inventories import extra
+
+pytestmark = pytest.mark.thorough
+INVENTORY, ALONE = "inventory/lab", extra(pacemaker_properties={"no-quorum-policy": "ignore"})
+
+
+def test_the_last_of_three_routers_goes_on_alone_and_the_group_fails_back(lab):
+    lab.down()
+    lab.up("vrouters")
+    lab.converge(INVENTORY, *ALONE)
+    lab.sh("vr1", "pcs constraint location cloudvip-main prefers vr1=1000")
+
+    for action, holder in (("cut", "vr3"), ("on", "vr1")):
+        lab.run("power", action, "vr1", "vr2")
+        wait_until(f"{holder} to serve", lambda node=holder: set(lab.holders().values()) == {node}, 90)
+
+    assert set(lab.converge(INVENTORY, *ALONE).changed.values()) == {0}
+
+
+def test_the_cluster_of_the_demo_can_be_torn_down(lab):
+    lab.converge(INVENTORY, *extra(cloudvip_teardown="vrouters"), playbook="playbooks/teardown.yml")
+
+    assert lab.holders() == {}
