@@ -60,6 +60,8 @@ class Site:
 
     def play(self, playbook: str = "site.yml", *options: str) -> Took:
         """Run a playbook. Raises BenchError."""
+        # The inventories of the two versions differ.
+        options = ("--extra-vars", json.dumps({"cloudvip_vips": _VIPS}), *options)
         argv = [*self._lab, "run", "--", "ansible-playbook", playbook, "-i", _INVENTORY, *options]
         began, before = time.monotonic(), resource.getrusage(resource.RUSAGE_CHILDREN)
         host(*argv, cwd=self._checkout, log=_LOG)

@@ -8,17 +8,14 @@ import time
 from typing import Any
 
 import pytest
+import yaml
 
 from lab.probe import Probe, plan_targets
-from tests.lab.conftest import Asker, Lab
+from tests.lab.conftest import ROOT, Asker, Lab
 from tests.lab.scene import Scene
 
 INVENTORY = "inventory/lab"
-VIPS: list[dict[str, Any]] = [
-    {"name": "transit", "address": "172.20.136.140", "prefix": 28},
-    {"name": "pod1", "address": "10.0.0.4", "prefix": 28},
-    {"name": "pod2", "address": "10.0.0.36", "prefix": 28},
-]
+VIPS = yaml.safe_load((ROOT / INVENTORY / "group_vars/vrouters.yml").read_text())["cloudvip_vips"]
 EXTRA: dict[str, Any] = {"name": "pod1b", "address": "10.0.0.12", "prefix": 28}
 
 

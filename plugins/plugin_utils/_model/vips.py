@@ -67,7 +67,7 @@ class Vip:
     state: str
     display_name: str
     tags: Mapping[str, str]
-    defined_tags: Mapping[str, Mapping[str, str]]
+    defined_tags: Mapping[str, dict[str, str]]
     public_ip: bool | None
     routes: tuple[Route, ...]
     behind: Behind

@@ -110,7 +110,7 @@ def test_cloud_shell_signs_as_its_machine_and_sends_the_token_of_its_user(on_vr1
     cloud = on_vr1.session(auth_type="instance_obo_user", config_file_location=str(tmp_path / "config"))
 
     assert reaches_the_cloud(cloud, on_vr1)
-    assert cloud._signer.delegation_token == "of-the-user"
+    assert vars(cloud)["_signer"].delegation_token == "of-the-user"
 
 
 @pytest.mark.parametrize(
