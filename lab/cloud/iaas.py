@@ -166,6 +166,8 @@ def _instance(cloud: Cloud, instance: Instance) -> dict[str, Any]:
         "lifecycleState": instance.lifecycle_state,
         "metadata": {},
         "extendedMetadata": {},
+        "securityAttributes": {},
+        "systemTags": {},
         "region": REGION,
         "shape": "VM.Standard.E4.Flex",
         "shapeConfig": {"ocpus": 8.0, "memoryInGBs": 2.0, "maxVnicAttachments": VNICS_PER_INSTANCE},
