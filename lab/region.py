@@ -64,6 +64,8 @@ class Region:
         self._shape = shape
         self._pki.instances.update(pki.ensure(paths.STATE, shape).instances)
         await self._host.reshape(shape)
+        for subnet in self._view.subnets:
+            await self.fabric.add_subnet(subnet)
 
     async def power(self, instance: str, action: PowerAction) -> None:
         await self._host.power(instance, action)

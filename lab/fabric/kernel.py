@@ -114,6 +114,8 @@ class Fabric:
         # With a route for the whole subnet the fabric answers ARP for any address; what goes there is dropped.
         subprocess.run(["ip", "tuntap", "add", SINK, "mode", "tun"], check=True)
         self._ip.link("set", ifname=SINK, state="up")
+        for subnet in view.subnets:
+            self._add_subnet(subnet)
         links.connect_uplink(self._ip)
         self._nft.run(resources.files("lab.fabric").joinpath("rules.nft").read_text(encoding="utf-8"))
         # A VCN is no router hop inside a subnet: give back the TTL that forwarding takes (VRRP checks for 255).
@@ -136,6 +138,10 @@ class Fabric:
             ],
             check=True,
         )
+
+    async def add_subnet(self, subnet: SubnetView) -> None:
+        """Answer for a subnet's gateway and its free addresses. One that is there already is fine."""
+        await self._run(self._add_subnet, subnet)
 
     def _add_subnet(self, subnet: SubnetView) -> None:
         self._ip.addr("replace", index=self._index("lo"), address=str(subnet.gateway), prefixlen=32)
@@ -245,8 +251,6 @@ class Fabric:
         """Make the kernel agree with the control plane. commands: those of nftables for a table of the caller's."""
 
         def work() -> None:
-            for subnet in set(view.subnets) - set(self._view.subnets):
-                self._add_subnet(subnet)
             self._view = view
             self._reconcile()
             if commands != self._commands:
@@ -312,12 +316,13 @@ class Fabric:
         for number in todo.del_nexthops:
             self._routes.del_nexthop(number)
             del now.nexthops[number]
-        for rule in todo.add_rules:
-            self._rule("add", rule)
-            now.rules.add(rule)
+        # A port's table gets another number when a subnet goes, and the kernel takes no rule twice.
         for rule in todo.del_rules:
             self._rule("del", rule)
             now.rules.remove(rule)
+        for rule in todo.add_rules:
+            self._rule("add", rule)
+            now.rules.add(rule)
         self._change("delete", todo.del_members)
 
     def _change(self, verb: str, sets: Members) -> None:

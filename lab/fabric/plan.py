@@ -94,8 +94,8 @@ class Steps:
     set_routes: Mapping[tuple[int, IPv4Network], Target]
     del_routes: set[tuple[int, IPv4Network]]
     del_nexthops: set[int]
-    add_rules: set[RuleSpec]
     del_rules: set[RuleSpec]
+    add_rules: set[RuleSpec]
     del_members: Members
 
 

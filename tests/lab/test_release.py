@@ -266,7 +266,7 @@ def test_so_is_a_pair_in_aws_with_fencing_an_elastic_ip_and_a_routed_vip(lab, tm
     lab.control.nemesis("kill", old)
     wait_until("both VIPs on the other node", lambda: answering() == {other(old)}, 90)
     wait_until("the Elastic IP to follow", lambda: elastic_ips() == elastic)
-    lab.control.nemesis("start", old)
+    wait_until("the fencing to start it again", lambda: lab.control.power(old) == "RUNNING", 180)
     pair.wait_until_well()
 
     pair.run("playbooks/teardown.yml", *extra(cloudvip_teardown=pair.cluster))

@@ -28,7 +28,7 @@ class Fabric(kernel.Fabric):
         self.plugged: set[str] = set()
         self.refuses = False
 
-    async def apply(self, view: View) -> None:
+    async def apply(self, view: View, _commands: str) -> None:
         self.view = view
 
     async def plug(self, port: Port, *_: Any, **__: Any) -> None:

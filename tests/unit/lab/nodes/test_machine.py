@@ -78,7 +78,7 @@ class World(kernel.Fabric):
     async def power(self, *_: Any) -> None:
         """The test sees to it."""
 
-    async def apply(self, _: View) -> None:
+    async def apply(self, _: View, _commands: str) -> None:
         """There is no kernel."""
 
     async def init(self, *_: Any) -> tuple[int, int]:

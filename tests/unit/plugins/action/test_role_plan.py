@@ -29,7 +29,7 @@ def test_the_tasks_run_when_a_file_or_the_role_itself_has_changed_and_only_then(
     role = tmp_path / "roles/toy"
     for name, text in {
         "tasks/main.yml": MAIN,
-        "vars/main.yml": {"__node_declared": {"files": FILES}, "drift": "{{ __node_plan.drift }}"},
+        "vars/main.yml": {"node_model": {}, "__node_declared": {"files": FILES}, "drift": "{{ __node_plan.drift }}"},
         "tasks/converge.yml": CONVERGE,
         "templates/motd.j2": "{{ word }}",
     }.items():
