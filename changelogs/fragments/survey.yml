@@ -10,3 +10,4 @@ bugfixes:
   - If a run is killed after it has written a file, the next one reloads keepalived and the services of cloudvip.
   - "``fence_agent.yml`` refuses the nodes of a cloudvip cluster, whose program it replaced without a trial."
   - The summary names the clone of a node as a new node.
+  - A cluster can fail over while a POD is being added. Its new interfaces were down when their VIP was configured.

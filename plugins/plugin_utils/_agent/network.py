@@ -25,6 +25,12 @@ def retired(model: Model, node: str, vnic: Mapping[str, Any]) -> set[str]:
     return {interface["mac"] for interface in vnic["vnics"] if interface["owned"]} - _configured(model, node, vnic)
 
 
+def new_interfaces(model: Model, node: str, vnic: Mapping[str, Any]) -> list[str]:
+    """Return the interfaces that cloudvip begins to configure on a node that may serve already."""
+    macs = _configured(model, node, vnic) if vnic.get("site") else set()
+    return [each["interface"] for each in vnic["vnics"] if each["mac"] in macs and not each["owned"]]
+
+
 def former_groups(model: Model, vnic: Mapping[str, Any]) -> dict[str, list[str]]:
     """Return the addresses of each group that the node knows and the model does not, such as a renamed one."""
     wanted = {group["name"] for group in model["groups"]}

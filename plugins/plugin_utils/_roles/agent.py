@@ -32,6 +32,7 @@ class Agent(Role):
             "config": config if is_released else with_former_groups(config, network.former_groups(model, vnic)),
             "needs_timer": bool(config["interfaces"] or config["shared_interfaces"]),
             "network": network.plan(model, node, vnic, keep_retired=not is_released),
+            "new_interfaces": network.new_interfaces(model, node, vnic),
             "services": plan.services(model, vnic),
         }
 

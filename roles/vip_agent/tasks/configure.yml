@@ -15,6 +15,10 @@
   ansible.builtin.include_tasks: notify.yml
   when: __vip_agent_plan.writes_hooks
 
+- name: Configure | Prepare new interfaces
+  ansible.builtin.include_tasks: new_interfaces.yml
+  when: __vip_agent_plan.new_interfaces is truthy and not ansible_check_mode
+
 # Every node gets its configuration before the cluster learns of a change. The cluster then tells the holder to reload it.
 - name: Configure | Write config.json, the health checks and the credential for fencing
   cloudvip.ha.templates:
