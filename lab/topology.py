@@ -18,7 +18,8 @@ REGION_KEY = "LAB"
 REALM_KEY = "oc99"
 REALM_DOMAIN = "ocilab.internal"
 API_ADDRESS = "198.18.0.1"
-PUBLIC_ADDRESSES = IPv4Network("203.0.113.0/24")
+# The machine routes them to the lab, so they are from the range that the lab has for its API and its uplinks.
+PUBLIC_ADDRESSES = IPv4Network("198.18.113.0/24")
 METADATA_ADDRESS = "169.254.169.254"
 _PROTOCOLS = {"all": "all", "icmp": "1", "tcp": "6", "udp": "17", "vrrp": "112"}
 _ANYTHING = ({"from": "0.0.0.0/0", "protocol": "all"},)
