@@ -5,8 +5,10 @@ from __future__ import annotations
 
 import configparser
 import json
+import os
 import shlex
 import sys
+from pathlib import Path
 
 import typer
 
@@ -24,6 +26,14 @@ _CLIENTS = (
 )
 
 
+def _also_trusting(authority: Path) -> Path:
+    """A file with the authorities that the shell trusts, and the lab's."""
+    own, both = Path(os.environ["REQUESTS_CA_BUNDLE"]), paths.STATE / "pki/with-others.pem"
+    if own != both:
+        both.write_bytes(authority.read_bytes() + (own.read_bytes() if own.is_file() else b""))
+    return both
+
+
 def _of_oci() -> dict[str, object]:
     file, authority, url = paths.STATE / "oci/config", paths.STATE / "pki/ca.pem", f"https://{API_ADDRESS}"
     config = configparser.ConfigParser()
@@ -35,6 +45,8 @@ def _of_oci() -> dict[str, object]:
         "OCI_CLI_AUTH": "api_key",
         "OCI_CLI_ENDPOINT": url,
         "OCI_CLI_CERT_BUNDLE": authority,
+        # If it is set, the SDK's HTTP library prefers it.
+        **({"REQUESTS_CA_BUNDLE": _also_trusting(authority)} if os.environ.get("REQUESTS_CA_BUNDLE") else {}),
         "CLIENT_HOST_OVERRIDES": ";".join(f"{client}={url}" for client in _CLIENTS),
         "custom_cert_location": authority,
         "TF_VAR_tenancy_ocid": profile["tenancy"],

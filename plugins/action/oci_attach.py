@@ -23,4 +23,5 @@ class ActionModule(CloudAction):
         for vnic in succeeded(last)["vnics"].values():
             vnic_ids.setdefault(vnic["instance_id"], []).append(vnic["vnic_id"])
         # The last attempt may only have waited for what an earlier one began.
-        return {**last, "changed": last["changed"] or bool(earlier), "vnic_ids": vnic_ids}
+        changes = [f"cloud: add a VNIC for {each['label']}" for each in arguments["attachments"]]
+        return {**last, "changed": last["changed"] or bool(earlier), "vnic_ids": vnic_ids, "cloud_changes": changes}

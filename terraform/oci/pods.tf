@@ -44,7 +44,7 @@ resource "oci_core_subnet" "pod" {
   lifecycle {
     precondition {
       condition     = var.pods < max(2, var.ocpus)
-      error_message = "A node needs a VNIC for each POD and one more, and may have one for each core, or two. Set ocpus = ${var.pods + 1}, which is not free."
+      error_message = "A node needs a VNIC for each POD and one more, and has room for as many as it has cores, but at least two. Set ocpus = ${var.pods + 1}, which is not free."
     }
   }
 }

@@ -61,6 +61,11 @@ variable "availability_domain" {
   description = "The number of the availability domain. Try another one if Oracle is out of host capacity."
   type        = number
   default     = 1
+
+  validation {
+    condition     = contains([1, 2, 3], var.availability_domain)
+    error_message = "Expected 1, 2 or 3. Most regions have only the first one."
+  }
 }
 
 variable "shape" {

@@ -236,7 +236,8 @@ def _let_go(todo: Plan, network: Network, request: Request, found: PrivateIp, in
 def _changing(network: Network, found: PrivateIp, wanted: Mapping[str, Any]) -> list[Step]:
     changes = {key: value for key, value in wanted.items() if value != getattr(found, key)}
     before, take = {key: getattr(found, key) for key in changes}, partial(network.update_private_ip, found, changes)
-    return [Step(f"the private IP {found.address}", before, changes, take, serves=False)] if changes else []
+    subject = f"{'the name of ' if set(changes) == {'display_name'} else ''}the private IP {found.address}"
+    return [Step(subject, before, changes, take, serves=False)] if changes else []
 
 
 def _holder(found: PrivateIp, instances: Mapping[str, str]) -> str:

@@ -48,7 +48,7 @@ def _for_administrator(seen: Survey, compartments: Collection[str]) -> list[str]
     return [
         "cloudvip_oci_iam is false. The nodes need a dynamic group with this rule:",
         f"  {instances_rule(seen.settings['instance_ids'])}",
-        "and a policy with these statements, in which GROUP is the OCID of that group:",
+        "and these statements, in a policy of their compartment or of one above it. GROUP is the group's OCID:",
         *(f"  {text}" for compartment_id in compartments for text in _statements(seen, "GROUP", compartment_id)),
     ]
 
