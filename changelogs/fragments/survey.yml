@@ -11,3 +11,4 @@ bugfixes:
   - "``fence_agent.yml`` refuses the nodes of a cloudvip cluster, whose program it replaced without a trial."
   - The summary names the clone of a node as a new node.
   - A cluster can fail over while a POD is being added. Its new interfaces were down when their VIP was configured.
+  - A node can be removed from a cluster that has routes, PODs or a public IP. The run took the cluster for its own rival.

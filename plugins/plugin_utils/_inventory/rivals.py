@@ -53,6 +53,9 @@ def conflicts(
         if host in seen:
             continue
         name, members = nodes_of(host, hostvars, groups)
+        # A node that is being removed is no member any more.
+        if host not in members and seen.issuperset(members):
+            continue
         seen.update([host, *members])
         cluster = Cluster.of(name, members, hostvars)
         if any(member in nodes for member in (host, *members)):
