@@ -14,7 +14,7 @@ from tests.collection.conftest import Package
 pytestmark = pytest.mark.ansible
 
 EXAMPLES = (("inventory", "prod"), ("inventory", "prod-aws"), ("inventory", "prod-openstack"))
-WHOLE = {"changelogs", "docs", "meta", "playbooks", "plugins", "roles", "templates"}
+WHOLE = {"terraform", "changelogs", "docs", "meta", "playbooks", "plugins", "roles", "templates"}
 PAGES = {"CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "README.md"}
 NEEDS = {"bindep.txt", "requirements.txt", "requirements.yml"}
 OF_GALAXY = {"FILES.json", "MANIFEST.json"}

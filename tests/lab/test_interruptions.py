@@ -50,7 +50,10 @@ class Cluster(Routers):
         reached = self.reached()
         old = self.cut_the_power()
         wait_until("the customers to be served as before", lambda: self.reached() == reached)
-        self.lab.control.nemesis("start", old)
+        if self.lab.sh(self.holder, "crm_attribute --name stonith-enabled --query --quiet", check=False) == "true\n":
+            wait_until("the fencing to start it again", lambda: self.lab.control.power(old) == "RUNNING", 180)
+        else:
+            self.lab.control.nemesis("start", old)
         wait_until(f"{old} to be back", lambda: self.is_member(old), 120)
 
     @contextlib.contextmanager

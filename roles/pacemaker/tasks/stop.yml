@@ -1,6 +1,6 @@
 ---
 # `reboot` limits the maintenance mode to this run of Pacemaker. A cluster-wide mode would still be on when the cluster starts again some day.
-- name: Stop | Put the node into maintenance, so that its VIPs stay
+- name: Stop | Put the node into maintenance, so that the stop moves nothing
   ansible.builtin.command:
     argv: [crm_attribute, --name, maintenance, --lifetime, reboot, --update, "true"]
   changed_when: true

@@ -299,12 +299,12 @@ def test_what_something_refers_to_is_not_deleted(
     assert warnings[0].startswith(
         f"{made[POD1]['id']} {refusal}: the rule for 198.51.100.0/24 of route table 'transit'"
     )
-    assert warnings[1].startswith(f"{made[POD2]['id']} {refusal}: the public IP 203.0.113.1 (")
+    assert warnings[1].startswith(f"{made[POD2]['id']} {refusal}: the public IP 198.18.113.1 (")
     routed, published = answer["problems"]
     assert routed.startswith(f"private_ips[0].address = '{POD1}': ")
     assert "198.51.100.0/24 of route table 'transit'" in routed
     assert published.startswith(f"private_ips[1].address = '{POD2}': ")
-    assert "the public IP 203.0.113.1 (" in published
+    assert "the public IP 198.18.113.1 (" in published
     assert "delete_in_use" in published
     assert in_cloud(world, "ens5", POD1) != []
     assert in_cloud(world, "ens6", POD2) != []

@@ -214,7 +214,7 @@ def test_a_run_that_breaks_off_is_finished_by_the_next(world: World, run: Run) -
     broken = run(main, world.connect, **wanted)
     answer = run(main, world.connect, **wanted)
 
-    assert broken["msg"].startswith("the public IP 203.0.113.1: UpdatePublicIp failed: 404")
+    assert broken["msg"].startswith("the public IP 198.18.113.1: UpdatePublicIp failed: 404")
     assert "PUBLIC_IP_ASSIGN_PRIVATE_IP" in broken["msg"]
     assert answer["public_ips"]["web"]["id"] == key
     assert {p["private_ip_id"] for p in answer["public_ips"].values()} == set(vips)

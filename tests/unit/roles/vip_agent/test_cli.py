@@ -15,6 +15,7 @@ from cloudvip.base import process
 from cloudvip.base.findings import ok
 from cloudvip.cli import main
 
+from lab.cloud.names import COMPARTMENT_ID
 from tests.unit.roles.vip_agent.checking import exists, script, write
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TOKEN_LIFETIME, TRANSIT, VNICS, vip
@@ -312,7 +313,8 @@ def test_doctor_names_what_was_refused_and_a_statement_on_a_line_of_its_own(benc
 
     refused = {f["operation"]: f["permissions"] for f in findings}
     assert refused["ListPrivateIps"] == refused["GetPrivateIp"] == ["PRIVATE_IP_READ"]
-    assert "allow dynamic-group <group> to {PRIVATE_IP_READ} in compartment id <compartment>" in map(str.strip, lines)
+    statement = f"allow dynamic-group <group> to {{PRIVATE_IP_READ}} in compartment id {COMPARTMENT_ID}"
+    assert [line.strip() for line in lines].count(statement) == 2
 
 
 def test_doctor_waits_for_as_long_as_it_is_told(bench: Bench) -> None:

@@ -95,7 +95,7 @@ def test_a_public_ip_that_is_no_longer_wanted_is_the_only_change(cluster: Cluste
     cluster.build(web(cluster, public_ip=True))
 
     assert cluster.build(web(cluster)) == []
-    assert cluster.build(web(cluster, public_ip=False)) == ["cloud: remove the public IP 203.0.113.1"]
+    assert cluster.build(web(cluster, public_ip=False)) == ["cloud: remove the public IP 198.18.113.1"]
 
 
 def test_a_public_ip_follows_a_vip_whose_address_is_edited(cluster: Cluster) -> None:
@@ -163,7 +163,7 @@ def test_a_policy_in_another_compartment_has_its_own_name_and_no_power_over_inst
 
 def as_released(cluster: Cluster) -> None:
     """Leave a cluster as version 0.2.0 has made it: only its private IP has a tag."""
-    cluster.build(web(cluster, public_ip=True, routes=[*ROUTES, {**ROUTES[0], "destination": "203.0.113.0/24"}]))
+    cluster.build(web(cluster, public_ip=True, routes=[*ROUTES, {**ROUTES[0], "destination": "198.18.113.0/24"}]))
     lab, cloud = cluster.lab, cluster.lab.cloud
     ((public_id, _),), (group,) = cloud.public_ips.items(), cloud.network_security_groups.values()
     lab.do(cloud.update_public_ip(public_id, {"freeform_tags": {}}))
@@ -181,14 +181,14 @@ def test_what_an_older_version_has_made_goes_except_for_its_public_ip(cluster: C
     cloud, model = cluster.lab.cloud, web(cluster, public_ip=True, routes=ROUTES)
     if is_upgraded:
         cluster.build(model)
-        assert "The inventory lacks the rule for 203.0.113.0/24" in str(cluster.step(model)["said"])
+        assert "The inventory lacks the rule for 198.18.113.0/24" in str(cluster.step(model)["said"])
         assert len(cloud.route_tables[TABLE].rules) == 2
 
     said = cluster.step(model, "remove")["said"]
 
     assert not any((cluster.addresses(), cloud.route_tables[TABLE].rules, cloud.network_security_groups))
     assert [(p.private_ip_id, p.freeform_tags) for p in cloud.public_ips.values()] == [(None, {})]
-    assert "does not delete the public IP 203.0.113.1" in str(said)
+    assert "does not delete the public IP 198.18.113.1" in str(said)
 
 
 def test_what_others_need_is_refused_at_once(cluster: Cluster) -> None:
@@ -289,13 +289,13 @@ def test_a_vip_that_something_else_needs_is_not_deleted_whichever_node_holds_it(
     cluster.build(web(cluster, public_ip=True, routes=ROUTES))
     object_id = cluster.addresses()[WEB].id
     cluster.lab.do(cloud.update_private_ip(object_id, {"vnic_id": cluster.facts("vr2")["vnics"][1]["vnic_id"]}))
-    theirs = RouteRule(IPv4Network("203.0.113.0/24"), object_id)
+    theirs = RouteRule(IPv4Network("198.18.113.0/24"), object_id)
     cluster.lab.do(cloud.update_route_table(TABLE, [*cloud.route_tables[TABLE].rules, theirs]))
 
     refusal = cluster.step(web(cluster, public_ip=True, routes=ROUTES, state="absent"), step)["refusal"]
 
     assert f"cloudvip_vips (web).address = '{WEB}': expected nothing else to refer to it" in refusal
-    assert "the rule for 203.0.113.0/24 of route table 'isv'" in refusal
+    assert "the rule for 198.18.113.0/24 of route table 'isv'" in refusal
     assert f"the rule for {DESTINATION}" not in refusal
 
 
