@@ -12,7 +12,7 @@ from tests.lab.bystanders import unexplained
 OUTPUT = """These stay:
     - the packages
     - n1: /etc/cloudvip: the directory has files that cloudvip did not write: notes.txt
-    - n0, n1, n2: the kernel setting net.ipv4.conf.default.rp_filter is 2 until the next boot
+    - n0, n1, n2: kernel settings until the next boot: net.ipv4.conf.default.rp_filter is 2
     - n2: web.service is stopped and enabled. Before cloudvip, it was running and enabled
 """
 OWNERS = dict.fromkeys(("/etc/corosync/corosync.conf", "/usr/lib/systemd/system/corosync.service"), "corosync")

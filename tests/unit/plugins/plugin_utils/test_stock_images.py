@@ -19,8 +19,8 @@ def dnf(repositories, offered=""):
 
 @pytest.mark.parametrize("name", ["ol9_addons", "ol9_x86_64_addons", "ol9_addons-aarch64"])
 def test_the_repository_is_found_under_each_of_its_names(name):
-    assert to_enable("n1", ["ol9_addons"], dnf(f"{name} Add ons disabled\nol9_addons_source x disabled")) == [name]
-    assert to_enable("n1", ["ol9_addons"], dnf(f"{name} Add ons enabled")) == []
+    assert to_enable("n1", ["ol9_addons"], dnf(f"{name} Extras disabled\nol9_addons_source x disabled")) == [name]
+    assert to_enable("n1", ["ol9_addons"], dnf(f"{name} Extras enabled")) == []
 
 
 def test_a_mirror_with_pacemaker_is_enough():
