@@ -10,7 +10,7 @@
   register: drill_planned
   run_once: true
 
-- name: Begin again
+- name: Begin again if a VIP has a public address
   when: drill_planned.unpinged is defined
   block:
     - name: Stop the prober of the private addresses

@@ -14,7 +14,7 @@ pytestmark = pytest.mark.thorough
 
 PAGE = (ROOT / "docs/terraform.md").read_text(encoding="utf-8")
 TOFU, PLAY = "tofu -chdir=terraform/oci", "ansible-playbook -i inventory/first"
-# As on Oracle's image. It notes each of its starts.
+# Stands in for Oracle's daemon: it copies the configuration that it finds at its start, and then only stays active.
 OCID = """
 mkdir /etc/oci-utils.conf.d
 printf '[Service]\nExecStartPre=sh -c "cat /etc/oci-utils.conf.d/* > /run/ocid.read; true"\nExecStart=sleep 1d\n

@@ -53,7 +53,7 @@ def conflicts(
         if host in seen:
             continue
         name, members = nodes_of(host, hostvars, groups)
-        # A node that is being removed is no member any more.
+        # remove_node.yml leaves its node in the play, but not among the cluster's nodes.
         if host not in members and seen.issuperset(members):
             continue
         seen.update([host, *members])

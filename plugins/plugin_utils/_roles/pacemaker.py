@@ -101,6 +101,7 @@ class Pacemaker(Role):
         if facts["pkg_mgr"] == "apt" or self.model.get("engine", self.name) != self.name:
             return []
         if self.purpose == "survey":
+            # The preflight has asked dnf already.
             return list(self.internal("repositories"))
         system = f"{self.task.node} ({facts['distribution']})"
         return repositories.to_enable(system, self.internal("usual_repositories"), self.task.command)

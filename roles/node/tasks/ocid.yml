@@ -1,4 +1,5 @@
 ---
+# The module systemd_service has no try-restart, and would start an ocid that somebody has stopped.
 - name: Ocid | Restart it if it runs  # noqa: command-instead-of-module
   ansible.builtin.command:
     argv: [systemctl, try-restart, ocid.service]

@@ -8,7 +8,8 @@
       - --xpath=/cib/configuration[not(.//primitive[@class!='stonith'][not(@provider='cloudvip')])]/crm_config//nvpair[@name='stonith-enabled'][@value='true']
   register: __pacemaker_fences
   changed_when: false
-  failed_when: false
+  # 2: cibadmin is not installed. 102: Pacemaker does not run. 105: nothing matches.
+  failed_when: __pacemaker_fences.rc not in [0, 2, 102, 105]
   check_mode: false
   when: inventory_hostname == __pacemaker_first_node
 
