@@ -14,4 +14,4 @@ bugfixes:
   - Pacemaker's repository is found under its other names, and a system without one is refused before anything is created.
   - An extra variable ``ansible_python_interpreter`` no longer hides the clouds' libraries from the controller.
   - The address of a POD that you have brought keeps its name.
-  - Fencing is switched off before the nodes lose the permission for it.
+  - Fencing is switched off after the trial, and the nodes lose the permission for it last, in the entry point ``absent`` of the cloud's role.

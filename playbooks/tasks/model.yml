@@ -20,7 +20,6 @@
 - name: Skip clusters with a failed node
   ansible.builtin.import_tasks: whole.yml
 
-# If the inventory has switched fencing off, the last of these tells Pacemaker so.
 - name: Refuse other machines, harm to an engine, and health checks or fence devices that fail
   ansible.builtin.include_role:
     name: cloudvip.ha.{{ refusing.role }}

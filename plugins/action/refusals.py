@@ -22,4 +22,4 @@ class ActionModule(Action):
             QUESTIONS[subject](self, model)
         first = next(iter(self.in_play(model["nodes"])), self.node)
         site = facts_of([first], self.hostvars, {})[first].get("site", {})
-        return {"entry_points": entry_points(model, site)}
+        return {"entry_points": entry_points(model, site.get("addresses", {}))}

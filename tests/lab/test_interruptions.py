@@ -23,7 +23,9 @@ pytestmark = pytest.mark.thorough
 STAYING = ("172.20.136.140", "10.0.0.4", "10.0.0.36")
 NEW = {"name": "new", "address": "172.20.136.141/28"}
 POD = {"name": "pod3", "address": "10.0.0.68/28", "subnet_id": ocid("subnet", "pod3")}
+THIRD = "        vr3: {ansible_host: 172.20.136.133}\n"
 CUSTOMER = {"name": "customer4", "destination": "172.16.0.0/24"}
+FAILING_TRIAL = extra(vip_agent_oci_ca_bundle="/etc/ssl/certs/ISRG_Root_X1.pem")
 
 
 class Cluster(Routers):
@@ -46,11 +48,14 @@ class Cluster(Routers):
         """Two engines must never run at once, so a switch has a time without one."""
         return all(self.lab.sh(node, "pgrep -x 'pacemakerd|keepalived'", check=False) for node in ("vr1", "vr2"))
 
+    def fences(self):
+        return self.lab.sh(self.holder, "crm_attribute --name stonith-enabled --query --quiet", check=False) == "true\n"
+
     def survives_a_power_cut(self):
         reached = self.reached()
         old = self.cut_the_power()
         wait_until("the customers to be served as before", lambda: self.reached() == reached)
-        if self.lab.sh(self.holder, "crm_attribute --name stonith-enabled --query --quiet", check=False) == "true\n":
+        if self.fences():
             wait_until("the fencing to start it again", lambda: self.lab.control.power(old) == "RUNNING", 180)
         else:
             self.lab.control.nemesis("start", old)
@@ -102,11 +107,17 @@ def pod(cluster):
     del cluster.settings["cloudvip_pods"]
 
 
-def node(cluster):
+def joining(cluster):
     hosts = cluster.inventory / "hosts.yml"
-    pair = hosts.read_text()
-    hosts.write_text(f"{pair}        vr3: {{ansible_host: 172.20.136.133}}\n")
+    hosts.write_text(hosts.read_text() + THIRD)
     yield False
+
+
+def leaving(cluster):
+    hosts = cluster.inventory / "hosts.yml"
+    pair = hosts.read_text().removesuffix(THIRD)
+    hosts.write_text(pair + THIRD)
+    cluster.run("site.yml")
     cluster.command = ("playbooks/remove_node.yml", *extra(cloudvip_removed_node="vr3"))
     yield False
     del cluster.command
@@ -118,6 +129,9 @@ def fencing(cluster):
         pytest.skip("only Pacemaker fences")
     for kind in ("oci", "none"):
         cluster.settings["cloudvip_fencing"] = kind
+        if kind == "none":
+            assert "Nothing was switched" in cluster.play("site.yml", *FAILING_TRIAL).output
+            assert cluster.fences()
         yield False
 
 
@@ -166,13 +180,13 @@ def test_isolation_goes_only_when_the_trial_has_passed(cluster):
     without = extra(cloudvip_vips=plain, cloudvip_sync_connections=False)
 
     with cluster.unnoticed():
-        failed = cluster.play("site.yml", *without, *extra(vip_agent_oci_ca_bundle="/etc/ssl/certs/ISRG_Root_X1.pem"))
+        failed = cluster.play("site.yml", *without, *FAILING_TRIAL)
 
     assert "Nothing was switched" in failed.output
     assert cluster.reached() == with_the_vendor("customer1", "customer2", "customer3")
 
 
-@pytest.mark.parametrize("change", [vip, customer, service, snat, pod, fencing, node, renaming, engine])
+@pytest.mark.parametrize("change", [vip, customer, service, snat, pod, fencing, joining, leaving, renaming, engine])
 def test_a_run_may_be_killed_after_each_step(cluster, change, tmp_path, tell):
     steps = tmp_path / "steps"
     for may_lose in change(cluster):

@@ -62,3 +62,9 @@ def statements(
             {"Effect": "Allow", "Action": ["kms:CreateGrant"], "Resource": list(disk_keys), "Condition": only_by_ec2}
         )
     return found
+
+
+def for_fencing(found: Iterable[Any]) -> list[Any]:
+    """Return those statements of a policy that have an action which only fencing needs."""
+    actions = ("ec2:DescribeInstances", "ec2:StopInstances", "kms:CreateGrant")
+    return [statement for statement in found if any(action in str(statement) for action in actions)]

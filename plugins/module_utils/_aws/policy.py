@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from .._cloud.ownership import CLUSTER_TAG, Mark, let_go
 from .._cloud.steps import Plan, Step
-from .permissions import PREDICTED, SOURCE
+from .permissions import PREDICTED, SOURCE, for_fencing
 from .session import Aws, Object, as_tags, permitted, tags_of
 from .steps import AwsPlan
 
@@ -176,11 +176,15 @@ def _write(plan: AwsPlan, request: Request, seen: Seen, role: str) -> None:
 
     if old and not _is_ours(request, seen, role):
         plan.problems.append(f"The role {role}: expected no policy {request.name} but the cluster's. Rename that one")
-    for step in writing(request.statements):
+    meanwhile = list(request.statements)
+    if old and request.final is not None and not for_fencing(meanwhile):
+        # The nodes have to be able to fence until Pacemaker has stopped asking them to.
+        meanwhile += for_fencing(old["Statement"])
+    for step in writing(meanwhile):
         plan.steps.append(step)
         others = permitted(lambda: _other_policies(plan.aws, role, request.name)) or []
         plan.problems += filter(None, [too_large(role, step.after, others)])
-    if request.final is not None and request.final != request.statements:
+    if request.final is not None and request.final != meanwhile:
         plan.leftovers += writing(request.final)
 
 

@@ -24,7 +24,7 @@ def features(model: Model, vnic: Mapping[str, Any], inputs: Inputs) -> dict[str,
 
     :param vnic: the node's ``cloudvip_vnic`` fact
     """
-    cloud, kinds = cloud_of(model), model.get("notify", [])
+    cloud, kinds, site = cloud_of(model), model.get("notify", []), vnic.get("site", {})
     topic = {}
     if "topic" in kinds and cloud.topic_settings:
         topic = {cloud_name(model.get("cloud")): {**cloud.node_settings(inputs, vnic), **cloud.topic_settings(inputs)}}
@@ -33,6 +33,7 @@ def features(model: Model, vnic: Mapping[str, Any], inputs: Inputs) -> dict[str,
         "cloud_units": list(cloud.units),
         "can_fence": cloud.fences or "fence_agents" in model,
         "has_credential": cloud.fencing_credential and model.get("fencing", "none") not in ("none", DEVICES),
+        "ends_fencing": model.get("fencing", "none") == "none" and site.get("fencing", "none") != "none",
         "has_devices": "fence_agents" in model,
         "has_elector": bool(model.get("elector")),
         "checks": {"user": engine_of(model).check_user, "checks": list(model.get("checks", []))},
@@ -40,7 +41,7 @@ def features(model: Model, vnic: Mapping[str, Any], inputs: Inputs) -> dict[str,
         "has_new_checks": bool(new_checks(model, vnic.get("health_checks", {}))),
         "has_hooks": bool(kinds),
         # A node that had hooks gets an empty list, with which it discards the events that it has queued.
-        "writes_hooks": bool(kinds or vnic.get("site", {}).get("notify")),
+        "writes_hooks": bool(kinds or site.get("notify")),
         "topic_settings": topic,
     }
 

@@ -68,13 +68,13 @@ def _neighbours(task: Action, model: Model) -> None:
 QUESTIONS = {"hooks": _hooks, "elector": _elector, "networks": _networks, "neighbours": _neighbours}
 
 
-def entry_points(model: Model, site: Mapping[str, Any]) -> list[dict[str, Any]]:
-    """Return the entry points of roles that play before the cloud changes, in their order. Most only refuse.
+def entry_points(model: Model, known: Mapping[str, str]) -> list[dict[str, Any]]:
+    """Return the entry points of roles that may refuse the model, in their order.
 
-    :param site: what the cluster's first node remembers of the last run
+    :param known: the address of each node, as the cluster's first node remembers them
     """
     cloud, found = cloud_of(model), []
-    if cloud.checks_removal and model["addresses"] != site.get("addresses", {}):
+    if cloud.checks_removal and model["addresses"] != known:
         # The role checks this in every run, but only after fence agents, new PODs and the removal of a node.
         found.append((cloud.role, "members"))
     found += [(role, "preflight") for role in engine_of(model).preflights]
@@ -83,7 +83,5 @@ def entry_points(model: Model, site: Mapping[str, Any]) -> list[dict[str, Any]]:
     if "fence_agents" in model:
         # Last, because it may have to install the agents.
         found.append(("pacemaker", "devices"))
-    if model.get("fencing", "none") == "none" and site.get("fencing", "none") != "none":
-        found.append(("pacemaker", "end_fencing"))
     # Ansible plays equal items of several clusters together. With `after`, that keeps the order of each cluster.
     return [{"role": role, "entry": entry, "after": str(found[:n])} for n, (role, entry) in enumerate(found)]

@@ -124,15 +124,6 @@ argument_specs:
     options:
       pacemaker_model: *model
       pacemaker_absent_nodes: *absent_nodes
-  end_fencing:
-    short_description: Switch fencing off, before the nodes lose the means to fence
-    description:
-      - Does nothing while Pacemaker has a resource with another agent than those of cloudvip, such as a disk.
-    author: The cloudvip authors
-    version_added: "0.3.0"
-    options:
-      pacemaker_model: *model
-      pacemaker_absent_nodes: *absent_nodes
   retire:
     short_description: Stop Pacemaker without moving a VIP
     description:

@@ -2,6 +2,10 @@
 - name: Converge | Prove a new program or configuration on every node
   ansible.builtin.import_tasks: trial.yml
 
+- name: Converge | Switch fencing off, if the inventory has
+  ansible.builtin.include_tasks: end_fencing.yml
+  when: __vip_agent_plan.ends_fencing
+
 - name: Converge | Install the program
   ansible.builtin.import_tasks: install.yml
 

@@ -218,7 +218,7 @@ def test_what_is_played_is_an_entry_point_with_a_specification() -> None:
 
     for cloud, engine in itertools.product(CLOUDS, ENGINES):
         model = {"cloud": cloud, "engine": engine, "addresses": {"a": ""}, "checks": [{}], "fence_agents": {}}
-        played.update((each["role"], each["entry"]) for each in entry_points(model, {"fencing": "oci"}))
+        played.update((each["role"], each["entry"]) for each in entry_points(model, {}))
 
     assert {("oci", "main"), ("oci", "pods"), ("oci", "permissions")} <= played
     assert played <= set(ENTRIES)

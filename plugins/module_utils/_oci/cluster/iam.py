@@ -95,9 +95,18 @@ def _policy(seen: Survey, compartment_id: str, name: str, found: Policy | None) 
         group = "/".join(filter(None, (settings["domain"], settings["dynamic_group"])))
         lacking = missing(seen.cloud.identity, compartment_id, group_id, group, needed_for(features))
         return Plan(problems=policy_problems(settings["policy"], texts, lacking))
-    fields = {"description": POLICY_DESCRIPTION.format(cluster=seen.cluster.name), "statements": texts}
-    request = named.Request("policy", name, "present", fields, {"statements": same_statements})
-    todo = named.plan(seen.policies(compartment_id), request, found)
+
+    def with_statements(wanted: list[str]) -> Plan:
+        fields = {"description": POLICY_DESCRIPTION.format(cluster=seen.cluster.name), "statements": wanted}
+        request = named.Request("policy", name, "present", fields, {"statements": same_statements})
+        return named.plan(seen.policies(compartment_id), request, found)
+
+    # The nodes have to be able to fence until Pacemaker has stopped asking them to.
+    old = found.statements if found and "fence" not in features else ()
+    kept = [text for text in old if group_id in text and " instances in " in text]
+    todo = with_statements([*texts, *kept])
+    if kept:
+        todo.leftovers += with_statements(texts).steps
     return todo if seen.group else Plan([step._replace(take=None) for step in todo.steps])
 
 

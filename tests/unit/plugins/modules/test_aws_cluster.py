@@ -462,3 +462,21 @@ def test_the_list_of_secondary_addresses_is_hidden_also_in_amazons_own_package()
     assert "/etc/systemd/network/07-ens5.network.d/ec2net_alias.conf" in [
         each["dest"] for each in CLOUD.node_files(fact)
     ]
+
+
+def test_the_nodes_may_fence_until_the_end_of_the_run_that_switches_fencing_off(pair, cloud):
+    pair(fencing="aws").run()
+    site = pair()
+
+    site.step("main", site.model())
+    assert {"StopInstances", "DescribeInstances"} <= set(re.findall(r"ec2:(\w+)", str(cloud.snapshot())))
+
+    site.run()
+    assert "ec2:StopInstances" not in str(cloud.snapshot())
+    assert site.run().changes == []
+
+
+def test_a_change_of_an_interface_names_its_node_and_which_way_a_switch_goes(pair, cloud):
+    changes = pair({**WEB, "routes": [cloud.route("192.0.2.0/24")]}).run().changes
+
+    assert "cloud: switch off the source/destination check of n2's interface 10.10.1.12" in changes

@@ -346,3 +346,12 @@ def test_without_a_dynamic_group_every_needed_permission_is_missing(cluster: Clu
     plan = planned(cluster, plan_permissions, failures=[{"permissions": ["VNIC_READ", "VNIC_ASSIGN"]}])
 
     assert plan["missing_permissions"] == ["VNIC_ASSIGN", "VNIC_READ"]
+
+
+def test_the_nodes_may_fence_until_the_end_of_the_run_that_switches_fencing_off(cluster: Cluster) -> None:
+    cluster.build({**web(cluster), "fencing": "oci"})
+
+    assert cluster.step(web(cluster))["pending"] == ["leftovers"]
+
+    assert cluster.build(web(cluster)) == [f"cloud: change the policy {NAME}"]
+    assert "INSTANCE_POWER_ACTIONS" not in str(cluster.lab.cloud.iam.policies)
