@@ -112,7 +112,7 @@ class CallbackModule(Default):
         if self._display.verbosity:
             super().v2_runner_on_failed(result, ignore_errors)
         else:
-            self._show_failed(result, "FAILED!")
+            self._show_failed(result, "FAILED! The reason is at the end.")
 
     def v2_runner_item_on_failed(self, result: Any) -> None:
         """Store the failure for the end."""

@@ -105,6 +105,11 @@ class Cluster:
         """The VIPs that are to exist."""
         return [vip for vip in self.vips if vip.is_wanted]
 
+    def in_words(self, text: str) -> str:
+        """Return a text with the node and the address in place of the ID of each interface."""
+        names = {each.id: f"{node.name}'s interface {each.address}" for node in self.nodes for each in node.interfaces}
+        return " ".join(names.get(word, word) for word in text.split(" "))
+
     @classmethod
     def of(cls, given: Mapping[str, Any]) -> Cluster:
         """Read the option `cluster`, which the action `cloud_objects` has made."""

@@ -45,7 +45,7 @@ def carry_out(cluster: Cluster, provider: Provider, step: str, check_mode: bool)
     """Do a step of OPTIONS, and return the module's result. Raises ModuleError."""
     if step == "examine":
         plan = provider.plan()
-        needed = [f"a run would {each}" for each in (*plan.steps, *plan.references) if each.serves]
+        needed = [cluster.in_words(f"a run would {each}") for each in (*plan.steps, *plan.references) if each.serves]
         lacks = list(dict.fromkeys([*plan.problems, *needed]))
         return {"changed": False, "lacks": lacks, "public": plan.result.get("public", {})}
     if problems := strangers(cluster, provider):
@@ -57,7 +57,7 @@ def carry_out(cluster: Cluster, provider: Provider, step: str, check_mode: bool)
     public: Mapping[str, str | None] = first.result["public"]
     return {
         **settled.result,
-        "cloud_changes": [f"cloud: {each}" for each in settled.steps],
+        "cloud_changes": [cluster.in_words(f"cloud: {each}") for each in settled.steps],
         "pending": [phase for phase in PHASES if last.of([phase])],
         # The last plan knows nothing of an object that the step has given back.
         "notes": list(dict.fromkeys([*first.notes, *last.notes])),

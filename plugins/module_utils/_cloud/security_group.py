@@ -170,7 +170,7 @@ def _keep(plan: Plan, api: Groups, request: Request, found: Group | None, subjec
     for member in joining:
         plan.problems += filter(None, [api.obstacle(member, joins=True)])
         join = partial(api.join, group, member) if found else None
-        plan.steps.append(Step(f"{member} in {subject}", None, "member", join))
+        plan.steps.append(Step(f"{member} as a member of {subject}", None, "member", join))
     # Of equal rules, one is enough.
     kept = {rule: key for key, rule in group.rules.items() if rule in request.rules or not request.is_unwanted(rule)}
     plan.leftovers += _leaving(plan, api, group, leaving, subject)
@@ -217,7 +217,10 @@ def _marking(api: Groups, group: Group, mark: Mark | None, subject: str) -> Step
 
 def _leaving(plan: Plan, api: Groups, group: Group, members: Sequence[str], subject: str) -> list[Step]:
     plan.problems += filter(None, (api.obstacle(member, joins=False) for member in members))
-    return [Step(f"{member} in {subject}", "member", None, partial(api.leave, group, member)) for member in members]
+    return [
+        Step(f"{member} as a member of {subject}", "member", None, partial(api.leave, group, member))
+        for member in members
+    ]
 
 
 def _without_rules(api: Groups, group: Group, rule_ids: Sequence[str], subject: str) -> list[Step]:

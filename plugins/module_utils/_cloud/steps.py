@@ -35,6 +35,8 @@ class Step(NamedTuple):
     serves: bool = True
 
     def __str__(self) -> str:
+        if (self.before, self.after) in (("on", "off"), ("off", "on"), (True, False), (False, True)):
+            return f"switch {'on' if self.after in ('on', True) else 'off'} {self.subject}"
         verb = "remove" if self.after is None else "add" if self.before is None else "change"
         return f"{verb} {self.subject}"
 
