@@ -362,20 +362,6 @@ releases:
     fragments:
     - 0.2.0.yml
     modules:
-    - description: Find what would keep a node from taking the VIPs over (internal)
-      name: agent_examine
-      namespace: ''
-    - description: Work out a node's configuration, files and units (internal)
-      name: agent_plan
-      namespace: ''
-    - description: Try a node's new program and configuration beside those in force
-        (internal)
-      name: agent_trial
-      namespace: ''
-    - description: Wait until the cloud and a node's interfaces agree with the model
-        (internal)
-      name: agent_verify
-      namespace: ''
     - description: Try what cloudvip assumes about the API of EC2
       name: aws_assumptions
       namespace: ''
@@ -384,9 +370,6 @@ releases:
       namespace: ''
     - description: Read what the nodes of a cluster in AWS are permitted
       name: aws_instance_policy_info
-      namespace: ''
-    - description: Plan what the role aws does for a cluster (internal)
-      name: aws_plan
       namespace: ''
     - description: Let the nodes of a cluster in AWS talk to each other
       name: aws_security_group
@@ -400,114 +383,11 @@ releases:
     - description: Read what leads to the virtual addresses of a cluster in AWS
       name: aws_vip_info
       namespace: ''
-    - description: Refuse health checks that would harm a cluster (internal)
-      name: check_review
-      namespace: ''
-    - description: Try health checks on a node (internal)
-      name: check_trial
-      namespace: ''
-    - description: Plan how the role oci\_cli installs Oracle's CLI (internal)
-      name: cli_plan
-      namespace: ''
-    - description: Say in the words of the inventory how a run changes a cluster (internal)
-      name: cluster_changes
-      namespace: ''
-    - description: Refuse input of a cluster that is wrong whatever its nodes have
-        (internal)
-      name: cluster_input
-      namespace: ''
-    - description: Check the VIPs against the nodes' interfaces, and build the model
-        (internal)
-      name: cluster_model
-      namespace: ''
-    - description: Refuse VIPs that another device of a plain network has (internal)
-      name: cluster_neighbours
-      namespace: ''
-    - description: Refuse a cluster whose silent, absent or former nodes make a change
-        unsafe (internal)
-      name: cluster_nodes
-      namespace: ''
-    - description: Compare what a role declares with what the node has, in one call
-        (internal)
-      name: drift
-      namespace: ''
-    - description: Plan a drill (internal)
-      name: drill_setup
-      namespace: ''
-    - description: Judge a drill, and draw it as a page (internal)
-      name: drill_verdict
-      namespace: ''
     - description: Read the identity and the network interfaces of a node in AWS
       name: ec2_facts
       namespace: ''
-    - description: Refuse an elector that is not on the node itself (internal)
-      name: elector_info
-      namespace: ''
-    - description: Ask fence devices for the power of their nodes (internal)
-      name: fence_device_info
-      namespace: ''
-    - description: Refuse fence devices through which a node cannot read the power
-        of the others (internal)
-      name: fence_proof
-      namespace: ''
-    - description: Work out what the firewall of a node has to let through (internal)
-      name: firewall_plan
-      namespace: ''
-    - description: Find out what a node serves, and what is starting or stopping on
-        it (internal)
-      name: handover_info
-      namespace: ''
-    - description: Plan how a node leaves service and returns (internal)
-      name: handover_plan
-      namespace: ''
-    - description: Decide whether other nodes have taken over what a node served (internal)
-      name: handover_wait
-      namespace: ''
-    - description: Refuse hooks whose programs a node could not run (internal)
-      name: hook_programs
-      namespace: ''
-    - description: Refuse an inventory in which no cluster can be found (internal)
-      name: inventory_check
-      namespace: ''
-    - description: Find out whether a node's keepalived is at work, and what it serves
-        (internal)
-      name: keepalived_info
-      namespace: ''
-    - description: Find out whose configuration a node's keepalived has (internal)
-      name: keepalived_owner
-      namespace: ''
-    - description: Work out the VRRP instances of a node (internal)
-      name: keepalived_plan
-      namespace: ''
-    - description: Build the model for a node that leaves its cluster (internal)
-      name: leaving_model
-      namespace: ''
-    - description: Plan which VIP groups move where (internal)
-      name: move_plan
-      namespace: ''
-    - description: Refuse networks whose routes would cut a node off (internal)
-      name: network_review
-      namespace: ''
-    - description: Learn who a node is in its cloud, and its interfaces (internal)
-      name: node_identity
-      namespace: ''
-    - description: Find out in one call what on a node needs no change
-      name: node_info
-      namespace: ''
-    - description: Plan the removal of a node from its cluster (internal)
-      name: node_removal
-      namespace: ''
-    - description: Ask a node for its status (internal)
-      name: node_status
-      namespace: ''
     - description: Test the assumptions that cloudvip makes about OCI
       name: oci_assumptions
-      namespace: ''
-    - description: Attach VNICs, and report the progress (internal)
-      name: oci_attach
-      namespace: ''
-    - description: Plan what the role oci does for a cluster (internal)
-      name: oci_plan
       namespace: ''
     - description: Find out in one call what several modules would change in OCI
       name: oci_preview
@@ -524,9 +404,6 @@ releases:
     - description: Give virtual addresses in OpenStack a floating IP
       name: openstack_floating_ip
       namespace: ''
-    - description: Plan what the role openstack does for a cluster (internal)
-      name: openstack_plan
-      namespace: ''
     - description: Let the nodes of a cluster in OpenStack talk to each other
       name: openstack_security_group
       namespace: ''
@@ -536,45 +413,8 @@ releases:
     - description: Read the virtual addresses of a cluster in OpenStack
       name: openstack_vip_info
       namespace: ''
-    - description: Give a Pacemaker cluster the VIP groups and services of a model
-        (internal)
-      name: pacemaker_groups
-      namespace: ''
-    - description: Refuse changes that would harm a Pacemaker cluster, and plan the
-        others (internal)
-      name: pacemaker_plan
-      namespace: ''
-    - description: Find out how a node reaches the controller, its name servers and
-        the cloud's API (internal)
-      name: path_info
-      namespace: ''
     - description: Measure for how long addresses do not answer
       name: probe
-      namespace: ''
-    - description: Note what a role is about to change on a node, or undo it (internal)
-      name: record
-      namespace: ''
-    - description: Write a text for a person from the results of several nodes (internal)
-      name: report
-      namespace: ''
-    - description: Work out the packages, files and units of a router (internal)
-      name: router_plan
-      namespace: ''
-    - description: Refuse a VIP that two clusters of a run both have (internal)
-      name: shared_addresses
-      namespace: ''
-    - description: Hold TCP connections open, and count those that survive (internal)
-      name: tcp_probe
-      namespace: ''
-    - description: Render the files that a role declares, and write them in one call
-        (internal)
-      name: templates
-      namespace: ''
-    - description: Say when a node has its turn in an update (internal)
-      name: update_plan
-      namespace: ''
-    - description: Say whether clusters serve their VIPs and would fail over (internal)
-      name: verdict
       namespace: ''
     - description: Find out on which other hosts a VRRP daemon runs
       name: vrrp_info
@@ -605,9 +445,6 @@ releases:
       - description: Say what belongs to each cluster of an inventory
         name: belongings
         namespace: null
-      - description: Look up the record of a cloud (internal)
-        name: cloud_record
-        namespace: null
       - description: Show what has moved in all clusters, when and why
         name: cluster_history
         namespace: null
@@ -616,15 +453,6 @@ releases:
         namespace: null
       - description: Judge a drill, and draw it
         name: drill_result
-        namespace: null
-      - description: Look up the record of an engine (internal)
-        name: engine_record
-        namespace: null
-      - description: Read the fence device of each node (internal)
-        name: fence_devices
-        namespace: null
-      - description: Choose the entry of a table for a platform (internal)
-        name: for_platform
         namespace: null
       - description: Return the nodes that a cluster had and the inventory does not
           have any more
@@ -685,3 +513,181 @@ releases:
         name: template
         namespace: null
     release_date: '2026-12-27'
+  0.3.0:
+    changes:
+      breaking_changes:
+      - A planned move and an update refuse a target that lacks the holder's connections.
+        ``cloudvip move --force`` and ``move_force`` insist. A run fails if conntrackd
+        does not answer.
+      - A teardown also deletes the cluster's VIPs that the inventory lacks.
+      - In AWS, a run refuses fencing for nodes with an instance store, because a
+        stop erases it. Set ``cloudvip_aws_disposable_instance_store`` if its data
+        may be lost.
+      - In Oracle Cloud, the public IPs of older versions and the private IPs of 0.1.0
+        have no mark. They count as brought, so a teardown names them and does not
+        delete them.
+      - In a cloud, a run refuses an inventory that lacks a member whose instance
+        still exists. Remove it with ``remove_node.yml``, or name it in ``cloudvip_former_nodes``.
+      bugfixes:
+      - A VIP keeps its public address when it is renamed, or when somebody has deleted
+        its private address.
+      - A VIP that somebody has detached is taken back every time, and without a failover
+        even if it is the only one of its group.
+      - A cluster can fail over while a POD is being added. Its new interfaces were
+        down when their VIP was configured.
+      - A connection that is older than its timeout keeps that timeout in a failover.
+      - A deleted private IP, route or route table, or a released Elastic IP, no longer
+        costs the whole group at the next failover. It stays pending, is reported,
+        and is claimed when it exists again.
+      - 'A flag of a fence device that is ``false``, ``0``, ``no`` or ``off`` no longer
+        acts as true with fence-agents 4.12 and newer. ``ssl_insecure: false`` switched
+        the check of the certificate off, and with ``missing_as_off: false`` a machine
+        that was not found counted as fenced. The next run proves such a device again.'
+      - A flush of nftables resets no connections, with Linux 5.12 and newer.
+      - A healthy cluster prints no warning in the seconds after a move.
+      - A node can be removed from a cluster that has routes, PODs or a public IP.
+        The run took the cluster for its own rival.
+      - A router keeps its SNAT and isolation until the trial of a configuration without
+        them has passed.
+      - A run has Pacemaker probe a node again that has booted without the resource
+        agent. It never took over afterwards.
+      - A second cluster of the same name is refused by every playbook. It used to
+        take the first one's permissions or security group, and its teardown deleted
+        them.
+      - A service goes on running on the node whose VIPs a run takes over. It was
+        stopped there until the engine had started.
+      - A time service that works is no longer replaced by chrony. On Debian and Ubuntu,
+        a new chrony gets the cloud's server.
+      - Addresses that you have brought are given back and no longer deleted, and
+        what serves somebody else by now is left alone.
+      - An extra variable ``ansible_python_interpreter`` no longer hides the clouds'
+        libraries from the controller.
+      - Fencing is switched off after the trial, and the nodes lose the permission
+        for it last, in the entry point ``absent`` of the cloud's role.
+      - Forwarding is switched on for each interface of a router, also if new interfaces
+        begin without it.
+      - If a run is killed after it has written a file, the next one reloads keepalived
+        and the services of cloudvip.
+      - In AWS, ``public_ip`` works in a Local Zone, and the nodes' policy is right
+        in every partition.
+      - In AWS, a policy that does not fit on a role, and a security group for which
+        an interface has no room, are refused before anything changes. The tags of
+        AWS no longer count against the routes of a table.
+      - In AWS, a run refuses a VIP with which a node would boot because a network
+        file has it, and names the other secondary addresses that a node would lose.
+        Amazon's own Debian package of amazon-ec2-net-utils no longer gives a standby
+        the VIPs.
+      - In AWS, a run refuses fencing for Spot instances that cannot be stopped, and
+        for nodes that would start again without a way to EC2. It checks the instances
+        also if it does not write the nodes' policy.
+      - In AWS, a split pair without fencing no longer takes its VIPs in turns during
+        the six minutes after a claim.
+      - In AWS, the cluster's security group no longer lets all IPv6 out. The next
+        run revokes that rule of an existing group.
+      - In AWS, the nodes may start a fenced node whose disks are encrypted with a
+        customer's key.
+      - In AWS, the role of a former node loses the cluster's policy.
+      - In OpenStack, a server that leaves the cluster loses the address pairs of
+        the VIPs.
+      - In Oracle Cloud, a route rule is deleted with its line, and the source/destination
+        check is put back.
+      - Pacemaker's new configuration is proved before any node gets its own. A renamed
+        group can fail over at each step of the run.
+      - Pacemaker's repository is found under its other names, and a system without
+        one is refused before anything is created.
+      - The address of a POD that you have brought keeps its name.
+      - The cluster's ports stay open while ufw is enabled or reloaded.
+      - The line that a run offers for a VIP that the inventory lacks is accepted
+        when it is pasted.
+      - The summary names the clone of a node as a new node.
+      - Two nodes whose fence devices have the same address and plug are refused,
+        also if other options differ.
+      - With Python 3.13 and newer, an authority without a key usage, as ``openssl
+        req -x509`` makes it, is accepted in an elector's ``cafile``, in OpenStack's
+        ``cacert`` and in the ``ca_bundle`` for Oracle Cloud.
+      - '``fence_agent.yml`` refuses the nodes of a cloudvip cluster, whose program
+        it replaced without a trial.'
+      - aws - ``cloudvip doctor`` no longer takes a network interface without room
+        for another address for an API that cannot be reached.
+      - conntrackd is started so that SELinux leaves it unconfined, and without a
+        keyword that Enterprise Linux 8 lacks.
+      - fencing - the journal says if a fenced instance was started and does not come
+        to run, and in AWS ``cloudvip doctor`` also tries the permission to start
+        it.
+      - firewalld's reverse-path check no longer drops the packets to an IPv6 VIP
+        on a second interface.
+      - openstack_vip, openstack_floating_ip, openstack_security_group - ``state=absent``
+        no longer deletes an object that a person has made and that only has the cluster's
+        tag.
+      minor_changes:
+      - A cluster whose machines were all terminated gets its addresses back on new
+        ones.
+      - A drill pings the public addresses if it reaches no private one.
+      - A node that could claim a group but not serve it is the last choice, and gives
+        the group to one that can.
+      - A run compares each node with all roles at once, and plays none of them in
+        a cluster that differs in nothing and is well.
+      - Each run shows the VIPs' public addresses, and says which are new. Its summary
+        lists the changes in the cloud.
+      - In AWS, VIPs that are secondary addresses work in a shared VPC. Routes are
+        refused there before anything changes.
+      - In AWS, an Elastic IP stays with a VIP whose address is edited, and one that
+        is on a VIP's address already is used.
+      - In OpenStack, a floating IP stays with a VIP whose address is edited.
+      - In OpenStack, the nodes' ports get tags that say which address pairs and which
+        security group the cluster has added.
+      - In Oracle Cloud, VIPs take ``defined_tags``, and a run warns if all nodes
+        are in one fault domain.
+      - One run at a time changes, updates or removes a cluster. A second one is refused.
+      - The commands ``lab ids`` and ``lab env`` show the lab's cloud to other programs.
+      - The directory ``terraform/oci`` makes a network, two nodes and their inventory.
+        ``lab up --topology empty`` can be its cloud.
+      - The metric ``cloudvip_group_pending_vips`` and the alert ``CloudvipVipPending``
+        show a VIP that its holder cannot serve. Load the new alerts, because a deleted
+        VIP no longer fires ``CloudvipNoSecondNode``.
+      - The metrics ``cloudvip_defects`` and ``cloudvip_connection_table_usage_ratio``,
+        each with an alert.
+      - The new events ``taken``, ``missing`` and ``restored`` say that somebody has
+        moved, detached or deleted a VIP, and that it is back. Hooks without ``on``
+        get them.
+      - The playbook keeps ``dnf-automatic`` from the engines and ``ocid`` from the
+        VIPs.
+      - The summary of a run also names VIP groups, and the changes in the cloud.
+      - The verdict asks Pacemaker's scheduler and fencer, the kernel's routing, and
+        what the roles have declared. So it finds a ban on services, a missing fence
+        device, a disabled unit, a missing file and a table of connections that is
+        nearly full.
+      - With ``cloudvip_oci_iam`` set to false, a run needs no access to IAM. The
+        controller can log in as Cloud Shell does.
+      - '``lab sweep`` undoes each thing that a cluster has been given, and tests
+        the verdict.'
+      - '``status.yml`` and ``doctor.yml`` compare routes, public addresses, address
+        pairs and security groups with the inventory. Without a login to the cloud,
+        they say what they have not examined.'
+      release_summary: Terraform leads from an empty tenancy to a failover. A run
+        deletes only what the cluster has provably made, routers fail closed, and
+        the verdict covers all that a cluster has been given. Run ``site.yml`` to
+        upgrade.
+      security_fixes:
+      - Customers cannot reach the cluster's ports in a node's name, and the internet
+        cannot reach those of a NAT pair.
+      - Routers forward no packet without its SNAT and isolation when the rules are
+        flushed, when ``nft`` fails, when a flow began before its route, or after
+        a teardown.
+      - The firewall of new routers is opened only for IPv4 between the routed interfaces.
+        Set ``cloudvip_forwarding`` to ``routed`` to narrow that of routers that stand,
+        or to ``all`` for the former rule.
+    fragments:
+    - authorities.yml
+    - aws-limits.yml
+    - aws-stops.yml
+    - claim-what-exists.yml
+    - closed-routers.yml
+    - fence-devices.yml
+    - fenced-start.yml
+    - first-day.yml
+    - openstack-objects.yml
+    - ownership.yml
+    - survey.yml
+    - verdict.yml
+    release_date: '2026-12-28'

@@ -222,3 +222,20 @@ def test_the_documentation_of_a_role_is_complete(name: str, documented_roles: di
     for entry in entries.values():
         assert not [part for part in PARTS if not entry.get(part)]
         assert described(entry.get("options"), "options")
+
+
+def test_the_changelog_lists_no_internal_plugin():
+    releases = yaml.safe_load((ROOT / "changelogs/changelog.yaml").read_text())["releases"].values()
+    listed = [
+        ROOT / f"plugins/modules/{each['name']}.py" for release in releases for each in release.get("modules", ())
+    ]
+
+    assert [file.stem for file in listed if "Internal to the collection" in file.read_text()] == []
+    assert "(internal" not in (ROOT / "CHANGELOG.md").read_text()
+
+
+@pytest.mark.parametrize("file", ["pyproject.toml", "README.md", "roles/vip_agent/files/lib/cloudvip/__init__.py"])
+def test_a_file_that_names_the_version_has_that_of_the_collection(file):
+    named = re.findall(r'(?im)(?:^version = "|describe version )(\d+\.\d+\.\d+)', (ROOT / file).read_text())
+
+    assert named == [yaml.safe_load((ROOT / "galaxy.yml").read_text())["version"]]

@@ -3,7 +3,7 @@
   <!ATTLIST parameter unique-group CDATA #IMPLIED reloadable (0|1) #IMPLIED>
   <!ATTLIST action name CDATA #REQUIRED>
 ]>
-<resource-agent name="vips" version="0.2.0">
+<resource-agent name="vips" version="0.3.0">
   <version>1.1</version>
   <longdesc lang="en">
 Serves one group of virtual IP addresses on a cloud instance. A start has the cloud deliver every address of the group

@@ -13,4 +13,4 @@ base     the model, files, interfaces, processes, HTTP
 A takeover waits for every import. So what it does not need is imported inside the function that does.
 """
 
-VERSION = "0.2.0"
+VERSION = "0.3.0"
