@@ -45,8 +45,10 @@ class Cluster(Routers):
         return self.lab.sh(node, f"systemctl is-active --quiet ssh && {{ {engines}; }}", check=False)
 
     def has_an_engine(self):
-        """Two engines must never run at once, so a switch has a time without one."""
-        return all(self.lab.sh(node, "pgrep -x 'pacemakerd|keepalived'", check=False) for node in ("vr1", "vr2"))
+        """Two engines must never decide at once, so a switch has a time in which none does."""
+        keepalived = "systemctl is-active --quiet keepalived && systemctl is-active cloudvip-vrrp | grep -x active"
+        pacemaker = "crm_mon -1 | grep 'cloudvip-.*Started' | grep -v 'maintenance\\|unmanaged'"
+        return all(self.lab.sh(node, f"{keepalived}; {pacemaker}", check=False) for node in ("vr1", "vr2"))
 
     def fences(self):
         return self.lab.sh(self.holder, "crm_attribute --name stonith-enabled --query --quiet", check=False) == "true\n"
@@ -198,7 +200,8 @@ def test_a_run_may_be_killed_after_each_step(cluster, change, tmp_path, tell):
                 break
             tell(f"{change.__name__}: killed after {steps.read_text().splitlines()[-1]}")
             if change is engine and not cluster.has_an_engine():
-                tell("no engine runs")
+                tell("no engine decides")
+                assert cluster.play("playbooks/status.yml").returncode != 0
             else:
                 cluster.survives_a_power_cut()
 
