@@ -22,8 +22,8 @@ resource "oci_core_instance" "node" {
   metadata            = { ssh_authorized_keys = file(pathexpand(var.ssh_public_key_file)) }
 
   shape_config {
-    ocpus         = var.ocpus
-    memory_in_gbs = max(6, var.ocpus)
+    ocpus         = var.ocpus[count.index]
+    memory_in_gbs = max(6, var.ocpus[count.index])
   }
 
   source_details {

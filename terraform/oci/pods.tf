@@ -43,8 +43,8 @@ resource "oci_core_subnet" "pod" {
 
   lifecycle {
     precondition {
-      condition     = var.pods < max(2, var.ocpus)
-      error_message = "A node needs a VNIC for each POD and one more, and has room for as many as it has cores, but at least two. Set ocpus = ${var.pods + 1}, which is not free."
+      condition     = var.pods < max(2, min(var.ocpus...))
+      error_message = "A node needs a VNIC for each POD and one more, and has room for as many as it has cores, but at least two. Raise both entries of ocpus to ${var.pods + 1}, which is not free. That restarts a node, so in a running cluster apply one entry at a time, and raise pods last."
     }
   }
 }

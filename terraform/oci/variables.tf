@@ -75,7 +75,7 @@ variable "shape" {
 }
 
 variable "ocpus" {
-  description = "The cores of each node. A change restarts both nodes at once."
-  type        = number
-  default     = 1
+  description = "The cores of the first and the second node. A change restarts that node, so apply one at a time."
+  type        = tuple([number, number])
+  default     = [1, 1]
 }
