@@ -50,6 +50,11 @@ class Cluster(Routers):
         pacemaker = "crm_mon -1 | grep 'cloudvip-.*Started' | grep -v 'maintenance\\|unmanaged'"
         return all(self.lab.sh(node, f"{keepalived}; {pacemaker}", check=False) for node in ("vr1", "vr2"))
 
+    def misses_a_vote(self):
+        """Until corosync has forgotten a third node that has stopped, neither of the others has a majority alone."""
+        votes = " ".join(self.lab.sh("vr1", "corosync-quorumtool", check=False).split())
+        return "Total votes: 2 Quorum: 2" in votes
+
     def fences(self):
         return self.lab.sh(self.holder, "crm_attribute --name stonith-enabled --query --quiet", check=False) == "true\n"
 
@@ -199,8 +204,8 @@ def test_a_run_may_be_killed_after_each_step(cluster, change, tmp_path, tell):
             if play.returncode != KILLED:
                 break
             tell(f"{change.__name__}: killed after {steps.read_text().splitlines()[-1]}")
-            if change is engine and not cluster.has_an_engine():
-                tell("no engine decides")
+            if (change is engine and not cluster.has_an_engine()) or (change is leaving and cluster.misses_a_vote()):
+                tell("nobody would take over, as the manual says")
                 assert cluster.play("playbooks/status.yml").returncode != 0
             else:
                 cluster.survives_a_power_cut()
