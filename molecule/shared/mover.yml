@@ -17,6 +17,9 @@
   force_handlers: true
   become: true
   roles:
+    # These images come with a closed firewall, which `cloudvip doctor` rightly reports.
+    - role: cloudvip.ha.firewall
+      when: lookup('ansible.builtin.env', 'CLOUDVIP_RELEASE') is match('el')
     - role: cloudvip.ha.vip_agent
       vars:
         vip_agent_private_ips: "{{ hostvars[cloudvip_nodes | first].oci_private_ips }}"
