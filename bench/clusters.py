@@ -175,7 +175,7 @@ def replay(clusters: int) -> list[Measure]:
             Measure(f"wall-clock time for {clusters}", "", Series((many.wall,), "s"), None, None),
             Measure(f"memory of all processes for {FEW}", "", Series((few.memory,), "MB"), None, None),
             Measure(f"memory of all processes for {clusters}", "", Series((many.memory,), "MB"), None, 500),
-            Measure("memory of the largest one", "", Series((many.largest,), "MB"), None, None),
+            Measure("memory of the largest one", "", Series((many.largest,), "MB"), None, 500),
             Measure("clusters whose run the broken one changes", "", Series((harmed,), "clusters"), None, 0),
         ]
     return measures

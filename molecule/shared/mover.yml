@@ -17,7 +17,7 @@
   force_handlers: true
   become: true
   roles:
-    # These images come with a closed firewall, which `cloudvip doctor` rightly reports.
+    # The firewall of the Enterprise Linux images drops the heartbeats, so `cloudvip doctor` would fail.
     - role: cloudvip.ha.firewall
       when: lookup('ansible.builtin.env', 'CLOUDVIP_RELEASE') is match('el')
     - role: cloudvip.ha.vip_agent

@@ -2,7 +2,7 @@
 - name: Converge | Prove a new program or configuration on every node
   ansible.builtin.import_tasks: trial.yml
 
-- name: Converge | Switch fencing off, if the inventory has
+- name: Converge | Switch Pacemaker's fencing off if cloudvip_fencing has become none
   ansible.builtin.include_tasks: end_fencing.yml
   when: __vip_agent_plan.ends_fencing
 

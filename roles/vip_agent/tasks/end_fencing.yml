@@ -1,6 +1,7 @@
 ---
-# With the new configuration, a node cannot fence any more. Pacemaker would then wait for ever for a dead node to be fenced.
-- name: End fencing | Look whether Pacemaker fences, and has no disk that needs it and no other means for it
+# Pacemaker has to stop fencing before this role writes a configuration without it. Otherwise it waits for ever for a dead node to be fenced.
+# Fencing stays on if the cluster has a watchdog, or somebody else's resource: a disk needs fencing, and another device can still do it.
+- name: End fencing | Ask whether Pacemaker fences, and manages only the resources of cloudvip
   ansible.builtin.command:
     argv:
       - cibadmin
@@ -8,7 +9,7 @@
       - >-
         --xpath=/cib/configuration[not(.//primitive[not(@provider='cloudvip' or @type='fence_cloudvip')]
         or .//nvpair[@name='have-watchdog'][@value='true'])]/crm_config//nvpair[@name='{{ __vip_agent_property }}'][@value='true']
-  # Pacemaker 3.0.2 has renamed the property.
+  # Pacemaker 3.0.2 and newer read the second name.
   loop: [stonith-enabled, fencing-enabled]
   loop_control:
     loop_var: __vip_agent_property
