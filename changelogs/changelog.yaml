@@ -547,6 +547,8 @@ releases:
       - A healthy cluster prints no warning in the seconds after a move.
       - A node can be removed from a cluster that has routes, PODs or a public IP.
         The run took the cluster for its own rival.
+      - A removed node's vote leaves the quorum right after its corosync has stopped.
+        The last two of three nodes could not fail over for most of ``remove_node.yml``.
       - A router keeps its SNAT and isolation until the trial of a configuration without
         them has passed.
       - A run has Pacemaker probe a node again that has booted without the resource

@@ -78,15 +78,13 @@
         groups: cloudvip_leaving
       changed_when: false
 
-- name: Remove the cluster from the node
+- name: Take the node out of service
   hosts: "{{ groups.cloudvip_leaving | default('!all') }}"
   gather_facts: false
   any_errors_fatal: true
-  force_handlers: true
   become: true
   vars:
     handover_order: "{{ remove_plan.others + [inventory_hostname] }}"
-    keepalived_nodes: "{{ cloudvip_present_nodes }}"
   tasks:
     - name: Build the model of a cluster of one node without VIPs
       cloudvip.ha.operation:
@@ -110,6 +108,33 @@
         name: cloudvip.ha.pacemaker
         tasks_from: leave
 
+# At once: while corosync counts the node as down, neither of two remaining nodes has a majority alone.
+- name: Take the node's vote out of the quorum
+  hosts: "{{ 'cloudvip:!cloudvip_leaving' if 'cloudvip_leaving' in groups else '!all' }}"
+  gather_facts: false
+  any_errors_fatal: true
+  become: true
+  vars:
+    pacemaker_leaving_node: "{{ cloudvip_removed_node }}"
+  tasks:
+    - name: Let corosync forget the node
+      ansible.builtin.include_role:
+        name: cloudvip.ha.pacemaker
+        tasks_from: forget
+        rolespec_validate: false
+      when:
+        - inventory_hostname in hostvars[cloudvip_removed_node].remove_plan.remaining
+        - cloudvip_model.engine == 'pacemaker'
+
+- name: Remove the cluster from the node
+  hosts: "{{ groups.cloudvip_leaving | default('!all') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  force_handlers: true
+  become: true
+  vars:
+    keepalived_nodes: "{{ cloudvip_present_nodes }}"
+  tasks:
     - name: Remove all that site.yml has made there
       ansible.builtin.import_tasks: tasks/strip_node.yml
 

@@ -25,6 +25,8 @@ NEW = {"name": "new", "address": "172.20.136.141/28"}
 POD = {"name": "pod3", "address": "10.0.0.68/28", "subnet_id": ocid("subnet", "pod3")}
 THIRD = "        vr3: {ansible_host: 172.20.136.133}\n"
 CUSTOMER = {"name": "customer4", "destination": "172.16.0.0/24"}
+# corosync must stop on a leaving node before the others can drop it, so these steps cannot be made safe.
+BEFORE_THE_RELOAD = ("Stop the cluster's daemons for good", "Write corosync.conf")
 FAILING_TRIAL = extra(vip_agent_oci_ca_bundle="/etc/ssl/certs/ISRG_Root_X1.pem")
 
 
@@ -195,7 +197,7 @@ def test_isolation_goes_only_when_the_trial_has_passed(cluster):
 
 @pytest.mark.parametrize("change", [vip, customer, service, snat, pod, fencing, joining, leaving, renaming, engine])
 def test_a_run_may_be_killed_after_each_step(cluster, change, tmp_path, tell):
-    steps, unsafe = tmp_path / "steps", 0
+    steps = tmp_path / "steps"
     for may_lose in change(cluster):
         steps.write_text("")
         while True:
@@ -203,9 +205,10 @@ def test_a_run_may_be_killed_after_each_step(cluster, change, tmp_path, tell):
                 play = cluster.play(*cluster.command)
             if play.returncode != KILLED:
                 break
-            tell(f"{change.__name__}: killed after {steps.read_text().splitlines()[-1]}")
+            step = steps.read_text().splitlines()[-1]
+            tell(f"{change.__name__}: killed after {step}")
             if change is leaving and cluster.misses_a_vote():
-                unsafe += 1
+                assert step.endswith(BEFORE_THE_RELOAD)
             elif change is engine and not cluster.has_an_engine():
                 tell("no engine decides")
                 assert cluster.play("playbooks/status.yml").returncode != 0
@@ -217,6 +220,3 @@ def test_a_run_may_be_killed_after_each_step(cluster, change, tmp_path, tell):
         assert steps.read_text()
         if cluster.settings.get("cloudvip_services"):
             assert [node for node in cluster.nodes if pid(cluster.lab, node)] == [cluster.holder]
-
-    if unsafe:
-        pytest.xfail(f"after {unsafe} steps of the removal, the two remaining nodes would not survive a power cut")

@@ -20,7 +20,7 @@ class Pacemaker(Role):
     """It plans from what `pacemaker_info` has found on all nodes.
 
     The purposes are to `check` the model, to check its `agents` after their installation, to `configure` or `survey`
-    the cluster, to `retire` it, and to `leave` it.
+    the cluster, to `retire` it, to `leave` it, and to `forget` a node that has left.
     """
 
     name = "pacemaker"
@@ -46,7 +46,10 @@ class Pacemaker(Role):
         if absent := [node for node in model["nodes"] if node not in nodes]:
             # The command fails if Pacemaker does not run.
             plan.check_absent(absent, task.command(["crm_node", "--list"])["stdout"])
-        if serves:
+        if self.purpose in ("configure", "survey", "forget"):
+            result["ids"] = cluster.node_ids()
+            result |= cluster.work_on(task.node, task.render("corosync.conf.j2", {"__pacemaker_ids": result["ids"]}))
+        if serves and self.purpose != "forget":
             result["repositories"] = self._repositories()
             services = model.get("services", [])
             result["units"] = self._units(_units.of_services(services))
@@ -54,8 +57,6 @@ class Pacemaker(Role):
                 result["warnings"] = unwatched
             result["lacks_agents"] = self._lacks_agents(agents.paths(services))
         if self.purpose in ("configure", "survey"):
-            result["ids"] = cluster.node_ids()
-            result |= cluster.work_on(task.node, task.render("corosync.conf.j2", {"__pacemaker_ids": result["ids"]}))
             result["reasons"] += ["an agent is missing"] if result["lacks_agents"] else []
         return result
 

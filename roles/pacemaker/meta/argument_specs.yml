@@ -17,7 +17,7 @@ argument_specs:
         type: list
         elements: str
         version_added: "0.2.0"
-      pacemaker_leaving_node:
+      pacemaker_leaving_node: &leaving_node
         description: A node that the same run removes from the cluster. Any other member that runs has to be in the inventory.
         type: str
         default: ""
@@ -144,6 +144,16 @@ argument_specs:
     version_added: "0.2.0"
     options:
       pacemaker_model: *model
+  forget:
+    short_description: Stop counting the vote of a node that has left the cluster
+    description:
+      - Run it on the remaining nodes right after C(leave). Until then, the last two of three nodes cannot fail over.
+      - If corosync is also to get a new node, another quorum device or other timers, it leaves the whole change to C(main).
+    author: The cloudvip authors
+    version_added: "0.3.0"
+    options:
+      pacemaker_model: *model
+      pacemaker_leaving_node: *leaving_node
   remove:
     short_description: Stop Pacemaker and remove its configuration
     description:

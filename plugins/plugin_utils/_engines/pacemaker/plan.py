@@ -11,6 +11,7 @@ from typing import Any
 
 from ..._problems import RefusalError
 from ..._types import Model
+from . import corosync
 from .membership import Look, pacemaker_membership
 from .node_ids import corosync_ids
 
@@ -29,7 +30,7 @@ class Cluster:
 
     def __init__(self, model: Model, states: Mapping[str, Look], mark: str, leaving: str = "") -> None:
         """Compare the nodes."""
-        self._model, self._states = model, states
+        self._model, self._states, self._leaving = model, states, leaving
         self._membership = pacemaker_membership(states, model, mark, leaving)
         self.problems: list[str] = self._membership["problems"]
 
@@ -71,10 +72,16 @@ class Cluster:
             "missed_reload": missed_reload,
             # A reload also restarts the daemon of the quorum device, so a changed comment causes none.
             "needs_reload": missed_reload or _settings(conf) != _settings(state["conf"]),
+            "only_forgets": all(self._only_forgets(each["running"], conf) for each in self._states.values()),
             "asks_device": asks_device,
             "pcs_hosts": [word for name in self._states for word in (name, f"addr={self._model['addresses'][name]}")],
             "reasons": [reason for reason, holds in reasons.items() if holds],
         }
+
+    def _only_forgets(self, running: str, conf: str) -> bool:
+        """Tell whether a corosync would only lose the leaving node, which needs no key, certificate or open port."""
+        leaving = {node.address for node in corosync.in_force(running) if node.name == self._leaving}
+        return bool(leaving) and set(_IN_FORCE.findall(running)) - leaving == set(_IN_FILE.findall(conf))
 
 
 def without_pacemaker(model: Model) -> Model:

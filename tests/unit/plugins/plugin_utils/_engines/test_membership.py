@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.membership import pacemaker_membership
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.plan import Cluster
 
 MARK = "given up after token"
 ADDRESSES = {f"n{number}": f"192.0.2.1{number}" for number in range(1, 7)}
@@ -288,3 +289,22 @@ def test_a_cluster_of_ours_is_recognised_without_the_mark(comment: str, resource
     found = pacemaker_membership({"n1": member, "n2": member}, {**model, "groups": [{"name": "main"}]}, "new mark")
 
     assert (found["own"], found["problems"]) == (["n1", "n2"], [])
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "more", "at_once"),
+    [
+        pytest.param("n1 n2 n3", "n1 n2", "", True, id="nothing else changes"),
+        pytest.param("n1 n2", "n1 n2", "", False, id="it is forgotten already"),
+        pytest.param("n1 n2 n3", "n1 n2 n4", "", False, id="a new node"),
+        pytest.param("n1 n2 n3", "n1 n2", " host: 192.0.2.9\n", False, id="a new quorum device"),
+    ],
+)
+def test_a_leaving_node_is_forgotten_at_once_unless_corosync_needs_more(before, after, more, at_once):
+    member = look(*before.split())
+    member["services"] |= {"corosync-qdevice": {"enabled": False}, "cloudvip-vrrp": {"installed": False}}
+    model = {"engine": "pacemaker", "cluster": "web", "addresses": ADDRESSES, "groups": [{"name": "main"}]}
+
+    work = Cluster(model, {"n1": member, "n2": member}, MARK, "n3").work_on("n1", look(*after.split())["conf"] + more)
+
+    assert work["only_forgets"] is at_once
