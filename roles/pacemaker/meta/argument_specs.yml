@@ -148,7 +148,7 @@ argument_specs:
     short_description: Stop counting the vote of a node that has left the cluster
     description:
       - Run it on the remaining nodes right after C(leave). Until then, the last two of three nodes cannot fail over.
-      - If corosync is also to get a new node, another quorum device or other timers, it leaves the whole change to C(main).
+      - If corosync is also to get a new node, or its quorum device changes, it leaves the whole change to C(main).
     author: The cloudvip authors
     version_added: "0.3.0"
     options:

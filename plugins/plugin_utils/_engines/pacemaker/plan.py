@@ -18,6 +18,8 @@ from .node_ids import corosync_ids
 # The settings that a running corosync shows, and the same in its file.
 _IN_FORCE = re.compile(r"(?:totem.token|totem.consensus|ring0_addr|quorum.device.net.host) .* = (.+)")
 _IN_FILE = re.compile(r"^ +(?:token|consensus|ring0_addr|host): (.+)", re.MULTILINE)
+# The addresses of the nodes and of the quorum device, in either form.
+_PEERS = re.compile(r"\b(?:ring0_addr|host)(?::| \(str\) =) (.+)")
 
 
 class Cluster:
@@ -79,9 +81,9 @@ class Cluster:
         }
 
     def _only_forgets(self, running: str, conf: str) -> bool:
-        """Tell whether a corosync would only lose the leaving node, which needs no key, certificate or open port."""
+        """Tell whether a corosync keeps all peers but the leaving node. A new one would need keys and open ports."""
         leaving = {node.address for node in corosync.in_force(running) if node.name == self._leaving}
-        return bool(leaving) and set(_IN_FORCE.findall(running)) - leaving == set(_IN_FILE.findall(conf))
+        return bool(leaving) and set(_PEERS.findall(running)) - leaving == set(_PEERS.findall(conf))
 
 
 def without_pacemaker(model: Model) -> Model:

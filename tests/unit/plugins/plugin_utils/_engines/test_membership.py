@@ -295,6 +295,7 @@ def test_a_cluster_of_ours_is_recognised_without_the_mark(comment: str, resource
     ("before", "after", "more", "at_once"),
     [
         pytest.param("n1 n2 n3", "n1 n2", "", True, id="nothing else changes"),
+        pytest.param("n1 n2 n3", "n1 n2", " consensus: 300\n", True, id="a pair has other timers"),
         pytest.param("n1 n2", "n1 n2", "", False, id="it is forgotten already"),
         pytest.param("n1 n2 n3", "n1 n2 n4", "", False, id="a new node"),
         pytest.param("n1 n2 n3", "n1 n2", " host: 192.0.2.9\n", False, id="a new quorum device"),
