@@ -122,9 +122,7 @@
         name: cloudvip.ha.pacemaker
         tasks_from: forget
         rolespec_validate: false
-      when:
-        - inventory_hostname in hostvars[cloudvip_removed_node].remove_plan.remaining
-        - cloudvip_model.engine == 'pacemaker'
+      when: inventory_hostname in hostvars[cloudvip_removed_node].remove_plan.remaining
 
 - name: Remove the cluster from the node
   hosts: "{{ groups.cloudvip_leaving | default('!all') }}"
