@@ -54,16 +54,16 @@ argument_specs:
     options:
       pacemaker_shell: *shell
       pacemaker_pcs_password: *pcs_password
-      pacemaker_quorum_address:
+      pacemaker_quorum_address: &quorum_address
         description:
           - The address at which the nodes reach the quorum device, on TCP port 5403. By default its C(ansible_host).
           - The model names the device.
         type: str
         version_added: "0.2.0"
-      pacemaker_token:
+      pacemaker_token: &token
         description: Time in milliseconds after which corosync suspects that a silent node has failed. From 200 to 300000.
         type: int
-      pacemaker_consensus:
+      pacemaker_consensus: &consensus
         description: >-
           Time in milliseconds in which the others agree on a new membership.
           A silent node is replaced after the token and this time. From 51 to 360000.
@@ -74,7 +74,7 @@ argument_specs:
         default: true
       <<: &vips
         pacemaker_model: *model
-        pacemaker_nodes:
+        pacemaker_nodes: &nodes
           description: The cluster's nodes by inventory name. A node keeps its id when the order changes; a new node gets a free one.
           type: list
           elements: str
@@ -82,7 +82,7 @@ argument_specs:
         pacemaker_revisions:
           description: The revision of each VIP group's addresses. When it changes, the holder applies the new addresses. The model has the default.
           type: dict
-        pacemaker_profile:
+        pacemaker_profile: &profile
           description: How quickly the others replace a silent node. Sets the timers below. The model has the default.
           type: str
           choices: [fast, balanced, tolerant]
@@ -154,6 +154,12 @@ argument_specs:
     options:
       pacemaker_model: *model
       pacemaker_leaving_node: *leaving_node
+      pacemaker_absent_nodes: *absent_nodes
+      pacemaker_nodes: *nodes
+      pacemaker_profile: *profile
+      pacemaker_token: *token
+      pacemaker_consensus: *consensus
+      pacemaker_quorum_address: *quorum_address
   remove:
     short_description: Stop Pacemaker and remove its configuration
     description:
