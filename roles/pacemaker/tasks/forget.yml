@@ -1,5 +1,5 @@
 ---
-- name: Forget | Drop the node if the cluster has this engine
+- name: Forget | Drop the leaving node if Pacemaker is the cluster's engine
   when: pacemaker_model.engine == 'pacemaker'
   block:
     - name: Forget | Read the state of the cluster, and refuse changes that would harm it
