@@ -38,6 +38,8 @@ class Pacemaker(Role):
         states = {node: task.variable_of(node, "__pacemaker_state") for node in nodes}
         judged = model if serves else plan.without_pacemaker(model)
         cluster = plan.Cluster(judged, states, self.internal("mark"), self.input("leaving_node") or "")
+        if self.purpose == "forget" and not task.check_mode:
+            cluster.check_left()
         result = cluster.place_of(task.node)
         if self.purpose == "leave":
             return result

@@ -50,6 +50,16 @@ class Cluster:
             "uses_device": any("quorum.device." in state["running"] for state in self._states.values()),
         }
 
+    def check_left(self) -> None:
+        """Refuse to forget a node that still runs: it would go on as a cluster of its own."""
+        for running in (state["running"] for state in self._states.values()):
+            online = corosync.online(running)
+            if any(node.name == self._leaving and node.number in online for node in corosync.in_force(running)):
+                raise RefusalError(
+                    f"pacemaker_leaving_node = '{self._leaving}': expected a node whose corosync has stopped. "
+                    "Run the entry point leave there first. Nothing was touched."
+                )
+
     def node_ids(self) -> dict[str, int]:
         """Return each node's id: the one in the members' corosync.conf, or a free one. Raises RefusalError."""
         model = self._model

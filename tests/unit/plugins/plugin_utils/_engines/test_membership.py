@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.membership import pacemaker_membership
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.plan import Cluster
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 
 MARK = "given up after token"
 ADDRESSES = {f"n{number}": f"192.0.2.1{number}" for number in range(1, 7)}
@@ -309,3 +310,15 @@ def test_a_leaving_node_is_forgotten_at_once_unless_corosync_needs_more(before, 
     work = Cluster(model, {"n1": member, "n2": member}, MARK, "n3").work_on("n1", look(*after.split())["conf"] + more)
 
     assert work["only_forgets"] is at_once
+
+
+def test_a_leaving_node_is_forgotten_only_when_it_has_stopped():
+    def cluster(status):
+        member = look("n1", "n2", "n3")
+        member["running"] += f"runtime.members.3.status (str) = {status}\n"
+        model = {"engine": "pacemaker", "cluster": "web", "addresses": ADDRESSES, "groups": [{"name": "main"}]}
+        return Cluster(model, {"n1": member, "n2": member}, MARK, "n3")
+
+    cluster("left").check_left()
+    with pytest.raises(RefusalError, match="'n3': expected a node whose corosync has stopped"):
+        cluster("joined").check_left()
