@@ -66,6 +66,9 @@
         rolespec_validate: false
       when: cloudvip_model.routing is defined
 
+    - name: Go on when all nodes have the new configuration
+      ansible.builtin.import_tasks: tasks/next_phase.yml
+
     - name: Switch the engine to the new groups, and take away what only the old ones needed
       ansible.builtin.import_tasks: tasks/switch.yml
       vars:
