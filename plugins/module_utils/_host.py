@@ -196,7 +196,9 @@ def _site(config: Mapping[str, Any]) -> Dict[str, Any]:
     site = dict(config.get("site", {}))
     if site:
         groups = {name: [vip["address"] for vip in group["vips"]] for name, group in config.get("groups", {}).items()}
-        site["groups"] = {**config.get("former_groups", {}), **groups}
+        for name, left in config.get("former_groups", {}).items():
+            groups.setdefault(name, []).extend(left)
+        site["groups"] = groups
         if os.path.exists(_ROUTER_UNIT):
             site["routing"] = True
     return site

@@ -32,6 +32,8 @@ FAILING_TRIAL = extra(vip_agent_oci_ca_bundle="/etc/ssl/certs/ISRG_Root_X1.pem")
 
 class Cluster(Routers):
     command = ("site.yml",)
+    # A VIP that has to survive too, though perhaps on another node than the others.
+    apart = None
 
     @property
     def holder(self):
@@ -64,6 +66,8 @@ class Cluster(Routers):
         reached = self.reached()
         old = self.cut_the_power()
         wait_until("the customers to be served as before", lambda: self.reached() == reached)
+        if self.apart:
+            wait_until(f"{self.apart} to fail over", lambda: self.lab.holders()[self.apart] != old)
         if self.fences():
             wait_until("the fencing to start it again", lambda: self.lab.control.power(old) == "RUNNING", 180)
         else:
@@ -149,6 +153,17 @@ def engine(cluster):
     yield False
 
 
+def splitting(cluster):
+    cluster.vips.append({"name": "apart", "address": "172.20.136.142/28"})
+    cluster.run("playbooks/vips.yml")
+    cluster.vips[-1]["group"], cluster.apart = "edge", "172.20.136.142"
+    yield False
+    del cluster.apart
+    cluster.vips[-1] |= {"state": "absent"}
+    cluster.run("playbooks/vips.yml")
+    cluster.vips.pop()
+
+
 def renaming(cluster):
     for each in cluster.vips:
         each["group"] = "renamed"
@@ -195,7 +210,9 @@ def test_isolation_goes_only_when_the_trial_has_passed(cluster):
     assert cluster.reached() == with_the_vendor("customer1", "customer2", "customer3")
 
 
-@pytest.mark.parametrize("change", [vip, customer, service, snat, pod, fencing, joining, leaving, renaming, engine])
+@pytest.mark.parametrize(
+    "change", [vip, customer, service, snat, pod, fencing, joining, leaving, splitting, renaming, engine]
+)
 def test_a_run_may_be_killed_after_each_step(cluster, change, tmp_path, tell):
     steps = tmp_path / "steps"
     for may_lose in change(cluster):

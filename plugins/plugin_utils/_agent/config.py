@@ -86,9 +86,9 @@ def agent_config(
 
 
 def with_former_groups(config: Mapping[str, Any], former: Mapping[str, Sequence[str]]) -> dict[str, Any]:
-    """Return a configuration with which the engine can still start groups by the names that it has for them.
+    """Return a configuration with which the engine can still start the groups as it knows them.
 
-    :param former: the addresses that each of these groups had
+    :param former: the addresses that have left each of these groups
     """
     owners = {vip["address"]: name for name, group in config["groups"].items() for vip in group["vips"]}
     kept = {name: wanted for name, had in former.items() if (wanted := [each for each in had if each in owners])}
@@ -96,6 +96,8 @@ def with_former_groups(config: Mapping[str, Any], former: Mapping[str, Sequence[
         return dict(config)
     services = dict(config.get("services", {}))
     for name, addresses in kept.items():
+        if name in config["groups"]:
+            continue
         successor = owners[addresses[0]]
         # A group that was merged into another one must not start that one's services a second time.
         if successor in services and set(addresses) == {each for each in owners if owners[each] == successor}:

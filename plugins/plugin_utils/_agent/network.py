@@ -32,9 +32,13 @@ def new_interfaces(model: Model, node: str, vnic: Mapping[str, Any]) -> list[str
 
 
 def former_groups(model: Model, vnic: Mapping[str, Any]) -> dict[str, list[str]]:
-    """Return the addresses of each group that the node knows and the model does not, such as a renamed one."""
-    wanted = {group["name"] for group in model["groups"]}
-    return {name: list(had) for name, had in vnic.get("site", {}).get("groups", {}).items() if name not in wanted}
+    """Return the addresses that have left each group that the node knows: all of them if it was renamed."""
+    wanted = {group["name"]: {vip["address"] for vip in group["vips"]} for group in model["groups"]}
+    return {
+        name: left
+        for name, had in vnic.get("site", {}).get("groups", {}).items()
+        if (left := [address for address in had if address not in wanted.get(name, ())])
+    }
 
 
 def has_leftovers(model: Model, node: str, vnic: Mapping[str, Any]) -> bool:

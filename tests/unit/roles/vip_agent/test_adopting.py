@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import io
 import json
 from collections.abc import Sequence
 
@@ -14,6 +15,8 @@ from cloudvip.base.model import Outcome, Vip
 from cloudvip.clouds.driver import Location
 from cloudvip.core.adopt import adopt, settle_services
 from cloudvip.core.mover import Mover
+from cloudvip.engines.keepalived.worker import VrrpWorker
+from cloudvip.engines.pacemaker import ocf
 
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, VNICS, FakeDriver, vip
@@ -132,6 +135,33 @@ def test_an_engine_that_has_not_learnt_the_new_name_of_a_group_can_still_start_i
     bench.mover.release("old")
     assert bench.has(TRANSIT["address"])
     assert bench.mover.monitor("main", False).outcome is Outcome.SUCCESS
+
+
+def start_with_pacemaker(bench, is_told):
+    revision = bench.mover.config().group("main").revision if is_told else "before"
+    environment = {"OCF_RESKEY_group": "main", "OCF_RESKEY_revision": revision}
+    ocf.main(["vips", "start"], environment, io.StringIO(), io.StringIO(), lambda: bench.mover)
+
+
+def start_with_keepalived(bench, is_told):
+    if is_told:
+        bench.state.write("vrrp-edge", {"word": "BACKUP"})
+    worker = VrrpWorker(bench.mover, "main")
+    worker.promote()
+    worker.step()
+
+
+@pytest.mark.parametrize("is_told", [False, True])
+@pytest.mark.parametrize("start", [start_with_pacemaker, start_with_keepalived])
+def test_a_vip_fails_over_with_its_old_group_until_the_engine_knows_the_new_one(bench, start, is_told):
+    bench.configure(TRANSIT, edge=[POD1])
+    config = json.loads(bench.config_file.read_text())
+    bench.config_file.write_text(json.dumps(with_former_groups(config, {"main": [POD1["address"]]})))
+
+    start(bench, is_told)
+
+    assert bench.has(TRANSIT["address"])
+    assert bench.has(POD1["address"]) is not is_told
 
 
 @pytest.mark.parametrize("holds", [True, False])

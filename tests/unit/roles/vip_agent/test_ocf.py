@@ -37,10 +37,7 @@ class FakeMover(Mover):
         self.asked.append(asked)
         return self.result
 
-    def claim(
-        self, name: str, seconds: float, split: Callable[[], dict[str, int]] = dict, superseded: Callable[[], str] = str
-    ) -> Result:
-        del superseded
+    def claim(self, name: str, seconds: float, split: Callable[[], dict[str, int]] = dict, **_) -> Result:
         self.split = split
         return self._answer("claim", name, seconds)
 

@@ -13,6 +13,14 @@ CHECKS_FILE = "/etc/cloudvip/checks.json"
 _GROUP_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.-]*\Z")
 _MAC = re.compile(r"[0-9a-f]{2}(:[0-9a-f]{2}){5}\Z")
 
+# Whether the engine knows that VIPs have gone from the first group to the second.
+IsTold = Callable[[Group, Group], bool]
+
+
+def always_told(_old: Group, _new: Group) -> bool:
+    """For callers that know the groups only from the configuration."""
+    return True
+
 
 class ConfigError(Exception):
     """The configuration cannot be used. The text names the key, its value and what was expected."""
@@ -148,13 +156,16 @@ class Config(NamedTuple):
             raise ConfigError(f"group {name!r} is not configured on this node; expected one of: {expected}")
         return self.groups[name]
 
-    def startable(self, name: str) -> Group:
-        """The same, also by a former name: a run tells the engine of a new one later than the nodes."""
-        addresses = (self.file.values().get("former_groups") or {}).get(name)
-        if not addresses or name in self.groups:
-            return self.group(name)
-        vips = (vip for group in self.groups.values() for vip in group.vips)
-        return Group(name, "former", tuple(vip for vip in vips if vip.address in addresses))
+    def startable(self, name: str, is_told: IsTold = always_told) -> Group:
+        """The same as the engine knows it, because a run changes the nodes first.
+
+        The group may have another name by now, or VIPs may have left it that no other group would start yet.
+        """
+        left = (self.file.values().get("former_groups") or {}).get(name) or ()
+        old = self.groups.get(name)
+        awaited = [new for new in self.groups.values() if left and not (old and is_told(old, new))]
+        kept = tuple(vip for new in awaited for vip in new.vips if vip.address in left)
+        return Group(name, "former", (old.vips if old else ()) + kept) if kept else self.group(name)
 
 
 def read(path: str) -> Any:

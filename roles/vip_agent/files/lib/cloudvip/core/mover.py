@@ -2,10 +2,11 @@
 """Claim, release, monitor and apply. All engines, the playbooks and people move VIPs through these."""
 
 import contextlib
+from functools import partial
 from typing import Any, Callable, Dict, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base.clock import Clock, Deadline, StallGuard
-from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError
+from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError, IsTold, always_told
 from cloudvip.base.log import Log
 from cloudvip.base.model import (
     HOLD_DOWN,
@@ -110,13 +111,14 @@ class Mover:
         seconds: float,
         split: Callable[[], Dict[str, int]] = dict,
         superseded: Callable[[], str] = _nothing,
+        is_told: IsTold = always_told,
     ) -> Result:
         """Make the cloud deliver the group's addresses here and put them on the interfaces.
 
         It fails as a whole if another node might do better. What no node could get stays pending.
         seconds: how long it may take. split: says which nodes of the cluster are unreachable, if any, and how often
         each had joined; as long as that is the same, a group that an audit has let go is not claimed again for a while.
-        superseded: says why nothing more is to be sent, if so.
+        superseded: says why nothing more is to be sent, if so. is_told: see Config.startable().
         """
         began = self.clock.monotonic()
         if self.state.read(LET_GO + name):
@@ -126,7 +128,7 @@ class Mover:
         self.log.decision(Operation.CLAIM.value, name, "started")
         before = self.state.claim(name)
         left = seconds - (self.clock.monotonic() - began)
-        result = self._with_lock(Operation.CLAIM, name, left, self._claim, superseded)
+        result = self._with_lock(Operation.CLAIM, name, left, partial(self._claim, is_told), superseded)
         claim = self.state.claim(name)
         if result.outcome is Outcome.SUCCESS and not (before and before.complete):
             count = len(claim.vips) if claim else 0
@@ -366,10 +368,12 @@ class Mover:
                 taken.update((vip.address, vip) for vip in group.vips)
         return [vip for vip in vips if not vip.is_same(taken.get(vip.address))]
 
-    def _claim(self, name: str, deadline: Deadline, may_send: Callable[[], str], fields: Dict[str, Any]) -> Result:
+    def _claim(
+        self, is_told: IsTold, name: str, deadline: Deadline, may_send: Callable[[], str], fields: Dict[str, Any]
+    ) -> Result:
         began = self.clock.monotonic()
         config = self.config()
-        group = config.startable(name)
+        group = config.startable(name, is_told)
         fields["vips"] = len(group.vips)
         before = self.state.claim(name)
         held = before if before and before.complete else None

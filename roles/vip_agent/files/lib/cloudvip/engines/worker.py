@@ -6,7 +6,7 @@ from typing import Set
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import ConfigError
-from cloudvip.base.model import HOLD_DOWN, Outcome, Presence
+from cloudvip.base.model import HOLD_DOWN, Group, Outcome, Presence
 from cloudvip.base.process import leave
 from cloudvip.core.audit import audit, is_in_doubt
 from cloudvip.core.events import record_failure
@@ -129,7 +129,8 @@ class GroupWorker:
             def superseded() -> str:
                 return "" if self.schedule.generation == generation else "the election has changed meanwhile"
 
-            success = mover.claim(name, _CLAIM_SECONDS, superseded=superseded).outcome is Outcome.SUCCESS
+            result = mover.claim(name, _CLAIM_SECONDS, superseded=superseded, is_told=self._is_told)
+            success = result.outcome is Outcome.SUCCESS
             if success or superseded():
                 return success
             if self._held():
@@ -171,6 +172,10 @@ class GroupWorker:
             return set()
         # What is gone is no better off on any other node.
         return {Presence.HERE if place.gone else place.presence for place in located.values()}
+
+    def _is_told(self, _old: Group, _new: Group) -> bool:
+        """Whether some node is elected for the new group of VIPs that have left this one."""
+        return True
 
     def _defer_to_holder(self) -> bool:
         """Whether to leave the group to other nodes that still serve it, although this one was elected."""

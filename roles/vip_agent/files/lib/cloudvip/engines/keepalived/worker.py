@@ -4,7 +4,7 @@
 from typing import Dict
 
 from cloudvip.base.config import ConfigError
-from cloudvip.base.model import Presence
+from cloudvip.base.model import Group, Presence
 from cloudvip.base.state import State
 from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived import adverts
@@ -30,6 +30,9 @@ _HANDOVER = "handover"
 
 class VrrpWorker(GroupWorker):
     """Steps down by putting the group's VRRP instance into FAULT."""
+
+    def _is_told(self, _old: Group, new: Group) -> bool:
+        return last_state(self._mover.state, new.name) not in ("", "DELETED")
 
     def _defer_to_holder(self) -> bool:
         """Stay in FAULT while nodes serve the group that send this one no adverts: it may have been removed.

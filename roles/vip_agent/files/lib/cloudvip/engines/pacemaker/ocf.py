@@ -93,7 +93,9 @@ def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
                 mover.release(group)
             return Result(Outcome.FAILED, problem)
         seconds -= mover.clock.monotonic() - began
-    return mover.claim(group, seconds, _split)
+    # One change of the CIB gives all groups their new revisions.
+    revision = environment.get("OCF_RESKEY_revision")
+    return mover.claim(group, seconds, _split, is_told=lambda old, _: revision in (None, old.revision))
 
 
 def _monitor(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:

@@ -1,0 +1,5 @@
+---
+bugfixes:
+  - A VIP that moves to a new group fails over with its old one until the engine knows the new one. After an interrupted run, no node took it over.
+  - The playbook ``vips`` stops before it switches the engine if another run has taken the cluster's lock.
+  - pacemaker role - the entry point ``forget`` refuses a node whose corosync still runs.
