@@ -7,11 +7,16 @@ export MOLECULE_GLOB := molecule/*/molecule.yml
 unexport PYTHONDONTWRITEBYTECODE
 SHELL := /bin/sh
 
-.PHONY: help setup demo down test test-all lint unit test-more upgrade-and-life life-and-scenarios lab-test molecule bench campaign reference format ee matrix
+.PHONY: help setup demo down test test-all lint unit test-more first-half second-half lab-test molecule bench campaign reference format ee matrix
 .DEFAULT_GOAL := help
 
-# Which of the lab's tests are run, by the markers of pyproject.toml.
+# Which tests are run, by the markers of pyproject.toml.
 SELECT ?= not thorough and not long
+# Those in the lab that may fail on a busy machine.
+TIMED = ((smoke or timed or thorough) and not life)
+
+# How many processes share the unit tests; with 0, pytest runs them itself.
+PROCESSES = 2
 
 LAB_TESTS = pytest --tb=short -ra --no-fold-skipped --durations 20 tests/lab
 
@@ -21,7 +26,7 @@ COUNT ?= 200
 help:
 	@echo 'make demo      build a cluster on an emulated cloud, move its VIPs without a gap, and cut the power of their holder'
 	@echo 'make test      lint, unit tests, and a cluster in the lab that survives a power cut'
-	@echo 'make test-more the life of a cluster with each engine, an upgrade, the other clouds; CI runs both'
+	@echo 'make test-more integration tests, the life of a cluster with each engine, an upgrade, the other clouds; CI runs both'
 	@echo 'make molecule  the scenarios of the roles; SCENARIOS=--help for options'
 	@echo 'make test-all  these, the known failures one by one, and every scenario on every release (about eight hours)'
 	@echo 'make bench     against the OCI CLI, ocivip and a tutorial, in the lab (most of an hour; BENCH=--help for options)'
@@ -52,22 +57,23 @@ down: setup
 
 # The tests in the lab measure outages, so nothing runs beside them.
 test: setup
-	$(MAKE) --no-print-directory --jobs 2 --output-sync=target lint unit
+	$(MAKE) --no-print-directory --jobs 2 --output-sync=target lint unit SELECT='($(SELECT)) and not integration'
 	$(MAKE) --no-print-directory lab-test SELECT='($(SELECT)) and smoke'
 
-# One lab leaves most of a core idle, so the lives of clusters, which measure no time, run in two.
+# One lab leaves most of a core idle, so the tests that measure no time run in two.
 test-more: setup
 	lab --name life up --topology pair
-	$(MAKE) --no-print-directory --jobs 2 upgrade-and-life life-and-scenarios
-	$(MAKE) --no-print-directory lab-test SELECT='($(SELECT)) and not life and not smoke'
+	$(MAKE) --no-print-directory --jobs 2 first-half second-half
+	$(MAKE) --no-print-directory lab-test SELECT='($(SELECT)) and $(TIMED) and not smoke'
 
-upgrade-and-life:
-	lab --name life run -- $(LAB_TESTS) -m '($(SELECT)) and life' -k 'not pacemaker'
+first-half:
+	lab --name life run -- $(LAB_TESTS) -m '($(SELECT)) and not $(TIMED)' -k 'not pacemaker'
 	lab --name life down
 
-life-and-scenarios:
-	$(LAB_TESTS) -m '($(SELECT)) and life' -k pacemaker
-	tools/scenarios.py $(or $(SCENARIOS),keepalived)
+second-half:
+	$(LAB_TESTS) -m '($(SELECT)) and not $(TIMED)' -k pacemaker
+	tools/scenarios.py $(or $(SCENARIOS),node)
+	$(MAKE) --no-print-directory unit SELECT='($(SELECT)) and integration' PROCESSES=0
 
 test-all: export SELECT = not long
 test-all: export SCENARIOS = --every
@@ -90,7 +96,7 @@ lint:
 
 unit: $(if $(shell command -v promtool),,.cache/prometheus)
 	@tools/bootstrap --browser
-	pytest --numprocesses 2 --dist worksteal --durations 20 tests/unit tests/collection
+	pytest --numprocesses $(PROCESSES) --dist worksteal --durations 20 -m '$(SELECT)' tests/unit tests/collection
 
 # The tests of the alerts need promtool. Its package is only unpacked: installed, it would start a server.
 .cache/prometheus:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What holds for all tests: which of them depend on ansible-core, and that CI skips none."""
+"""What holds for all tests: which of them depend on ansible-core, which are slow, and that CI skips none."""
 
 import os
 import sys
@@ -18,11 +18,19 @@ settings.load_profile("seeded")
 
 # Tests of what Ansible loads by itself.
 ANSIBLE_LOADS = tuple(f"tests/unit/plugins/{kind}/" for kind in ("action", "callback", "filter", "lookup"))
+# A test that uses one of these takes seconds.
+SLOW_HELPERS = {
+    "tests.unit.contract.tenancy",
+    "tests.unit.playing",
+    "tests.unit.roles.firewall.hosts",
+    "tests.unit.roles.vip_agent.network",
+}
+SLOW_FIXTURES = {"aws_account", "control_plane"}
 
 
 @cache
-def plays(module):
-    """Whether a module of the tests imports from `tests.unit.playing`, by itself or through another one."""
+def helpers(module):
+    """The modules of the tests from which one imports, by itself or through another one."""
     seen, left = set(), [module]
     while left:
         for value in list(vars(left.pop()).values()):
@@ -30,12 +38,15 @@ def plays(module):
             if isinstance(name, str) and name.startswith("tests.") and name in sys.modules and name not in seen:
                 seen.add(name)
                 left.append(sys.modules[name])
-    return "tests.unit.playing" in seen
+    return seen
 
 
 def pytest_itemcollected(item):
-    if item.nodeid.startswith(ANSIBLE_LOADS) or plays(item.module):
+    if item.nodeid.startswith(ANSIBLE_LOADS) or "tests.unit.playing" in helpers(item.module):
         item.add_marker(pytest.mark.ansible)
+    is_slow = SLOW_HELPERS & helpers(item.module) or SLOW_FIXTURES & set(item.fixturenames)
+    if is_slow or item.nodeid.startswith("tests/collection/"):
+        item.add_marker(pytest.mark.integration)
 
 
 @pytest.hookimpl(wrapper=True)

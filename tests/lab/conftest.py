@@ -54,6 +54,12 @@ def _is_for_its_engine(item: pytest.Item) -> bool:
     return engine is None or item.callspec.params["life"] == engine
 
 
+def pytest_itemcollected(item: pytest.Item) -> None:
+    marker = item.get_closest_marker("life")
+    if marker and "thorough" in marker.kwargs and item.callspec.params["life"] == marker.kwargs["thorough"]:
+        item.add_marker(pytest.mark.thorough)
+
+
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     # Those of other directories may be among them: they come first, as they are.
     here = Path(__file__).parent

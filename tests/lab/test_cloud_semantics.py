@@ -18,7 +18,7 @@ from lab.probe import NS_PER_MS
 from tests.lab.conftest import Asker, Lab, wait_until
 
 VIP = "10.0.0.4"
-pytestmark = pytest.mark.usefixtures("bare")
+pytestmark = [pytest.mark.timed, pytest.mark.usefixtures("bare")]
 
 
 def vnic(lab: Lab, node: str) -> str:

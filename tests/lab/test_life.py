@@ -43,6 +43,11 @@ def with_engine(engine: str) -> pytest.MarkDecorator:
     return pytest.mark.life(engine=engine)
 
 
+def thorough_with(engine: str) -> pytest.MarkDecorator:
+    """Leave a test with this engine to `make test-all`. CI plays its playbook with the other one."""
+    return pytest.mark.life(thorough=engine)
+
+
 @dataclass
 class Life:
     """A cluster and its inventory, which changes.
@@ -149,6 +154,7 @@ def test_a_service_is_taken_over_as_it_runs_and_a_run_with_every_gate_open_chang
     assert summary.count("service web added") == 1
 
 
+@thorough_with("keepalived")
 def test_a_vip_is_added(life: Life) -> None:
     life.vips = (STAYING, LEAVING)
 
@@ -277,6 +283,7 @@ def test_a_node_that_has_missed_a_change_and_taken_over_catches_up(life: Life) -
     life.run(playbook="playbooks/vips.yml", absent=MISSED)
 
 
+@thorough_with("pacemaker")
 def test_the_nodes_are_updated_one_after_the_other(life: Life) -> None:
     holder = life.holder()
     for machine in life.hosts.values():
@@ -294,6 +301,7 @@ def test_the_nodes_are_updated_one_after_the_other(life: Life) -> None:
         life.lab.sh(machine, "cloudvip doctor")
 
 
+@thorough_with("keepalived")
 def test_a_node_is_removed_for_good(life: Life) -> None:
     lab, leaving, target = life.lab, life.holder(), life.target()
     everyone = dict(life.hosts)

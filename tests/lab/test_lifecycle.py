@@ -19,6 +19,8 @@ import pytest
 from lab import host, paths
 from tests.lab.conftest import Lab, wait_until
 
+pytestmark = pytest.mark.timed
+
 
 def traces(name: str = paths.LAB) -> dict[str, list[str]]:
     """Everything on this host that carries the lab's name."""

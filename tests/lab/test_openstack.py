@@ -15,6 +15,7 @@ from tests.lab.conftest import Asker, Lab, wait_until
 from tests.lab.test_failover import check
 from tests.lab.test_l2 import Cluster, announce
 
+pytestmark = pytest.mark.timed
 INVENTORY = "inventory/lab-openstack"
 VIP = "10.30.1.50"
 VIPS = [{"name": "web", "address": VIP, "prefix": 24}, {"name": "db", "address": "10.30.1.51", "prefix": 24}]

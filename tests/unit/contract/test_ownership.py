@@ -13,6 +13,12 @@ from tests.unit.contract.tenancy import MACHINES, Site
 
 NAMES = [name for name, record in CLOUDS.items() if record.kinds]
 each_cloud = pytest.mark.parametrize("cloud", NAMES, indirect=True)
+# The real Neutron takes four times as long as the emulated clouds, so CI asks it only where a fault would harm others.
+each_quick_cloud = pytest.mark.parametrize(
+    "cloud",
+    [pytest.param(name, marks=pytest.mark.thorough if name == "openstack" else ()) for name in NAMES],
+    indirect=True,
+)
 each_kind = pytest.mark.parametrize(
     ("cloud", "kind"), [(name, kind) for name in NAMES for kind in CLOUDS[name].kinds], indirect=["cloud"]
 )
@@ -97,7 +103,7 @@ def test_what_is_brought_is_used_and_given_back(cloud):
     assert cloud.snapshot() == before
 
 
-@each_cloud
+@each_quick_cloud
 def test_what_is_renamed_is_found_by_its_mark(cloud):
     site, before, ours = built(cloud)
     public = assert_served(site)
@@ -117,7 +123,7 @@ def test_what_is_renamed_is_found_by_its_mark(cloud):
     assert cloud.snapshot() == before
 
 
-@each_cloud
+@each_quick_cloud
 def test_what_a_colleague_deletes_is_reported_and_made_again_and_does_not_hold_up_a_teardown(cloud):
     site, before, _ = built(cloud)
 
@@ -187,7 +193,7 @@ def test_a_namesake_is_refused_also_without_a_security_group(cloud):
     assert_refused(cloud, namesake.teardown, "same name")
 
 
-@each_cloud
+@each_quick_cloud
 def test_a_cluster_whose_machines_were_all_lost_gets_its_addresses_back(cloud):
     site, before, _ = built(cloud)
     public = assert_served(site)
@@ -203,7 +209,7 @@ def test_a_cluster_whose_machines_were_all_lost_gets_its_addresses_back(cloud):
     assert {key: thing for key, thing in cloud.snapshot().items() if thing.kind and before.get(key) != thing} == {}
 
 
-@each_cloud
+@each_quick_cloud
 def test_a_member_that_exists_leaves_only_when_a_person_says_so(cloud):
     site, before, _ = built(cloud, machines=MACHINES[:4])
     cloud.stop(site.nodes.pop("n4"))
@@ -229,7 +235,7 @@ def test_a_member_that_exists_leaves_only_when_a_person_says_so(cloud):
     assert {key: thing for key, thing in cloud.snapshot().items() if thing.kind and before.get(key) != thing} == {}
 
 
-@each_cloud
+@each_quick_cloud
 def test_a_vip_goes_when_a_person_says_so_and_a_route_with_its_line(cloud):
     site, before, _ = built(cloud)
     (public,) = assert_served(site).values()

@@ -188,6 +188,7 @@ def chance(world: World, monkeypatch: pytest.MonkeyPatch) -> Chance:
 
 @pytest.mark.parametrize("fault", [{"effect": "status", "status": 500}, {"effect": "apply_then_fail"}])
 @pytest.mark.parametrize("what", ["make", "remove"])
+@pytest.mark.thorough
 def test_a_run_that_breaks_off_at_any_call_is_finished_by_the_next(
     world: World, run: Run, chance: Chance, what: str, fault: dict[str, Any]
 ) -> None:

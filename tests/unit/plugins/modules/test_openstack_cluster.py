@@ -79,6 +79,7 @@ def test_a_port_and_a_floating_ip_that_a_release_has_only_tagged_outlast_the_clu
     assert ip["floating_ip_address"] in said
 
 
+@pytest.mark.thorough
 def test_a_floating_ip_follows_a_vip_whose_address_is_edited(cloud):
     site = Site.full(cloud)
     site.vips = [site.vip("shop")]

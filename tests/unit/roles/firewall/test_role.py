@@ -199,6 +199,7 @@ def test_for_a_router_between_zones_firewalld_is_reloaded_if_that_closes_nothing
 
 
 @pytest.mark.parametrize("entry", ["main", "remove"])
+@pytest.mark.thorough
 def test_what_a_run_that_broke_off_has_not_taken_up_the_next_one_does(firewalld: Host, entry: str) -> None:
     broken = firewalld.root / "in-force/broken"
     with firewalld.make():

@@ -262,6 +262,7 @@ def test_what_check_mode_predicts_is_done_once_and_removed_without_a_trace(playe
     assert player.pairs() == {"web1": [], "web2": []}
 
 
+@pytest.mark.thorough
 def test_only_an_absent_vip_loses_its_port_while_pairs_and_rules_go_with_their_lines(built: Player) -> None:
     pairs = [{"ip_address": address} for address in (SHOP, BLOG, THEIRS)]
     built.me.network.update_port(built.ports["web1"], allowed_address_pairs=pairs)
@@ -346,6 +347,7 @@ def test_doctor_names_the_node_that_may_not_use_an_address(built: Player) -> Non
     assert built.pairs()["web2"] == [BLOG]
 
 
+@pytest.mark.thorough
 def test_the_documented_credential_can_add_and_remove_vips(player: Player) -> None:
     shop, blog = vip("shop", SHOP), vip("blog", BLOG)
     player.build(shop)

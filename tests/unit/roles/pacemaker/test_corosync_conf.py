@@ -185,6 +185,7 @@ def ids(nodes: Nodes) -> list[dict[str, int]]:
     return [{name: int(number) for name, number in pairs} for pairs in found]
 
 
+@pytest.mark.thorough
 def test_a_node_keeps_its_id_while_others_come_and_go(nodes: Nodes) -> None:
     configure(nodes, "n1", "n2", "n3")
     assert ids(nodes) == [{"n1": 1, "n2": 2, "n3": 3}] * 3
@@ -200,6 +201,7 @@ def test_a_node_keeps_its_id_while_others_come_and_go(nodes: Nodes) -> None:
     assert ids(nodes) == [{"n1": 1, "n2": 4, "n3": 3}] * 3
 
 
+@pytest.mark.thorough
 def test_a_new_node_gets_an_id_that_no_member_has(pair: Nodes) -> None:
     conf(pair, "n3").parent.mkdir()
     conf(pair, "n3").write_text(
