@@ -25,8 +25,11 @@ NEW = {"name": "new", "address": "172.20.136.141/28"}
 POD = {"name": "pod3", "address": "10.0.0.68/28", "subnet_id": ocid("subnet", "pod3")}
 THIRD = "        vr3: {ansible_host: 172.20.136.133}\n"
 CUSTOMER = {"name": "customer4", "destination": "172.16.0.0/24"}
-# corosync must stop on a leaving node before the others can drop it, so these steps cannot be made safe.
-BEFORE_THE_RELOAD = ("Stop the cluster's daemons for good", "Write corosync.conf")
+# corosync must run only on nodes that the others know, so they count a third one that is down after these steps.
+WITHOUT_A_VOTE = {
+    "joining": ("Make all members read their corosync.conf",),
+    "leaving": ("Stop the cluster's daemons for good", "Write corosync.conf"),
+}
 FAILING_TRIAL = extra(vip_agent_oci_ca_bundle="/etc/ssl/certs/ISRG_Root_X1.pem")
 
 
@@ -55,7 +58,7 @@ class Cluster(Routers):
         return all(self.lab.sh(node, f"{keepalived}; {pacemaker}", check=False) for node in ("vr1", "vr2"))
 
     def misses_a_vote(self):
-        """Until corosync has forgotten a third node that has stopped, neither of the others has a majority alone."""
+        """While corosync counts a third node that is down, neither of the others has a majority alone."""
         votes = " ".join(self.lab.sh("vr1", "corosync-quorumtool", check=False).split())
         return "Total votes: 2 Quorum: 2" in votes
 
@@ -224,8 +227,8 @@ def test_a_run_may_be_killed_after_each_step(cluster, change, tmp_path, tell):
                 break
             step = steps.read_text().splitlines()[-1]
             tell(f"{change.__name__}: killed after {step}")
-            if change is leaving and cluster.misses_a_vote():
-                assert step.endswith(BEFORE_THE_RELOAD)
+            if change.__name__ in WITHOUT_A_VOTE and cluster.misses_a_vote():
+                assert step.endswith(WITHOUT_A_VOTE[change.__name__])
             elif change is engine and not cluster.has_an_engine():
                 tell("no engine decides")
                 assert cluster.play("playbooks/status.yml").returncode != 0

@@ -40,8 +40,21 @@
   when: __pacemaker_plan.drift.writing is truthy
 
 # Before the packages: if corosync ever started with the distribution's file, each node would form a cluster of its own.
-- name: Converge | Write corosync.conf and the other files, and reload corosync
-  ansible.builtin.import_tasks: configure.yml
+- name: Converge | Configure the nodes that do not run in the cluster
+  ansible.builtin.include_tasks: configure.yml
+  when: not __pacemaker_plan.is_running_member
+
+- name: Converge | Install the packages
+  ansible.builtin.import_tasks: install.yml
+
+- name: Converge | Skip clusters with a failed node
+  ansible.builtin.meta: end_host
+  when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
+
+# Only when new nodes are ready to start: corosync counts them at once, and a pair cannot fail over while a third node is down.
+- name: Converge | Configure the running members, and reload corosync
+  ansible.builtin.include_tasks: configure.yml
+  when: __pacemaker_plan.is_running_member
 
 # At once: until this daemon runs, the quorum device has no vote, and the loss of a node would stop the cluster.
 - name: Converge | Let the running nodes ask the quorum device
@@ -51,9 +64,6 @@
 - name: Converge | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
-
-- name: Converge | Install the packages
-  ansible.builtin.import_tasks: install.yml
 
 - name: Converge | Start the cluster
   ansible.builtin.import_tasks: start.yml

@@ -45,6 +45,7 @@ class Cluster:
             "is_in_charge": node in self._membership["deciding"],
             "outdated": self._membership["outdated"],
             "members": members,
+            "is_running_member": node in members and self._states[node]["running"] != "",
             "needs_key": not set(self._states) <= set(members),
             "key_source": [*members, *self._states][0],
             "uses_device": any("quorum.device." in state["running"] for state in self._states.values()),
