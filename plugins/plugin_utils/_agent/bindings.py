@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from .._clouds import cloud_of
@@ -23,9 +23,16 @@ def vip_interfaces(model: Model, node: str) -> list[str]:
     return sorted({binding["interface"] for group in model["groups"] for _, binding in bound(group, node)})
 
 
-def configured_interfaces(model: Model, node: str, vnics: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
-    """Return how the node's program configures the interfaces for the VIPs of the model."""
-    vips: dict[Key, list[str]] = {}
+def configured_interfaces(
+    model: Model, node: str, vnics: Sequence[Mapping[str, Any]], kept: Collection[str] = ()
+) -> dict[str, Any]:
+    """Return how the node's program configures the interfaces for the VIPs of the model.
+
+    :param kept: the MAC addresses of interfaces that it goes on configuring without a VIP
+    """
+    vips: dict[Key, list[str]] = {
+        (each["vnic_id"], each["interface"]): [] for each in vnics if each["mac"] in kept and each["interface"]
+    }
     for group in model["groups"]:
         for vip, binding in bound(group, node):
             vips.setdefault((binding["vnic_id"], binding["interface"]), []).append(vip["address"])

@@ -11,6 +11,7 @@ from typing import Any
 
 from .._types import Model
 from .bindings import configured_interfaces
+from .config import with_former_groups
 
 
 def _configured(model: Model, node: str, vnic: Mapping[str, Any]) -> set[str]:
@@ -39,6 +40,15 @@ def former_groups(model: Model, vnic: Mapping[str, Any]) -> dict[str, list[str]]
         for name, had in vnic.get("site", {}).get("groups", {}).items()
         if (left := [address for address in had if address not in wanted.get(name, ())])
     }
+
+
+def until_released(config: Mapping[str, Any], model: Model, node: str, vnic: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a configuration that keeps the groups and interfaces which the engine needs until it is switched.
+
+    keepalived tracks the interface of a removed VIP until then. If a boot left that down, it would stay in FAULT.
+    """
+    interfaces = configured_interfaces(model, node, vnic["vnics"], retired(model, node, vnic))
+    return with_former_groups({**config, **interfaces}, former_groups(model, vnic))
 
 
 def has_leftovers(model: Model, node: str, vnic: Mapping[str, Any]) -> bool:

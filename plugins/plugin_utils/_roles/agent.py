@@ -10,7 +10,7 @@ from typing import Any
 
 from .. import _router
 from .._agent import network, plan
-from .._agent.config import agent_config, with_former_groups
+from .._agent.config import agent_config
 from .._clouds import cloud_of
 from .role import Role
 
@@ -27,9 +27,11 @@ class Agent(Role):
         config = agent_config(model, node, vnic["vnics"], self.input("private_ips") or None, settings, task.check_mode)
         # Check mode shows the files as the end of the run would leave them.
         is_released = bool(self.purpose) or task.check_mode
+        if not is_released:
+            config = network.until_released(config, model, node, vnic)
         return {
             **plan.features(model, vnic, task.variable),
-            "config": config if is_released else with_former_groups(config, network.former_groups(model, vnic)),
+            "config": config,
             "needs_timer": bool(config["interfaces"] or config["shared_interfaces"]),
             "network": network.plan(model, node, vnic, keep_retired=not is_released),
             "new_interfaces": network.new_interfaces(model, node, vnic),

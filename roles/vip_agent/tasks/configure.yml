@@ -27,16 +27,3 @@
 
 - name: Configure | Configure the interfaces
   ansible.builtin.import_tasks: interfaces.yml
-
-- name: Configure | Keep the interfaces configured, and watch the node's health, where the VIPs need that
-  ansible.builtin.systemd_service:
-    name: "{{ __vip_agent_unit.name }}"
-    enabled: "{{ __vip_agent_unit.runs }}"
-    state: "{{ 'started' if __vip_agent_unit.runs else 'stopped' }}"
-  loop: "{{ __vip_agent_optional_units }}"
-  loop_control:
-    loop_var: __vip_agent_unit
-  when:
-    - __vip_agent_plan.drift.others is truthy
-    # In check mode, a new node does not have the unit yet.
-    - not (ansible_check_mode and __vip_agent_installed | default({}) is changed)

@@ -14,3 +14,16 @@
 
 - name: Interfaces | Set their addresses, routing tables and rules
   ansible.builtin.import_tasks: addresses.yml
+
+- name: Interfaces | Keep them configured, and watch the node's health, where the VIPs need that
+  ansible.builtin.systemd_service:
+    name: "{{ __vip_agent_unit.name }}"
+    enabled: "{{ __vip_agent_unit.runs }}"
+    state: "{{ 'started' if __vip_agent_unit.runs else 'stopped' }}"
+  loop: "{{ __vip_agent_optional_units }}"
+  loop_control:
+    loop_var: __vip_agent_unit
+  when:
+    - __vip_agent_plan.drift.others is truthy
+    # In check mode, a new node does not have the unit yet.
+    - not (ansible_check_mode and __vip_agent_installed | default({}) is changed)

@@ -5,7 +5,7 @@
     purpose: released
   register: __vip_agent_plan
 
-- name: Leftovers | Forget the former groups of VIPs
+- name: Leftovers | Forget the former groups and interfaces of VIPs
   cloudvip.ha.templates:
     record: vip_agent
     files: "{{ __vip_agent_config_files }}"

@@ -55,3 +55,15 @@ def test_vips_stay_on_the_interfaces_that_systemd_networkd_configures(node):
     planned = network.plan(MODEL, "vr1", node([MINE], {MINE: False, THEIRS: False}), keep_retired=True)
 
     assert planned["drop_ins"] == ["/etc/systemd/network/10-netplan-all-en.network.d/90-cloudvip.conf"]
+
+
+def test_the_interface_of_a_removed_vip_is_brought_up_at_boot_until_the_engine_has_let_go():
+    port = {"private_ip": "192.0.2.5", "subnet_cidr": "192.0.2.0/24", "virtual_router_ip": "192.0.2.1", "table": 7000}
+    vnics = [
+        {**port, "mac": mac, "vnic_id": mac, "interface": f"ens{mac[-1]}", "owned": mac == LEAVING, "addressed": False}
+        for mac in (MINE, LEAVING, OTHERS)
+    ]
+
+    config = network.until_released({"groups": {}}, {**MODEL, "router": True, "cloud": "oci"}, "vr1", {"vnics": vnics})
+
+    assert [(each["mac"], each["vips"]) for each in config["interfaces"]] == [(LEAVING, [])]
