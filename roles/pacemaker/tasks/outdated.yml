@@ -7,7 +7,10 @@
 - name: Outdated | Stop the cluster on a node that the others have removed
   ansible.builtin.command:
     argv: [systemctl, stop, pacemaker.service, corosync.service]
-  changed_when: true
+  register: __pacemaker_stop
+  changed_when: __pacemaker_stop.rc == 0
+  # 5: the units do not exist. The others do not know a new node either, if a run broke off before it had its packages.
+  failed_when: __pacemaker_stop.rc not in [0, 5]
   become: true
 
 - name: Outdated | Move the old configuration and key aside
