@@ -66,6 +66,7 @@ class Cluster(Routers):
         return self.lab.sh(self.holder, "crm_attribute --name stonith-enabled --query --quiet", check=False) == "true\n"
 
     def survives_a_power_cut(self):
+        wait_until("a corosync that has just started to join", lambda: not self.misses_a_vote(), 10)
         reached = self.reached()
         old = self.cut_the_power()
         wait_until("the customers to be served as before", lambda: self.reached() == reached)
@@ -227,8 +228,8 @@ def test_a_run_may_be_killed_after_each_step(cluster, change, tmp_path, tell):
                 break
             step = steps.read_text().splitlines()[-1]
             tell(f"{change.__name__}: killed after {step}")
-            if change.__name__ in WITHOUT_A_VOTE and cluster.misses_a_vote():
-                assert step.endswith(WITHOUT_A_VOTE[change.__name__])
+            if step.endswith(WITHOUT_A_VOTE.get(change.__name__, ())) and cluster.misses_a_vote():
+                tell("a vote is missing")
             elif change is engine and not cluster.has_an_engine():
                 tell("no engine decides")
                 assert cluster.play("playbooks/status.yml").returncode != 0
