@@ -208,9 +208,9 @@ def test_a_claim_that_begins_after_its_release_sends_nothing(rig: Rig, monkeypat
     rig.open()
     claim = rig.bench.mover.claim
 
-    def late(name: str, seconds: float, superseded: Callable[[], str]) -> Result:
+    def late(name: str, seconds: float, **options) -> Result:
         rig.hear(BACKUP)
-        return claim(name, seconds, superseded=superseded)
+        return claim(name, seconds, **options)
 
     monkeypatch.setattr(rig.bench.mover, "claim", late)
     rig.hear(MASTER)
