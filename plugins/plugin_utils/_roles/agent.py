@@ -42,8 +42,6 @@ class Agent(Role):
         """Name what an earlier run has left for its last phase."""
         if self.planned["services"]["have_checks"] and self.internal("reviewed")["pending"]:
             yield "the check of a service is not in force"
-        if "former_groups" in self.planned["config"]:
-            yield "the node still knows the former groups of VIPs"
         if self.planned["network"]["has_retired"]:
             yield "no VIP needs one of the interfaces"
         if self.input("vnic")["site"].get("routing") and "routing" not in self.model:
