@@ -93,9 +93,10 @@ class Cluster(NamedTuple):
     lab: Lab
     inventory: str
     engine: str
+    options: Sequence[str] = ()
 
     def converge(self, *arguments: str) -> Play:
-        return self.lab.converge(self.inventory, *ENGINES[self.engine], *arguments)
+        return self.lab.converge(self.inventory, *ENGINES[self.engine], *self.options, *arguments)
 
     def add(self, vip: Mapping[str, object], vips: Sequence[Mapping[str, object]], clients: Sequence[Asker]) -> None:
         """Add a VIP to those that the inventory has, which lose no packet."""

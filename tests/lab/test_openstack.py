@@ -12,10 +12,10 @@ from openstack.network.v2.port import Port
 from lab import paths
 from lab.openstack import clouds
 from tests.lab.conftest import Asker, Lab, wait_until
+from tests.lab.inventories import extra
 from tests.lab.test_failover import check
 from tests.lab.test_l2 import Cluster, announce
 
-pytestmark = pytest.mark.timed
 INVENTORY = "inventory/lab-openstack"
 VIP = "10.30.1.50"
 VIPS = [{"name": "web", "address": VIP, "prefix": 24}, {"name": "db", "address": "10.30.1.51", "prefix": 24}]
@@ -121,7 +121,8 @@ def test_a_reset_gives_the_project_back_as_it_was(bare: Lab, project: Project) -
 @pytest.fixture(scope="module", params=[pytest.param("pacemaker", marks=pytest.mark.thorough), "keepalived"])
 def cluster(bare: Lab, request: pytest.FixtureRequest) -> Cluster:
     bare.reset()
-    cluster = Cluster(bare, INVENTORY, request.param)
+    # Another lab runs beside this one, and the timers of the profile `fast` need an idle machine.
+    cluster = Cluster(bare, INVENTORY, request.param, extra(cloudvip_profile="balanced"))
     cluster.converge()
     return cluster
 
