@@ -79,7 +79,6 @@
         - update_planned.previous | length > 0
         - hostvars[update_planned.previous].update_done is undefined
 
-    # The lock is a file in /run of one node, whose reboot deletes it.
     - name: Renew the lock of the cluster
       cloudvip.ha.run_lock:
         state: renewed

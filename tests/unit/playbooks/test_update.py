@@ -48,6 +48,7 @@ def test_no_engine_runs_or_starts_from_the_handover_until_the_node_has_proved_it
         "a,b,c",
         "--connection=local",
         update_planned={"order": ["a", "b", "c"]},
+        cloudvip_present_nodes=["a", "b", "c"],
         ansible_python_interpreter=interpreter,
     )
 
