@@ -37,8 +37,8 @@ _ORDER = [
     "pair_failures", "services", "share", "fence_devices", "keepalived_pair", "external", "hosts", "ordinary_hosts",
     "life", "quorum_device", "update",
     "other_engines", "service_checks", "extending", "sabotage", "canary", "limits", "moves", "routers", "ipv6", "aws",
-    "sick_routers", "router_firewalls", "interruptions", "missing", "lived_in", "recipes", "terraform",
-    "tutorial",
+    "sick_routers", "router_firewalls", "interruptions", "fenced_removal", "missing", "lived_in", "recipes",
+    "terraform", "tutorial",
 ]  # fmt: skip
 # What the playbook is told beyond the lab's inventories, which are for Pacemaker.
 ENGINES = {"pacemaker": (), "keepalived": ("-e", "cloudvip_engine=keepalived")}
