@@ -28,7 +28,7 @@ help:
 	@echo 'make test      lint, unit tests, and a cluster in the lab that survives a power cut'
 	@echo 'make test-more integration tests, the life of a cluster with each engine, an upgrade, the other clouds; CI runs both'
 	@echo 'make molecule  the scenarios of the roles; SCENARIOS=--help for options'
-	@echo 'make test-all  these, the known failures one by one, and every scenario on every release (about eight hours)'
+	@echo 'make test-all  these, the known failures one by one, and every scenario on every release (over twelve hours)'
 	@echo 'make bench     against the OCI CLI, ocivip and a tutorial, in the lab (most of an hour; BENCH=--help for options)'
 	@echo 'make campaign  the long tests, many flaps and freezes, then random faults (hours; COUNT=50: so many, SEED=7: the same again)'
 	@echo 'make down      remove the lab'
