@@ -12,6 +12,9 @@ from lab.control import LabError
 
 # As podman would have it.
 _ENVIRONMENT = ("PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "container=podman")
+# A shell waits for the command. nsenter would stop for good when systemd stops all processes during a shutdown, and
+# the node could never end, because nothing would reap the command.
+_PARENT = ("--no-fork", "--", "/bin/sh", "-c", '"$@"; exit', "sh")
 
 
 def _init_file(node: str) -> Path:
@@ -50,4 +53,4 @@ def init(node: str) -> int:
 
 def argv(node: str, command: Sequence[str]) -> list[str]:
     """What runs a command in a node as root. Raises LabError if nothing runs there now."""
-    return ["nsenter", f"--target={init(node)}", "--all", "--", "/usr/bin/env", "-i", *_ENVIRONMENT, *command]
+    return ["nsenter", f"--target={init(node)}", "--all", *_PARENT, "/usr/bin/env", "-i", *_ENVIRONMENT, *command]

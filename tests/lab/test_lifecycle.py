@@ -16,7 +16,7 @@ from pathlib import Path
 
 import pytest
 
-from lab import host, paths
+from lab import host, paths, shell
 from tests.lab.conftest import Lab, wait_until
 
 pytestmark = pytest.mark.timed
@@ -198,6 +198,13 @@ def test_a_program_on_a_node_reads_what_it_is_given(lab: Lab) -> None:
     lab.up("pair")
 
     assert lab.run("exec", "n1", "--", "cat", stdin="one\ntwo\n").stdout == "one\ntwo\n"
+
+
+def test_a_command_ends_although_it_was_stopped_as_during_a_shutdown(lab: Lab) -> None:
+    lab.up("pair")
+    line = "(until grep -q stopped /proc/$$/status; do :; done; kill -CONT $$) & kill -STOP $$; echo continued"
+
+    assert shell.exec_in("n1", ["sh", "-c", line]) == "continued\n"
 
 
 def test_a_node_is_powered_off_and_up_powers_it_on_again(lab: Lab) -> None:
