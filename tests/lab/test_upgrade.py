@@ -6,6 +6,7 @@ In between the cluster has a node of each: Pacemaker 2.0 and 2.1, keepalived 2.1
 
 from __future__ import annotations
 
+import json
 import re
 import time
 from collections.abc import Callable, Iterator
@@ -114,10 +115,12 @@ def upgrade(scene: Scene, engine: str, node: str, tell: Tell) -> None:
     assert scene.sh(node, ". /etc/os-release && echo $VERSION_CODENAME").strip() == NEW
     assert scene.sh(node, "dpkg --audit") == ""
     assert NOTHING_LEFT in scene.sh(node, "apt-get --simulate full-upgrade")
-    scene.sh(node, "cloudvip doctor")
+    findings = json.loads(scene.sh(node, "cloudvip doctor --json", check=False))
+    assert {finding["subject"] for finding in findings if finding["level"] == "failure"} == {"cluster"}, findings
     for command in way.join:
         scene.sh(node, command.format(node=node))
         scene.well()
+    scene.sh(node, "cloudvip doctor --wait 60")
     tell(f"{engine}: {node} is back; {versions(scene, node)}")
     assert scene.moves() == []
     assert scene.lost() == {}
