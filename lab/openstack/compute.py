@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import http.client
 import json
+import uuid
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from typing import Any, NamedTuple
 
@@ -148,6 +149,11 @@ def create_compute(
         return servers[address].name if address in servers else None
 
     async def server(request: Request) -> Response:
+        response = await answer(request)
+        response.headers["x-openstack-request-id"] = f"req-{uuid.uuid4()}"
+        return response
+
+    async def answer(request: Request) -> Response:
         try:
             token = request.headers.get("x-auth-token", "")
             caller = await run_in_threadpool(admit, request.method, request.url.path, token)

@@ -2,6 +2,7 @@
 """The driver of AWS against the lab's EC2, with the objects and the policy that the controller makes."""
 
 import json
+import re
 import time
 
 import pytest
@@ -125,6 +126,16 @@ def test_a_claim_moves_all_addresses_in_one_call_and_each_route_in_another_even_
 
     assert (node.places(), node.has_all()) == ({N2}, True)
     assert sorted(account.calls()) == [*["AssignPrivateIpAddresses"] * 2, "AssociateAddress", *["ReplaceRoute"] * 3]
+
+
+@pytest.mark.parametrize(("count", "field"), [(1, "retried"), (1000, "problem")])
+def test_the_journal_has_the_request_id_of_a_failed_call(node, account, count, field):
+    account.fault(effect="status", status=503, code="RequestLimitExceeded", path="Assign", count=count)
+
+    node.mover.claim("main", 2)
+
+    call = r"AssignPrivateIpAddresses: 503 RequestLimitExceeded .*\(request-id [0-9a-f-]{36}\)"
+    assert re.search(f'{field}="[^"]*{call}', node.mover.log.lines[-1])
 
 
 def test_a_claim_works_with_a_wrong_clock_and_without_the_metadata_service(node, account):

@@ -52,14 +52,16 @@ def test_claim_with_a_cached_token_needs_neither_metadata_nor_federation(bench: 
 
 
 def test_claim_tells_its_story_in_two_lines(bench: Bench) -> None:
-    bench.cloud.faults.append(Fault("PUT", POD1_ID, 503, {"code": "ServiceUnavailable", "message": "x"}, count=2))
+    error = {"code": "ServiceUnavailable", "message": "x"}
+    bench.cloud.faults.append(Fault("PUT", POD1_ID, 503, error, {"opc-request-id": "R"}, count=2))
 
     bench.mover.claim("main", 50)
 
     assert bench.log.lines[0] == "info: operation=claim group=main outcome=started"
     assert re.fullmatch(
         r"info: operation=claim group=main outcome=success vips=2 total_ms=\d+ interfaces_ms=\d+ cloud_ms=\d+ "
-        r"retries=2 requests=[0-9A-F/]+,[0-9A-F/]+",
+        r'retries=2 retried="UpdatePrivateIp: 503 ServiceUnavailable x \(request-id R\)" '
+        r"requests=[0-9A-F/]+,[0-9A-F/]+",
         bench.log.lines[1],
     )
     assert len(bench.log.lines) == 2

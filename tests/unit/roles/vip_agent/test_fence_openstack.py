@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import io
 import json
+import re
 import time
 from pathlib import Path
 from typing import Any
@@ -127,6 +128,20 @@ def test_what_the_api_does_not_say_proves_nothing(agent: Agent, fault: dict[str,
     assert agent.run(action)[0] == 1
 
     assert agent.hypervisor.actions == []
+
+
+@pytest.mark.parametrize(
+    ("secret", "call"), [("power", "GET /servers/none: 40[14]"), ("old", "POST /auth/tokens: 401")]
+)
+def test_the_journal_has_the_request_id_of_a_failed_call(
+    agent: Agent, monkeypatch: pytest.MonkeyPatch, secret: str, call: str
+) -> None:
+    monkeypatch.setattr("cloudvip.core.fencing._POWER_SECONDS", 1)
+    agent.credential.write_text(json.dumps({**json.loads(agent.credential.read_text()), "secret": secret}))
+
+    assert agent.run("off", plug="none")[0] == 1
+
+    assert re.search(call + r" .*\(request-id req-[0-9a-f-]{36}\)", agent.log.lines[-1])
 
 
 def test_a_stop_is_sent_again_while_another_task_is_under_way(agent: Agent) -> None:

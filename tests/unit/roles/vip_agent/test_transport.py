@@ -347,7 +347,7 @@ def test_an_error_answer_says_what_the_server_said() -> None:
     body = b'{"code": "TooManyRequests", "message": "slow down"}'
     response = Response(429, {"retry-after": "3", "opc-request-id": "R"}, body)
 
-    with pytest.raises(CloudError, match=r"GetX: 429 TooManyRequests slow down \(opc-request-id R\)") as error:
+    with pytest.raises(CloudError, match=r"GetX: 429 TooManyRequests slow down \(request-id R\)") as error:
         check(response, "GetX")
 
     assert error.value.retry_after == 3.0

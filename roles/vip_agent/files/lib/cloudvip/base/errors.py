@@ -31,6 +31,11 @@ class CloudError(Exception):
         self.retry_after = retry_after
 
 
+def with_request_id(text: str, request_id: str) -> str:
+    """Append the ID that the cloud's support asks for. playbooks/report.yml finds failed calls by this suffix."""
+    return f"{text} (request-id {request_id})" if request_id else text
+
+
 def classify(status: int, code: str) -> ErrorKind:
     """The kind of an HTTP error answer. `code` is the API's own word for it, which may be empty."""
     if status == 401:

@@ -16,7 +16,7 @@ import time
 from typing import Any, Callable, Dict, List, NamedTuple, Optional
 
 from cloudvip import VERSION
-from cloudvip.base.errors import CloudError, ErrorKind, classify
+from cloudvip.base.errors import CloudError, ErrorKind, classify, with_request_id
 from cloudvip.base.state import State
 
 # Seconds for the TCP connection, shared by the addresses of a name, and as much again for the TLS handshake.
@@ -24,6 +24,8 @@ _CONNECT_TIMEOUT = 3.0
 _SHORTEST_CONNECT = 1.0
 # More than the longest page of a list; an answer that never ends must not fill the memory.
 _LONGEST_ANSWER = 4000000
+# OCI, OpenStack, Nova before microversion 2.46, and AWS.
+_REQUEST_IDS = ("opc-request-id", "x-openstack-request-id", "x-compute-request-id", "x-amzn-requestid")
 _URL = re.compile(r"(https?)://((\[[^]]*\]|[^/:]*)(?::([0-9]+))?)(.*)", re.DOTALL)
 
 
@@ -33,6 +35,11 @@ class Response(NamedTuple):
     status: int
     headers: Dict[str, str]
     body: bytes
+
+    @property
+    def request_id(self) -> str:
+        """The cloud's ID of the request, or an empty string."""
+        return next(filter(None, map(self.headers.get, _REQUEST_IDS)), "")
 
     def json(self) -> Any:
         """The body as JSON. Raises CloudError."""
@@ -316,10 +323,7 @@ def check(response: Response, what: str) -> Response:
     code, message = (
         (str(answer.get("code", "")), str(answer.get("message", ""))) if isinstance(answer, dict) else ("", "")
     )
-    text = f"{what}: {response.status} {code} {message}".strip()
-    request_id = response.headers.get("opc-request-id")
-    if request_id:
-        text += f" (opc-request-id {request_id})"
+    text = with_request_id(" ".join(f"{what}: {response.status} {code} {message}".split()), response.request_id)
     raise CloudError(classify(response.status, code), text, _retry_after(response))
 
 

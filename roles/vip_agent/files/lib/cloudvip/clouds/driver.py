@@ -35,6 +35,7 @@ class Assigned(NamedTuple):
 
     seconds: how long it took. error: None if this node has all of it that any node could get. note: what a person
     should know although it worked. missing: what no node could get, in the words of Location.missing.
+    retried: the last error that a later attempt overcame.
     """
 
     vip: Vip
@@ -44,6 +45,7 @@ class Assigned(NamedTuple):
     error: Optional[CloudError]
     note: str = ""
     missing: str = ""
+    retried: str = ""
 
 
 class Location(NamedTuple):

@@ -500,6 +500,8 @@ class Mover:
             calls.join()
         moved = [results[vip.address] for vip in decision.assign if vip.address in results]
         fields["retries"] = sum(max(0, result.attempts - 1) for result in moved) or ""
+        # One example is enough: fifty throttled calls would fill the line with the same error.
+        fields["retried"] = next((result.retried for result in moved if result.retried), "")
         fields["requests"] = ",".join(result.request_id for result in moved if result.request_id)
         fields["note"] = "; ".join(result.note for result in moved if result.note)
         problems = {

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Callable, Dict, Mapping, Optional
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import CloudError, ErrorKind, with_request_id
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response
 from cloudvip.clouds.aws.credentials import Credential, Credentials
@@ -73,6 +73,11 @@ def text_of(response: Response, element: str) -> str:
     return found.group(1) if found else ""
 
 
+def request_id(response: Response) -> str:
+    """The ID of the request. EC2 puts it into the body, and a gateway that answers instead into a header."""
+    return text_of(response, "RequestID") or response.request_id
+
+
 def _checked(response: Response, action: str) -> Response:
     code = text_of(response, "Code")
     if response.status == 200 or code == "DryRunOperation":
@@ -81,7 +86,9 @@ def _checked(response: Response, action: str) -> Response:
     kind = _KINDS.get(code, ErrorKind.AUTH if response.status == 401 else by_status)
     # A refusal ends with a thousand letters that only an administrator can decode.
     message = text_of(response, "Message").partition(" Encoded authorization")[0]
-    raise CloudError(kind, f"{action}: {response.status} {code} {message}".strip())
+    raise CloudError(
+        kind, with_request_id(f"{action}: {response.status} {code} {message}".strip(), request_id(response))
+    )
 
 
 class Client:

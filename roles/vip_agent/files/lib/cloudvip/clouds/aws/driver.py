@@ -11,7 +11,7 @@ from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import at_once, delay
 from cloudvip.base.state import State
-from cloudvip.clouds.aws.client import Client, text_of
+from cloudvip.clouds.aws.client import Client, request_id
 from cloudvip.clouds.aws.parts import ASSIGN, OWNERS, Part, interface_of, missing, parameters, parts_of, says_missing
 from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView, nowhere
 
@@ -36,6 +36,7 @@ class _Moved(NamedTuple):
     request_id: str = ""
     error: Optional[CloudError] = CloudError(ErrorKind.RETRYABLE, "EC2 did not answer in time")
     is_missing: bool = False
+    retried: str = ""
 
 
 class Aws(Client, Driver):
@@ -75,7 +76,8 @@ class Aws(Client, Driver):
             gone = missing(part for part, result in zip(parts_of(vip), results) if result.is_missing)
             with contextlib.suppress(OSError):
                 self._state.write(_UNSEEN + vip.address, {"at": self.clock.now()})
-            done(Assigned(vip, last.seconds, last.attempts, last.request_id, last.error, missing=gone))
+            retried = next((result.retried for result in results if result.retried), "")
+            done(Assigned(vip, last.seconds, last.attempts, last.request_id, last.error, missing=gone, retried=retried))
 
     def _move(
         self,
@@ -87,12 +89,14 @@ class Aws(Client, Driver):
     ) -> _Moved:
         began = self.clock.monotonic()
         failures: Dict[ErrorKind, int] = collections.defaultdict(int)
+        retried = ""
         while True:
             attempts = sum(failures.values()) + 1
             try:
                 response = self.call(parts[0].action, parameters(parts, interface), deadline, may_send)
-                return _Moved(self.clock.monotonic() - began, attempts, text_of(response, "requestId"), None)
+                return _Moved(self.clock.monotonic() - began, attempts, request_id(response), None, retried=retried)
             except CloudError as error:
+                retried = str(error)
                 failures[error.kind] += 1
                 if len(parts) == 1 and not may_send() and self._is_missing(parts[0], error, deadline):
                     return _Moved(self.clock.monotonic() - began, attempts, "", None, is_missing=True)

@@ -164,16 +164,16 @@ class Oci(Client, Driver):
         # A throttled call says nothing about the permission, so each kind of failure has its own attempts.
         failures: Dict[ErrorKind, int] = collections.defaultdict(int)
         object_id = ids(vip).private_ip_id
-        note = ""
+        note = retried = ""
         while True:
             attempts += 1
             credential = None
             try:
                 credential = self.session.credential()
                 request_id = self._update(vip, object_id, credential, deadline, may_send)
-                return Assigned(vip, self.clock.monotonic() - began, attempts, request_id, None, note)
+                return Assigned(vip, self.clock.monotonic() - began, attempts, request_id, None, note, retried=retried)
             except CloudError as error:
-                failure = error
+                failure, retried = error, str(error)
             failures[failure.kind] += 1
             wait = delay(failure, failures[failure.kind], left(), self.clock.uniform)
             tokenless += credential is None
@@ -215,7 +215,7 @@ class Oci(Client, Driver):
             response = self._call(operation, request, credential, deadline, may_send)
             if as_private_ip(response.json()).vnic_id != vnic_id:
                 raise CloudError(ErrorKind.CONFLICT, f"{operation}: the answer names another VNIC")
-            return response.headers.get("opc-request-id", "")
+            return response.request_id
         except CloudError as error:
             # The conflict may be with this node's own request, whose answer was lost.
             if error.kind is ErrorKind.CONFLICT and self.get(kind, object_id, deadline, may_send).vnic_id == vnic_id:

@@ -10,7 +10,7 @@ from typing import Any, Callable, Dict, Optional
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Reader, read
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import CloudError, ErrorKind, with_request_id
 from cloudvip.base.findings import Finding, failure
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response, check
@@ -118,7 +118,7 @@ class Nova(Instances):
             if response.status != 401 or is_new:
                 break
         if response.status == 401:
-            raise CloudError(ErrorKind.AUTH, f"{what}: {_RULES}")
+            raise CloudError(ErrorKind.AUTH, with_request_id(f"{what}: 401 {_RULES}", response.request_id))
         self.asked, self.answered = asked, _seconds(response)
         return _checked(response, what)
 
@@ -128,7 +128,9 @@ class Nova(Instances):
         body = json.dumps({"auth": {"identity": identity}}).encode("ascii")
         response = self._call(self._keystone, "POST", "/auth/tokens?nocatalog", {}, body, deadline)
         if response.status in (401, 404):
-            raise CloudError(ErrorKind.AUTH, "Keystone does not accept the credential: it has expired or was deleted")
+            reason = "Keystone does not accept the credential: it has expired or was deleted"
+            text = f"POST /auth/tokens: {response.status} {reason}"
+            raise CloudError(ErrorKind.AUTH, with_request_id(text, response.request_id))
         return _checked(response, "POST /auth/tokens").headers.get("x-subject-token", "")
 
     def _call(
