@@ -8,6 +8,7 @@ from typing import Any
 
 from ansible.plugins.action.normal import ActionModule as Normal
 
+from ..module_utils._unexpected import describe
 from ..plugin_utils._action import with_own_python
 
 
@@ -16,4 +17,8 @@ class ActionModule(Normal):
 
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> Any:
         """Return the module's result. Ansible calls this."""
-        return super().run(tmp, with_own_python(self._task, task_vars or {}))
+        try:
+            variables = with_own_python(self._task, task_vars or {})
+        except Exception as error:
+            return {"failed": True, "msg": describe(error)}
+        return super().run(tmp, variables)

@@ -138,7 +138,7 @@ class CallbackModule(Default):
 
     def _fail(self, result: Any) -> None:
         host, task, outcome = _parts(result)
-        text, item = _text(outcome.get("msg") or outcome.get("censored") or task.get_name()), _item(outcome)
+        text, item = _reason(outcome, task), _item(outcome)
         parts = [text if item in text else f"{item}: {text}"]
         parts += [str(outcome[key]).strip() for key in PRINTED if outcome.get(key)]
         _note(self._failures, "\n".join(parts), "" if task.run_once else host)
@@ -199,6 +199,14 @@ def _headed(text: str, hosts: list[str]) -> str:
 def _text(message: object) -> str:
     """Format a message for a person, with one line for each entry of a list."""
     return "\n".join(map(str, message)) if isinstance(message, (list, tuple)) else str(message)
+
+
+def _reason(outcome: dict[str, Any], task: Any) -> str:
+    """Return why a task has failed. Since ansible-core 2.19, a crashed module has its reason only in `exception`."""
+    if "censored" in outcome:
+        return f"The task '{_name(task)}' failed. It handles secrets, so Ansible hides its result (no_log)."
+    crash = getattr(getattr(outcome.get("exception"), "event", None), "msg", None)
+    return _text(outcome.get("msg") or crash or f"The task '{_name(task)}' failed.")
 
 
 def _item(outcome: dict[str, Any]) -> str:

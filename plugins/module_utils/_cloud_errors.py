@@ -65,7 +65,8 @@ class CloudError(ModuleError):
         answer = f"{self.status} {self.code}".strip() if self.status else self.code
         about = f"{self.subject}: " if self.subject else ""
         text = f"{about}{self.operation} failed: {answer}: {self.message.strip().rstrip('.')}."
-        return " ".join(part for part in (text, self._hint(), self.way_out) if part)
+        request = f"Request ID: {self.request_id}" if self.request_id else ""
+        return " ".join(part for part in (text, self._hint(), self.way_out, request) if part)
 
     def _hint(self) -> str:
         """Return the cause of the failure, if this cloud's answer tells it."""
@@ -86,6 +87,7 @@ def reported(module: AnsibleModule) -> Iterator[None]:
         module.fail_json(msg=str(error), awaited=error.what)
     except CloudError as error:
         later = {"awaited": str(error)} if error.kind == "retryable" else {}
-        module.fail_json(msg=str(error), **later)
+        call = {name: getattr(error, name) for name in ("operation", "status", "code", "request_id")}
+        module.fail_json(msg=str(error), failed_call=call, **later)
     except ModuleError as error:
         module.fail_json(msg=str(error))

@@ -13,11 +13,9 @@ import difflib
 import re
 from collections.abc import Mapping
 
-HIDDEN = "…"
+from ._redaction import HIDDEN as HIDDEN
+from ._redaction import SECRET_NAME
 
-_SECRET_NAME = re.compile(
-    r"pass(w|_?phrase)|secret|credential|authoriz|api_?key|key_content|(?<!pacemaker_)token", re.I
-)
 # The setting of which only the agent is harmless, and with it those whose values are URLs and command lines.
 _DEVICE = "fence_device"
 _GUARDED = (_DEVICE, "notify", "checks", "elector")
@@ -37,7 +35,7 @@ def masked(variable: str, value: object) -> object:
     """
     if value is None or isinstance(value, bool) or value == "":
         return value
-    if _SECRET_NAME.search(re.sub(r" \(.*?\)", "", variable)):
+    if SECRET_NAME.search(re.sub(r" \(.*?\)", "", variable)):
         return HIDDEN
     if isinstance(value, Mapping):
         parts = ((masked_key(variable, key), part) for key, part in value.items())
@@ -84,7 +82,7 @@ def _key(variable: str) -> str:
 def _text(variable: str, text: str) -> str:
     setting, key = _setting(variable), _key(variable)
     if not setting:
-        assigned = re.search(rf"({_SECRET_NAME.pattern})\w*['\"]?\s*[=:]", text, re.I)
+        assigned = re.search(rf"({SECRET_NAME.pattern})\w*['\"]?\s*[=:]", text, re.I)
         text = text[: assigned.end()] + HIDDEN if assigned else text
         return _url(text, with_path=False) if _URL.search(text) else text
     if _URL.match(text):

@@ -48,6 +48,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._aws import assumptions, session
 from ..module_utils._cloud_errors import reported
+from ..module_utils._unexpected import run_module
 
 
 def main() -> None:
@@ -68,4 +69,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

@@ -40,6 +40,7 @@ from ..module_utils._aws.provider import AwsProvider
 from ..module_utils._cloud.cluster import Cluster
 from ..module_utils._cloud.provider import OPTIONS, carry_out
 from ..module_utils._cloud_errors import reported
+from ..module_utils._unexpected import run_module
 
 
 def main() -> None:
@@ -57,4 +58,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

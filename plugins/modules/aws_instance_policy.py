@@ -63,6 +63,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._aws import policy, session, steps, stops
 from ..module_utils._aws.vpc import by_id
 from ..module_utils._cloud.steps import Plan
+from ..module_utils._unexpected import run_module
 
 
 def main() -> None:
@@ -95,4 +96,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

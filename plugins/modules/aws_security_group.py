@@ -87,6 +87,7 @@ from ..module_utils._cloud.security_group import Request
 from ..module_utils._cloud.steps import Plan
 from ..module_utils._peers import SELF
 from ..module_utils._security_rules import OPTIONS
+from ..module_utils._unexpected import run_module
 
 
 def plan(aws: session.Aws, params: Mapping[str, Any]) -> Plan:
@@ -120,4 +121,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

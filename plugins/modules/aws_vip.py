@@ -127,6 +127,7 @@ from ..module_utils._aws import session, steps, vpc
 from ..module_utils._aws.request import Request
 from ..module_utils._aws.vips import plan_vips
 from ..module_utils._cloud.steps import Plan
+from ..module_utils._unexpected import run_module
 
 _IDS = {"type": "list", "elements": "str", "default": []}
 _ROUTE = {"table": {"type": "str", "required": True}, "destination": {"type": "str", "required": True}}
@@ -164,4 +165,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

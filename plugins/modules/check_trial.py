@@ -65,6 +65,8 @@ import sys
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._unexpected import run_module
+
 
 def main() -> None:
     """Run the module."""
@@ -95,4 +97,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

@@ -45,6 +45,7 @@ from typing import Any, Callable, Dict, List
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils import _host, _vnics
+from ..module_utils._unexpected import run_module
 
 _MACS = "network/interfaces/macs/"
 # The files of each network manager, and the settings in them that give an interface addresses.
@@ -129,4 +130,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

@@ -43,6 +43,7 @@ from typing import List
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils import _host
+from ..module_utils._unexpected import run_module
 
 _REFUSAL = (
     "cloudvip_elector names {host}: expected the node itself, but {why}. Each node asks whether it leads, so they must "
@@ -88,4 +89,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

@@ -53,6 +53,7 @@ from typing import Any, Dict, Mapping, Optional, Tuple
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._record.disk import content, local
+from ..module_utils._unexpected import run_module
 
 IN_FORCE = "/etc/cloudvip/fence-devices.json"
 _SECONDS = 30
@@ -137,4 +138,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

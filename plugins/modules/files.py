@@ -124,6 +124,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._program import Program, pack, packed
 from ..module_utils._record.disk import write
 from ..module_utils._record.store import Record
+from ..module_utils._unexpected import run_module
 
 _UMASK = 0o022
 _KEPT = "__pycache__"
@@ -290,4 +291,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

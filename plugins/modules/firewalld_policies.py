@@ -75,6 +75,7 @@ from typing import Dict, List, Optional
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils import _firewalld as firewalld
+from ..module_utils._unexpected import run_module
 
 # firewall-cmd takes a second to start, even on an idle machine, so ask with busctl.
 _CALL = ("busctl", "call", "org.fedoraproject.FirewallD1")
@@ -225,4 +226,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

@@ -44,6 +44,8 @@ from typing import Any, Callable, Dict, Iterator, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._unexpected import run_module
+
 PROGRAM = "/usr/sbin/cloudvip"
 # What Pacemaker gives an operation if nothing else is configured.
 _DEFAULT_TIMEOUT = "20s"
@@ -107,4 +109,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

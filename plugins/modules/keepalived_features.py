@@ -52,6 +52,8 @@ from typing import List, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._unexpected import run_module
+
 VERSION = re.compile(r"^Keepalived v(\S+)", re.MULTILINE)
 UNKNOWN = re.compile(r"unknown keyword\W+(\w+)", re.IGNORECASE)
 # A keyword that does not exist. If keepalived reports it as unknown, it would report the others too.
@@ -120,4 +122,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

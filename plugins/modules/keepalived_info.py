@@ -53,6 +53,8 @@ from typing import Dict, Iterator, List, Set
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._unexpected import run_module
+
 # A keepalived that somebody has started without systemd writes it too.
 PID_FILE = "/run/keepalived.pid"
 _ADDRESS_BLOCKS = ("virtual_ipaddress", "virtual_ipaddress_excluded")
@@ -131,4 +133,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

@@ -54,6 +54,7 @@ strangers:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils import _host, _l2, _neighbours
+from ..module_utils._unexpected import run_module
 
 
 def main() -> None:
@@ -79,4 +80,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

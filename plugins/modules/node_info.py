@@ -151,6 +151,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._program import installed
 from ..module_utils._record.store import Record, converged, has_user
+from ..module_utils._unexpected import run_module
 
 APT = Path("/var/lib/apt")
 
@@ -273,4 +274,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

@@ -55,6 +55,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._oci import session
 from ..module_utils._oci.network import Network
 from ..module_utils._oci.records import RESERVED, Create, PrivateIp
+from ..module_utils._unexpected import run_module
 
 _NAME = "cloudvip-assumptions"
 # Back and forth, without a pause, as when two nodes take an address from each other.
@@ -119,4 +120,4 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

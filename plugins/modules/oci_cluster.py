@@ -38,6 +38,7 @@ from ..module_utils._cloud import provider
 from ..module_utils._cloud.cluster import Cluster
 from ..module_utils._oci import session
 from ..module_utils._oci.cluster import Tenancy
+from ..module_utils._unexpected import run_module
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
@@ -50,4 +51,4 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

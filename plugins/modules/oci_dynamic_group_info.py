@@ -76,6 +76,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._oci import session
 from ..module_utils._oci.named import read
+from ..module_utils._unexpected import run_module
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
@@ -97,4 +98,4 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

@@ -164,6 +164,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._oci import session, work
 from ..module_utils._oci.work.network_security_group import WORK
+from ..module_utils._unexpected import run_module
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
@@ -172,4 +173,4 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

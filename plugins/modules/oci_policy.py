@@ -99,6 +99,7 @@ from ..module_utils._cloud.steps import settle
 from ..module_utils._oci import session
 from ..module_utils._oci.named import Request, plan
 from ..module_utils._oci.policy import same_statements
+from ..module_utils._unexpected import run_module
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
@@ -125,4 +126,4 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

@@ -69,6 +69,7 @@ from ..module_utils._oci.work import (
     private_ip_info,
     vnic,
 )
+from ..module_utils._unexpected import run_module
 
 WORK = {
     "oci_dynamic_group": dynamic_group.WORK,
@@ -108,4 +109,4 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

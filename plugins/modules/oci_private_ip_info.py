@@ -117,6 +117,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._oci import session, work
 from ..module_utils._oci.work.private_ip_info import WORK
+from ..module_utils._unexpected import run_module
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
@@ -125,4 +126,4 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

@@ -118,6 +118,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._cloud.steps import Plan, settle
 from ..module_utils._oci import session
 from ..module_utils._oci.public_ip import parse, plan
+from ..module_utils._unexpected import run_module
 
 _OPTIONS = {
     "display_name": {"type": "str", "required": True},
@@ -159,4 +160,4 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

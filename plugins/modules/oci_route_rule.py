@@ -97,6 +97,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._cloud.steps import Plan, Step, settle
 from ..module_utils._oci import session
 from ..module_utils._oci.route_rule import merge, parse, shown
+from ..module_utils._unexpected import run_module
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
@@ -133,4 +134,4 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

@@ -64,6 +64,7 @@ from dataclasses import asdict
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._oci import session
+from ..module_utils._unexpected import run_module
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
@@ -78,4 +79,4 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

@@ -165,6 +165,7 @@ from ..module_utils._oci.vnic_attachment import (
     parse,
     result,
 )
+from ..module_utils._unexpected import run_module
 
 
 def complete(compute: Compute, attachment: VnicAttachment, requests: Iterable[Request]) -> AttachedVnic:
@@ -254,4 +255,4 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

@@ -79,6 +79,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._oci import session
 from ..module_utils._oci.vnic_attachment import AttachedVnic, cidr_of
+from ..module_utils._unexpected import run_module
 
 
 def shown(vnic: AttachedVnic, cidrs: Sequence[str]) -> dict[str, Any]:
@@ -120,4 +121,4 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

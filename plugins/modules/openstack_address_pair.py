@@ -131,6 +131,7 @@ from ..module_utils._cloud_errors import reported
 from ..module_utils._openstack import session
 from ..module_utils._openstack.address_pair import Request, merge, notices, parse, result, shown
 from ..module_utils._openstack.neutron import Neutron
+from ..module_utils._unexpected import run_module
 
 _OPTIONS = {
     "address": {"type": "str", "required": True},
@@ -178,4 +179,4 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

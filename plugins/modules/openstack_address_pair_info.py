@@ -70,6 +70,7 @@ from ..module_utils._openstack import session
 from ..module_utils._openstack.address_pair import result
 from ..module_utils._openstack.neutron import Neutron
 from ..module_utils._openstack.port import parse_nodes
+from ..module_utils._unexpected import run_module
 
 
 def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
@@ -87,4 +88,4 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

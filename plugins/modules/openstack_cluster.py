@@ -45,6 +45,7 @@ from ..module_utils._cloud.provider import OPTIONS, carry_out
 from ..module_utils._cloud_errors import reported
 from ..module_utils._openstack import session
 from ..module_utils._openstack.provider import Provider
+from ..module_utils._unexpected import run_module
 
 
 def main() -> None:
@@ -59,4 +60,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

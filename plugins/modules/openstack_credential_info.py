@@ -73,6 +73,7 @@ from ..module_utils._cloud_errors import ModuleError, PlanError, reported
 from ..module_utils._openstack import session
 from ..module_utils._openstack.credential import Credential
 from ..module_utils._retry import Patience
+from ..module_utils._unexpected import run_module
 
 
 def main() -> None:
@@ -103,4 +104,4 @@ def _name(module: AnsibleModule) -> str:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

@@ -143,6 +143,7 @@ from ..module_utils._openstack.floating_ip import FloatingIps, Request, parse
 from ..module_utils._openstack.neutron import Neutron
 from ..module_utils._openstack.ownership import marks
 from ..module_utils._openstack.port import parse_nodes
+from ..module_utils._unexpected import run_module
 
 _OPTIONS = {
     "name": {"type": "str", "required": True},
@@ -189,4 +190,4 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

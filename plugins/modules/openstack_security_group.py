@@ -167,6 +167,7 @@ from ..module_utils._openstack.neutron import Neutron
 from ..module_utils._openstack.port import NodePort, parse_nodes
 from ..module_utils._openstack.security_group import MOST_RULES, Groups
 from ..module_utils._security_rules import OPTIONS
+from ..module_utils._unexpected import run_module
 
 
 def read(neutron: Neutron, request: Request, nodes: Sequence[NodePort]) -> Plan:
@@ -223,4 +224,4 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

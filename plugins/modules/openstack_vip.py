@@ -162,6 +162,7 @@ from ..module_utils._openstack import session
 from ..module_utils._openstack.neutron import Neutron
 from ..module_utils._openstack.ownership import marks
 from ..module_utils._openstack.vip import Request, Reservations, device, main_address, parse, result
+from ..module_utils._unexpected import run_module
 
 _OPTIONS = {
     "address": {"type": "str", "required": True},
@@ -214,4 +215,4 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

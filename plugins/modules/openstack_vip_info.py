@@ -85,6 +85,7 @@ from ..module_utils._openstack import session
 from ..module_utils._openstack.neutron import Neutron
 from ..module_utils._openstack.ownership import marks
 from ..module_utils._openstack.vip import main_address, result
+from ..module_utils._unexpected import run_module
 
 
 def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
@@ -109,4 +110,4 @@ def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

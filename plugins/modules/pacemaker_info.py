@@ -90,6 +90,7 @@ from typing import Any, Dict
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils import _cib
+from ..module_utils._unexpected import run_module
 
 SERVICES = ("pacemaker", "corosync", "corosync-qdevice", "cloudvip-vrrp")
 # Not all settings of totem: a file that somebody else has written may contain a key there.
@@ -164,4 +165,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

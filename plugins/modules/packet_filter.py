@@ -112,6 +112,7 @@ from typing import Any, Callable, Dict, List, NoReturn, Optional, Sequence, Set,
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils import _packet_filter as rules
+from ..module_utils._unexpected import run_module
 
 PROGRAMS = {4: "iptables", 6: "ip6tables"}
 
@@ -322,4 +323,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

@@ -44,6 +44,7 @@ from typing import Dict, Iterator, List, Sequence, Tuple
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._host import NodeError, run_program
+from ..module_utils._unexpected import run_module
 
 _IPV4 = r"(\d+\.\d+\.\d+\.\d+)"
 
@@ -94,4 +95,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

@@ -87,6 +87,8 @@ from typing import Dict, Iterator, List, Optional, Sequence, Set, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._unexpected import run_module
+
 # Seconds at which to ping an address of which nobody knows yet whose it is. On a busy machine, it takes a while until
 # somebody listens.
 FIRST = (0, 1, 2, 4, 8, 16, 32, 64)
@@ -336,4 +338,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

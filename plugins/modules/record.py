@@ -117,6 +117,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._record import disk
 from ..module_utils._record.removal import Removal
 from ..module_utils._record.store import Record, has_user
+from ..module_utils._unexpected import run_module
 
 
 def note(record: Record, given: Dict[str, Any]) -> None:
@@ -184,4 +185,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

@@ -66,6 +66,8 @@ from typing import Callable, List, Sequence, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._unexpected import run_module
+
 # Seconds. After an outage, TCP waits about as long again before it repeats a packet.
 _PATIENCE = 60.0
 
@@ -147,4 +149,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

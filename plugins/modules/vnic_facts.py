@@ -188,6 +188,7 @@ from typing import Any, Mapping
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils import _host, _l2, _openstack_server, _vnics
+from ..module_utils._unexpected import run_module
 
 # Where the metadata service of each cloud is, how many seconds to wait for it, how often to ask again, and the headers.
 # Many networks in OpenStack have no such service, and the node has other sources there.
@@ -242,4 +243,4 @@ def _metadata(params: Mapping[str, Any]) -> _vnics.Metadata:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

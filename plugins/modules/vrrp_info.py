@@ -44,6 +44,8 @@ from typing import List, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._unexpected import run_module
+
 _VRRP = 112
 # The socket option of Linux that reports all errors of the network; Python does not define it.
 _IP_RECVERR = 11
@@ -98,4 +100,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    run_module(main)

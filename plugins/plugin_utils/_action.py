@@ -17,13 +17,17 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, ClassVar
 
+from ansible.errors import AnsibleError
 from ansible.module_utils.common.yaml import yaml_load
 from ansible.plugins.action import ActionBase
 from ansible.release import __version__
 from ansible.utils.unsafe_proxy import wrap_var
 
+from ..module_utils._redaction import redact
+from ..module_utils._unexpected import UNEXPECTED, describe
 from ._paths import ROLES
 from ._problems import RefusalError
+from ._secret_values import secret_values
 
 # Ansible's names for those annotations of steps that are not its names already.
 _TYPES = {"Any": "raw", "Model": "dict"}
@@ -108,12 +112,25 @@ class Action(ActionBase):
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Validate the arguments and act. Ansible calls this."""
         result: dict[str, Any] = {**super().run(tmp, task_vars), "changed": False}
-        self.variables = with_own_python(self._task, task_vars or {})
-        _, arguments = self.validate_argument_spec(self.spec())
+        self.variables = task_vars or {}
         try:
-            return {**result, **self.act(arguments)}
+            self.variables = with_own_python(self._task, self.variables)
+            _, arguments = self.validate_argument_spec(self.spec())
+            result |= self.act(arguments)
         except RefusalError as refusal:
-            return {**result, "failed": True, "msg": str(refusal)}
+            result |= {"failed": True, "msg": str(refusal)}
+        except AnsibleError:
+            # Such as an unreachable node or an undefined variable, which Ansible reports itself.
+            raise
+        except Exception as error:
+            result |= {"failed": True, "msg": describe(error, secret_values(self.values))}
+        if result.get("failed") and self._task.no_log:
+            # Ansible hides the whole result of such a task, including the reason.
+            self._display.error(f"{self.node}: {self._redacted(result.get('msg'))}")
+        return result
+
+    def _redacted(self, message: object) -> str:
+        return redact(str(message), secret_values(self.values))
 
     @property
     def node(self) -> str:
@@ -192,9 +209,17 @@ class Action(ActionBase):
         of_task = self._task.check_mode
         self._task.check_mode = of_task if check_mode is None else check_mode
         try:
-            return dict(self._execute_module(module_name=name, module_args=dict(arguments), task_vars=self.variables))
+            result = dict(self._execute_module(module_name=name, module_args=dict(arguments), task_vars=self.variables))
         finally:
             self._task.check_mode = of_task
+        if result.get("failed") and not result.get("msg"):
+            # Since ansible-core 2.19, a module that crashed outside of `run_module` returns only this summary.
+            reason = getattr(getattr(result.get("exception"), "event", None), "msg", "it gave no reason")
+            result["msg"] = f"The module {name} failed: {self._redacted(reason)}"
+        elif str(result.get("msg")).startswith(UNEXPECTED):
+            # A module knows only its own arguments, but the controller knows all secrets of the inventory.
+            result["msg"] = self._redacted(result["msg"])
+        return result
 
     def ask(self, name: str, arguments: Mapping[str, Any], check_mode: bool | None = None) -> dict[str, Any]:
         """Run a module on the node, and return its result. Raises RefusalError if it has failed."""

@@ -10,7 +10,8 @@
     require_access_rules: "{{ openstack_access_rules | bool }}"
   no_log: "{{ openstack_secure_logging | bool }}"
   register: __openstack_credential
-  failed_when: __openstack_credential.msg is defined and __openstack_credential.problems is undefined
+  # With `no_log`, a failure here would show no reason, so the next task reports it.
+  failed_when: false
   when:
     - inventory_hostname == __openstack_present_nodes | first
     - openstack_model.fencing | default('none') == 'openstack'
@@ -19,6 +20,11 @@
     # Not the keyword `become`: a variable of the inventory would override it.
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
+
+- name: Fail if the fencing credential could not be read
+  ansible.builtin.fail:
+    msg: "{{ __openstack_credential.msg }}"
+  when: __openstack_credential.msg is defined and __openstack_credential.problems is undefined
 
 - name: Compare the cluster with the cloud, and refuse what the cloud would not allow
   ansible.builtin.import_tasks: step.yml
