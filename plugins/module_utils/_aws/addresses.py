@@ -93,6 +93,10 @@ def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, subnet: str, holder
         expected = f"a free address of {vpc.networks[subnet]}"
         plan.problems.append(f"{vip.label}.address = {address!r}: expected {expected}: {problem}")
     origin, tags = (own.origin if own else owner) if owner else "", vpc.tags(reservation)
+    if owner and not own:
+        plan.brought.append(f"the address {address}")
+    if reservation and not own:
+        plan.brought.append(f"the reservation {reservation}")
     if CLUSTER_TAG in tags:
         plan.tag(reservation, tags, request.tags(vip))
         carriers = [reservation] if origin or key in tags else []

@@ -92,6 +92,8 @@ def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, holder: str, anchor
     elif CLUSTER_TAG in tags:
         plan.tag(found["AllocationId"], tags, {**request.tags(vip), **mark})
     else:
+        if VIP_TAG not in tags:
+            plan.brought.append(f"the Elastic IP {found['PublicIp']}")
         origin = {_ORIGIN_TAG: vip.address} if VIP_TAG not in tags and _is_on(found, vip) else {}
         plan.tag(found["AllocationId"], tags, {**mark, **origin})
     now, private = found.get("PrivateIpAddress"), anchored.get(holder, vip.address)

@@ -115,6 +115,9 @@ def plan_policy(aws: Aws, request: Request, seen: Seen) -> Plan:
     bare = [node for node in request.nodes if node not in seen.profiles]
     if bare or (name in roles and not seen.roles.get(name) and name in seen.profiles.values()):
         _create(plan, request, seen)
+    for kind, found in (("role", seen.role), ("instance profile", seen.profile)):
+        if name in roles and found and not _mark(found):
+            plan.brought.append(f"the {kind} {name}")
     for role in roles:
         _write(plan, request, seen, role)
     for node in bare:

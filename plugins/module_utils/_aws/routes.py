@@ -73,6 +73,8 @@ def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, holder: str) -> Non
         if problem := problem or _not_free(request, vpc, vip, (table, destination), mark):
             plan.problems.append(f"{vip.label}: {subject}: expected {problem}")
             continue
+        if route and not mark:
+            plan.brought.append(subject)
         origin = (mark.origin if mark else target(route)) if route else ""
         plan.mark(table, vpc.tags(table), ROUTE_TAG + destination, f"{request.cluster}/{vip.address}", origin)
         if not route:

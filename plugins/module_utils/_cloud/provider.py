@@ -61,6 +61,8 @@ def carry_out(cluster: Cluster, provider: Provider, step: str, check_mode: bool)
         "pending": [phase for phase in PHASES if last.of([phase])],
         # The last plan knows nothing of an object that the step has given back.
         "notes": list(dict.fromkeys([*first.notes, *last.notes])),
+        # A later plan may read a new object before its mark is visible.
+        "brought": first.brought,
         "new": [address for address, now in last.result["public"].items() if now and not public.get(address)],
     }
 

@@ -164,6 +164,8 @@ def _keep(plan: Plan, api: Groups, request: Request, found: Group | None, subjec
         plan.steps.append(Step(subject, None, request.name, partial(api.create, request.name, mark)))
     elif mark and (mark != group.mark or not group.is_marked):
         plan.steps.append(_marking(api, group, mark, subject))
+        if not is_made and not (group.mark and group.joined):
+            plan.brought.append(f"{subject} ({group.id})")
     if missing := [rule for rule in request.rules if rule not in group.rules.values()]:
         add = partial(api.add_rules, group, missing) if found else None
         plan.steps.append(Step(f"new rules of {subject}", None, [rule.shown() for rule in missing], add))

@@ -50,6 +50,7 @@ class Plan:
     :param leftovers: take away what is not wanted, once the nodes have let go of it
     :param problems: why nothing may be changed
     :param notes: what a person has to know, such as what stays and why
+    :param brought: the wanted objects that exist without a mark, and therefore count as brought
     :param result: what the module returns
     :param diff: `before` and `after`, if the module shows more than those of the steps
     """
@@ -59,6 +60,7 @@ class Plan:
     leftovers: list[Step] = field(default_factory=list)
     problems: list[str] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
+    brought: list[str] = field(default_factory=list)
     result: dict[str, Any] = field(default_factory=dict)
     diff: Mapping[str, Any] | None = None
 
@@ -69,6 +71,7 @@ class Plan:
         self.leftovers[:0] = other.leftovers
         self.problems += other.problems
         self.notes += other.notes
+        self.brought += other.brought
         return other.result
 
     def of(self, phases: Iterable[Phase]) -> list[Step]:

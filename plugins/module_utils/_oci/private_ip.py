@@ -197,6 +197,7 @@ def _keep(todo: Plan, network: Network, request: Request, found: PrivateIp) -> d
     """Plan the change of an object that is wanted, and return it as it will be."""
     tags, mark = {**found.tags, **request.tags}, mark_of(found.tags)
     if request.cluster and mark is None:
+        todo.brought.append(f"the private IP {found.address}")
         # What it needs to be given back.
         origin = (found.vnic_id, found.lifetime or EPHEMERAL) if found.vnic_id else ()
         tags = marked(tags, Mark(request.cluster, False, origin))

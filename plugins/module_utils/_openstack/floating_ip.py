@@ -146,6 +146,8 @@ class FloatingIps:
         more = [*marks(self._cluster, request.name), *([_ASSIGNED] if moves and not is_made(found) else [])]
         # One that somebody else has assigned stays as it is.
         tags = with_marks(found, *more) if found in self.own else found.tags
+        if not mark_of(found):
+            plan.brought.append(subject)
         plan.references += tagging(self._neutron, subject, found, tags)
         if moves:
             take = partial(self._neutron.assign_floating_ip, found, request.port_id) if request.port_id else None

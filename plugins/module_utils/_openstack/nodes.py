@@ -52,6 +52,8 @@ class NodePlans:
         ours = {*added_pairs(port, self._cluster), *new.added}
         if node_of(port, self._cluster) is None:
             ours |= allowed(port).intersection(self._unnoted)
+            brought = sorted(allowed(port).intersection(wanted) - ours)
+            self.pairs.brought += [f"the address pair of {subject} for {address}" for address in brought]
         old = merge(port, (), sorted(ours.difference(wanted)))
         during = self._tags(port, node or node_of(port, self._cluster), ours)
         self.tags.steps += tagging(self._neutron, subject, port, during)

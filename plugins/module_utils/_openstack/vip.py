@@ -222,6 +222,8 @@ class Reservations:
         old_name = [] if is_noted else [_NAME + port.name]
         tags = with_marks(port, *marks(self._cluster, request.name), *request.tags, *old_name)
         subject = f"the port of {request.address}"
+        if not mark_of(port):
+            plan.brought.append(f"{subject} ({port.id})")
         plan.steps += [*tagging(self._neutron, subject, port, tags), *self._naming(subject, port, name)]
         return replace(port, name=name, tags=tuple(tags))
 

@@ -35,9 +35,9 @@ _STEPS = {
     "remove": ("leftovers", True),
 }
 # What each step hands on to the next one.
-_KEPT = ("pending", "vips", "fingerprint", "found", "completed_model", "new", "said")
+_KEPT = ("pending", "vips", "fingerprint", "found", "completed_model", "new", "brought", "said")
 # What the module of every cloud returns beside the result of its plan.
-_OF_MODULE = ("changed", "diff", "cloud_changes", "pending", "notes", "new", "invocation", "warnings")
+_OF_MODULE = ("changed", "diff", "cloud_changes", "pending", "notes", "new", "brought", "invocation", "warnings")
 
 
 @dataclass(frozen=True)
@@ -105,6 +105,8 @@ def do_step(request: Request, step: str, earlier: Data, run: Run, always: bool =
     if step in ("members", "examine"):
         return result
     new = [*result["new"], *(earlier["new"] if follows else ())]
+    # Once a step has marked an object, the plans of later steps no longer list it.
+    brought = list(dict.fromkeys([*(earlier["brought"] if follows else ()), *result["brought"]]))
     found = {key: value for key, value in result.items() if key not in _OF_MODULE}
     return {
         **{key: value for key, value in result.items() if key in _OF_MODULE},
@@ -113,8 +115,10 @@ def do_step(request: Request, step: str, earlier: Data, run: Run, always: bool =
         "found": found,
         "completed_model": complete(*CLOUDS[request.cloud].of_vips(request.model, found)),
         "new": new,
+        "brought": brought,
         "said": [
             *_public(request.model, result["public"], new),
+            *_brought(brought),
             *result["notes"],
             *_unlisted(request.model, found["unlisted"]),
         ],
@@ -127,6 +131,16 @@ def _public(model: Model, public: Mapping[str, str | None], new: Collection[str]
         for group in model["groups"]
         for vip in group["vips"]
         if (address := public.get(vip["address"]))
+    ]
+
+
+def _brought(subjects: Sequence[str]) -> list[str]:
+    """A run cannot tell a user's objects from those whose tags were removed, so the note has to fit both."""
+    if not subjects:
+        return []
+    return [
+        "These objects had no tag of the cluster, so they count as brought and a teardown will not delete them: "
+        f"{', '.join(subjects)}. If their tags were removed, delete them yourself after a teardown."
     ]
 
 

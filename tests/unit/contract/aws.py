@@ -215,6 +215,13 @@ class Aws(Tenancy):
     def rename(self, key):
         self.do("CreateTags", Resources=[self._parts(key)[1]], Tags=[{"Key": "Name", "Value": "something else"}])
 
+    def untag(self):
+        now = self.now
+        lists = [each.get("Tags", []) for each in now.objects.values()]
+        for found in (*lists, *now.profile_tags.values(), *(role["tags"] for role in now.roles.values())):
+            found[:] = [tag for tag in found if not tag["Key"].startswith("cloudvip-")]
+        self.account.ec2.history.keep()
+
     def delete(self, key):
         (kind, name, last), now = self._parts(key), self.now
         if kind == "address":

@@ -208,6 +208,15 @@ class Oci(Tenancy):
         else:
             self.set_group(replace(found, name="renamed"))
 
+    def untag(self):
+        cloud = self.cloud
+        updates = {"address": cloud.update_private_ip, "public address": cloud.update_public_ip}
+        for kind, _, found in list(self.things()):
+            if kind == "security group":
+                self.set_group(replace(found, freeform_tags={}))
+            elif kind in updates:
+                self.lab.do(updates[kind](found.id, {"freeform_tags": {}}))
+
     def delete(self, key):
         lab, cloud, (kind, found) = self.lab, self.cloud, self.find(key)
         if kind == "route":

@@ -112,6 +112,8 @@ def _keep(todo: Plan, seen: Survey, vip: Vip, found: PublicIp | None) -> None:
     was_assigned = _ASSIGNED in old.details if old else bool(found and found.private_ip_id)
     details = (*seen.place(vip), *([_ASSIGNED] if was_assigned else []))
     tags = {**(found.tags if found else {}), **vip.tags}
+    if found and not old:
+        todo.brought.append(f"the public IP {found.address}")
     if not old or seen.has_mark(old):
         tags = marked(tags, Mark(seen.cluster.name, is_made, details))
     request = replace(request, tags=tags, defined_tags=vip.defined_tags)
