@@ -46,7 +46,8 @@
           register: update_doctor
           changed_when: false
           failed_when: >-
-            update_doctor.stdout | default('[]', true) | from_json | selectattr('level', 'eq', 'failure')
+            update_doctor.stdout | default('') | length == 0
+            or update_doctor.stdout | from_json | selectattr('level', 'eq', 'failure')
             | rejectattr('subject', 'eq', 'cluster') | length > 0
 
         - name: Let the engine start at boot again

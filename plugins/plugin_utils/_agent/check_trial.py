@@ -25,7 +25,8 @@ Reports = Mapping[str, Mapping[str, Any]]
 
 _LIBRARY = ROLES / "vip_agent" / "files" / "lib"
 _MODULES = (
-    *(f"cloudvip/base/{name}" for name in ("__init__", "clock", "config", "model", "process", "state", "systemd")),
+    *(f"cloudvip/base/{name}" for name in ("__init__", "clock", "config", "crash", "model")),
+    *(f"cloudvip/base/{name}" for name in ("process", "state", "systemd")),
     *(f"cloudvip/{name}" for name in ("__init__", "core/__init__", "core/checks", "core/service_check")),
     *(f"cloudvip_check_trial/{name}" for name in ("__init__", "script_rights", "subject", "trial")),
 )

@@ -34,15 +34,15 @@ print(json.dumps({{
 """
 
 
-def test_no_engine_runs_or_starts_from_the_handover_until_the_node_has_proved_itself(tmp_path):
+def update(tmp_path, node=NODE):
     (tmp_path / "calls").touch()
     for name in "abc":
-        (tmp_path / name).write_text(NODE.format(python=sys.executable))
+        (tmp_path / name).write_text(node.format(python=sys.executable))
         (tmp_path / name).chmod(0o755)
     plays = [{"hosts": "b", "gather_facts": False, "tasks": [{"import_tasks": str(TASKS / "update_node.yml")}]}]
     interpreter = f"{tmp_path}/{{{{ handover_node | default('b') }}}}"
 
-    played = play(
+    return play(
         tmp_path,
         plays,
         "a,b,c",
@@ -51,6 +51,20 @@ def test_no_engine_runs_or_starts_from_the_handover_until_the_node_has_proved_it
         cloudvip_present_nodes=["a", "b", "c"],
         ansible_python_interpreter=interpreter,
     )
+
+
+def test_a_node_whose_doctor_crashes_stays_out_of_service(tmp_path):
+    crash = '**({{"rc": 1, "stdout": "", "stderr": "cloudvip: unexpected KeyError"}} if "doctor" in call else {{}}),'
+
+    played = update(tmp_path, NODE.replace("\n}}))", crash + "\n}}))"))
+
+    assert not played.good
+    assert "cloudvip: unexpected KeyError" in played.output
+    assert "systemctl start" not in (tmp_path / "calls").read_text()
+
+
+def test_no_engine_runs_or_starts_from_the_handover_until_the_node_has_proved_itself(tmp_path):
+    played = update(tmp_path)
 
     assert played.good, played.output
     assert (tmp_path / "calls").read_text().replace("b: ", "").splitlines() == [

@@ -54,7 +54,7 @@ import io
 from cloudvip import cli
 assert cli.main(["cloudvip", "check", "--file", sys.argv[1] + "/none"], io.StringIO(), io.StringIO()) == 0
 ours = {"", ".cli", ".cli.check", ".cli.usage", ".core", ".core.checks"}
-ours |= {".base", ".base.clock", ".base.config", ".base.model"}
+ours |= {".base", ".base.clock", ".base.config", ".base.crash", ".base.model"}
 loaded = {m for m in sys.modules if m.split(".")[0] == "cloudvip"} - {"cloudvip" + name for name in ours}
 print(*loaded | {"ssl", "http", "email", "urllib", "random", "socket", "subprocess", "ipaddress"} & set(sys.modules))
 """

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import subprocess
 import sys
@@ -18,7 +19,7 @@ ROOT = Path(__file__).parents[4]
 LIBRARY = ROOT / "roles/vip_agent/files/lib/cloudvip"
 TEMPLATES = ROOT / "templates" / "vip_agent"
 NETWORK = {"unmanaged": ["02:00:17:00:00:07", "02:00:17:00:00:08"], "unmanaged_names": ["ens8"]}
-BUDGET = 760_000
+BUDGET = 800_000
 ARCHIVE = "/usr/lib/cloudvip/cloudvip.zip"
 
 
@@ -62,6 +63,32 @@ def test_the_entry_points_run(node: Path) -> None:
     assert '<resource-agent name="vips"' in run(node / "vips", "meta-data")
     assert '<resource-agent name="unit"' in run(node / "unit", "meta-data")
     assert '<resource-agent name="fence_cloudvip"' in run(node / "fence_cloudvip", "-o", "metadata")
+
+
+BROKEN_ARGUMENTS = """
+class Arguments(list):
+    def __getitem__(self, _):
+        raise KeyError("https://hooks.example.com/T0PSECRET")
+sys.argv = Arguments(["program", "action"])
+import syslog
+syslog.syslog = lambda _, text: print("journal:", text)
+"""
+
+
+@pytest.mark.parametrize("name", [t.stem for t in sorted(TEMPLATES.glob("*.j2")) if "import main" in t.read_text()])
+def test_every_program_reports_an_exception_and_fails(node: Path, name: str) -> None:
+    program = (node / name).read_text().replace("\nleave(", BROKEN_ARGUMENTS + "leave(")
+
+    done = subprocess.run([sys.executable, "-IS", "-c", program], capture_output=True, text=True, check=False)
+
+    report = (
+        r"unexpected KeyError: 'https://hooks.example.com/\.\.\.' \(at <string>:\d+ in \w+, from cloudvip/[\w/]+.py:\d+"
+    )
+    prefix = "ocf-exit-reason:" if name in ("vips", "unit") else f"{name}: "
+    assert re.fullmatch(f"{prefix}{report}.*\n", done.stderr)
+    assert re.fullmatch(f"journal: {report}.*\n", done.stdout)
+    # Neither "not running" nor "switched off", and no error that blocks a resource.
+    assert done.returncode == 1
 
 
 def test_a_process_goes_on_with_its_own_version_when_the_program_is_replaced(node: Path, tmp_path: Path) -> None:

@@ -4,6 +4,8 @@
 import time
 from typing import Any
 
+from cloudvip.base import crash
+
 
 class Clock:
     """All values in seconds."""
@@ -63,11 +65,10 @@ class StallGuard:
         self._longest = 0.0
         self._lock = threading.Lock()
         self._over = threading.Event()
-        self._thread = threading.Thread(target=self._beat, daemon=True)
 
     def __enter__(self) -> "StallGuard":
         self._last = self._clock.uptime()
-        self._thread.start()
+        crash.start_thread(self._beat)
         return self
 
     def __exit__(self, *_: Any) -> None:

@@ -10,6 +10,8 @@ import time
 from types import MappingProxyType
 from typing import Callable, Mapping, NoReturn, Optional, Sequence, Tuple
 
+from cloudvip.base import crash
+
 _ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C"}
 # As much as the kernel keeps of what a program says and nobody has read.
 _PIPE = 65536
@@ -155,6 +157,8 @@ def detach(work: Callable[[], object]) -> None:
                     os.close(int(descriptor))
         if not os.fork():
             work()
+    except Exception as error:
+        crash.report(error)
     finally:
         os._exit(0)
 

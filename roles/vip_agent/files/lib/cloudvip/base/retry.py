@@ -2,9 +2,9 @@
 """Calls of a cloud: many at the same time, and how long to wait before a failed one is tried again, if at all."""
 
 import collections
-import threading
-from typing import Callable, Deque, Optional, Sequence, TypeVar
+from typing import Callable, Deque, List, Optional, Sequence, TypeVar
 
+from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 
@@ -23,8 +23,12 @@ _PERMISSION_ATTEMPTS = 4
 _CONFLICT_ATTEMPTS = 6
 
 
-def at_once(work: Callable[[_T], None], items: Sequence[_T], deadline: Deadline) -> None:
-    """Work on all items at the same time. Returns at the deadline at the latest, whatever is still going on."""
+def at_once(work: Callable[[_T], None], items: Sequence[_T], deadline: Deadline) -> str:
+    """Work on all items at the same time. Returns at the deadline at the latest, whatever is still going on.
+
+    Returns the report of the first unexpected exception, or an empty string. The other items are still worked on.
+    """
+    crashes: List[str] = []
     waiting: Deque[_T] = collections.deque(items)
 
     def run() -> None:
@@ -33,13 +37,14 @@ def at_once(work: Callable[[_T], None], items: Sequence[_T], deadline: Deadline)
                 item = waiting.popleft()
             except IndexError:
                 return
-            work(item)
+            try:
+                work(item)
+            except Exception as error:
+                crashes.append(crash.report(error))
 
-    threads = [threading.Thread(target=run, daemon=True) for _ in range(min(_POOL, len(items)))]
-    for thread in threads:
-        thread.start()
-    for thread in threads:
+    for thread in [crash.start_thread(run) for _ in range(min(_POOL, len(items)))]:
         thread.join(max(0.0, deadline.remaining()))
+    return crashes[0] if crashes else ""
 
 
 def delay(error: CloudError, attempt: int, calls: int, uniform: Callable[[float, float], float]) -> Optional[float]:

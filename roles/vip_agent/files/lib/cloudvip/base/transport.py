@@ -16,6 +16,7 @@ import time
 from typing import Any, Callable, Dict, List, NamedTuple, Optional
 
 from cloudvip import VERSION
+from cloudvip.base import crash
 from cloudvip.base.errors import CloudError, ErrorKind, classify, with_request_id
 from cloudvip.base.state import State
 
@@ -225,9 +226,7 @@ class Endpoint:
                 found.append(error)
 
         # In a thread of its own, because the system's resolver knows no time limit.
-        thread = threading.Thread(target=ask, daemon=True)
-        thread.start()
-        thread.join(_left(end))
+        crash.start_thread(ask, lambda text: found.append(OSError(text))).join(_left(end))
         answer = found[0] if found else OSError(f"{self._host}: no answer from DNS in time")
         if isinstance(answer, Exception):
             raise answer

@@ -10,6 +10,12 @@ import sys
 import time
 from typing import Callable, Optional, TextIO
 
+from cloudvip.base import crash
+from cloudvip.base.config import ConfigError
+from cloudvip.base.netdev import NetdevError
+from cloudvip.base.process import ProcessError
+from cloudvip.engines.steering import MoveError
+
 GOES_ON = 3
 
 
@@ -76,6 +82,9 @@ def _work(work: Callable[[Person], int], person: Person) -> None:
         os.dup2(null, stream)
     try:
         person.dismiss(work(person))
+    except (ConfigError, MoveError, NetdevError, ProcessError, OSError) as error:
+        person.tell(str(error), True)
+        person.dismiss(1)
     except Exception as error:
-        person.tell(str(error) or repr(error), True)
+        person.tell(f"{crash.report(error)}; {crash.REMEDY}", True)
         person.dismiss(1)

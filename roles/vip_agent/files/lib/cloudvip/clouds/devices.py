@@ -8,7 +8,7 @@ the agent's command line have no password.
 import os
 from typing import Callable, Dict, Mapping, NamedTuple, Optional, Tuple
 
-from cloudvip.base import process
+from cloudvip.base import crash, process
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config, Reader, read
 from cloudvip.base.errors import CloudError, ErrorKind
@@ -59,6 +59,7 @@ class Devices(Power):
             )
             for node, reader in ((node, top.object(node)) for node in top.names())
         }
+        crash.hide(*(secret for device in self.devices.values() for secret in device.secrets))
 
     def state(self, instance_id: str, deadline: Deadline) -> str:
         """ON or OFF."""

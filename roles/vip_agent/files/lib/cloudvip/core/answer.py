@@ -3,6 +3,7 @@
 
 from typing import Dict, List, NamedTuple, Optional, Set
 
+from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.model import Claim, Presence
@@ -70,8 +71,11 @@ def ask(mover: Mover, claim: Claim, deadline: Deadline) -> Answer:
         config = mover.config()
         return Answer(config, mover.cloud(config).locate(claim.vips, deadline))
     except (ConfigError, OSError) as error:
-        unknown = Location(Presence.UNKNOWN, f"the cloud cannot be asked: {error}")
-        return Answer(None, {vip.address: unknown for vip in claim.vips})
+        reason = str(error)
+    except Exception as error:
+        reason = crash.report(error)
+    unknown = Location(Presence.UNKNOWN, f"the cloud cannot be asked: {reason}")
+    return Answer(None, {vip.address: unknown for vip in claim.vips})
 
 
 def _parts(missing: str) -> Set[str]:

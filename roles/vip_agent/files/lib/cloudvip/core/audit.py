@@ -4,6 +4,7 @@
 import contextlib
 from typing import Any, Callable, Dict, List, Optional, Sequence, Set, Tuple
 
+from cloudvip.base import crash
 from cloudvip.base.clock import Deadline, StallGuard
 from cloudvip.base.config import Config
 from cloudvip.base.model import HOLD_DOWN, Claim, Decision, Operation, Outcome, Presence, Vip, decide, may_take_back
@@ -67,6 +68,9 @@ def audit(
             return mover.unless_released(name, lock, result)
         except (NetdevError, OSError) as error:
             return Result(Outcome.FAILED, str(error))
+        except Exception as error:
+            # The monitor has found the addresses in place, and the next node would run into the same bug.
+            return mover.unless_released(name, lock, Result(Outcome.SUCCESS, crash.report(error)))
 
 
 def _decide(mover: Mover, claim: Claim, answer: Answer, not_again: Optional[Set[str]]) -> Decision:

@@ -9,10 +9,11 @@ import json
 import math
 import os
 import re
-import threading
+from functools import partial
 from types import MappingProxyType
 from typing import Any, Callable, Dict, Iterable, List, Mapping, NamedTuple, Optional, Sequence, Tuple
 
+from cloudvip.base import crash
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Reader, is_group_name, read
 
@@ -210,8 +211,7 @@ def failing(checks: Iterable[Check], seconds: float = math.inf) -> Dict[str, str
     running = []
     for check in checks:
         limit = min(check.timeout, seconds)
-        thread = threading.Thread(target=attempt, args=(check, limit), daemon=True)
-        thread.start()
+        thread = crash.start_thread(partial(attempt, check, limit), partial(results.setdefault, check.name))
         running.append((check.name, limit, thread, Deadline(clock, limit + _GRACE)))
     reasons = {}
     for name, limit, thread, deadline in running:
@@ -251,7 +251,11 @@ def failing_later(checks: Sequence[Check], seconds: float = math.inf) -> Dict[st
             os.setgid(account.pw_gid)
             os.setuid(account.pw_uid)
             with os.fdopen(writer, "w") as stream:
-                json.dump(_failing_in_program(checks, seconds, account.pw_name), stream)
+                try:
+                    found = _failing_in_program(checks, seconds, account.pw_name)
+                except Exception as error:
+                    found = dict.fromkeys((check.name for check in checks), crash.report(error))
+                json.dump(found, stream)
         finally:
             os._exit(0)
     os.close(writer)

@@ -5,6 +5,7 @@ import contextlib
 from functools import partial
 from typing import Any, Callable, Dict, List, NamedTuple, Optional, Sequence, Tuple
 
+from cloudvip.base import crash
 from cloudvip.base.clock import Clock, Deadline, StallGuard
 from cloudvip.base.config import CHECKS_FILE, CONFIG_FILE, Config, ConfigError, IsTold, always_told
 from cloudvip.base.log import Log
@@ -470,8 +471,6 @@ class Mover:
 
         fields: gets what the log should know.
         """
-        import threading
-
         began = self.clock.monotonic()
         results: Dict[str, Assigned] = {}
         broken: List[str] = []
@@ -487,16 +486,14 @@ class Mover:
                 broken.append(str(error))
             fields["cloud_ms"] = self._ms(began)
 
-        calls = threading.Thread(target=assign, daemon=True)
-        if decision.assign:
-            calls.start()
+        calls = crash.start_thread(assign, broken.append) if decision.assign else None
         try:
             self.netdev.change(interfaces, decision.add)
         except NetdevError as error:
             # Not sent any more: an address that this node cannot carry is better off where it is.
             broken.append(str(error))
         fields["interfaces_ms"] = self._ms(began)
-        if decision.assign:
+        if calls:
             calls.join()
         moved = [results[vip.address] for vip in decision.assign if vip.address in results]
         fields["retries"] = sum(max(0, result.attempts - 1) for result in moved) or ""

@@ -7,6 +7,7 @@ The election waits for no service. So the addresses come first, and a service st
 import threading
 from typing import Dict, List, Optional
 
+from cloudvip.base import crash
 from cloudvip.base.config import ConfigError
 from cloudvip.base.process import ProcessError
 from cloudvip.base.systemd import RUNNING, Systemctl, Unit, systemctl
@@ -46,8 +47,7 @@ class ServiceRunner:
             if not wanted:
                 self._failed = ""
             if self._thread is None and self._services():
-                self._thread = threading.Thread(target=self._go_on, daemon=True)
-                self._thread.start()
+                self._thread = crash.start_thread(self._go_on)
             self._changed.notify()
 
     def failed(self) -> str:
@@ -77,7 +77,13 @@ class ServiceRunner:
                 while self._wanted is None:
                     self._changed.wait()
                 wanted, self._wanted = self._wanted, None
-            if not self.settle(wanted):
+            try:
+                is_settled = self.settle(wanted)
+            except Exception as error:
+                # Without this thread, the services would never follow the group again.
+                crash.report(error)
+                is_settled = False
+            if not is_settled:
                 with self._changed:
                     if self._wanted is None:
                         self._changed.wait(_RETRY)

@@ -4,6 +4,7 @@
 import threading
 from typing import Set
 
+from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import ConfigError
 from cloudvip.base.model import HOLD_DOWN, Group, Outcome, Presence
@@ -42,7 +43,7 @@ class GroupWorker:
 
     def start(self) -> None:
         """Start the thread. An unexpected error ends the process, which systemd starts again."""
-        threading.Thread(target=self._run, daemon=True).start()
+        crash.start_thread(self._run, lambda _: leave(1))
 
     def promote(self, resumed: bool = False, alone: bool = False) -> None:
         """This node is master. resumed: it was before this process was there. alone: it has heard no other one yet."""
@@ -88,12 +89,8 @@ class GroupWorker:
         return claim is not None and claim.complete
 
     def _run(self) -> None:
-        try:
-            while True:
-                self.step()
-        except BaseException as error:
-            self._mover.log.warning(f"vrrp {self._name}: {error!r}")
-            leave(1)
+        while True:
+            self.step()
 
     def step(self) -> None:
         """Wait for what is to be done next and do it, or until an election changes the schedule."""

@@ -13,7 +13,7 @@ import shlex
 import shutil
 from typing import Any, Callable, Dict, List, Mapping, NamedTuple, Optional, TextIO, Tuple
 
-from cloudvip.base import process
+from cloudvip.base import crash, process
 from cloudvip.base.clock import Clock
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.log import Log
@@ -57,12 +57,15 @@ class Hook(NamedTuple):
 
     def masked(self, text: str) -> str:
         """An error without the hook's secrets, which servers and programs tend to repeat."""
+        for secret in self.secrets():
+            text = text.replace(secret, "...")
+        return text
+
+    def secrets(self) -> List[str]:
+        """The secret parts of the target, and the words in them, the longest first."""
         label, *secrets = self._parts()
         pieces = {piece for secret in secrets for piece in (secret, *re.split(r"[/?&=:@\s]", secret))}
-        for piece in sorted(pieces, key=len, reverse=True):
-            if len(piece) >= _SHORTEST_SECRET and piece not in label:
-                text = text.replace(piece, "...")
-        return text
+        return sorted((p for p in pieces if len(p) >= _SHORTEST_SECRET and p not in label), key=len, reverse=True)
 
     def _parts(self) -> List[str]:
         """The part that may be shown, and then the others."""
@@ -149,6 +152,7 @@ class Notifier:
         send: Callable[[Hook, Mapping[str, Any]], None],
         results: State,
     ) -> None:
+        crash.hide(*(secret for hook in hooks for secret in hook.secrets()))
         self._queues = [_Queue(hook) for hook in hooks]
         self._spool = spool
         self._clock = clock
@@ -199,6 +203,9 @@ class Notifier:
             self._send(hook, {key: value for key, value in event.items() if key != "told"})
         except (CloudError, process.ProcessError) as failure:
             error = " ".join(hook.masked(str(failure)).split())
+        except Exception as failure:
+            # The other hooks still get their messages.
+            error = crash.report(failure)
         self._note(LAST, hook, event, error)
         return error
 

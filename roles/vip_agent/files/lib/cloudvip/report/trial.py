@@ -13,7 +13,7 @@ import sys
 import zipfile
 from typing import Iterator, List
 
-from cloudvip.base import process
+from cloudvip.base import crash, process
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import CONFIG_FILE, ConfigError, read
 from cloudvip.base.findings import Finding, Level, failure
@@ -60,7 +60,7 @@ def _modules(archive: str) -> Iterator[Finding]:
         try:
             importlib.import_module(name)
         except Exception as error:
-            text = f"{sys.executable} cannot load {name}: {type(error).__name__}: {error}"
+            text = f"{sys.executable} cannot load {name}: {crash.describe(error)}"
             yield failure("program", text, "keep the version of cloudvip that the nodes run, or use another Python")
             return
 

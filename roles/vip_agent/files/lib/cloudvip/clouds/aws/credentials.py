@@ -8,6 +8,7 @@ import threading
 import time
 from typing import Dict, NamedTuple, Optional
 
+from cloudvip.base import crash
 from cloudvip.base.clock import Clock
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.state import State
@@ -88,7 +89,9 @@ class Credentials:
         """The kept ones, or else new ones. Of many threads, only one asks the service. Raises CloudError."""
         with self._lock:
             kept = self.cached()
-            return kept if kept and kept != refused else self.fetch()
+            credential = kept if kept and kept != refused else self.fetch()
+        crash.hide(credential.secret, credential.token)
+        return credential
 
     def fetch(self) -> Credential:
         """Ask the service, and keep what it says. Raises CloudError."""

@@ -26,6 +26,7 @@ _STALE = 360.0
 _UNSEEN = "unseen-"
 # How often a call tries to get credentials if the node has none. Another node may well have some.
 _CREDENTIAL_ATTEMPTS = 2
+_LATE = "EC2 did not answer in time"
 
 
 class _Moved(NamedTuple):
@@ -34,7 +35,7 @@ class _Moved(NamedTuple):
     seconds: float = 0.0
     attempts: int = 0
     request_id: str = ""
-    error: Optional[CloudError] = CloudError(ErrorKind.RETRYABLE, "EC2 did not answer in time")
+    error: Optional[CloudError] = None
     is_missing: bool = False
     retried: str = ""
 
@@ -69,9 +70,10 @@ class Aws(Client, Driver):
                 alone = is_refused and len(calls[key]) > 1
                 moved[part] = self._move([part], key[0], deadline, may_send, lambda: 1) if alone else result
 
-        at_once(move, list(enumerate(calls)), deadline)
+        crashed = at_once(move, list(enumerate(calls)), deadline)
+        unfinished = _Moved(error=CloudError(ErrorKind.RETRYABLE, crashed or _LATE))
         for vip in vips:
-            results = [moved.get(part, _Moved()) for part in parts_of(vip)]
+            results = [moved.get(part, unfinished) for part in parts_of(vip)]
             last = max(results, key=lambda result: (result.error is not None, result.seconds))
             gone = missing(part for part, result in zip(parts_of(vip), results) if result.is_missing)
             with contextlib.suppress(OSError):
@@ -123,7 +125,8 @@ class Aws(Client, Driver):
         for part in (part for vip in vips for part in parts_of(vip)):
             parts.setdefault(part.action, []).append(part)
         owners: Dict[Part, Optional[str]] = {}
-        unknown = dict.fromkeys(parts, Location(Presence.UNKNOWN, "EC2 did not answer in time"))
+        late = Location(Presence.UNKNOWN, _LATE)
+        unknown = dict.fromkeys(parts, late)
 
         def look(action: str) -> None:
             try:
@@ -132,8 +135,9 @@ class Aws(Client, Driver):
             except CloudError as error:
                 unknown[action] = Location(Presence.UNKNOWN, str(error), refused=error.kind is ErrorKind.PERMISSION)
 
-        at_once(look, list(parts), deadline)
-        failed, claims = dict(unknown), filter(None, map(self._state.claim, self._state.claimed_groups()))
+        unfinished = late._replace(detail=at_once(look, list(parts), deadline) or _LATE)
+        failed = {action: unfinished if place is late else place for action, place in dict(unknown).items()}
+        claims = filter(None, map(self._state.claim, self._state.claimed_groups()))
         ages = {address: self.clock.now() - at for claim in claims for address, at in claim.since.items()}
         return {
             vip.address: next((failed[part.action] for part in parts_of(vip) if part.action in failed), None)

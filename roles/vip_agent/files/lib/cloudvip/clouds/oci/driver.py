@@ -98,8 +98,8 @@ class Oci(Client, Driver):
         def left() -> int:
             return len(vips) - len(results)
 
-        at_once(lambda vip: report(self._assign(vip, deadline, may_send, left)), vips, deadline)
-        late = CloudError(ErrorKind.RETRYABLE, "UpdatePrivateIp: no answer in time")
+        crashed = at_once(lambda vip: report(self._assign(vip, deadline, may_send, left)), vips, deadline)
+        late = CloudError(ErrorKind.RETRYABLE, crashed or "UpdatePrivateIp: no answer in time")
         for vip in vips:
             report(Assigned(vip, 0.0, 0, "", late))
 
@@ -119,7 +119,7 @@ class Oci(Client, Driver):
             except CloudError as error:
                 problems[key] = str(explained(error, f"List{kind.name}s"))
 
-        at_once(look, sorted({(ids(vip).vnic_id, kind_of(vip)) for vip in vips}), deadline)
+        crashed = at_once(look, sorted({(ids(vip).vnic_id, kind_of(vip)) for vip in vips}), deadline)
         located = {}
         for vip in vips:
             key = (ids(vip).vnic_id, kind_of(vip))
@@ -127,17 +127,18 @@ class Oci(Client, Driver):
                 here = canonical(vip.address) in present[key]
                 located[vip.address] = Location(Presence.HERE if here else Presence.ELSEWHERE)
             else:
-                located[vip.address] = Location(Presence.UNKNOWN, problems.get(key, _LATE))
+                located[vip.address] = Location(Presence.UNKNOWN, problems.get(key, crashed or _LATE))
         away = [vip for vip in vips if located[vip.address].presence is Presence.ELSEWHERE]
-        located.update((vip.address, Location(Presence.UNKNOWN, _LATE)) for vip in away)
+        confirmed: Dict[str, Location] = {}
 
         def confirm(vip: Vip) -> None:
             try:
-                located[vip.address] = self._confirmed(vip, deadline)
+                confirmed[vip.address] = self._confirmed(vip, deadline)
             except CloudError as error:
-                located[vip.address] = Location(Presence.UNKNOWN, str(error))
+                confirmed[vip.address] = Location(Presence.UNKNOWN, str(error))
 
-        at_once(confirm, away, deadline)
+        unfinished = Location(Presence.UNKNOWN, at_once(confirm, away, deadline) or _LATE)
+        located.update((vip.address, confirmed.get(vip.address, unfinished)) for vip in away)
         return located
 
     def _confirmed(self, vip: Vip, deadline: Deadline) -> Location:

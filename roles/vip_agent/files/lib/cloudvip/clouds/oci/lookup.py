@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What people and timers ask of the API: who has each VIP, by one list per subnet, and a new token."""
 
-import threading
 from typing import Callable, Dict, List, Sequence, Tuple, TypeVar
 
+from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Presence, Vip
+from cloudvip.base.retry import at_once
 from cloudvip.clouds.driver import Location, nowhere
 from cloudvip.clouds.oci.client import Client, Kind, PrivateIp, ids, kind_of, missing
 
@@ -23,8 +24,8 @@ def holders(client: Client, vips: Sequence[Vip], seconds: float) -> Dict[str, Lo
         places.setdefault((kind_of(vip), ids(vip).subnet_id), []).append(vip)
     found: Dict[str, Location] = {}
 
-    def look(place: Tuple[Kind, str], mine: List[Vip]) -> None:
-        kind, subnet_id = place
+    def look(place: Tuple[Kind, str]) -> None:
+        (kind, subnet_id), mine = place, places[place]
         try:
             items = client.find(kind, {"subnetId": subnet_id}, deadline)
             # A list may leave out what no VNIC has: read the object itself.
@@ -35,12 +36,7 @@ def holders(client: Client, vips: Sequence[Vip], seconds: float) -> Dict[str, Lo
             unknown = Location(Presence.UNKNOWN, str(error), refused=refused, lasting=lasting)
             found.update((vip.address, unknown) for vip in mine)
 
-    threads = [threading.Thread(target=look, args=item, daemon=True) for item in places.items()]
-    for thread in threads:
-        thread.start()
-    for thread in threads:
-        thread.join(max(0.0, deadline.remaining()))
-    late = Location(Presence.UNKNOWN, f"no answer within {seconds:.0f} s")
+    late = Location(Presence.UNKNOWN, at_once(look, list(places), deadline) or f"no answer within {seconds:.0f} s")
     return {vip.address: found.get(vip.address, late) for vip in vips}
 
 
@@ -97,9 +93,7 @@ def within(seconds: float, work: Callable[[], _T]) -> _T:
         except CloudError as error:
             failures.append(error)
 
-    thread = threading.Thread(target=run, daemon=True)
-    thread.start()
-    thread.join(seconds)
+    crash.start_thread(run, lambda text: failures.append(CloudError(ErrorKind.FATAL, text))).join(seconds)
     if failures:
         raise failures[0]
     if not results:

@@ -8,6 +8,7 @@ import json
 from email.utils import parsedate_to_datetime
 from typing import Any, Callable, Dict, Optional
 
+from cloudvip.base import crash
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Reader, read
 from cloudvip.base.errors import CloudError, ErrorKind, with_request_id
@@ -46,6 +47,7 @@ class Nova(Instances):
         self._keystone = Endpoint(settings.text("auth_url", _is_url, "a URL"), ca_bundle, state)
         self._nova = Endpoint(settings.text("endpoint", _is_url, "a URL"), ca_bundle, state)
         self._credential = {key: settings.text(key, bool, "a text") for key in ("id", "secret")}
+        crash.hide(self._credential["secret"])
         self._token = ""
 
     def state(self, server_id: str, deadline: Deadline) -> str:

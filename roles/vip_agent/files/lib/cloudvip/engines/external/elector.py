@@ -10,6 +10,7 @@ import math
 import threading
 from typing import Callable, Dict, Optional
 
+from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.core.mover import Mover
@@ -40,8 +41,7 @@ class _Asker:
         """The next answer; None while it has not come."""
         if self._thread is None:
             self._answer = Answer(SILENT)
-            self._thread = threading.Thread(target=self._ask, args=(config,), daemon=True)
-            self._thread.start()
+            self._thread = crash.start_thread(lambda: self._ask(config))
         self._thread.join(_WAIT)
         if self._thread.is_alive():
             return None

@@ -7,6 +7,7 @@ Pacemaker writes the parameters to its input, a `name=value` in each line. Peopl
 import os
 from typing import TYPE_CHECKING, Callable, Dict, Sequence, TextIO
 
+from cloudvip.base import crash
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.process import ProcessError, run
 
@@ -45,7 +46,14 @@ def main(
     argv: the program's name and options. data: the parameters, if there are no options. connect: makes what needs root
     and the network.
     """
-    options = _options(argv[1:]) if len(argv) > 1 else _parameters(data)
+    try:
+        return _act(_options(argv[1:]) if len(argv) > 1 else _parameters(data), output, errors, connect)
+    except Exception as error:
+        errors.write(f"fence_cloudvip: {crash.report(error)}; {crash.REMEDY}\n")
+        return FAILED
+
+
+def _act(options: Dict[str, str], output: TextIO, errors: TextIO, connect: Callable[[], "Fencing"]) -> int:
     action, plug = options.get("action", "reboot"), options.get("plug", "")
     # The cluster's controller asks for this as a user who can read nothing else.
     if action == "metadata":

@@ -6,7 +6,7 @@ import re
 from typing import Callable, Dict, Iterable, Mapping, Sequence, TextIO
 
 from cloudvip import VERSION
-from cloudvip.base import process
+from cloudvip.base import crash, process
 from cloudvip.base.clock import StallGuard
 from cloudvip.base.config import ConfigError, is_group_name
 from cloudvip.base.model import Operation, Outcome
@@ -44,6 +44,16 @@ def main(
     argv: the program's name and the action. environment: OCF_RESKEY_group, OCF_RESKEY_CRM_meta_timeout (milliseconds)
     and OCF_CHECK_LEVEL. errors: where a reason for a failure goes in the form that the cluster shows to people.
     """
+    try:
+        return _run(argv, environment, output, errors, make_mover)
+    except Exception as error:
+        _explain(errors, crash.report(error))
+        return OCF_ERR_GENERIC
+
+
+def _run(
+    argv: Sequence[str], environment: Mapping[str, str], output: TextIO, errors: TextIO, make_mover: Callable[[], Mover]
+) -> int:
     action = argv[1] if len(argv) == 2 else ""
     if action == "meta-data":
         from cloudvip.engines.pacemaker.metadata import VIPS

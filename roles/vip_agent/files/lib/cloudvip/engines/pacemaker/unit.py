@@ -10,7 +10,7 @@ import time
 from typing import Mapping, Sequence, TextIO, Tuple
 
 from cloudvip import VERSION
-from cloudvip.base import process
+from cloudvip.base import crash, process
 from cloudvip.base.systemd import RUNNING, Systemctl, Unit, known_as, systemctl
 from cloudvip.core.service_check import CHECK_PAUSE, Health, ServiceHealth
 
@@ -38,6 +38,14 @@ def main(
     argv: the program's name and the action. environment: OCF_RESKEY_unit and OCF_RESKEY_CRM_meta_timeout in
     milliseconds. errors: where a reason for a failure goes in the form that the cluster shows to people.
     """
+    try:
+        return _run(argv, environment, output, errors, run)
+    except Exception as error:
+        errors.write(f"ocf-exit-reason:{crash.report(error)}\n")
+        return OCF_ERR_GENERIC
+
+
+def _run(argv: Sequence[str], environment: Mapping[str, str], output: TextIO, errors: TextIO, run: Systemctl) -> int:
     action = argv[1] if len(argv) == 2 else ""
     if action == "meta-data":
         from cloudvip.engines.pacemaker.metadata import UNIT

@@ -4,6 +4,7 @@
 import math
 from typing import Callable, Dict, Iterator, List, Optional, Tuple
 
+from cloudvip.base import crash
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
 from cloudvip.base.findings import MISSING, PLAYBOOK, Finding, Level, failure, ok, warning
@@ -88,6 +89,8 @@ def examine(node: Node) -> Verdict:
             findings += step(node)
         except ConfigError as error:
             findings.append(failure("configuration", str(error), PLAYBOOK))
+        except Exception as error:
+            findings.append(failure("program", crash.report(error), crash.REMEDY))
     return Verdict(findings)
 
 
