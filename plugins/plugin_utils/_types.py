@@ -100,6 +100,8 @@ class Model(TypedDict, total=False):
 
     groups: list[Group]
     absent: list[ModelVip]
+    # PODs in whose subnet no node has an interface yet. Their addresses may exist in the cloud all the same.
+    unattached: list[ModelVip]
     checks: list[dict[str, Any]]
     services: list[dict[str, Any]]
     # Only the kinds of the hooks, because their addresses are secrets.

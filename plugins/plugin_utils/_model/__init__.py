@@ -65,7 +65,8 @@ def build(raw: object, settings: Settings) -> Model:
     # Include PODs that have no interfaces yet, so that a duplicate id is found before they get any.
     router_ids = virtual_router_ids(vips, all_read, settings, problems)
     ports = read_ports(settings, problems)
-    vips = [vip for vip in vips if not is_unattached(vip, ports, settings.predicted)]
+    unattached = [vip for vip in vips if is_unattached(vip, ports, settings.predicted)]
+    vips = [vip for vip in vips if vip not in unattached]
     network = cloud_named(settings.cloud)
     bindings = {vip.name: bind(vip, ports, settings.predicted, network, problems) for vip in vips}
     check_capacity(vips, bindings, settings, problems)
@@ -107,6 +108,8 @@ def build(raw: object, settings: Settings) -> Model:
         ],
         "absent": [_as_data(vip, bindings[vip.name]) for vip in vips if vip.state == "absent"],
     }
+    if unattached:
+        model["unattached"] = [_as_data(pod, {}) for pod in unattached]
     if settings.quorum_device:
         model["quorum_device"] = str(settings.quorum_device)
     model |= linger_of(model, settings)

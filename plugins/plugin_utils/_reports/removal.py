@@ -23,11 +23,17 @@ def without_vips(model: Model, node: str = "") -> Model:
     :param node: a node that leaves the cluster. The model is then that of a cluster of its own.
     """
     if node:
-        return {**without_vips({**model, "groups": [], "absent": []}), "nodes": [node], "engine": "none"}
-    vips: list[ModelVip] = [{**vip, "state": "absent"} for group in model["groups"] for vip in group["vips"]]
+        return {
+            **without_vips({**model, "groups": [], "absent": [], "unattached": []}),
+            "nodes": [node],
+            "engine": "none",
+        }
+    present = [*(vip for group in model["groups"] for vip in group["vips"]), *model.get("unattached", ())]
+    vips: list[ModelVip] = [{**vip, "state": "absent"} for vip in present]
     nothing: Model = {"checks": [], "services": [], "notify": [], "groups": [], "router": False}
     rest: Model = {**model}
     rest.pop("routing", None)
+    rest.pop("unattached", None)
     return complete({**rest, **nothing, "absent": [*model["absent"], *vips]}, {})
 
 
