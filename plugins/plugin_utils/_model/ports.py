@@ -128,6 +128,8 @@ def bind(
     # If only some nodes are in its subnet, the others are on another link, where nobody looks for it.
     may_be_outside = cloud.routes_addresses or not cloud.has_ports
     is_outside = may_be_outside and not any(port.network_of(vip.address) for own in ports.values() for port in own)
+    # The cloud finds an absent VIP by its address, whichever interfaces the nodes still have in its subnet.
+    is_deleted_by_address = vip.state == "absent" and cloud.has_ports
     for node, own in ports.items():
         candidates = [port for port in own if port.network_of(vip.address)]
         if is_outside and vip.interface is None and cloud.routes_addresses:
@@ -143,7 +145,7 @@ def bind(
             continue
         if not candidates:
             # An earlier removal may have stopped half-way, and a new node may lack a port that the others have.
-            if not _may_lack_ports(vip, predicted):
+            if not (is_deleted_by_address or _may_lack_ports(vip, predicted)):
                 nodes_of.setdefault(("address", _subnets(own, vip.address.version)), []).append(node)
             continue
         names = " or ".join(str(port.interface) for port in candidates)
@@ -153,7 +155,7 @@ def bind(
                 expectation = f"{names}, the interface of {{}} in the subnet of {vip.address}"
                 nodes_of.setdefault(("interface", expectation), []).append(node)
                 continue
-        elif len(candidates) > 1:
+        elif len(candidates) > 1 and not is_deleted_by_address:
             expectation = f"{names}, as several interfaces of {{}} are in the subnet of {vip.address}"
             nodes_of.setdefault(("interface", expectation), []).append(node)
             continue

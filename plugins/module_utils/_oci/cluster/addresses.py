@@ -17,4 +17,10 @@ def plan(seen: Survey) -> Plan:
     todo = private_ip.plan(seen.cloud.network, [*seen.requests.values()], [*seen.private_ips.values()], {}, holders)
     for shown in todo.result.values():
         shown["compartment_id"] = seen.subnets[shown["subnet_id"]].compartment_id
+    todo.notes += [
+        f"The run has not looked for {vip.label} {vip.address}: no node has a VNIC in its subnet. If the address still "
+        "exists, move its line to cloudvip_pods, and add its subnet_id."
+        for vip in seen.cluster.vips
+        if not seen.subnet_of(vip)
+    ]
     return todo

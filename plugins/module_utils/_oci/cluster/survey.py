@@ -103,12 +103,12 @@ class Survey:
         return next(iter(self.subnets.values())).vcn_id
 
     def subnet_of(self, vip: Vip) -> str:
-        """Return the subnet of a VIP; nothing for an absent one whose VNICs are gone."""
+        """Return the subnet of a VIP; nothing for an absent one that is in none of `subnets`."""
         known = (self.vnics[each.id].subnet_id for each in vip.interfaces.values() if each.id in self.vnics)
         subnet_id = next(known, vip.subnet_id or "")
         if vip.is_wanted and not subnet_id:
             raise PlanError([f"{vip.label}: expected that the controller may read the nodes' VNICs in its subnet"])
-        return subnet_id
+        return subnet_id or next((key for key in self.subnets if self.with_prefix(key, vip.address)), "")
 
     def place(self, vip: Vip) -> Place:
         """Return where a VIP is."""
