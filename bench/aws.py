@@ -75,7 +75,7 @@ class Contest:
         for node in (self._new, self._old):
             node.sh("systemctl stop keepalived cloudvip-vrrp")
         self._new.sh(_INSTALL)
-        core = botocore.session.Session(profile="lab")
+        core = botocore.session.Session(profile="admin")
         core.set_config_variable("config_file", str(_CONFIG))
         iam = boto3.Session(botocore_session=core).client("iam", verify=str(_CA))
         policy = {"Statement": [{"Effect": "Allow", "Action": "ec2:DescribeInstances", "Resource": "*"}]}

@@ -68,7 +68,7 @@ def _variables(cloud: str) -> dict[str, object]:
             authority = paths.STATE / "pki/ca.pem"
             return {"AWS_CONFIG_FILE": paths.STATE / "aws/config", "AWS_PROFILE": "lab", "AWS_CA_BUNDLE": authority}
         case "openstack":
-            return {"OS_CLIENT_CONFIG_FILE": installation.home() / "clouds.yaml", "OS_CLOUD": "member"}
+            return {"OS_CLIENT_CONFIG_FILE": installation.home() / "clouds.yaml", "OS_CLOUD": "controller"}
     return {}
 
 

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import importlib
+import json
 import re
 import sys
 from collections.abc import Iterable, Mapping
@@ -19,14 +20,6 @@ OPERATIONS = {
     "notify": ("PublishMessage",),
     "fence": ("GetInstance", "InstanceAction"),
 }
-# The calls that the controller makes only in certain cases.
-OCCASIONAL = (
-    ("the region is not the tenancy's home region", "ListRegionSubscriptions"),
-    ("a group is in another identity domain than `Default`", "ListDomains"),
-    ("`oci_policy_info` is asked what is missing, or the policy is somebody else's", "GetCompartment"),
-    ("another instance has the address of a VIP, or is or was a node of a cluster of this name", "ListVnicAttachments"),
-    ("the same", "GetInstance"),
-)
 
 
 def source(module: str) -> Any:
@@ -69,10 +62,51 @@ def permissions(page: Path) -> str:
         ("feature", "operation", "permissions"),
         ((f"`{feature}`", call, needs[call]) for feature, calls in OPERATIONS.items() for call in calls),
     )
-    parts["the calls of the controller"] = table(
-        ("when", "operation", "permissions"), ((when, call, needs[call]) for when, call in OCCASIONAL)
+    return filled(page, {**parts, **_controller_in_oci(), **_controller_in_openstack()})
+
+
+def _cases(cases: Iterable[Any], head: str) -> list[str]:
+    rows = ((case.when, ", ".join(f"`{each}`" for each in case.permissions)) for case in cases)
+    return table(("when", head), rows)
+
+
+def _controller_in_oci() -> dict[str, list[str]]:
+    cases = dict(source("lab.permissions").OCI)
+
+    def statements(*names: str) -> list[str]:
+        return [f"    allow group OPERATORS to {each}" for name in names for each in cases.pop(name).permissions]
+
+    return {
+        "the controller's statements": statements("always", "iam"),
+        "Terraform's statements": statements("terraform"),
+        "the controller's further statements": _cases(cases.values(), "`allow group OPERATORS to`"),
+    }
+
+
+def _controller_in_openstack() -> dict[str, list[str]]:
+    known = source("lab.permissions")
+    rules = (
+        json.dumps(dict(zip(("service", "method", "path"), known.access_rule(each), strict=True)))
+        for each in known.everything(known.OPENSTACK)
     )
-    return filled(page, parts)
+    command = "    openstack application credential create cloudvip --role member --access-rules '[\n      "
+    optional = (case for name, case in known.OPENSTACK.items() if name != "always")
+    return {
+        "the controller's credential": [command + ",\n      ".join(rules) + "]'"],
+        "the optional access rules": _cases(optional, "rules"),
+    }
+
+
+def aws(page: Path) -> str:
+    """The page about AWS, with the controller's permissions."""
+    return filled(page, {"the controller's actions": _cases(source("lab.permissions").AWS.values(), "actions")})
+
+
+def aws_policy(_file: Path) -> str:
+    """An IAM policy with all permissions of the controller."""
+    known = source("lab.permissions")
+    statement = {"Effect": "Allow", "Action": sorted(known.everything(known.AWS)), "Resource": "*"}
+    return json.dumps({"Version": "2012-10-17", "Statement": [statement]}, indent=2) + "\n"
 
 
 def support(page: Path) -> str:
@@ -88,5 +122,5 @@ def support(page: Path) -> str:
 
 def pages() -> dict[Path, str]:
     """The text that each page is to have."""
-    writers = {ROOT / "docs" / "permissions.md": permissions, ROOT / "docs" / "support.md": support}
-    return {page: write(page) for page, write in writers.items()}
+    writers = {"permissions.md": permissions, "aws.md": aws, "aws-controller.json": aws_policy, "support.md": support}
+    return {ROOT / "docs" / name: write(ROOT / "docs" / name) for name, write in writers.items()}

@@ -10,6 +10,7 @@ from collections import deque
 from dataclasses import dataclass, field
 from ipaddress import IPv4Network
 
+from lab import permissions
 from lab.aws.wire import AwsError, Object
 from lab.topology import REGION, Topology
 
@@ -51,7 +52,8 @@ VPC, GATEWAY = stable_id("vpc", "lab"), stable_id("igw", "lab")
 class Account:
     """addresses: the private ones of each interface, its primary one first. roles: the policies of each by name.
 
-    denied: patterns of the actions that the administrator is not permitted. keys: who manages each key in KMS.
+    granted: patterns of the actions that the controller is permitted, unless they also match one in `denied`.
+    keys: who manages each key in KMS.
     most_groups: the quota of security groups for each interface. released: public addresses, which do not come back.
     """
 
@@ -61,6 +63,7 @@ class Account:
     profiles: dict[str, list[str]] = field(default_factory=dict)
     profile_tags: dict[str, list[Object]] = field(default_factory=dict)
     instance_profiles: dict[str, str] = field(default_factory=dict)
+    granted: tuple[str, ...] = permissions.everything(permissions.AWS)
     denied: list[str] = field(default_factory=list)
     keys: dict[str, str] = field(default_factory=dict)
     most_groups: int = 5

@@ -15,7 +15,7 @@ from starlette.types import ASGIApp, Receive, Scope, Send
 
 from lab.aws import addresses, iam, instances, reads, wire
 from lab.aws.account import Account, History
-from lab.aws.keys import Keys
+from lab.aws.keys import CONTROLLER, Keys
 from lab.aws.wire import AwsError, Object
 from lab.cloud.faults import SHIFT, FaultMiddleware, Faults
 from lab.cloud.http import Events, caller_by_address
@@ -89,9 +89,9 @@ class Ec2:
         await Response(body, status, media_type="text/xml")(scope, receive, send)
 
     def _describe_key(self, key: str) -> Response:
-        """All that there is of KMS, which speaks JSON."""
+        """All that there is of KMS, which speaks JSON. Every caller counts as the controller."""
         account = self.history.now
-        if key not in account.keys or iam.matches(account.denied, "kms:DescribeKey"):
+        if key not in account.keys or not iam.may_controller(account, "kms:DescribeKey"):
             return JSONResponse({"__type": "AccessDeniedException", "message": "Not authorized"}, 400)
         return JSONResponse({"KeyMetadata": {"KeyId": key, "KeyManager": account.keys[key]}})
 
@@ -104,9 +104,8 @@ class Ec2:
         self._throttle(action)
         if key.role:
             iam.authorize(self.history.ago(self._faults.lag()), key.role, key.instance, f"{service}:{action}", asked)
-        elif iam.matches(self.history.now.denied, f"{service}:{action}"):
-            code = "AccessDenied" if service == "iam" else "UnauthorizedOperation"
-            raise AwsError(code, f"You are not authorized to perform this operation: {service}:{action}.", 403)
+        elif key == CONTROLLER:
+            iam.authorize_controller(self.history.now, f"{service}:{action}", asked)
         if asked.get("DryRun"):
             raise AwsError("DryRunOperation", "Request would have succeeded, but DryRun flag is set.", 412)
         if action in reads.READS:

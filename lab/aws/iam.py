@@ -16,6 +16,10 @@ T = TypeVar("T")
 _LONGEST_POLICIES = 10240
 # The parameters that name the resources of an action. One that has none needs the resource "*".
 _RESOURCES = ("AllocationId", "InstanceIds", "NetworkInterfaceId")
+# These actions hand a role to a service, which IAM grants as iam:PassRole.
+_PASSING = ("iam:AddRoleToInstanceProfile", "ec2:AssociateIamInstanceProfile")
+# IAM grants the tags of a new object apart from its creation.
+_TAGGING = {"iam:CreateRole": "iam:TagRole", "iam:CreateInstanceProfile": "iam:TagInstanceProfile"}
 
 
 def _get(found: Mapping[str, T], name: str) -> T:
@@ -113,6 +117,25 @@ ACTIONS: Mapping[str, Callable[[Account, Object], Object]] = {
 
 def matches(patterns: str | Iterable[str], text: str) -> bool:
     return any(fnmatchcase(text, pattern) for pattern in ([patterns] if isinstance(patterns, str) else patterns))
+
+
+def may_controller(account: Account, action: str) -> bool:
+    return matches(account.granted, action) and not matches(account.denied, action)
+
+
+def authorize_controller(account: Account, action: str, asked: Object) -> None:
+    """Raises AwsError unless the controller is permitted the action, and the actions that it depends on."""
+    needed = [action]
+    if action in _PASSING:
+        needed.append("iam:PassRole")
+    if asked.get("TagSpecifications"):
+        needed.append("ec2:CreateTags")
+    if asked.get("Tags") and action in _TAGGING:
+        needed.append(_TAGGING[action])
+    for each in needed:
+        if not may_controller(account, each):
+            code = "AccessDenied" if action.startswith("iam:") else "UnauthorizedOperation"
+            raise AwsError(code, f"You are not authorized to perform this operation: {each}.", 403)
 
 
 def authorize(account: Account, role: str, instance: str, action: str, asked: Object) -> None:

@@ -25,7 +25,7 @@ _NEW_EVERY, _LIFE, _SKEW = 3600, 6 * 3600, 300
 
 
 class Key(NamedTuple):
-    """That of an instance's role, or the administrator's, which has neither."""
+    """The key of an instance's role, or of a user, which has no role and no instance."""
 
     id: str
     secret: str
@@ -36,18 +36,21 @@ class Key(NamedTuple):
 
 
 ADMINISTRATOR = Key("LABADMINISTRATOR", "only-the-lab-accepts-this")
+CONTROLLER = Key("LABCONTROLLER", "only-the-lab-accepts-this-too")
 
 
 def write_config(path: Path, endpoint: str, ca_file: Path | None = None) -> None:
-    """A file with the profile `lab`, for boto3 and the AWS CLI."""
-    settings = {
-        "region": REGION,
-        "endpoint_url": endpoint,
-        "ca_bundle": ca_file,
-        "aws_access_key_id": ADMINISTRATOR.id,
-        "aws_secret_access_key": ADMINISTRATOR.secret,
-    }
-    text = "[profile lab]\n" + "".join(f"{key} = {value}\n" for key, value in settings.items() if value)
+    """Write a file for boto3 and the AWS CLI, with the controller's profile `lab` and the profile `admin`."""
+    text = ""
+    for profile, user in (("lab", CONTROLLER), ("admin", ADMINISTRATOR)):
+        settings = {
+            "region": REGION,
+            "endpoint_url": endpoint,
+            "ca_bundle": ca_file,
+            "aws_access_key_id": user.id,
+            "aws_secret_access_key": user.secret,
+        }
+        text += f"[profile {profile}]\n" + "".join(f"{key} = {value}\n" for key, value in settings.items() if value)
     path.parent.mkdir(exist_ok=True)
     # Another lab may be reading it.
     if not path.exists() or path.read_text() != text:
@@ -56,7 +59,7 @@ def write_config(path: Path, endpoint: str, ca_file: Path | None = None) -> None
 
 class Keys:
     def __init__(self) -> None:
-        self._known = {ADMINISTRATOR.id: ADMINISTRATOR}
+        self._known = {user.id: user for user in (ADMINISTRATOR, CONTROLLER)}
 
     def issue(self, role: str, instance: str, now: float) -> Key:
         """The same for an hour."""

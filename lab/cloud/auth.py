@@ -27,7 +27,7 @@ from cryptography.x509.oid import NameOID
 from jwt.algorithms import RSAAlgorithm
 
 from lab.cloud.errors import ApiError, not_authenticated
-from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID, USER, USER_ID
+from lab.cloud.names import ADMINISTRATOR_ID, COMPARTMENT_ID, TENANCY_ID, USER, USER_ID
 from lab.cloud.pki import Pki, fingerprint
 from lab.cloud.state import Cloud
 from lab.topology import REALM_KEY
@@ -64,7 +64,7 @@ class Principal:
 
     @property
     def is_admin(self) -> bool:
-        return self.id == USER_ID
+        return self.id == ADMINISTRATOR_ID
 
 
 @dataclass(frozen=True)
@@ -119,6 +119,7 @@ class Authenticator:
         self._pki = pki
         self.clock = clock
         self.token_ttl = token_ttl
+        self._users = {f"{TENANCY_ID}/{user}/{pki.user_fingerprint}": user for user in (USER_ID, ADMINISTRATOR_ID)}
         # A claim brings the same token dozens of times at once, and to check it is most of what a signature costs.
         self._decoded = lru_cache(maxsize=256)(self._decode)
         key_der = pki.token_key.public_key().public_bytes(
@@ -133,8 +134,8 @@ class Authenticator:
         self._check(request, signature, _SIGNED_WITH_BODY if with_body else _SIGNED)
         if signature.key_id.startswith("ST$"):
             principal, key = self._token(signature.key_id.removeprefix("ST$"), self.clock() + request.shift)
-        elif signature.key_id == f"{TENANCY_ID}/{USER_ID}/{self._pki.user_fingerprint}":
-            principal, key = Principal(USER_ID, USER), self._pki.user_key
+        elif signature.key_id in self._users:
+            principal, key = Principal(self._users[signature.key_id], USER), self._pki.user_key
         else:
             raise not_authenticated()
         _verify(key, request, signature)

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 
 from lab.cloud.auth import Principal
 from lab.cloud.errors import ApiError, body, invalid, missing, not_found
-from lab.cloud.names import COMPARTMENT_ID, COMPARTMENTS, TENANCY_ID
+from lab.cloud.names import COMPARTMENT_ID, COMPARTMENTS, TENANCY_ID, USER_ID
 from lab.cloud.records import Tags
 from lab.cloud.state import Cloud
 from lab.topology import REGION
@@ -59,7 +59,7 @@ class Call:
             "request.operation": self.operation,
             "request.region": REGION,
             "request.principal.id": self.principal.id,
-            "request.principal.type": "instance",
+            "request.principal.type": "user" if self.principal.id == USER_ID else "instance",
             "request.principal.compartment.id": COMPARTMENT_ID,
             "target.compartment.id": compartment_id,
         }
@@ -84,7 +84,8 @@ class Call:
     def body(self, *keys: str) -> dict[str, Any]:
         """The JSON object sent, without its nulls. Raises ApiError 400, also for a key that the lab does not know.
 
-        The real service may know more keys; to ignore one would be to pretend.
+        The real service may know more keys; to ignore one would be to pretend. Defined tags need a permission of their
+        own, without which it raises ApiError 404.
         """
         try:
             data = json.loads(self.raw_body)
@@ -92,6 +93,8 @@ class Call:
             raise _unparsable() from error
         if not isinstance(data, dict):
             raise _unparsable()
+        if data.get("definedTags"):
+            self.require(TENANCY_ID, "TAG_NAMESPACE_USE")
         return self.known(data, *keys)
 
     def known(self, data: Mapping[str, Any], *keys: str) -> dict[str, Any]:

@@ -14,14 +14,24 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from lab import permissions
 from lab.cloud import policy
 from lab.cloud.errors import ApiError, invalid, missing, not_found
-from lab.cloud.names import COMPARTMENT_ID, COMPARTMENTS, DEFAULT_DOMAIN, TENANCY_ID, TENANCY_NAME
+from lab.cloud.names import (
+    COMPARTMENT_ID,
+    COMPARTMENTS,
+    DEFAULT_DOMAIN,
+    FURTHER_COMPARTMENT_ID,
+    TENANCY_ID,
+    TENANCY_NAME,
+    USER_ID,
+)
 from lab.cloud.records import Tags, added, changed, find, new_etag, now, without
 from lab.topology import REGION, ocid
 
 MAX_LAG = 3600.0
 """For so many seconds it is known what was permitted before."""
+_OPERATORS = policy.Group(ocid("group", "operators"), "operators")
 
 
 @dataclass(frozen=True)
@@ -68,13 +78,15 @@ class Iam:
     """The identity service's part of the tenancy.
 
     `lag` says by how many seconds of `clock` the rest of the cloud is behind, and `home_region` is where the tenancy
-    takes changes; all three may be changed while it runs.
+    takes changes. `granted` has the controller's statements, as lab.permissions writes them; no listing of policies
+    shows these. All four may be changed while it runs.
     """
 
     def __init__(self) -> None:
         self.clock: Callable[[], float] = time.monotonic
         self.lag: Callable[[], float] = lambda: 0.0
         self.home_region = REGION
+        self.granted = permissions.everything(permissions.OCI)
         self._state = _State()
         self._history = [(-math.inf, self._state)]
 
@@ -100,7 +112,8 @@ class Iam:
         return next(state for since, state in reversed(self._history) if since <= known_at)
 
     def reset(self) -> None:
-        """No groups and no policies, everywhere at once."""
+        """No groups and no policies, everywhere at once. The controller has its documented permissions."""
+        self.granted = permissions.everything(permissions.OCI)
         self._state = _State()
         self._history = [(-math.inf, self._state)]
 
@@ -121,10 +134,13 @@ class Iam:
             if policy.parse_rule(g.matching_rule).holds(variables)
         )
 
-    def permitted(self, instance_id: str, permission: str, compartment_id: str, variables: Mapping[str, str]) -> bool:
-        """Whether the policies let the instance use the permission on something in that compartment."""
+    def permitted(self, caller_id: str, permission: str, compartment_id: str, variables: Mapping[str, str]) -> bool:
+        """Whether the policies let an instance or the controller use the permission in that compartment."""
         above = [(TENANCY_ID, TENANCY_NAME), *(c for c in COMPARTMENTS.items() if c[0] == compartment_id)]
-        request = policy.Request(permission, self.groups_of(instance_id), tuple(above), variables)
+        if caller_id == USER_ID:
+            request = policy.Request(permission, frozenset({_OPERATORS}), tuple(above), variables)
+            return policy.permitted([operators_statement(text) for text in self.granted], request)
+        request = policy.Request(permission, self.groups_of(caller_id), tuple(above), variables)
         return any(
             policy.permitted([policy.parse_statement(s) for s in p.statements], request)
             for p in self._in_force.policies.values()
@@ -237,6 +253,13 @@ class Iam:
                 raise invalid(
                     f"Compartment {{{statement.scope}}} does not exist or is not part of the policy compartment subtree"
                 )
+
+
+def operators_statement(text: str) -> policy.Statement:
+    """Parse a statement of lab.permissions, with the lab's compartments in place of the placeholders."""
+    compartments = {"COMPARTMENT": COMPARTMENT_ID, "NETWORK": FURTHER_COMPARTMENT_ID}
+    grant = " ".join(compartments.get(word, word) for word in text.split())
+    return policy.parse_statement(f"allow group {_OPERATORS.name} to {grant}", "group")
 
 
 def _check_rule(rule: str) -> None:

@@ -14,8 +14,10 @@ FURTHER_COMPARTMENT_ID = ocid("compartment", FURTHER_COMPARTMENT_NAME)
 COMPARTMENTS = {COMPARTMENT_ID: COMPARTMENT_NAME, FURTHER_COMPARTMENT_ID: FURTHER_COMPARTMENT_NAME}
 """Those below the root. Everything is in the first one, but a subnet and what is in it may be in the further one."""
 USER_ID = ocid("user", "admin")
+"""The controller, who has the permissions of lab.permissions."""
+ADMINISTRATOR_ID = ocid("user", "administrator")
 USER = "user"
-"""How the administrator is called where a caller is named; instances go by their own name."""
+"""How both users are called where a caller is named; instances go by their own name."""
 NAMESPACE = "labns"
 FURTHER_REGION = "lab-emu-2"
 REGIONS = {REGION: REGION_KEY, FURTHER_REGION: "LA2"}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lab's keys and certificates: TLS of the API, the instances' identities, the token issuer, the user's API key."""
+"""The lab's keys and certificates: TLS of the API, the instances' identities, the token issuer, the users' API key."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
-from lab.cloud.names import COMPARTMENT_ID, REGIONS, TENANCY_ID, USER_ID
+from lab.cloud.names import ADMINISTRATOR_ID, COMPARTMENT_ID, REGIONS, TENANCY_ID, USER_ID
 from lab.topology import API_ADDRESS, REALM_DOMAIN, REGION, Topology
 
 _YEARS_10 = timedelta(days=3650)
@@ -112,6 +112,8 @@ def _sdk_config(key_file: Path, key_print: str) -> bytes:
         "region": REGION,
         "key_file": str(key_file),
     }
+    # A profile inherits from DEFAULT, so both users have the same key.
+    parser["admin"] = {"user": ADMINISTRATOR_ID}
     text = io.StringIO()
     parser.write(text, space_around_delimiters=False)
     return text.getvalue().encode()

@@ -48,6 +48,13 @@ _RESOURCES: dict[str, tuple[str, str, str, str]] = {
         "SUBNET_CREATE SUBNET_UPDATE SUBNET_DELETE SUBNET_MOVE",
     ),
     "vcns": ("VCN_READ", "", "", "VCN_ATTACH VCN_DETACH VCN_UPDATE VCN_CREATE VCN_DELETE VCN_MOVE"),
+    "internet-gateways": (
+        "INTERNET_GATEWAY_READ",
+        "",
+        "",
+        "INTERNET_GATEWAY_ATTACH INTERNET_GATEWAY_DETACH INTERNET_GATEWAY_UPDATE INTERNET_GATEWAY_CREATE"
+        " INTERNET_GATEWAY_DELETE INTERNET_GATEWAY_MOVE",
+    ),
     "route-tables": (
         "ROUTE_TABLE_READ",
         "",
@@ -83,6 +90,26 @@ _RESOURCES: dict[str, tuple[str, str, str, str]] = {
         "INSTANCE_UPDATE INSTANCE_CREATE_IMAGE INSTANCE_POWER_ACTIONS INSTANCE_ATTACH_VOLUME INSTANCE_DETACH_VOLUME",
         "INSTANCE_CREATE INSTANCE_DELETE INSTANCE_ATTACH_SECONDARY_VNIC INSTANCE_DETACH_SECONDARY_VNIC INSTANCE_MOVE",
     ),
+    "instance-images": (
+        "INSTANCE_IMAGE_INSPECT",
+        "INSTANCE_IMAGE_READ",
+        "INSTANCE_IMAGE_UPDATE",
+        "INSTANCE_IMAGE_CREATE INSTANCE_IMAGE_DELETE INSTANCE_IMAGE_MOVE",
+    ),
+    "app-catalog-listing": (
+        "APP_CATALOG_LISTING_INSPECT",
+        "APP_CATALOG_LISTING_READ",
+        "",
+        "APP_CATALOG_LISTING_SUBSCRIBE",
+    ),
+    "volumes": ("VOLUME_INSPECT", "", "VOLUME_UPDATE VOLUME_WRITE", "VOLUME_CREATE VOLUME_DELETE VOLUME_MOVE"),
+    "volume-attachments": (
+        "VOLUME_ATTACHMENT_INSPECT",
+        "VOLUME_ATTACHMENT_READ",
+        "VOLUME_ATTACHMENT_UPDATE",
+        "VOLUME_ATTACHMENT_CREATE VOLUME_ATTACHMENT_DELETE",
+    ),
+    "tag-namespaces": ("TAG_NAMESPACE_INSPECT", "", "TAG_NAMESPACE_USE", ""),
     "objectstorage-namespaces": ("", "OBJECTSTORAGE_NAMESPACE_READ", "", "OBJECTSTORAGE_NAMESPACE_UPDATE"),
     "compartments": (
         "COMPARTMENT_INSPECT",
@@ -106,6 +133,7 @@ _NETWORK = (
     "vnic-attachments",
     "subnets",
     "vcns",
+    "internet-gateways",
     "route-tables",
     "network-security-groups",
     "security-lists",
@@ -114,7 +142,8 @@ _NETWORK = (
 )
 _FAMILIES: dict[str, tuple[str, ...]] = {
     "virtual-network-family": _NETWORK,
-    "instance-family": ("instances",),
+    "instance-family": ("instances", "instance-images", "app-catalog-listing", "volume-attachments"),
+    "volume-family": ("volumes", "volume-attachments"),
     "all-resources": tuple(_RESOURCES),
 }
 # What the aggregate grants beyond its members.
@@ -291,11 +320,11 @@ def parse_rule(text: str) -> Condition:
 
 
 @lru_cache
-def parse_statement(text: str) -> Statement:
-    """`allow dynamic-group … to … in … [where …]`. Raises PolicyError with what was expected where."""
+def parse_statement(text: str, subject_type: str = "dynamic-group") -> Statement:
+    """`allow SUBJECT_TYPE … to … in … [where …]`. Raises PolicyError with what was expected where."""
     tokens = _Tokens(text)
     tokens.expect("allow")
-    tokens.expect("dynamic-group")
+    tokens.expect(subject_type)
     by: Literal["id", "name"] = "name"
     domain = DEFAULT_DOMAIN
     if tokens.accept("id"):

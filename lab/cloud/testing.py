@@ -22,7 +22,7 @@ from lab.cloud.auth import TOKEN_TTL, Authenticator
 from lab.cloud.faults import Fault, Faults
 from lab.cloud.http import server
 from lab.cloud.imds import create_imds
-from lab.cloud.names import TENANCY_ID, USER_ID
+from lab.cloud.names import ADMINISTRATOR_ID, TENANCY_ID
 from lab.cloud.pki import Pki, ensure
 from lab.cloud.state import Cloud, Effects, NullEffects
 from lab.topology import REGION, Topology
@@ -34,8 +34,9 @@ _T = TypeVar("_T")
 class Running:
     """A cloud that is being served.
 
-    `url` is the base of every service, `events` what was asked of it (see lab.cloud.http.Events), `sdk_config` and
-    `sdk_config_file` the administrator's. With tls, clients must trust `pki.ca_file` (REQUESTS_CA_BUNDLE).
+    `url` is the base of every service, `events` what was asked of it (see lab.cloud.http.Events). `sdk_config` is the
+    administrator's. In `sdk_config_file`, the default profile is the controller's, and `admin` the administrator's.
+    With tls, clients must trust `pki.ca_file` (REQUESTS_CA_BUNDLE).
     """
 
     url: str
@@ -144,7 +145,7 @@ def running(
         effects=effects,
         events=events,
         sdk_config={
-            "user": USER_ID,
+            "user": ADMINISTRATOR_ID,
             "fingerprint": pki.user_fingerprint,
             "tenancy": TENANCY_ID,
             "region": REGION,

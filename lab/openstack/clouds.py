@@ -12,6 +12,8 @@ import yaml
 from openstack.config import OpenStackConfig
 from openstack.connection import Connection
 
+from lab import permissions
+
 REGION = "RegionOne"
 ADMIN_PASSWORD = "admin"
 PROJECT = "demo"
@@ -31,6 +33,12 @@ class User(NamedTuple):
 
 
 USERS = (
+    User(
+        "controller",
+        PROJECT,
+        "member",
+        tuple(map(permissions.access_rule, permissions.everything(permissions.OPENSTACK))),
+    ),
     User("member", PROJECT, "member"),
     User("limited", PROJECT, "member", (("network", "GET", "/v2.0/**"), ("network", "PUT", "/v2.0/ports/*"))),
     User(

@@ -26,9 +26,10 @@ def seed() -> Path:
     programs = sorted(p.name for p in _FILES.joinpath("programs").iterdir() if p.is_file())
     parts = [_FILES.joinpath("programs", name).read_bytes() for name in programs]
     sources = [_FILES.joinpath(name).read_bytes() for name in _SOURCES]
+    users = repr(clouds.USERS).encode()
     # First, because both are made with the same lock held otherwise.
     installation.programs()
-    return installation.once(f"seed-{installation.digest(*parts, *sources)}", _sow)
+    return installation.once(f"seed-{installation.digest(*parts, *sources, users)}", _sow)
 
 
 def _sow(directory: Path) -> None:

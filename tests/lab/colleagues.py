@@ -88,7 +88,7 @@ class Aws:
 
     def __init__(self, _lab):
         self.variables = {}
-        session = botocore.session.Session(profile="lab")
+        session = botocore.session.Session(profile="admin")
         session.set_config_variable("config_file", str(paths.STATE / "aws/config"))
         options = {"verify": str(paths.STATE / "pki/ca.pem"), "config": Config(proxies={})}
         self.ec2, self.iam = session.create_client("ec2", **options), session.create_client("iam", **options)
@@ -150,7 +150,7 @@ class OpenStack:
 
     def __init__(self, _lab):
         file = paths.STATE / "openstack/clouds.yaml"
-        self.variables = {"cloudvip_openstack_cloud": "member", "cloudvip_openstack_config_file": str(file)}
+        self.variables = {"cloudvip_openstack_cloud": "controller", "cloudvip_openstack_config_file": str(file)}
         self.network = clouds.connect_as(file, "member").network
 
     def _port(self, address):

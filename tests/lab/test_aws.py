@@ -36,7 +36,7 @@ class Pair:
         }
         self.vips = self.settings["cloudvip_vips"]
         files = {"config_file": str(paths.STATE / "aws/config"), "ca_bundle": str(paths.STATE / "pki/ca.pem")}
-        self._login = {"profile": "lab", "region": None, "timeout": 30, **files}
+        self._login = {"profile": "admin", "region": None, "timeout": 30, **files}
 
     def run(self, playbook, *arguments, checkout=ROOT):
         self._file.write_text(yaml.safe_dump(self.settings))

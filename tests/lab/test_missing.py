@@ -104,7 +104,7 @@ class Pair:
 
     def _aws(self, action, **parameters):
         files = {"config_file": str(paths.STATE / "aws/config"), "ca_bundle": str(paths.STATE / "pki/ca.pem")}
-        Aws({"profile": "lab", "region": None, "timeout": 30, **files}).call(f"ec2:{action}", parameters)
+        Aws({"profile": "admin", "region": None, "timeout": 30, **files}).call(f"ec2:{action}", parameters)
 
 
 @pytest.fixture(scope="module", params=ALL, ids="-".join)

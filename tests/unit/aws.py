@@ -57,7 +57,7 @@ class Account:
         self.endpoint, self.metadata_url = f"https://{api}", f"http://{metadata}/latest"
         keys.write_config(directory / "config", self.endpoint)
         self.login = {"profile": "lab", "config_file": str(directory / "config"), "ca_bundle": str(found.ca_file)}
-        self.admin = Aws({**self.login, "region": None, "timeout": 10})
+        self.admin = Aws({**self.login, "profile": "admin", "region": None, "timeout": 10})
 
     @property
     def now(self):

@@ -1,7 +1,7 @@
 ---
 cloudvip_engine: pacemaker
 cloudvip_cloud: openstack
-cloudvip_openstack_cloud: member
+cloudvip_openstack_cloud: controller
 cloudvip_openstack_config_file: /var/lib/cloudvip-lab/openstack/clouds.yaml
 cloudvip_profile: fast
 cloudvip_vips:

@@ -18,7 +18,7 @@ NODES = ("n1", "n2")
 def client(monkeypatch: pytest.MonkeyPatch) -> Any:
     """Makes clients of the lab's administrator."""
     monkeypatch.setenv("AWS_CONFIG_FILE", str(paths.STATE / "aws/config"))
-    return lambda service: boto3.Session(profile_name="lab").client(service, verify=str(paths.STATE / "pki/ca.pem"))
+    return lambda service: boto3.Session(profile_name="admin").client(service, verify=str(paths.STATE / "pki/ca.pem"))
 
 
 def test_no_instance_can_get_the_address_of_the_vip(client: Any) -> None:

@@ -19,7 +19,7 @@ class Project(contract.Tenancy):
 
     def __init__(self, plane):
         self.plane, self.neutron = plane, plane.connect("member").network
-        self.connection = {"cloud": "member", "config_file": str(plane.clouds), "timeout": 5}
+        self.connection = {"cloud": "controller", "config_file": str(plane.clouds), "timeout": 5}
         self.impossible = {
             ("public address", "rename"): "a floating IP has no name",
             ("address pair", "rename"): "it has no name",

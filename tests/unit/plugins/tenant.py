@@ -63,6 +63,6 @@ class Tenant:
         )
         return port
 
-    def access(self, cloud: str = "member") -> dict[str, Any]:
+    def access(self, cloud: str = "controller") -> dict[str, Any]:
         """Return the options with which a module reaches the cloud as somebody."""
         return {"config_file": str(self.plane.clouds), "cloud": cloud}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lab's Oracle Cloud, spoken to by the real SDK, with administrator rights and only the topology's VNICs."""
+"""The lab's Oracle Cloud, spoken to by the real SDK, as the controller and with only the topology's VNICs."""
 
 from __future__ import annotations
 

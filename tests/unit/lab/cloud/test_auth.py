@@ -137,7 +137,7 @@ def refused(act: Callable[..., Any], *arguments: Any) -> int:
 def test_the_users_key_is_accepted(authenticator: Authenticator, user_key: rsa.RSAPrivateKey, user_key_id: str) -> None:
     for request, names in ((READ, NAMES), (MOVE, NAMES_WITH_BODY)):
         principal = authenticator.authenticate(signed(request, user_key, user_key_id, names))
-        assert (principal.name, principal.is_admin) == (USER, True)
+        assert (principal.name, principal.is_admin) == (USER, False)
 
 
 def test_an_instance_gets_a_token_with_the_claims_of_a_real_one(

@@ -21,8 +21,10 @@ def group(world: World, domain: str | None = None) -> str:
 
 
 def allow(world: World, name: str, statement: str, compartment_id: str = COMPARTMENT_ID) -> dict[str, Any]:
-    policy = world.cloud.identity.policies(compartment_id).create(
-        name, {"description": "d", "statements": [f"allow dynamic-group {statement}"]}
+    policy = (
+        world.session(config_profile_name="admin")
+        .identity.policies(compartment_id)
+        .create(name, {"description": "d", "statements": [f"allow dynamic-group {statement}"]})
     )
     return {"id": policy.id, "name": name, **policy.fields}
 

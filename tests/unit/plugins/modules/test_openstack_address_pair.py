@@ -31,7 +31,7 @@ class Pairs:
     def __call__(
         self,
         *addresses: str,
-        cloud: str = "member",
+        cloud: str = "controller",
         check: bool = False,
         connect: Callable[[AnsibleModule], Neutron] = session.connect,
         **entry: Any,

@@ -25,7 +25,7 @@ class Group:
         self.nodes = [tenant.node(address) for address in NODES]
         self.neutron = tenant.plane.connect("member").network
 
-    def __call__(self, cloud: str = "member", check: bool = False, **options: Any) -> dict[str, Any]:
+    def __call__(self, cloud: str = "controller", check: bool = False, **options: Any) -> dict[str, Any]:
         given = {"rules": peer_rules(ENGINES["pacemaker"].traffic), "ports": self.nodes, **options}
         return self.run(
             main, check=check, name=self.name, cluster=self.tenant.cluster, **given, **self.tenant.access(cloud)

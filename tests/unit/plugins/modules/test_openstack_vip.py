@@ -34,7 +34,7 @@ class Cluster:
     def __call__(
         self,
         *vips: dict[str, Any],
-        cloud: str = "member",
+        cloud: str = "controller",
         check: bool = False,
         connect: Callable[[AnsibleModule], Neutron] = session.connect,
     ) -> dict[str, Any]:

@@ -63,7 +63,7 @@ class Player:
 
     def run(self, module: str, options: Mapping[str, Any], check: bool) -> dict[str, Any]:
         return succeeded(
-            run_module(module, {"cloud": "member", "config_file": str(self.plane.clouds), **options}, check)
+            run_module(module, {"cloud": "controller", "config_file": str(self.plane.clouds), **options}, check)
         )
 
     def build(self, *vips: Mapping[str, Any], engine: str = "pacemaker", security: bool = True) -> None:
@@ -156,7 +156,7 @@ class Player:
         *vips: Mapping[str, Any],
         tasks: tuple[str, ...] = ("main", "references", "absent"),
         arguments: tuple[str, ...] = (),
-        cloud: str = "member",
+        cloud: str = "controller",
         engine: str = "pacemaker",
         players: str = "web1",
         fencing: str = "",

@@ -1,0 +1,133 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The permissions of the controller in each cloud.
+
+The lab's controller has all of these and no others, and `make reference` writes them into the manual.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import NamedTuple
+
+
+class Case(NamedTuple):
+    """`when` tells the manual's reader who needs the `permissions`, in addition to those of the case `always`."""
+
+    when: str
+    permissions: tuple[str, ...]
+
+
+def _actions(service: str, names: str) -> tuple[str, ...]:
+    return tuple(f"{service}:{name}" for name in names.split())
+
+
+# Policy statements, without "allow group OPERATORS to". COMPARTMENT has the nodes, and NETWORK a subnet.
+OCI = {
+    "always": Case("always", ("manage virtual-network-family in compartment id COMPARTMENT",)),
+    "iam": Case(
+        "unless `cloudvip_oci_iam` is false",
+        ("manage dynamic-groups in tenancy", "manage policies in compartment id COMPARTMENT"),
+    ),
+    "pods": Case("the cluster has PODs", ("manage instances in compartment id COMPARTMENT",)),
+    "other instances": Case(
+        "a node leaves, or another instance has a VIP's address or was in a cluster of this name",
+        ("read instances in compartment id COMPARTMENT",),
+    ),
+    "network compartment": Case(
+        "a subnet is in another compartment",
+        ("manage virtual-network-family in compartment id NETWORK", "manage policies in compartment id NETWORK"),
+    ),
+    "defined tags": Case("a VIP has `defined_tags`", ("use tag-namespaces in tenancy",)),
+    "home region": Case("the region is not the tenancy's home region", ("inspect tenancies in tenancy",)),
+    "domain": Case("the dynamic group is in another identity domain than `Default`", ("inspect domains in tenancy",)),
+    "other policies": Case(
+        "the policy is somebody else's, or `doctor.yml` is to name what the nodes lack",
+        ("inspect compartments in tenancy", "read policies in tenancy"),
+    ),
+    # The first three are Oracle's common policy "Let users launch compute instances". The last one permits
+    # ListAvailabilityDomains.
+    "terraform": Case(
+        "Terraform",
+        (
+            "manage instance-family in compartment id COMPARTMENT",
+            "use volume-family in compartment id COMPARTMENT",
+            "read app-catalog-listing in tenancy",
+            "inspect compartments in compartment id COMPARTMENT",
+        ),
+    ),
+}
+
+# Actions of an IAM policy.
+AWS = {
+    "always": Case(
+        "always",
+        _actions(
+            "ec2",
+            "Describe* CreateTags DeleteTags AssignPrivateIpAddresses UnassignPrivateIpAddresses "
+            "GetSubnetCidrReservations CreateSubnetCidrReservation DeleteSubnetCidrReservation",
+        ),
+    ),
+    "security group": Case(
+        "unless `cloudvip_aws_security` is false",
+        _actions(
+            "ec2",
+            "CreateSecurityGroup DeleteSecurityGroup AuthorizeSecurityGroupIngress AuthorizeSecurityGroupEgress "
+            "RevokeSecurityGroupIngress RevokeSecurityGroupEgress ModifyNetworkInterfaceAttribute",
+        ),
+    ),
+    "iam": Case(
+        "unless `cloudvip_aws_iam` is false",
+        _actions("iam", "GetInstanceProfile GetRole GetRolePolicy ListRolePolicies PutRolePolicy DeleteRolePolicy"),
+    ),
+    "instance profile": Case(
+        "the same, if a node has no instance profile",
+        (
+            *_actions(
+                "iam",
+                "CreateRole TagRole PassRole DeleteRole ListAttachedRolePolicies ListInstanceProfilesForRole "
+                "CreateInstanceProfile TagInstanceProfile DeleteInstanceProfile "
+                "AddRoleToInstanceProfile RemoveRoleFromInstanceProfile",
+            ),
+            *_actions("ec2", "AssociateIamInstanceProfile DisassociateIamInstanceProfile"),
+        ),
+    ),
+    "routes": Case(
+        "a VIP is routed or has `routes`",
+        _actions("ec2", "CreateRoute ReplaceRoute DeleteRoute ModifyNetworkInterfaceAttribute"),
+    ),
+    "public ip": Case(
+        "a VIP has `public_ip`", _actions("ec2", "AllocateAddress AssociateAddress DisassociateAddress ReleaseAddress")
+    ),
+    "disk keys": Case("optional with fencing, to tell AWS's own key for disks from yours", ("kms:DescribeKey",)),
+}
+
+# Access rules for the service `network`, as method and path. A rule has to match the whole path of the URL, and some
+# clouds serve Neutron below a prefix such as /networking. A creation is posted to a path without a final slash.
+OPENSTACK = {
+    "always": Case("always", ("GET /**", "POST /**/ports", "PUT /**/ports/**", "DELETE /**/ports/*")),
+    "security group": Case(
+        "the first run, a change of the engine and teardown, unless `cloudvip_openstack_security` is false",
+        (
+            "POST /**/security-groups",
+            "PUT /**/security-groups/**",
+            "DELETE /**/security-groups/*",
+            "POST /**/security-group-rules",
+            "DELETE /**/security-group-rules/*",
+        ),
+    ),
+    "public ip": Case(
+        "a change of a VIP with `public_ip`",
+        ("POST /**/floatingips", "PUT /**/floatingips/**", "DELETE /**/floatingips/*"),
+    ),
+}
+
+
+def everything(cases: Mapping[str, Case]) -> tuple[str, ...]:
+    """Return the permissions of all cases, each once."""
+    return tuple(dict.fromkeys(permission for case in cases.values() for permission in case.permissions))
+
+
+def access_rule(permission: str) -> tuple[str, str, str]:
+    """Return the service, the method and the path of a permission in OpenStack."""
+    method, path = permission.split()
+    return "network", method, path
