@@ -38,6 +38,8 @@ OWN_WORDS = {
     "fence_device": "mapping | `{}` | `agent` and `options` of this node's [fence device](fencing.md#fence-devices).",
     "fencing": "str | `none` | How a silent node is [fenced](fencing.md): `oci`, `openstack`, `aws` or `devices`.",
     "fencing_tag": "str | `''` | `NAMESPACE.KEY=VALUE`, a tag that [limits fencing](permissions.md#fencing) in OCI.",
+    "generated_pods": "list | `[]` | PODs from [Terraform](terraform.md#add-a-vip), in addition to `cloudvip_pods`.",
+    "generated_vips": "list | `[]` | VIPs from [Terraform](terraform.md#add-a-vip), in addition to `cloudvip_vips`.",
     "notify": "list | `[]` | [Hooks](#hooks) that are told when VIPs have moved.",
     "oci_cli": "bool | `false` | Whether to install [Oracle's CLI](../roles/oci_cli/README.md) on the nodes.",
     "oci_whole_verbs": "bool | `false` | Whether to grant [whole verbs](permissions.md#when-a-node-is-refused).",

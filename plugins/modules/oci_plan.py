@@ -28,6 +28,9 @@ options:
   pods:
     description: The role's input C(oci_pods).
     type: raw
+  generated_pods:
+    description: The role's input C(oci_generated_pods).
+    type: raw
   tenancy_id:
     description: The role's input C(oci_tenancy_id).
     type: str

@@ -95,6 +95,17 @@ class Settings:
         "OCID of its subnet.",
         has_parser=True,
     )
+    generated_vips: object = setting(
+        [],
+        "VIPs that a program such as Terraform has written into the inventory. The cluster has them in addition to "
+        "O(node_vips), where an entry with the same name or address replaces a generated one.",
+        has_parser=True,
+    )
+    generated_pods: object = setting(
+        [],
+        "PODs that a program has written into the inventory, in addition to O(node_pods) and by the same rule.",
+        has_parser=True,
+    )
     fencing: str = setting(
         "none",
         "How the cluster switches off a node that does not answer. V(none) is for clusters that serve only VIPs. "

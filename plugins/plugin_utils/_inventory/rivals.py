@@ -30,8 +30,7 @@ class Cluster:
     def of(cls, name: str, nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> Cluster:
         """Read the variables of a cluster's nodes. Those of the first node count for the cluster."""
         variables = {node: hostvars[node] for node in nodes}
-        first = variables[nodes[0]]
-        vips = present_vips(first.get("cloudvip_vips") or [], first.get("cloudvip_pods") or [], name, nodes)
+        vips = present_vips(variables[nodes[0]], name, nodes)
         facts = {node: (own.get("ansible_facts") or {}).get("cloudvip_vnic") for node, own in variables.items()}
         return cls(name, vips, {node: fact for node, fact in facts.items() if fact})
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import hashlib
 import json
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Any, cast
 
 from .._clouds import CLOUDS, cloud_named
@@ -161,9 +162,11 @@ def routers_of(raw: object, settings: Settings) -> dict[str, Any]:
     }
 
 
-def present_vips(raw: object, pods: object, cluster: str, nodes: Sequence[str]) -> list[Vip]:
-    """Return the VIPs and PODs with the state `present` that can be read; `build` reports the others."""
-    vips = parse_vips(raw, Settings(cluster=cluster, nodes=nodes, pods=pods), Problems())
+def present_vips(variables: Mapping[str, Any], cluster: str, nodes: Sequence[str]) -> list[Vip]:
+    """Return the present VIPs and PODs in a node's variables that can be read; `build` reports the others."""
+    lists = {name: variables.get(f"cloudvip_{name}") or [] for name in ("pods", "generated_vips", "generated_pods")}
+    settings = replace(Settings(cluster=cluster, nodes=nodes), **lists)
+    vips = parse_vips(variables.get("cloudvip_vips") or [], settings, Problems())
     return [vip for vip in vips if vip.state == "present"]
 
 
@@ -186,16 +189,17 @@ def build_part(raw: object, settings: Settings) -> Model:
     }
 
 
-def new_pods(raw: object, cluster: str, nodes: Sequence[str]) -> list[Vip]:
-    """Return the present PODs of ``cloudvip_pods``. They need no prefix before their interfaces exist.
+def new_pods(raw: object, cluster: str, nodes: Sequence[str], generated: object = None) -> list[Vip]:
+    """Return the present PODs of both lists. They need no prefix before their interfaces exist.
 
     :raises ModelError: listing every problem found
     """
     problems = Problems()
-    settings = Settings(cluster=cluster, nodes=nodes)
+    settings = Settings(cluster=cluster, nodes=nodes, pods=raw, generated_pods=generated)
     required = {key: expectation for key, expectation in POD_REQUIRED_KEYS.items() if key != "prefix"}
     pods = [
-        parse_vip(entry, label, POD_KEYS, required, settings, problems) for label, entry in pod_entries(raw, problems)
+        parse_vip(entry, label, POD_KEYS, required, settings, problems)
+        for label, entry in pod_entries(settings, problems)
     ]
     if problems.messages:
         raise ModelError(problems.messages)

@@ -96,7 +96,8 @@ def absent_nodes(
     engine: str = "pacemaker",
 ) -> dict[str, Any]:
     """Return the facts of absent nodes that the others remember, and the reasons not to go on without them."""
-    new = [(pod.name, pod.address) for pod in present_vips([], pods, "", nodes) if pod.address.version == 4]
+    present = present_vips({"cloudvip_pods": pods}, "", nodes)
+    new = [(pod.name, pod.address) for pod in present if pod.address.version == 4]
     facts, problems = absence.recall(nodes, absent, hostvars, new, engine)
     return {"facts": facts, "problems": problems}
 

@@ -15,6 +15,7 @@ from .._settings import Settings
 from .._values import node as meant_node
 from .._values import switch
 from .addresses import Address, read_address
+from .generated import combine
 from .networks import ROUTER_KEYS, Behind, parse_behind
 from .routes import Route, check_ocid, parse_routes, read_defined_tags, read_tags
 
@@ -78,8 +79,8 @@ class Vip:
 def parse_vips(raw: object, settings: Settings, problems: Problems) -> list[Vip]:
     """Return the VIPs and PODs that can be read."""
     before = len(problems.messages)
-    vips = read_entries("cloudvip_vips", raw, VIP_KEYS, f"a list of VIPs, such as [{EXAMPLE}]", problems)
-    pods = pod_entries(settings.pods, problems)
+    vips = _entries("vips", raw, settings.generated_vips, VIP_KEYS, f"a list of VIPs, such as [{EXAMPLE}]", problems)
+    pods = pod_entries(settings, problems)
     cloud = CLOUDS.get(settings.cloud)
     if pods and cloud and not cloud.pods:
         expectation = f"nothing, as nodes get no interfaces with cloudvip_cloud: {settings.cloud}; write cloudvip_vips"
@@ -92,10 +93,19 @@ def parse_vips(raw: object, settings: Settings, problems: Problems) -> list[Vip]
     return [vip for vip in parsed if vip is not None]
 
 
-def pod_entries(raw: object, problems: Problems) -> Entries:
-    """Return the entries of ``cloudvip_pods``."""
+def pod_entries(settings: Settings, problems: Problems) -> Entries:
+    """Return the entries of ``cloudvip_generated_pods`` and ``cloudvip_pods``."""
     expectation = "a list of PODs, each with name, address, prefix and subnet_id"
-    return read_entries("cloudvip_pods", raw, POD_KEYS, expectation, problems)
+    return _entries("pods", settings.pods, settings.generated_pods, POD_KEYS, expectation, problems)
+
+
+def _entries(
+    kind: str, own: object, generated: object, keys: Sequence[str], expectation: str, problems: Problems
+) -> Entries:
+    return combine(
+        read_entries(f"cloudvip_generated_{kind}", generated, keys, expectation, problems),
+        read_entries(f"cloudvip_{kind}", own, keys, expectation, problems),
+    )
 
 
 def parse_vip(

@@ -45,7 +45,7 @@ def belongings(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) 
         name, nodes = str(own["cloudvip_cluster"]), list(own["cloudvip_nodes"])
         if name in lines:
             continue
-        vips = present_vips(own.get("cloudvip_vips") or [], own.get("cloudvip_pods") or [], name, nodes)
+        vips = present_vips(own, name, nodes)
         cloud = cloud_named(own.get("cloudvip_cloud")).objects
         lines[name] = [
             f"Cluster {name}:",

@@ -62,6 +62,17 @@ argument_specs:
             VIPs for which the playbook attaches VNICs. The same as O(node_vips), and each also has C(subnet_id), the OCID of its subnet.
           type: raw
           default: []
+        node_generated_vips:
+          description: >-
+            VIPs that a program such as Terraform has written into the inventory. The cluster has them in addition to O(node_vips), where an
+            entry with the same name or address replaces a generated one.
+          type: raw
+          default: []
+        node_generated_pods:
+          description: >-
+            PODs that a program has written into the inventory, in addition to O(node_pods) and by the same rule.
+          type: raw
+          default: []
         node_fencing:
           description: >-
             How the cluster switches off a node that does not answer. V(none) is for clusters that serve only VIPs. With V(oci), V(openstack)

@@ -7,6 +7,7 @@ oci_former_nodes: "{{ [cloudvip_former_nodes | default('', true), cloudvip_remov
 
 # The PODs, which get their VNICs before the model can be built.
 oci_pods: "{{ cloudvip_pods | default([]) }}"
+oci_generated_pods: "{{ cloudvip_generated_pods | default([]) }}"
 oci_cluster: "{{ cloudvip_cluster }}"
 oci_metadata_url: "{{ cloudvip_oci_metadata_url | default('http://169.254.169.254/opc/v2') }}"
 

@@ -149,6 +149,10 @@ argument_specs:
         description: The PODs. Each has C(name), C(address) and C(subnet_id), and C(state) unless it is C(present).
         type: raw
         default: []
+      oci_generated_pods:
+        description: Further PODs. An entry of O(oci_pods) with the same name or address replaces one of these.
+        type: raw
+        default: []
       oci_cluster: *cluster
       oci_compartment_id: *compartment_id
       oci_metadata_url:

@@ -15,6 +15,7 @@
         nodes: "{{ oci_nodes }}"
         cluster: "{{ oci_cluster }}"
         pods: "{{ oci_pods }}"
+        generated_pods: "{{ oci_generated_pods }}"
       register: __oci_new_pods
 
     # Otherwise the cloud might give a VIP's address to one of the new VNICs.

@@ -24,6 +24,7 @@ class Inputs:
     failures: Sequence[Mapping[str, Any]] = ()
     cluster: str = ""
     pods: object = None
+    generated_pods: object = None
     tenancy_id: str = ""
     compartment_id: str = ""
     dynamic_group: str = ""

@@ -1,0 +1,59 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A user's `cloudvip_vips` and `cloudvip_pods` add to the lists that Terraform has generated."""
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import review
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.removal import belongings
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._settings import Settings
+
+NODES = ["first1", "first2"]
+SERVICE = {"name": "service", "address": "10.20.0.50/24", "public_ip": True}
+SHOP = {"name": "shop", "address": "10.20.0.51/24"}
+POD = {"name": "pod1", "address": "10.20.1.50/24", "subnet_id": "ocid1.subnet.oc1..one"}
+OWN_POD = {"name": "own", "address": "10.20.9.50/24", "subnet_id": "ocid1.subnet.oc1..nine"}
+
+
+def reviewed(vips, **settings):
+    return review(vips, Settings(cluster="first", nodes=NODES, **{"generated_vips": [SERVICE], **settings}))
+
+
+def served(vips, **settings):
+    model = reviewed(vips, **settings)["model"]
+    return [(vip["name"], vip["address"], vip["public_ip"]) for group in model["groups"] for vip in group["vips"]]
+
+
+@pytest.mark.parametrize("own", [[SHOP], SHOP, {"shop": {"address": SHOP["address"]}}, [SERVICE, SHOP]])
+def test_the_generated_vip_stays_beside_the_users(own):
+    assert served(own) == [("service", "10.20.0.50", True), ("shop", "10.20.0.51", None)]
+
+
+@pytest.mark.parametrize(
+    ("own", "expected"),
+    [
+        ({"name": "web", "address": "10.20.0.50", "prefix": 24}, [("web", "10.20.0.50", None)]),
+        ({"name": "service", "address": "10.20.0.70/24"}, [("service", "10.20.0.70", None)]),
+        ({**SERVICE, "state": "absent"}, []),
+    ],
+)
+def test_an_entry_with_the_same_name_or_address_replaces_the_generated_one(own, expected):
+    assert served([own, SHOP]) == [*expected, ("shop", "10.20.0.51", None)]
+
+
+def test_the_generated_pods_stay_beside_the_users():
+    assert [name for name, *_ in served([], generated_pods=[POD], pods=[OWN_POD])] == ["service", "pod1", "own"]
+
+
+def test_a_refusal_names_the_list_and_the_place_of_the_mistake():
+    problems = reviewed([{**SHOP, "address": "x/24"}], generated_vips=[{**SERVICE, "state": "off"}])["problems"]
+
+    assert [problem.partition(" = ")[0] for problem in problems] == [
+        "cloudvip_generated_vips[0] (service).state",
+        "cloudvip_vips[0] (shop).address",
+    ]
+
+
+def test_a_teardown_names_the_generated_vips_before_it_asks():
+    variables = {"cloudvip_cluster": "first", "cloudvip_nodes": NODES, "cloudvip_vips": [SHOP]}
+    variables |= {"cloudvip_generated_vips": [SERVICE], "cloudvip_generated_pods": [POD]}
+
+    assert "VIPs: service 10.20.0.50, shop 10.20.0.51, pod1 10.20.1.50" in belongings(["first1"], {"first1": variables})
