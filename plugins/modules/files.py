@@ -35,11 +35,19 @@ options:
         description: The permissions of the file, in octal.
         type: str
         default: "0644"
+      hidden_keys:
+        description:
+          - The diff does not show a file that only some users may read. With this option, it shows such a JSON file
+            without these top-level keys.
+        type: list
+        elements: str
+        version_added: "0.4.0"
   programs:
     description:
       - Python programs. Each becomes a zip archive with the sources below C(src/) and their bytecode below the cache
         tag of the interpreter, for example C(cpython-311/). The program must put both into C(sys.path), the bytecode
         first.
+      - The diff shows the number and a checksum of the sources, not their text.
       - The archive takes a third of the space, and an interpreter of another version can use the sources.
     type: list
     elements: dict
@@ -113,6 +121,8 @@ files:
   elements: str
 """
 
+import hashlib
+import json
 import os
 import shutil
 import stat
@@ -185,10 +195,32 @@ def _diff(path: str, before: str, after: str) -> Dict[str, str]:
     return {"before_header": path, "after_header": path, "before": before, "after": after}
 
 
-def _file_diff(path: Path, before: Optional[File], after: Optional[File]) -> Dict[str, str]:
+def _file_diff(
+    path: Path, before: Optional[File], after: Optional[File], hidden_keys: Optional[List[str]]
+) -> Dict[str, str]:
     if all(file.mode & stat.S_IROTH for file in (before, after) if file):
         return _diff(str(path), before.text if before else "", after.text if after else "")
-    return _diff(str(path), _HIDDEN.format("old") if before else "", _HIDDEN.format("new") if after else "")
+    return _diff(str(path), _private_text(before, "old", hidden_keys), _private_text(after, "new", hidden_keys))
+
+
+def _private_text(file: Optional[File], age: str, hidden_keys: Optional[List[str]]) -> str:
+    """Return the part of a file that a diff may show although not everybody may read the file."""
+    if file is None:
+        return ""
+    try:
+        data = None if hidden_keys is None else json.loads(file.text)
+    except ValueError:
+        data = None
+    if hidden_keys is None or not isinstance(data, dict):
+        return _HIDDEN.format(age)
+    shown = {key: "(not shown)" if key in hidden_keys else value for key, value in data.items()}
+    return json.dumps(shown, indent=2, sort_keys=True) + "\n"
+
+
+def _program_summary(parts: Dict[str, str]) -> str:
+    checksum = hashlib.sha256(json.dumps(parts, sort_keys=True).encode()).hexdigest()[:16]
+    sources = sum(name.endswith(".py") for name in parts)
+    return f"Python program of {sources} source files, checksum {checksum}\n" if parts else ""
 
 
 class Module(AnsibleModule):
@@ -225,13 +257,14 @@ def _apply(module: AnsibleModule) -> Tuple[List[Path], List[Dict[str, str]]]:
     written = [path for path, file in wanted.items() if current(path) != file]
     stale = {path: Path(top) for top in module.params["exact"] for path in strangers(Path(top), {*wanted, *programs})}
     absent = [p for p in map(Path, module.params["absent"]) if os.path.lexists(p) and (not record or record.owns(p))]
-    diff = [_file_diff(path, current(path), wanted.get(path)) for path in (*written, *stale, *absent)]
+    hidden = {Path(entry["path"]): entry["hidden_keys"] for entry in module.params["files"]}
+    diff = [_file_diff(p, current(p), wanted.get(p), hidden.get(p)) for p in (*written, *stale, *absent)]
     built = []
     for path, program in programs.items():
         old, new = packed(path), program.parts()
-        parts = sorted(part for part in {*old, *new} if old.get(part) != new.get(part))
-        diff += [_diff(f"{path}/{part}", old.get(part, ""), new.get(part, "")) for part in parts]
-        built += [path] if parts else []
+        if old != new:
+            diff.append(_diff(str(path), _program_summary(old), _program_summary(new)))
+            built.append(path)
     if not module.check_mode:
         os.umask(_UMASK)
         data = {path: pack(path, programs[path]) for path in built}
@@ -261,6 +294,7 @@ def main() -> None:
                     "path": {"type": "path", "required": True},
                     "content": {"type": "raw", "required": True},
                     "mode": {"type": "str", "default": "0644"},
+                    "hidden_keys": {"type": "list", "elements": "str", "no_log": False},
                 },
             },
             "programs": {

@@ -18,6 +18,7 @@ options:
         default.
       - C(vars) are further variables for this file's template.
       - With C(wanted=false), the file is deleted if a role has written it, and C(src) is not rendered.
+      - C(hidden_keys) is passed on to M(cloudvip.ha.files).
       - With C(when=false), the file is left as it is.
     type: list
     elements: dict
@@ -26,6 +27,7 @@ options:
     description:
       - A Python program, with the C(path) of its archive, its C(python), and the directory of its C(sources).
       - Everything in the directory of the archive that is not among O(files) is deleted.
+      - O(files) count as parts of the program, so the diff only names those that are new.
     type: dict
   record:
     description: The role in whose name the node's record notes the files.

@@ -13,13 +13,13 @@ from typing import Any, NamedTuple
 from ._problems import RefusalError
 from ._values import switch
 
-_KEYS = ("src", "dest", "mode", "wanted", "when", "vars")
+_KEYS = ("src", "dest", "mode", "wanted", "when", "vars", "hidden_keys")
 
 
 class Files(NamedTuple):
     """Files as the module `files` takes them: those to write, and the paths of those to delete."""
 
-    files: list[dict[str, str]]
+    files: list[dict[str, Any]]
     absent: list[str]
 
 
@@ -38,7 +38,8 @@ def rendered(entries: Iterable[Mapping[str, Any]], render: Callable[..., str]) -
             found.absent.extend(paths)
         elif paths:
             content = render(entry["src"], entry["vars"]) if "vars" in entry else render(entry["src"])
-            found.files.extend({"path": path, "content": content, "mode": entry.get("mode", "0644")} for path in paths)
+            options = {"mode": "0644", **{key: entry[key] for key in ("mode", "hidden_keys") if key in entry}}
+            found.files.extend({"path": path, "content": content, **options} for path in paths)
     return found
 
 

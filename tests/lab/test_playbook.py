@@ -11,7 +11,7 @@ import pytest
 import yaml
 
 from lab.probe import Probe, plan_targets
-from tests.lab.conftest import ROOT, Asker, Lab
+from tests.lab.conftest import ENGINES, ROOT, Asker, Lab
 from tests.lab.scene import Scene
 
 INVENTORY = "inventory/lab"
@@ -42,6 +42,19 @@ def test_check_mode_runs_clean_on_bare_nodes_and_changes_nothing(lab: Lab) -> No
     assert ids(lab) == {}
     assert lab.sh("vr1", "command -v corosync", check=False) == ""
     assert all(n > 0 for n in play.changed.values())
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize("engine", ENGINES)
+def test_a_first_diff_shows_the_configuration_and_not_the_program(lab: Lab, engine: str) -> None:
+    lab.up("pair")
+    lab.reset()
+
+    output = lab.converge("inventory/lab-pair", *ENGINES[engine], "--check", "--diff").output
+
+    assert len(output.splitlines()) < 1000
+    assert '+          "address": "10.10.1.50",' in output
+    assert "+import " not in output
 
 
 @pytest.mark.usefixtures("cluster")

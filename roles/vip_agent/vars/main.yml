@@ -42,7 +42,8 @@ __vip_agent_system_files:
     when: "{{ not __vip_agent_plan.has_elector }}"
 
 __vip_agent_config_files:
-  - {src: config.json.j2, dest: /etc/cloudvip/config.json, mode: "0640"}
+  # The elector's URL or command may contain a secret, and `site` repeats it among the settings of the last run.
+  - {src: config.json.j2, dest: /etc/cloudvip/config.json, mode: "0640", hidden_keys: [elector, site]}
   # Everybody may read the checks, because keepalived does not run them as root.
   - {src: checks.json.j2, dest: /etc/cloudvip/checks.json, wanted: "{{ __vip_agent_plan.has_checks }}"}
 

@@ -305,7 +305,6 @@ def test_a_source_that_is_not_to_be_compiled_stays_source(tmp_path: Path) -> Non
     first, second = run_module(options), run_module(options)
 
     assert (first["changed"], second["changed"]) == (True, False)
-    assert [d["before"].replace(d["after"], "") for d in first["diff"]] == ["pkg/main.pyc\n"]
     with zipfile.ZipFile(tmp_path / "pkg.zip") as archive:
         tag = sys.implementation.cache_tag
         assert set(archive.namelist()) == {f"{tag}/pkg/__init__.pyc", "src/pkg/__init__.py", "src/pkg/main.py"}
@@ -325,9 +324,9 @@ def test_a_program_is_packed_anew_for_changed_sources_and_for_another_interprete
     upgraded = program(archive, changed, python=str(other))
 
     assert (predicted["changed"], predicted["diff"]) == (True, done["diff"])
-    assert [(d["before_header"], "42" in d["before"], "43" in d["after"]) for d in done["diff"]] == [
-        (f"{archive}/pkg.zip/src/pkg/main.py", True, True)
-    ]
+    (diff,) = done["diff"]
+    assert diff["before"] != diff["after"]
+    assert (diff["after_header"], diff["after"].count("\n")) == (f"{archive}/pkg.zip", 1)
     assert answer(archive, "src").startswith("43 ")
     assert upgraded["changed"] is True
     assert answer(archive, "cpython-26").startswith("43 ")
@@ -385,3 +384,15 @@ def test_a_program_that_cannot_be_compiled_leaves_the_old_one(
     assert result["failed"] is True
     assert named in result["msg"]
     assert answer(tmp_path, "src").startswith("42 ")
+
+
+@pytest.mark.parametrize("old", ['{"elector": "old-canary", "vips": 1}', "damaged old-canary", '["old-canary"]'])
+def test_a_private_json_file_is_shown_without_its_hidden_keys(tmp_path: Path, old: str) -> None:
+    path = tmp_path / "config.json"
+    path.write_text(old)
+    entry = {"path": str(path), "content": '{"elector": "new-canary", "vips": 2}\n', "mode": "0640"}
+
+    (diff,) = run_module({"files": [{**entry, "hidden_keys": ["elector"]}]})["diff"]
+
+    assert '"vips": 2' in diff["after"]
+    assert "canary" not in str(diff)
