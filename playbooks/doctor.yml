@@ -2,6 +2,7 @@
 # Tell whether every node could take the VIPs over, and what to do if not. Changes nothing.
 - name: Learn the nodes' interfaces
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Check the inventory as a whole
@@ -14,6 +15,7 @@
 
 - name: Prove that a takeover would work
   hosts: cloudvip
+  strategy: ansible.builtin.linear
   gather_facts: false
   become: true
   tasks:
@@ -34,6 +36,7 @@
 
 - name: Ask the cloud
   hosts: cloudvip
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Look for all that clients and a failover need
@@ -41,6 +44,7 @@
 
 - name: Compare the answers of the nodes
   hosts: cloudvip
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Skip clusters with a failed node

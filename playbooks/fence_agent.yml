@@ -3,6 +3,7 @@
 
 - name: Install the fence agent
   hosts: all
+  strategy: ansible.builtin.linear
   gather_facts: false
   become: true
   tasks:

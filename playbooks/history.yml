@@ -2,6 +2,7 @@
 # Show which VIP groups have moved, when and why. Changes nothing.
 - name: Show what has moved, when and why
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   become: true
   tasks:

@@ -2,6 +2,7 @@
 # Move a VIP group to another node, where it stays: -e move_group=NAME -e move_to=NODE. Both may be left out; see docs/moves.md.
 - name: Move VIP groups
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Check the inventory as a whole

@@ -4,6 +4,7 @@
 
 - name: Find out whether the cluster can do without the node
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -80,6 +81,7 @@
 
 - name: Take the node out of service
   hosts: "{{ groups.cloudvip_leaving | default('!all') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   become: true
@@ -111,6 +113,7 @@
 # At once: while corosync counts the node as down, neither of two remaining nodes has a majority alone.
 - name: Take the node's vote out of the quorum
   hosts: "{{ 'cloudvip:!cloudvip_leaving' if 'cloudvip_leaving' in groups else '!all' }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   become: true
@@ -126,6 +129,7 @@
 
 - name: Remove the cluster from the node
   hosts: "{{ groups.cloudvip_leaving | default('!all') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   force_handlers: true
@@ -148,6 +152,7 @@
 
 - name: Say the result
   hosts: cloudvip
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     # The other nodes may have failed the verdict, which comes after they have forgotten this one.

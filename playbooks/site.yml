@@ -1,10 +1,12 @@
 ---
 # Build or extend every cluster of the inventory. A second run changes nothing, and no run moves a VIP.
 # If a cluster fails, the others go on. Only mistakes in the inventory stop all of them.
+# The nodes of a cluster take each step together, so every play names its strategy, whatever ansible.cfg says.
 # The first play checks the inputs of all roles, so those on the nodes need not do it again (`rolespec_validate`).
 
 - name: Validate the inventory and learn the nodes' interfaces
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Check the input
@@ -15,6 +17,7 @@
 
 - name: Create what the cloud lacks
   hosts: cloudvip
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Reserve the addresses in the cloud
@@ -22,6 +25,7 @@
 
 - name: Change the nodes of the clusters that have work
   hosts: cloudvip
+  strategy: ansible.builtin.linear
   gather_facts: false
   # Run the handlers even if a later task fails: the next run would find the files unchanged and notify no handler.
   force_handlers: true
@@ -35,6 +39,7 @@
 
 - name: Update public IPs and routes, and delete absent VIPs
   hosts: cloudvip
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Update the cloud's objects
@@ -43,6 +48,7 @@
 # For operators: nothing that moves a VIP waits for it.
 - name: Install Oracle's CLI where the inventory asks for it
   hosts: cloudvip
+  strategy: ansible.builtin.linear
   gather_facts: false
   become: true
   tasks:
@@ -59,6 +65,7 @@
 
 - name: Say where the VIPs are, and whether they would fail over
   hosts: cloudvip
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Skip clusters with a failed node

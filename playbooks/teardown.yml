@@ -3,6 +3,7 @@
 
 - name: Ask which cluster to remove
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   vars:
     teardown_name: "{{ cloudvip_teardown | default(teardown_asked.user_input | default('')) | trim }}"
@@ -96,6 +97,7 @@
 
 - name: Remove the cluster from its nodes
   hosts: "{{ groups.cloudvip_leaving | default('!all') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   force_handlers: true
   become: true
@@ -105,6 +107,7 @@
 
 - name: Remove the cluster from the cloud
   hosts: "{{ groups.cloudvip_leaving | default('!all') }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Stop if a node of the cluster has failed

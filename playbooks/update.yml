@@ -4,6 +4,7 @@
 
 - name: Learn the nodes' interfaces
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Check the inventory as a whole
@@ -16,6 +17,7 @@
 
 - name: Find out whether the clusters are well
   hosts: cloudvip
+  strategy: ansible.builtin.linear
   gather_facts: false
   become: true
   tasks:
@@ -69,6 +71,7 @@
 
 - name: Update one node of each cluster after the other
   hosts: "{{ groups | select('match', 'cloudvip_turn_') | sort | join(':') or 'cloudvip_turn_00' }}"
+  strategy: ansible.builtin.linear
   serial: "{{ groups | select('match', 'cloudvip_turn_') | sort | map('extract', groups) | map('length') | list or [1] }}"
   gather_facts: false
   become: true
@@ -99,6 +102,7 @@
 
 - name: Say what became of the clusters
   hosts: cloudvip
+  strategy: ansible.builtin.linear
   gather_facts: false
   become: true
   tasks:

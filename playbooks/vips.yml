@@ -4,6 +4,7 @@
 
 - name: Validate the inventory and learn the nodes' interfaces
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Check the input
@@ -20,6 +21,7 @@
 
 - name: Create what the cloud lacks
   hosts: cloudvip
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Reserve the addresses in the cloud
@@ -27,6 +29,7 @@
 
 - name: Give the clusters their VIPs
   hosts: cloudvip
+  strategy: ansible.builtin.linear
   gather_facts: false
   force_handlers: true
   become: true
@@ -76,6 +79,7 @@
 
 - name: Update public IPs and routes, and delete absent VIPs
   hosts: cloudvip
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Update the cloud's objects
@@ -83,6 +87,7 @@
 
 - name: Say where the VIPs are, and whether they would fail over
   hosts: cloudvip
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Skip clusters with a failed node

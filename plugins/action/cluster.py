@@ -9,6 +9,7 @@ from typing import Any
 from ansible.module_utils.common.validation import check_type_list
 
 from ..plugin_utils._action import Action
+from ..plugin_utils._inventory.inputs import play_problems, refuse
 from ..plugin_utils._run.cluster import Steps, check_inventory
 
 
@@ -20,5 +21,9 @@ class ActionModule(Action):
         if arguments["step"] == "inventory":
             check_inventory(self)
             return {}
+        if arguments["step"] == "input":
+            hosts, batch = (self.variables[name] for name in ("ansible_play_hosts", "ansible_play_batch"))
+            strategy = str(self._task.get_play().strategy)
+            refuse(play_problems(self.variable("node_nodes"), hosts, batch, strategy))
         steps = Steps(self, check_type_list(self.variable("node_absent_nodes") or []))
         return dict(getattr(steps, arguments["step"])())

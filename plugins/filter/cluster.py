@@ -7,12 +7,14 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from ansible import context
 from ansible.errors import AnsibleFilterError
 
 from ..plugin_utils._agent.bindings import vip_interfaces
 from ..plugin_utils._agent.config import notify_hooks, vip_revisions
 from ..plugin_utils._clouds import cloud_name, cloud_named
 from ..plugin_utils._inventory import clusters, files
+from ..plugin_utils._inventory.start_at_task import start_problem
 from ..plugin_utils._model.devices import fence_devices
 from ..plugin_utils._problems import RefusalError
 from ..plugin_utils._reports.nodes import doctor_report
@@ -36,6 +38,9 @@ def cluster_hosts(
     groups: Mapping[str, Sequence[str]], root: str = "cloudvip", sources: Sequence[str] | None = None
 ) -> str:
     """Return the hosts for a first play. Without clusters, it is a host that can report the problem."""
+    # No task could refuse this: Ansible would skip it. But the hosts of every play are evaluated.
+    if problem := start_problem(context.CLIARGS.get("start_at_task")):
+        raise AnsibleFilterError(problem)
     # Ansible reads the variables of hosts next, and would fail without the name of the file.
     if unreadable := files.unreadable_variables(sources or [], groups):
         raise AnsibleFilterError("; ".join(unreadable))

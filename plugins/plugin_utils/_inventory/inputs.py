@@ -65,3 +65,19 @@ def partial_run(cluster: str, nodes: Sequence[str], absent: Sequence[str], hosts
         f"{[str(node) for node in nodes]}. Run without --limit, or with the cluster as the limit. If a node is down, "
         f"leave it out with -e cloudvip_absent_nodes={','.join(missing)}"
     ]
+
+
+def play_problems(nodes: Sequence[str], hosts: Sequence[str], batch: Sequence[str], strategy: str) -> list[str]:
+    """Return why a play would not take each step on all nodes of a cluster together.
+
+    :param batch: the hosts that `serial` lets play now
+    """
+    problems = []
+    if waiting := [str(node) for node in nodes if node in hosts and node not in batch]:
+        problems.append(
+            f"serial: expected a play with all nodes of a cluster in one batch, but {', '.join(waiting)} would play "
+            "separately. Remove `serial`: the roles keep the VIPs served while they change the nodes"
+        )
+    if strategy.endswith(("free", "host_pinned")):
+        problems.append(f"strategy = {strategy!r}: expected linear. Add `strategy: linear` to this play")
+    return problems

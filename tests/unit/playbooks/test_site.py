@@ -208,3 +208,35 @@ def test_new_pods_get_their_interfaces_after_all_refusals_of_the_first_play(tmp_
     assert step
     assert "harm to an engine" in before
     assert "Refuse" not in after
+
+
+@pytest.mark.parametrize("task", ["Plan the run", "cloudvip.ha.node : Preflight | Learn the interfaces", "Keep the *"])
+def test_a_start_in_the_middle_is_refused(tmp_path: Path, task: str) -> None:
+    played = play(tmp_path, ROOT / "site.yml", inventory(tmp_path), "--start-at-task", task)
+
+    assert played.returncode != 0
+    assert "Run the whole playbook" in " ".join(played.output.split())
+    assert "TASK [" not in played.output
+
+
+def test_a_playbook_that_imports_this_one_can_start_at_a_task_of_its_own(tmp_path: Path) -> None:
+    own = {
+        "hosts": "all",
+        "gather_facts": False,
+        "connection": "local",
+        "tasks": [{"name": "Deploy the shop", "debug": {}}],
+    }
+    plays = [{"import_playbook": str(ROOT / "playbooks/site.yml")}, own]
+
+    assert play(tmp_path, plays, inventory(tmp_path), "--start-at-task", "Deploy the shop").good
+
+
+@pytest.mark.parametrize(("keyword", "value"), [("serial", 1), ("strategy", "free")])
+def test_a_play_that_separates_the_nodes_is_refused_by_its_keyword(tmp_path: Path, keyword: str, value: object) -> None:
+    role = {"import_role": {"name": "cloudvip.ha.node", "tasks_from": "preflight"}}
+    plays = [{"hosts": "web", "gather_facts": False, keyword: value, "tasks": [role]}]
+
+    played = play(tmp_path, plays, inventory(tmp_path), cloudvip_cluster="web", cloudvip_nodes=["a", "b"])
+
+    assert f"\n- {keyword}" in played.output
+    assert "--limit" not in played.output
