@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
@@ -17,6 +18,13 @@ MADE_BY_PLAYBOOKS = {
     *("cloudvip_serving", "cloudvip_leaving"),
     *(f"cloudvip_turn_{turn:02}" for turn in range(16)),
 }
+
+# The messages of Ansible and of sudo if a node answers, but its user cannot become root.
+_NOT_ROOT = re.compile(r"(Missing|Incorrect) \w+ password|a password is required|not in the sudoers|sudo: .*not found")
+_BECOME_ROOT = (
+    "The SSH user has to become root. Add --ask-become-pass, set ansible_become_password, or allow this user sudo "
+    "without a password"
+)
 
 
 def cluster_of(
@@ -146,7 +154,13 @@ def why_silent(answer: Mapping[str, Any]) -> str:
     said = str(answer.get("stderr") or answer.get("msg") or "no answer").strip()
     # Ansible waits for sudo on an SSH connection that it has kept open since before the node died.
     is_dead = "waiting for privilege escalation prompt" in said
-    return "its SSH connection has timed out. Is it down?" if is_dead else said
+    if is_dead:
+        return "its SSH connection has timed out. Is it down?"
+    return f"{said.rstrip('.')}. {_BECOME_ROOT}" if _cannot_become_root(answer) else said
+
+
+def _cannot_become_root(answer: Mapping[str, Any]) -> bool:
+    return any(_NOT_ROOT.search(str(answer.get(key))) for key in ("msg", "stderr", "module_stderr", "module_stdout"))
 
 
 def silent(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> list[str]:
@@ -161,6 +175,8 @@ def silent(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> l
     if not problems:
         return []
     lost = [node for node, answer in answers.items() if answer.get("unreachable") or answer.get("failed")]
+    if any(_cannot_become_root(answers[node]) for node in lost):
+        return [*problems, _BECOME_ROOT]
     advice = (
         f"The cluster goes on serving. To change it without {' and '.join(lost)}, add "
         f"-e cloudvip_absent_nodes={','.join(lost)}"

@@ -118,3 +118,18 @@ def test_nodes_that_have_left_the_inventory_are_remembered_where_they_were() -> 
     assert former(["n1", "n2"], known("keepalived"), ["n3"]) == {"n2": "192.0.2.2"}
     # Its nodes know themselves who is a member.
     assert former(["n1", "n2"], known("pacemaker"), []) == {}
+
+
+@pytest.mark.parametrize(
+    "answer",
+    [
+        {"msg": "Task failed: Missing sudo password"},
+        {"msg": "Incorrect sudo password"},
+        {"msg": "MODULE FAILURE", "module_stderr": "sudo: a password is required"},
+    ],
+)
+def test_a_user_who_cannot_become_root_is_not_told_to_leave_the_node_out(answer) -> None:
+    advice = silent(NODES, cluster(n2={"__node_asked": {"failed": True, **answer}}))[-1]
+
+    assert "--ask-become-pass" in advice
+    assert "cloudvip_absent_nodes" not in advice
