@@ -9,7 +9,10 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ..plugin_utils._action import Action
-from ..plugin_utils._reports.status import STATUS, may_change, obstacle
+from ..plugin_utils._reports.status import STATUS, is_out_of_service, may_change, obstacle
+
+# A node that has just left standby may report it for a few more polls, until the engine has applied the change.
+_STANDBY_POLLS = 8
 
 
 class ActionModule(Action):
@@ -18,11 +21,14 @@ class ActionModule(Action):
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
         """Return the answer, with the cluster that it belongs to."""
         result = {**arguments, "answer": {}}
+        standby_polls = 0
 
         def awaited() -> str:
+            nonlocal standby_polls
             result["answer"] = self._status()
             result["obstacle"] = obstacle(result["answer"], arguments["quorum"])
-            return str(result["obstacle"]) if may_change(result["answer"]) else ""
+            standby_polls = standby_polls + 1 if is_out_of_service(result["answer"]) else 0
+            return str(result["obstacle"]) if may_change(result["answer"]) and standby_polls < _STANDBY_POLLS else ""
 
         if arguments["ask"] and arguments["wait"]:
             self.wait(awaited, arguments["wait"], pause=2)

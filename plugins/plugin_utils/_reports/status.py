@@ -13,7 +13,7 @@ from typing import Any
 from .._engines import engine_of
 from .._inventory.clusters import nodes_of, why_silent
 from .._problems import RefusalError
-from .verdict import ALL_IS_WELL, Cluster, judge, of_node, tables
+from .verdict import ALL_IS_WELL, OUT_OF_SERVICE, Cluster, judge, of_node, tables
 
 STATUS = ("/usr/sbin/cloudvip", "status", "--json")
 
@@ -68,3 +68,9 @@ def quorum_problem(status: Mapping[str, Any]) -> str:
 def may_change(answer: Mapping[str, Any]) -> bool:
     """Tell whether it is worth asking a node again. It is not if the node is dead, or does not have the program."""
     return answer.get("rc") not in (None, errno.ENOENT)
+
+
+def is_out_of_service(answer: Mapping[str, Any]) -> bool:
+    """Tell whether a node is in standby or maintenance, which does not end by itself."""
+    reasons = json.loads(answer["stdout"]).get("reasons", ()) if answer.get("rc") == 0 else ()
+    return any(reason["kind"] in OUT_OF_SERVICE for reason in reasons)

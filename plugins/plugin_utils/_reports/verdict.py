@@ -23,7 +23,7 @@ ALL_IS_WELL = "All is well: each node would take over."
 _NOBODY = "nobody"
 _RESET = "if it lasts, run site.yml, which puts back the settings of the engine"
 # The kinds of a node's reasons that a person has asked for, and the one of an elector that does not run yet.
-_WANTED = ("standby", "maintenance")
+OUT_OF_SERVICE = ("standby", "maintenance")
 _NO_ELECTOR = "silent"
 _NO_MEMBER = "no member"
 _NOT_FORWARDING = "not forwarding"
@@ -175,7 +175,7 @@ def _reasons(status: Status) -> list[Mapping[str, Any]]:
 
 def _is_excused(cluster: Cluster, node: str) -> bool:
     """Tell whether a person has taken the node out of service."""
-    return node in cluster.absent or any(r["kind"] in _WANTED for r in _reasons(cluster.statuses.get(node, {})))
+    return node in cluster.absent or any(r["kind"] in OUT_OF_SERVICE for r in _reasons(cluster.statuses.get(node, {})))
 
 
 def _shares_connections(cluster: Cluster, node: str, status: Status) -> bool:
@@ -231,8 +231,20 @@ def _of_serving(cluster: Cluster) -> Iterator[Problem]:
             yield Problem(f"split brain: {' and '.join(holders)} serve {address}")
         elif not holders and unasked:
             yield Problem(f"{address} is on {unasked[0]}, which has not said that it serves it")
+        elif not holders and (outdated := _outdated_holder(cluster, address)):
+            text = f"nobody serves {address}: {outdated} holds its group, but its configuration lacks this VIP"
+            yield Problem(text, False, "run site.yml")
         elif not holders:
             yield Problem(f"nobody serves {address}", True, _remedy_for_nobody(cluster))
+
+
+def _outdated_holder(cluster: Cluster, address: str) -> str:
+    """Return the node that holds the group of an address without knowing the address, or an empty text."""
+    groups = [(node, *each) for node, status in cluster.statuses.items() for each in status["groups"].items()]
+    knowing = {(node, name) for node, name, group in groups if any(v["address"] == address for v in group["vips"])}
+    names = {name for _, name in knowing}
+    holders = (node for node, name, group in groups if name in names and group.get("claimed"))
+    return next((node for node in holders if node not in {other for other, _ in knowing}), "")
 
 
 def _remedy_for_nobody(cluster: Cluster) -> str:

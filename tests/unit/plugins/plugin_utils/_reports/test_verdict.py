@@ -200,3 +200,16 @@ def test_a_service_that_the_engine_runs_nowhere_has_a_remedy():
     (problem,) = judge(cluster(HOLDER, node(agents={"disk": {"node": "", "state": "Stopped"}}))).problems
 
     assert (problem.text, "run site.yml" in problem.remedy) == ("service disk does not run", True)
+
+
+def test_a_run_does_not_wait_for_a_vip_that_the_holder_does_not_know() -> None:
+    standby = node()
+    known = standby["groups"]["a"]
+    known.update(revision="r2", vips=[*known["vips"], {**known["vips"][0], "address": "192.0.2.51"}])
+
+    verdict = judge(cluster(HOLDER, standby))
+
+    assert verdict.is_harmed
+    assert verdict.lines()[0].startswith("nobody serves 192.0.2.51: n1 holds its group")
+    assert not verdict.may_heal(waited=5, timeout=120)
+    assert judge(HARMED["nobody serves"]).may_heal(waited=5, timeout=120)
