@@ -320,7 +320,8 @@ from ..module_utils._unexpected import run_module
 TOOLS = ("cibadmin", "crm_verify", "crm_diff", "crm_mon", "crm_resource", "crm_attribute", "crm_node")
 PAUSE = 0.5
 # For how many seconds the module itself watches a change, and the pause between two looks.
-WATCH, WATCH_PAUSE = 5.0, 0.1
+WATCH = 5.0
+WATCH_PAUSE = 0.1
 # How crm_simulate names what the cluster still has to do on a node.
 ACTION = re.compile(r"\* (Resource action:|Cluster action:|Fencing )")
 # The last line of crm_verify, if it has complained about a configuration.
