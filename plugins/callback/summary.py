@@ -15,6 +15,7 @@ description:
     changed, then what C(debug) tasks said, and then why the run failed, each text once.
   - If the run succeeds and the inventory asks for something new, the changes are in the words of the inventory.
     Otherwise they are the tasks that changed something.
+  - With C(--diff), a change that is the same on several hosts is shown once.
   - With C(-v) failures are also shown in full where they happen.
 extends_documentation_fragment:
   - default_callback
@@ -54,8 +55,11 @@ class CallbackModule(Default):
         # What the action `plan` has announced. It is true only once the run has succeeded.
         self._planned: list[str] = []
         self._in_cloud: list[str] = []
+        self._minor: set[str] = set()
         self._waiting: Any = None
         self._included: tuple[str, str] | None = None
+        # The differences that the current task has shown, each with its first host.
+        self._diffs: dict[str, str] = {}
         # An interrupted run never calls the method for its end.
         atexit.register(self._tell)
 
@@ -76,7 +80,20 @@ class CallbackModule(Default):
             super().v2_playbook_on_include(included_file)
         self._included = included
 
+    def v2_on_file_diff(self, result: Any) -> None:
+        """Show a task's differences, unless they are the same as on another host."""
+        host, task, outcome = _parts(result)
+        if task.loop or not outcome.get("changed") or not (text := self._get_diff(outcome.get("diff") or [])):
+            super().v2_on_file_diff(result)
+            return
+        if self._last_task_banner != _private(task, "uuid"):
+            self._print_task_banner(task)
+        # The module `template` names its temporary file in the header.
+        first = self._diffs.setdefault(re.sub(r"/ansible-local-\S+/", "/", text), host)
+        self._display.display(text if first == host else f"[{host}]: the same differences as on {first}")
+
     def _print_task_banner(self, task: Any) -> None:
+        self._diffs.clear()
         self._show_play()
         super()._print_task_banner(task)
 
@@ -93,6 +110,7 @@ class CallbackModule(Default):
             if not outcome.get("cloud_changes"):
                 _note(self._changes, _name(task), _target(task, host))
             self._in_cloud += outcome.get("cloud_changes") or []
+            self._minor.update(outcome.get("minor_cloud_changes") or [])
         self._planned += outcome.get("cluster_changes", [])
         if task.action in SAYING and "msg" in outcome and not task.loop and not self._display.verbosity:
             # A message of a task with `run_once` is about no host.
@@ -158,12 +176,20 @@ class CallbackModule(Default):
         if self._changes or self._in_cloud:
             title = "Would change" if context.CLIARGS.get("check") else "Changed"
             lines = self._planned if succeeded and self._planned else self._changed_tasks()
-            lines = [*lines, *_first(list(dict.fromkeys(self._in_cloud)), "changes in the cloud")]
+            lines = [*lines, *self._cloud_changes()]
             parts.insert(0, ("\n  ".join([f"{title}:", *lines]), constants.COLOR_CHANGED))
         for number, (text, color) in enumerate(parts):
             self._display.display(("\n" if number > 0 else "") + text, color=color)
         for told in (self._changes, self._in_cloud, self._said, self._failures):
             told.clear()
+
+    def _cloud_changes(self) -> list[str]:
+        """Return the changes in the cloud. Those of names and tags are only counted if there is no room for them."""
+        every = list(dict.fromkeys(self._in_cloud))
+        major, minor = ([line for line in every if (line in self._minor) is wanted] for wanted in (False, True))
+        if len(every) > MOST_CHANGES and len(minor) > 1:
+            minor = [f"cloud: {len(minor)} changes of names and tags"]
+        return [*_first(major, "changes in the cloud"), *minor]
 
     def _changed_tasks(self) -> list[str]:
         return _first([f"{task} ({', '.join(sorted(hosts))})" for task, hosts in self._changes.items()], "tasks")
@@ -176,7 +202,7 @@ def _first(lines: list[str], what: str) -> list[str]:
 
 def _name(task: Any) -> str:
     """Return the name of a task with its role, but without the collection and the prefix of its file."""
-    return re.sub(r"^cloudvip\.ha\.|\b\w+ \| ", "", str(task.get_name()).strip()).replace(" : ", ": ", 1)
+    return re.sub(r"^cloudvip\.ha\.|(^|(?<= : ))[\w ]+ \| ", "", str(task.get_name()).strip()).replace(" : ", ": ", 1)
 
 
 def _target(task: Any, host: str) -> str:

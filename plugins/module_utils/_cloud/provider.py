@@ -58,6 +58,8 @@ def carry_out(cluster: Cluster, provider: Provider, step: str, check_mode: bool)
     return {
         **settled.result,
         "cloud_changes": [cluster.in_words(f"cloud: {each}") for each in settled.steps],
+        # Changes of names, tags and marks, which a summary mentions last.
+        "minor_cloud_changes": [cluster.in_words(f"cloud: {each}") for each in settled.steps if not each.serves],
         "pending": [phase for phase in PHASES if last.of([phase])],
         # The last plan knows nothing of an object that the step has given back.
         "notes": list(dict.fromkeys([*first.notes, *last.notes])),

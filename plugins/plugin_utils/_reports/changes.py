@@ -27,14 +27,17 @@ def changes(model: Model, nodes: Mapping[str, Data], program: str) -> list[str]:
     :param nodes: the fact ``cloudvip_vnic`` of each node in the run, from before any change
     :param program: the fingerprint of the program that the run installs
     """
-    built = {name: facts for name, facts in nodes.items() if _is_built(name, facts)}
+    renamed = {old: name for name, facts in nodes.items() if (old := _former_name(name, facts, model))}
+    built = {name: facts for name, facts in nodes.items() if _is_built(name, facts) or name in renamed.values()}
     if not built:
         lines = [f"new cluster of {', '.join(model['nodes'])} with the engine {model['engine']}", *_settings(model, {})]
     else:
         lines = [f"node {name} added" for name in nodes if name not in built]
+        lines += [f"node {old} renamed to {name}" for old, name in renamed.items()]
+        staying = {*model["nodes"], *renamed}
         for facts in built.values():
             site = facts.get("site") or {}
-            lines += [f"node {name} removed" for name in site.get("addresses", ()) if name not in model["nodes"]]
+            lines += [f"node {name} removed" for name in site.get("addresses", ()) if name not in staying]
             # The oldest versions kept only the VIPs on a node.
             lines += _settings(model, facts) if site else _vips(model, facts)
             if site.get("program") != program:
@@ -46,6 +49,13 @@ def _is_built(node: str, facts: Data) -> bool:
     """Tell whether a run has configured the node. The clone of a node has a configuration that does not name it."""
     site = facts.get("site")
     return node in site.get("addresses", [node]) if site else bool(facts.get("vips"))
+
+
+def _former_name(node: str, facts: Data, model: Model) -> str:
+    """Return the name that the node's own configuration has for its address, if the inventory has dropped that name."""
+    known = (facts.get("site") or {}).get("addresses", {})
+    names = (name for name, address in known.items() if address == model["addresses"].get(node))
+    return "" if node in known else next((name for name in names if name not in model["nodes"]), "")
 
 
 def _settings(model: Model, facts: Data) -> Iterator[str]:

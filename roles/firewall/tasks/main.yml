@@ -11,15 +11,19 @@
     interfaces: "{{ __firewall_plan.routed }}"
   when: __firewall_plan.lacks_rules
 
+# The text is the same on all nodes, so that the summary of the run shows it once.
 - name: Say which ports the role could not open
   ansible.builtin.debug:
     msg: >-
       This node has no firewall that the playbook knows how to open: neither firewalld nor ufw, nor iptables or nftables with rules that a
-      service loads. So nothing was changed. If other software filters packets here, it has to let in from {{ __firewall_plan.peers | join(', ') }}:
+      service loads. So nothing was changed. If other software filters packets here, it has to let in from the other nodes
+      ({{ firewall_model.addresses.values() | join(', ') }}):
       {% for service in __firewall_plan.services %}{{ service.values() | join(' ') }}{{ '.' if loop.last else ', ' }}{% endfor %}
   when:
     - firewall_provider == 'auto' and __firewall_plan.provider == 'none'
     - __firewall_plan.services | length > 0
+    # The role runs again when the previous engine has stopped, and then names only the ports that stay.
+    - not __firewall_plan.has_previous_engine
 
 - name: Install, configure and start what the firewall needs, if the node has drifted
   ansible.builtin.include_tasks: converge.yml

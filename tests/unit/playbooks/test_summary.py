@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 
 import pytest
@@ -48,3 +49,30 @@ def test_a_run_says_what_it_changed_in_the_words_of_the_inventory_unless_it_fail
     assert said.count("web: fencing switched on") == (0 if fails else 1)
     assert ("  Restart the guard (b)" in said) is fails
     assert said.strip().endswith("The failure" if fails else "The result")
+
+
+def test_a_task_s_name_loses_the_whole_prefix_of_its_file(tmp_path: Path) -> None:
+    plays = [{"hosts": "a", "gather_facts": False, "tasks": [change("New interfaces | Bring them up")]}]
+
+    assert "\n  Bring them up (a)" in last_lines(play(tmp_path, plays, "a,"))
+
+
+def test_changes_of_tags_do_not_crowd_out_the_other_changes_in_the_cloud(tmp_path: Path) -> None:
+    tags = [f"cloud: change the tags of port {number}" for number in range(30)]
+    result = {"changed": True, "cloud_changes": [*tags, "cloud: add the route"], "minor_cloud_changes": tags}
+    (tmp_path / "library").mkdir()
+    (tmp_path / "library/cloud").write_text(f"#!/bin/sh\n# WANT_JSON\necho '{json.dumps(result)}'\n")
+    plays = [{"hosts": "a", "gather_facts": False, "connection": "local", "tasks": [{"cloud": {}}]}]
+
+    said = last_lines(play(tmp_path, plays, "a,"))
+
+    assert "\n  cloud: add the route\n  cloud: 30 changes of names and tags" in said
+
+
+def test_a_difference_that_hosts_share_is_shown_once(tmp_path: Path) -> None:
+    files = [{"path": f"{tmp_path}/file", "content": "{{ 'own' if inventory_hostname == 'c' else 'shared' }} line\n"}]
+    plays = [{"hosts": "all", "gather_facts": False, "tasks": [{"cloudvip.ha.files": {"files": files}}]}]
+
+    output = play(tmp_path, plays, "a,b,c", "--check", "--diff", "--connection=local").output
+
+    assert (output.count("+shared line"), output.count("+own line"), output.count("the same differences")) == (1, 1, 1)

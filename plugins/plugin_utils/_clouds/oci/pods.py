@@ -19,13 +19,13 @@ from .inputs import Inputs
 from .requests import vips_of
 
 
-def plan_pods(given: Inputs, _cloud: Preview) -> Result:
+def plan_pods(given: Inputs, cloud: Preview) -> Result:
     """Return the addresses to reserve and the VNICs to attach for the PODs for which a node has no VNIC."""
+    wanted = oci_new_addresses(given.pods, given.cluster, given.vnics)
+    planned = cloud.ask("oci_private_ip", cluster=given.cluster, private_ips=wanted)["private_ips"] if wanted else {}
     return {
-        # The cluster's plan names them, because it knows which ones a person has brought.
-        "private_ips": [
-            {**each, "display_name": None} for each in oci_new_addresses(given.pods, given.cluster, given.vnics)
-        ],
+        # An existing address keeps its name here: only the cluster's plan knows whether a person has brought it.
+        "private_ips": [{**each, "display_name": None} if planned[each["address"]]["id"] else each for each in wanted],
         "attachments": oci_new_vnics(given.pods, given.cluster, given.vnics),
     }
 

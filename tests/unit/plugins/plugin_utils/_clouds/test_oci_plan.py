@@ -327,7 +327,7 @@ def test_the_vnics_that_an_older_version_has_attached_go_with_their_pod_or_are_n
     assert (subnet_id in str(done["said"])) != is_absent
 
 
-def planned(cluster: Cluster, step: Any, **options: Any) -> dict[str, Any]:
+def planned(cluster: Cluster, step: Any, /, **options: Any) -> dict[str, Any]:
     place = {"tenancy_id": TENANCY_ID, "compartment_id": COMPARTMENT_ID, "dynamic_group": NAME}
     return step(Inputs("vr1", {node: cluster.facts(node) for node in NODES}, **place, **options), Preview(cluster.run))
 
@@ -355,3 +355,15 @@ def test_the_nodes_may_fence_until_the_end_of_the_run_that_switches_fencing_off(
 
     assert cluster.build(web(cluster)) == [f"cloud: change the policy {NAME}"]
     assert "INSTANCE_POWER_ACTIONS" not in str(cluster.lab.cloud.iam.policies)
+
+
+@pytest.mark.parametrize("is_brought", [False, True])
+def test_a_new_pod_s_address_is_created_with_its_name_and_a_brought_one_keeps_its_own(cluster, is_brought):
+    subnet_id = cluster.lab.cloud.topology.subnet("pod3").id
+    if is_brought:
+        cluster.run("oci_private_ip", {"private_ips": [{"address": "10.0.0.68", "subnet_id": subnet_id}]}, False)
+    pods = [{"name": "pod3", "address": "10.0.0.68", "prefix": 28, "subnet_id": subnet_id}]
+
+    (address,) = planned(cluster, plan_pods, cluster="vrouters", pods=pods)["private_ips"]
+
+    assert address["display_name"] == (None if is_brought else "vrouters-pod3")

@@ -90,3 +90,12 @@ def test_the_clone_of_a_node_is_a_new_node_whatever_it_remembers():
     said = changes({**MODEL, "nodes": ["a", "b", "c"]}, {"a": BUILT, "b": BUILT, "c": clone}, program())
 
     assert said == ["web: node c added"]
+
+
+def test_renamed_nodes_are_no_new_cluster() -> None:
+    model = {**MODEL, "nodes": ["c", "d"], "addresses": {"c": "192.0.2.1", "d": "192.0.2.2"}}
+
+    assert changes(model, {"c": BUILT, "d": BUILT}, program()) == [
+        "web: node a renamed to c",
+        "web: node b renamed to d",
+    ]
