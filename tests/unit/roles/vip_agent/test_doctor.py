@@ -363,7 +363,7 @@ def test_an_ipv6_vip_that_no_vnic_has(node: Node) -> None:
     (written,) = [f for f in doctor(node.mover) if f.subject == "UpdateIpv6"]
 
     assert written.level is Level.OK
-    assert "VNIC_ASSIGN and VNIC_UNASSIGN can only be tried while a VNIC has it" in written.text
+    assert "VNIC_UNASSIGN can only be tried while a VNIC has it" in written.text
     assert node.lab.cloud.ipv6s[record.id].vnic_id is None
     grant(node.lab, *V4, *(V6.keys() - {"IPV6_UPDATE"}))
     assert refused(trouble(node)) == {"UpdateIpv6": {"IPV6_UPDATE"}}

@@ -2,7 +2,12 @@
 """The errors of the cloud, by what can be done about them."""
 
 import enum
-from typing import Optional
+from typing import Any, Optional
+
+THROTTLED = (
+    "the cloud throttles the calls of this account: wait, move nothing, and look for whoever else calls it a lot"
+)
+_INCOMPLETE = "look again; if the field is still missing, report it: see docs/diagnosis.md#report-a-bug"
 
 
 class ErrorKind(enum.Enum):
@@ -18,17 +23,38 @@ class ErrorKind(enum.Enum):
 
 
 class CloudError(Exception):
-    """A call to the cloud that did not work. `retry_after` is in seconds, where the server gave one."""
+    """A call to the cloud that did not work. `retry_after` is in seconds, where the server gave one.
+
+    remedy: for `cloudvip doctor`, if the error itself shows what to do.
+    """
 
     def __init__(
         self,
         kind: ErrorKind,
         message: str,
         retry_after: Optional[float] = None,
+        remedy: str = "",
     ) -> None:
         super().__init__(message)
         self.kind = kind
         self.retry_after = retry_after
+        self.remedy = remedy
+
+
+class MissingFieldError(CloudError):
+    """A field of a response is null, absent or unusable, so its value is unknown."""
+
+    def __init__(self, call: str, field: str) -> None:
+        super().__init__(ErrorKind.RETRYABLE, f"the response to {call} has no {field}", remedy=_INCOMPLETE)
+
+
+def required(data: Any, call: str, path: str, kind: type = str) -> Any:
+    """Return a field of a JSON response by its dotted path. Raises MissingFieldError, also for an empty string."""
+    for key in path.split("."):
+        data = data.get(key) if isinstance(data, dict) else None
+    if not isinstance(data, kind) or data == "":
+        raise MissingFieldError(call, path)
+    return data
 
 
 def with_request_id(text: str, request_id: str) -> str:

@@ -17,7 +17,7 @@ from typing import Any, Callable, Dict, List, NamedTuple, Optional
 
 from cloudvip import VERSION
 from cloudvip.base import crash
-from cloudvip.base.errors import CloudError, ErrorKind, classify, with_request_id
+from cloudvip.base.errors import THROTTLED, CloudError, ErrorKind, classify, with_request_id
 from cloudvip.base.state import State
 
 # Seconds for the TCP connection, shared by the addresses of a name, and as much again for the TLS handshake.
@@ -323,7 +323,8 @@ def check(response: Response, what: str) -> Response:
         (str(answer.get("code", "")), str(answer.get("message", ""))) if isinstance(answer, dict) else ("", "")
     )
     text = with_request_id(" ".join(f"{what}: {response.status} {code} {message}".split()), response.request_id)
-    raise CloudError(classify(response.status, code), text, _retry_after(response))
+    remedy = THROTTLED if response.status == 429 else ""
+    raise CloudError(classify(response.status, code), text, _retry_after(response), remedy)
 
 
 def _retry_after(response: Response) -> Optional[float]:

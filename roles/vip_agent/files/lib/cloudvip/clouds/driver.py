@@ -19,7 +19,7 @@ from typing import (
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.errors import CloudError
+from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import Interface
 from cloudvip.base.state import State
@@ -57,6 +57,7 @@ class Location(NamedTuple):
     doubtful: that it is elsewhere may be out of date. unseen: no read has shown this node's last claim of it yet.
     partly: it is elsewhere, but a part of what leads to it is here. free: it is elsewhere, and nobody has it.
     missing: what leads to it and no node could get, in words; `presence` is that of the rest. gone: there is no rest.
+    remedy: CloudError.remedy of the error that has made it unknown.
     """
 
     presence: Presence
@@ -72,6 +73,13 @@ class Location(NamedTuple):
     free: bool = False
     missing: str = ""
     gone: bool = False
+    remedy: str = ""
+
+
+def unknown(error: CloudError) -> Location:
+    """The location of a VIP whose lookup has failed."""
+    refused, lasting = error.kind is ErrorKind.PERMISSION, error.kind is ErrorKind.FATAL
+    return Location(Presence.UNKNOWN, str(error), refused=refused, lasting=lasting, remedy=error.remedy)
 
 
 def nowhere(missing: str) -> Location:

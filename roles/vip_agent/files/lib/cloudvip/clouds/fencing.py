@@ -71,12 +71,12 @@ def examine_fencing(instances: Instances, nodes: Dict[str, str], deadline: Deadl
     for name, instance_id in nodes.items():
         subject = "fencing of " + name
         try:
-            state = instances.state(instance_id, deadline)
+            state = instances.known(instances.state(instance_id, deadline))
             if state in instances.on.done:
                 instances.ask_to_stop(instance_id, deadline)
         except CloudError as error:
             text = f"its state is unknown: {error}"
-            wait = failure(subject, text, "the cluster would try again", temporary=True)
+            wait = failure(subject, text, error.remedy or "the cluster would try again", temporary=True)
             yield instances.refused(subject, error) or wait
             continue
         advice = instances.advice(instance_id, state)

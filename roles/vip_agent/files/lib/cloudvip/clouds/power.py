@@ -57,6 +57,18 @@ class Power(abc.ABC):
     ) -> str:
         """Begin a power action, and return the state in which the instance is then. Raises CloudError."""
 
+    def unrecognised(self, state: str) -> str:
+        """The field and the call that a state is from, if this program does not know the state; otherwise empty."""
+        del state
+        return ""
+
+    def known(self, state: str) -> str:
+        """Return the state. Raises CloudError for a value that the cloud has added since this program was written."""
+        source = self.unrecognised(state)
+        if source:
+            raise CloudError(ErrorKind.RETRYABLE, f"{source} has the unknown value {state}")
+        return state
+
     def advice(self, instance_id: str, state: str) -> str:
         """What a person can do about an instance that stays in this state when it should stop; empty for most."""
         del instance_id, state
@@ -100,7 +112,7 @@ class Power(abc.ABC):
                     return
                 advice = self.advice(instance_id, found) if goal is self.off else ""
                 kind = ErrorKind.FATAL if found in goal.lost else ErrorKind.RETRYABLE
-                problem = CloudError(kind, f"it is {found}{advice and '; ' + advice}")
+                problem = CloudError(kind, f"it is {self.known(found)}{advice and '; ' + advice}")
                 pause = _PAUSE
             except CloudError as error:
                 problem = error

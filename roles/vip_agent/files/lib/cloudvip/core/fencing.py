@@ -46,7 +46,8 @@ class Fencing:
 
     def is_off(self, instance_id: str) -> bool:
         """Whether the instance is known to be off. Any state in which it may still run counts as on."""
-        return self._power.state(instance_id, self.within(ANSWER_SECONDS)) in self._power.off.done
+        power = self._power
+        return power.known(power.state(instance_id, self.within(ANSWER_SECONDS))) in power.off.done
 
     def switch_on(self, instance_id: str) -> None:
         """Start an instance, and return when it runs."""

@@ -6,11 +6,11 @@ import hashlib
 import hmac
 import re
 import time
-from typing import TYPE_CHECKING, Callable, Dict, Mapping, Optional
+from typing import TYPE_CHECKING, Callable, Dict, List, Mapping, Optional
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.errors import CloudError, ErrorKind, with_request_id
+from cloudvip.base.errors import THROTTLED, CloudError, ErrorKind, MissingFieldError, with_request_id
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response
 from cloudvip.clouds.aws.credentials import Credential, Credentials
@@ -86,9 +86,9 @@ def _checked(response: Response, action: str) -> Response:
     kind = _KINDS.get(code, ErrorKind.AUTH if response.status == 401 else by_status)
     # A refusal ends with a thousand letters that only an administrator can decode.
     message = text_of(response, "Message").partition(" Encoded authorization")[0]
-    raise CloudError(
-        kind, with_request_id(f"{action}: {response.status} {code} {message}".strip(), request_id(response))
-    )
+    text = with_request_id(f"{action}: {response.status} {code} {message}".strip(), request_id(response))
+    is_throttled = response.status == 429 or code in ("EC2ThrottledException", "RequestLimitExceeded")
+    raise CloudError(kind, text, remedy=THROTTLED if is_throttled else "")
 
 
 class Client:
@@ -167,6 +167,22 @@ def parsed(response: Response, action: str) -> "Element":
     if root.tag != action + "Response":
         raise CloudError(ErrorKind.RETRYABLE, f"{action}: the answer is not EC2's")
     return root
+
+
+def text_in(element: "Element", action: str, path: str) -> str:
+    """The text of a field in the response to an action. Raises MissingFieldError if it is absent or empty."""
+    text = element.findtext(path)
+    if not text:
+        raise MissingFieldError(action, path)
+    return text
+
+
+def items_in(element: "Element", action: str, name: str, may_be_empty: bool = True) -> "List[Element]":
+    """The items of a list in the response to an action. Raises MissingFieldError if the list itself is absent."""
+    items = element.findall(name + "/item")
+    if not items and (element.find(name) is None or not may_be_empty):
+        raise MissingFieldError(action, name)
+    return items
 
 
 def date_of(response: Response, clock: Clock) -> float:

@@ -10,7 +10,7 @@ from typing import Dict, NamedTuple, Optional
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Clock
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import THROTTLED, CloudError, ErrorKind, MissingFieldError, required
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint
 
@@ -19,7 +19,7 @@ _ROLES = "iam/security-credentials/"
 # The state files of the credentials, and of when the service has last handed them out.
 _FILE, _FETCHED = "token", "token-fetched"
 # Seconds. AWS promises new credentials only five minutes before the old ones expire.
-_FRESH = 100.0
+_FRESH, _SHORTEST_LIFE = 100.0, 300.0
 
 
 class Metadata:
@@ -46,7 +46,10 @@ class Metadata:
             raise CloudError(ErrorKind.RETRYABLE, f"metadata service: {error}") from error
         if answer.status != 200:
             hint = "; the instance has no profile with a role yet" if answer.status == 404 and _ROLES in path else ""
-            raise CloudError(ErrorKind.RETRYABLE, f"metadata service: {path}: status {answer.status}{hint}")
+            text = f"metadata service: {path}: status {answer.status}{hint}"
+            raise CloudError(ErrorKind.RETRYABLE, text, remedy=THROTTLED if answer.status == 429 else "")
+        if not answer.body.strip():
+            raise MissingFieldError("metadata " + path, "value")
         return answer.body.decode("utf-8", "replace").strip()
 
 
@@ -98,11 +101,17 @@ class Credentials:
         service = Metadata(self._url)
         try:
             said = json.loads(service.get(_ROLES + service.get(_ROLES).split()[0]))
-            expires = calendar.timegm(time.strptime(said["Expiration"], "%Y-%m-%dT%H:%M:%SZ"))
-            found = Credential(str(said["AccessKeyId"]), str(said["SecretAccessKey"]), str(said["Token"]), expires)
-        except (ValueError, LookupError, TypeError):
+        except (ValueError, LookupError):
             # Without the error's own words, which may quote the secret.
             raise CloudError(ErrorKind.RETRYABLE, "metadata service: the answer has no credentials") from None
+        fields = ("AccessKeyId", "SecretAccessKey", "Token")
+        key_id, secret, token = (required(said, "metadata " + _ROLES, field) for field in fields)
+        try:
+            expires: float = calendar.timegm(time.strptime(said.get("Expiration"), "%Y-%m-%dT%H:%M:%SZ"))
+        except (ValueError, TypeError):
+            # Only reports show the time, so a takeover must not fail without it.
+            expires = self._clock.now() + _SHORTEST_LIFE
+        found = Credential(key_id, secret, token, expires)
         with contextlib.suppress(OSError):
             self._state.write(_FILE, found._asdict())
             self._state.write(_FETCHED, {"at": float(self._clock.now())})

@@ -13,7 +13,7 @@ from cloudvip.base.retry import at_once, delay
 from cloudvip.base.state import State
 from cloudvip.clouds.aws.client import Client, request_id
 from cloudvip.clouds.aws.parts import ASSIGN, OWNERS, Part, interface_of, missing, parameters, parts_of, says_missing
-from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView, nowhere
+from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView, nowhere, unknown
 
 if TYPE_CHECKING:
     from cloudvip.base.findings import Finding
@@ -126,17 +126,17 @@ class Aws(Client, Driver):
             parts.setdefault(part.action, []).append(part)
         owners: Dict[Part, Optional[str]] = {}
         late = Location(Presence.UNKNOWN, _LATE)
-        unknown = dict.fromkeys(parts, late)
+        problems = dict.fromkeys(parts, late)
 
         def look(action: str) -> None:
             try:
                 owners.update(dict(OWNERS[action](self, parts[action], deadline)))
-                del unknown[action]
+                del problems[action]
             except CloudError as error:
-                unknown[action] = Location(Presence.UNKNOWN, str(error), refused=error.kind is ErrorKind.PERMISSION)
+                problems[action] = unknown(error)
 
         unfinished = late._replace(detail=at_once(look, list(parts), deadline) or _LATE)
-        failed = {action: unfinished if place is late else place for action, place in dict(unknown).items()}
+        failed = {action: unfinished if place is late else place for action, place in dict(problems).items()}
         claims = filter(None, map(self._state.claim, self._state.claimed_groups()))
         ages = {address: self.clock.now() - at for claim in claims for address, at in claim.since.items()}
         return {

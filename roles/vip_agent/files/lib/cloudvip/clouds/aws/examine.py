@@ -4,9 +4,9 @@
 from typing import Callable, Dict, Iterator, Tuple
 
 from cloudvip.base.clock import Deadline, duration
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError
 from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
-from cloudvip.clouds.aws.client import Client
+from cloudvip.clouds.aws.client import Client, items_in, text_in
 from cloudvip.clouds.aws.credentials import Metadata
 from cloudvip.clouds.aws.fencing import Ec2Instances, refused
 from cloudvip.clouds.aws.parts import ASSIGN, Part, filters, interface_of, missing, parameters, parts_of, says_missing
@@ -32,10 +32,12 @@ def examine(client: Client, node: NodeView, holders: Callable[[], Dict[str, Loca
     try:
         yield from _permissions(client, node, deadline)
         yield from _interfaces(client, node, deadline)
+    except MissingFieldError as error:
+        yield warning("network interfaces", f"cannot be checked: {error}", error.remedy)
     except CloudError as error:
         way = f"the node has to reach {client.endpoint.netloc}, by a public address, a NAT gateway or a VPC endpoint"
         remedy = f"if EC2 is down or throttles, wait and move nothing; otherwise {way}"
-        unreachable = failure("EC2", str(error), remedy, temporary=error.kind is not ErrorKind.FATAL)
+        unreachable = failure("EC2", str(error), error.remedy or remedy, temporary=error.kind is not ErrorKind.FATAL)
         yield refused("permissions", error) if error.kind is ErrorKind.PERMISSION else unreachable
         return
     yield from examine_fencing(Ec2Instances(client), client.instances, deadline)
@@ -50,7 +52,7 @@ def _metadata(client: Client) -> Iterator[Finding]:
         client.credentials.fetch()
     except CloudError as error:
         # With the kept credentials, a takeover works for some hours.
-        remedy = f"if it lasts: is the service switched on? If the instance has no profile, {PLAYBOOK}"
+        remedy = error.remedy or f"if it lasts: is the service switched on? If the instance has no profile, {PLAYBOOK}"
         yield (
             warning(subject, str(error), remedy)
             if client.credentials.cached()
@@ -98,16 +100,23 @@ def _interfaces(client: Client, node: NodeView, deadline: Deadline) -> Iterator[
     """Whether each network interface is this instance's, and may take what routes lead to it. Raises CloudError."""
     vips = {interface_of(vip): vip for vip in node.vips}
     routed = {interface_of(vip) for vip in node.vips if node.config.router or vip.cloud["routes"]}
-    answer = client.read("DescribeNetworkInterfaces", filters(("network-interface-id", vips)), deadline)
-    found = {item.findtext("networkInterfaceId"): item for item in answer.iterfind("networkInterfaceSet/item")}
+    action = "DescribeNetworkInterfaces"
+    answer = client.read(action, filters(("network-interface-id", vips)), deadline)
+    found = {
+        text_in(item, action, "networkInterfaceId"): item for item in items_in(answer, action, "networkInterfaceSet")
+    }
     node.primary = {str(vip.cloud["anchor"]) for vip in node.vips if "anchor" in vip.cloud}
     for interface, vip in vips.items():
         item = found.get(interface)
-        if item is None or item.findtext("attachment/instanceId") != client.instance_id:
+        if (
+            item is None
+            or item.findtext("status") == "available"
+            or text_in(item, action, "attachment/instanceId") != client.instance_id
+        ):
             yield failure(vip.interface, f"{interface} is not attached to this instance", f"attach it, or {PLAYBOOK}")
             continue
         node.primary.add(item.findtext("privateIpAddress", ""))
-        if interface in routed and item.findtext("sourceDestCheck") != "false":
+        if interface in routed and text_in(item, action, "sourceDestCheck") != "false":
             text = f"{interface} has the source/destination check, so AWS would drop what the routes lead to it"
             yield failure(vip.interface, text, PLAYBOOK, temporary=True)
         else:

@@ -8,7 +8,7 @@ from cloudvip.base.config import Config
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.findings import PLAYBOOK, Finding, failure
 from cloudvip.base.state import State
-from cloudvip.clouds.aws.client import Client, date_of, parsed
+from cloudvip.clouds.aws.client import Client, date_of, parsed, text_in
 from cloudvip.clouds.fencing import FenceDriver
 from cloudvip.clouds.power import Goal, Instances
 from cloudvip.clouds.slots import TimedTieBreaker
@@ -18,6 +18,7 @@ _STOP = "StopInstances"
 _AT_ONCE = {"Force": "true", "SkipOsShutdown": "true"}
 _OFF = Goal(_STOP, ("stopped", "terminated"), ("stopping", "shutting-down"), gentle=("stopping",))
 _ON = Goal("StartInstances", ("running",), ("pending", "stopping"), ("shutting-down", "terminated"))
+_UNPROVED = "said to be stopped"
 
 
 def refused(subject: str, error: CloudError) -> Finding:
@@ -53,7 +54,7 @@ class Ec2Instances(Instances):
         """Describe the instance."""
         path = "reservationSet/item/instancesSet/item/instanceState/name"
         state = self._ask("DescribeInstances", {"InstanceId.1": instance_id}, path, deadline)
-        return "said to be stopped" if (instance_id, state) == (self._unproved, "stopped") else state
+        return _UNPROVED if (instance_id, state) == (self._unproved, "stopped") else state
 
     def act(
         self, instance_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
@@ -64,6 +65,11 @@ class Ec2Instances(Instances):
         if state == "stopped":
             self._unproved = None
         return state
+
+    def unrecognised(self, state: str) -> str:
+        """By the values that EC2's API reference lists."""
+        is_known = state in (*_OFF.done, *_OFF.under_way, *_ON.done, *_ON.under_way, _UNPROVED)
+        return "" if is_known else "instanceState/name in the response to DescribeInstances"
 
     def ask_to_stop(self, instance_id: str, deadline: Deadline) -> None:
         """A dry run."""
@@ -88,10 +94,7 @@ class Ec2Instances(Instances):
         asked = self.clock.uptime()
         response = self._client.call(action, parameters, deadline, may_send)
         self.asked, self.answered = asked, date_of(response, self.clock)
-        state = parsed(response, action).findtext(path)
-        if not state:
-            raise CloudError(ErrorKind.RETRYABLE, f"{action}: the answer has no state")
-        return state
+        return text_in(parsed(response, action), action, path)
 
 
 class AwsFenceDriver(FenceDriver):

@@ -1,13 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What leads to a VIP in AWS: a secondary address, routes, an Elastic IP. How each is moved, and where each is."""
 
-from typing import Callable, Dict, Iterable, Iterator, List, NamedTuple, Optional, Sequence, Tuple
+from typing import TYPE_CHECKING, Callable, Dict, Iterable, Iterator, List, NamedTuple, Optional, Sequence, Tuple
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Reader
-from cloudvip.base.errors import CloudError
+from cloudvip.base.errors import CloudError, MissingFieldError
 from cloudvip.base.model import Vip
-from cloudvip.clouds.aws.client import Client
+from cloudvip.clouds.aws.client import Client, items_in, text_in
+
+if TYPE_CHECKING:
+    from xml.etree.ElementTree import Element
 
 ASSIGN, REPLACE, ASSOCIATE = "AssignPrivateIpAddresses", "ReplaceRoute", "AssociateAddress"
 _MISSING = {
@@ -21,6 +24,18 @@ _NOT_FOUND = (
     "InvalidRoute.NotFound",
     "InvalidAllocationID.NotFound",
     "There is no route defined",
+)
+_DESTINATIONS = ("destinationCidrBlock", "destinationIpv6CidrBlock", "destinationPrefixListId")
+_TARGETS = (
+    "networkInterfaceId",
+    "natGatewayId",
+    "gatewayId",
+    "transitGatewayId",
+    "vpcPeeringConnectionId",
+    "localGatewayId",
+    "carrierGatewayId",
+    "coreNetworkArn",
+    "odbNetworkArn",
 )
 
 
@@ -93,33 +108,53 @@ Owners = Iterator[Tuple[Part, Optional[str]]]
 
 
 def _addresses(client: Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
+    action = "DescribeNetworkInterfaces"
     asked = filters(("subnet-id", (p.place for p in parts)), ("addresses.private-ip-address", (p.value for p in parts)))
-    items = client.read("DescribeNetworkInterfaces", asked, deadline).findall("networkInterfaceSet/item")
-    found = {
-        (item.findtext("subnetId"), address.text): item.findtext("networkInterfaceId")
-        for item in items
-        for address in item.iterfind("privateIpAddressesSet/item/privateIpAddress")
-    }
-    primary = {(item.findtext("subnetId"), item.findtext("privateIpAddress")) for item in items}
+    found, primary = {}, set()
+    for item in items_in(client.read(action, asked, deadline), action, "networkInterfaceSet"):
+        subnet = text_in(item, action, "subnetId")
+        primary.add((subnet, text_in(item, action, "privateIpAddress")))
+        for address in items_in(item, action, "privateIpAddressesSet", may_be_empty=False):
+            found[subnet, text_in(address, action, "privateIpAddress")] = text_in(item, action, "networkInterfaceId")
     # A claim creates one that no interface has.
     return ((part, found.get((part.place, part.value))) for part in parts if (part.place, part.value) not in primary)
 
 
 def _routes(client: Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
+    action = "DescribeRouteTables"
     asked = filters(("route-table-id", (part.place for part in parts)))
-    for table in client.read("DescribeRouteTables", asked, deadline).iterfind("routeTableSet/item"):
-        for route in table.iterfind("routeSet/item"):
-            targets = (route.findtext(key) for key in ("networkInterfaceId", "natGatewayId", "gatewayId"))
-            part = Part(REPLACE, table.findtext("routeTableId", ""), route.findtext("destinationCidrBlock", ""))
-            yield part, next(filter(None, targets), None)
+    for table in items_in(client.read(action, asked, deadline), action, "routeTableSet"):
+        table_id = text_in(table, action, "routeTableId")
+        # Every table has the VPC's local route.
+        routes = items_in(table, action, "routeSet", may_be_empty=False)
+        by_destination = {_first(route, _DESTINATIONS): route for route in routes}
+        for part in (part for part in parts if part.place == table_id):
+            if part.value in by_destination:
+                yield part, _target(by_destination[part.value], action)
+            elif None in by_destination:
+                raise MissingFieldError(action, _DESTINATIONS[0])
+
+
+def _first(element: "Element", fields: Sequence[str]) -> Optional[str]:
+    return next(filter(None, map(element.findtext, fields)), None)
+
+
+def _target(route: "Element", action: str) -> Optional[str]:
+    """Where a route leads; None if its target was deleted. Raises MissingFieldError."""
+    target = _first(route, _TARGETS)
+    if target is None and route.findtext("state") != "blackhole":
+        raise MissingFieldError(action, "networkInterfaceId or other known target, and its state is not blackhole")
+    return target
 
 
 def _elastic_ips(client: Client, parts: Sequence[Part], deadline: Deadline) -> Owners:
+    action = "DescribeAddresses"
     asked = filters(("allocation-id", (part.place for part in parts)))
-    for item in client.read("DescribeAddresses", asked, deadline).iterfind("addressesSet/item"):
-        yield from (
-            (part, item.findtext("networkInterfaceId")) for part in parts if part.place == item.findtext("allocationId")
-        )
+    for item in items_in(client.read(action, asked, deadline), action, "addressesSet"):
+        allocation = text_in(item, action, "allocationId")
+        is_associated = _first(item, ("networkInterfaceId", "associationId", "privateIpAddress", "instanceId"))
+        owner = text_in(item, action, "networkInterfaceId") if is_associated else None
+        yield from ((part, owner) for part in parts if part.place == allocation)
 
 
 # By the action that moves them. Each raises CloudError.

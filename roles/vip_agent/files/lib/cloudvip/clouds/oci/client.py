@@ -4,11 +4,11 @@
 import json
 import re
 import socket
-from typing import Any, Callable, Dict, List, NamedTuple, Optional
+from typing import Any, Callable, Collection, Dict, List, NamedTuple, Optional
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, required
 from cloudvip.base.model import Vip
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response, check
@@ -57,16 +57,30 @@ def canonical(address: str) -> str:
     return socket.inet_ntop(socket.AF_INET6, socket.inet_pton(socket.AF_INET6, address)) if ":" in address else address
 
 
-def as_private_ip(data: Any) -> PrivateIp:
-    """The object in an answer of the API. Raises CloudError."""
+def as_private_ip(data: Any, call: str, ours: Collection[str]) -> PrivateIp:
+    """Parse an object in the response to a call. Raises MissingFieldError.
+
+    ours: the OCIDs of VIPs, which are known not to be primary addresses.
+    """
+    object_id = required(data, call, "id")
     try:
-        vnic_id = data["vnicId"]
-        address = canonical(str(data["ipAddress"]))
-        return PrivateIp(
-            str(data["id"]), address, None if vnic_id is None else str(vnic_id), bool(data.get("isPrimary"))
-        )
-    except (KeyError, TypeError, OSError) as error:
-        raise CloudError(ErrorKind.RETRYABLE, "the answer is not a private IP") from error
+        address = canonical(required(data, call, "ipAddress"))
+    except (OSError, ValueError):
+        raise MissingFieldError(call, "valid ipAddress") from None
+    is_primary = object_id not in ours and ":" not in address and required(data, call, "isPrimary", bool)
+    return PrivateIp(object_id, address, vnic_of(data, call), is_primary)
+
+
+def vnic_of(data: Any, call: str) -> Optional[str]:
+    """The VNIC that has an object, or None if it is known to have none. Raises MissingFieldError."""
+    if not isinstance(data, dict):
+        raise MissingFieldError(call, "vnicId")
+    if data.get("vnicId"):
+        return str(data["vnicId"])
+    # An unassigned address has no vnicId either. Only its state tells that from an incomplete response.
+    if data.get("ipState") != "AVAILABLE":
+        raise MissingFieldError(call, f"vnicId, and its ipState is {data.get('ipState') or 'missing'}")
+    return None
 
 
 def ids(vip: Vip) -> Ids:
@@ -137,14 +151,23 @@ class Client:
         self, kind: Kind, object_id: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
     ) -> PrivateIp:
         """One object. Raises CloudError."""
-        return as_private_ip(
-            self.send("Get" + kind.name, "GET", f"{kind.path}/{quote(object_id)}", deadline, may_send).json()
-        )
+        operation = "Get" + kind.name
+        response = self.send(operation, "GET", f"{kind.path}/{quote(object_id)}", deadline, may_send)
+        return as_private_ip(response.json(), operation, [object_id])
 
     def find(
-        self, kind: Kind, query: Dict[str, str], deadline: Deadline, may_send: Optional[Callable[[], str]] = None
+        self,
+        kind: Kind,
+        query: Dict[str, str],
+        deadline: Deadline,
+        may_send: Optional[Callable[[], str]] = None,
+        ours: Collection[str] = (),
+        skipped: Optional[List[CloudError]] = None,
     ) -> List[PrivateIp]:
-        """All objects that match, by as many pages as it takes. Raises CloudError."""
+        """All objects that match, by as many pages as it takes. Raises CloudError.
+
+        ours: see as_private_ip(). skipped: gets the errors of incomplete objects, which then fail nothing.
+        """
         operation = f"List{kind.name}s"
         query = dict(query, limit=_PAGE_SIZE)
         found: List[PrivateIp] = []
@@ -154,7 +177,13 @@ class Client:
             items = response.json()
             if not isinstance(items, list):
                 raise CloudError(ErrorKind.RETRYABLE, f"{operation}: the answer is not a list")
-            found += [as_private_ip(item) for item in items]
+            for item in items:
+                try:
+                    found.append(as_private_ip(item, operation, ours))
+                except MissingFieldError as error:
+                    if skipped is None:
+                        raise
+                    skipped.append(error)
             page = response.headers.get("opc-next-page")
             if not page:
                 return found
@@ -168,7 +197,8 @@ class Client:
         A 404 also means "not allowed". It only counts as "not there" after a list that this node was allowed to read.
         """
         known, kind = ids(vip), kind_of(vip)
-        found = self.find(kind, {"subnetId": known.subnet_id, "ipAddress": vip.address}, deadline, may_send)
+        query = {"subnetId": known.subnet_id, "ipAddress": vip.address}
+        found = self.find(kind, query, deadline, may_send, [known.private_ip_id])
         try:
             # A list may leave out what no VNIC has.
             return found[0] if found else self.get(kind, known.private_ip_id, deadline, may_send)

@@ -5,6 +5,7 @@ IPv6 addresses are objects of another kind, with the same calls under another pa
 """
 
 import collections
+import contextlib
 import threading
 from typing import (
     TYPE_CHECKING,
@@ -19,7 +20,7 @@ from typing import (
 )
 
 from cloudvip.base.clock import Deadline
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import at_once, delay
 from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView, nowhere
@@ -27,13 +28,13 @@ from cloudvip.clouds.oci.client import (
     Client,
     Kind,
     PrivateIp,
-    as_private_ip,
     canonical,
     explained,
     ids,
     kind_of,
     missing,
     quote,
+    vnic_of,
 )
 from cloudvip.clouds.oci.token import Credential
 
@@ -110,11 +111,13 @@ class Oci(Client, Driver):
         """
         present: Dict[Tuple[str, Kind], FrozenSet[str]] = {}
         problems: Dict[Tuple[str, Kind], str] = {}
+        ours = {ids(vip).private_ip_id for vip in vips}
 
         def look(key: Tuple[str, Kind]) -> None:
             vnic_id, kind = key
             try:
-                found = self.find(kind, {"vnicId": vnic_id}, deadline)
+                # A VIP whose entry is incomplete is read by itself below.
+                found = self.find(kind, {"vnicId": vnic_id}, deadline, ours=ours, skipped=[])
                 present[key] = frozenset(item.address for item in found)
             except CloudError as error:
                 problems[key] = str(explained(error, f"List{kind.name}s"))
@@ -195,7 +198,8 @@ class Oci(Client, Driver):
                         object_id, note = found.id, f"the object of {vip.address} is {found.id} now; run the playbook"
                         continue
                     text = f"{failure}; the object exists, so it is the permission or this node's VNIC"
-                    failure = CloudError(failure.kind, f"{text} {ids(vip).vnic_id}")
+                    hint = "" if found.vnic_id else "; its first VNIC may need more permissions: see cloudvip doctor"
+                    failure = CloudError(failure.kind, f"{text} {ids(vip).vnic_id}{hint}")
             except CloudError as error:
                 if error is not failure:
                     failure = error
@@ -214,8 +218,13 @@ class Oci(Client, Driver):
         request = self._request("PUT", f"{kind.path}/{quote(object_id)}", {"vnicId": vnic_id})
         try:
             response = self._call(operation, request, credential, deadline, may_send)
-            if as_private_ip(response.json()).vnic_id != vnic_id:
-                raise CloudError(ErrorKind.CONFLICT, f"{operation}: the answer names another VNIC")
+            answer = response.json()
+            if not isinstance(answer, dict):
+                raise MissingFieldError(operation, "object")
+            # The status says that the update is done. A missing field must not fail the claim on every node.
+            with contextlib.suppress(MissingFieldError):
+                if vnic_of(answer, operation) != vnic_id:
+                    raise CloudError(ErrorKind.CONFLICT, f"{operation}: the answer names another VNIC")
             return response.request_id
         except CloudError as error:
             # The conflict may be with this node's own request, whose answer was lost.

@@ -5,23 +5,22 @@ import configparser
 import contextlib
 import glob
 import ipaddress
-import json
 import os
 import re
 from typing import Any, Dict, Iterator, Sequence, Tuple, Union
 
 from cloudvip.base import process
 from cloudvip.base.clock import Deadline, duration
-from cloudvip.base.errors import CloudError, ErrorKind
-from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
+from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, required
+from cloudvip.base.findings import PLAYBOOK, Finding, Level, failure, ok, warning
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import find, sysctl
 from cloudvip.base.transport import Response
 from cloudvip.clouds.driver import Location, NodeView
-from cloudvip.clouds.oci.client import Client, Kind, ids, kind_of, quote
+from cloudvip.clouds.oci.client import Client, Kind, ids, kind_of, quote, vnic_of
 from cloudvip.clouds.oci.lookup import holders, refresh_token, within
 from cloudvip.clouds.oci.metadata import Metadata
-from cloudvip.clouds.oci.permissions import MOVE, NEEDED, refused, scope
+from cloudvip.clouds.oci.permissions import MOVE, NEEDED, first_vnic_refused, refused, scope
 
 # Limits, in seconds: for all that is asked of the API, for the metadata service, and for a new token.
 _SECONDS = 20.0
@@ -30,6 +29,7 @@ _TOKEN_SECONDS = 15.0
 # Where every login takes its environment from.
 _ENVIRONMENT = "/etc/environment"
 _PROXY = re.compile(r"(?:export )?((?:https?|all)_proxy)=.*[^\s\"']", re.IGNORECASE)
+_VNICS = "metadata vnics/"
 _OCID_FILES = "/etc/oci-utils.conf.d/*"
 # For systemd to say whether a service runs.
 _SYSTEMD_SECONDS = 5.0
@@ -49,8 +49,8 @@ def _proxy() -> str:
     return f" {found.group(1)} is set on this node, but cloudvip uses no proxy: it needs a route of its own to there."
 
 
-def _unreachable(client: Client, operation: str, text: str, temporary: bool = True) -> Finding:
-    remedy = f"does {client.settings.endpoint} answer this node at all?{_proxy()}"
+def _unanswered(client: Client, operation: str, text: str, temporary: bool, remedy: str) -> Finding:
+    remedy = remedy or f"does {client.settings.endpoint} answer this node at all?{_proxy()}"
     return failure(operation, text, remedy, temporary)
 
 
@@ -64,7 +64,13 @@ def _failed(
 ) -> Finding:
     if error.kind is ErrorKind.PERMISSION:
         return refused(operation, f"{address}: {error}", lacking, compartment_id)
-    return _unreachable(client, operation, f"{address}: {error}", error.kind is not ErrorKind.FATAL)
+    return _unanswered(client, operation, f"{address}: {error}", error.kind is not ErrorKind.FATAL, error.remedy)
+
+
+def _unknown(subject: str, call: str, field: str) -> Finding:
+    """A warning about a field that only doctor needs."""
+    error = MissingFieldError(call, field)
+    return warning(subject, f"cannot be checked: {error}", error.remedy)
 
 
 def examine(client: Client, node: NodeView) -> Iterator[Finding]:
@@ -82,6 +88,8 @@ def examine(client: Client, node: NodeView) -> Iterator[Finding]:
     for vip in sorted(node.vips, key=lambda vip: bool(node.held[vip.address].detail)):
         places.setdefault((kind_of(vip), ids(vip).subnet_id), vip)
     tried = [found for vip in places.values() for found in _allowed(client, vip, node.held[vip.address], deadline)]
+    if all(finding.level is Level.OK for finding in tried):
+        tried += _first_claims(client, node, deadline)
     yield from _completed(client, node, tried)
     if client.instances:
         # Imported here: few clusters have fencing.
@@ -101,16 +109,15 @@ def examine(client: Client, node: NodeView) -> Iterator[Finding]:
 
 
 def _completed(client: Client, node: NodeView, findings: Sequence[Finding]) -> Iterator[Finding]:
-    """Each refusal once, however many subnets it concerns, and with the names that the playbook would use."""
+    """Each refusal once, however many subnets it concerns, and with the compartment of the instance."""
     compartment_id = "<compartment>"
     if any(compartment_id in finding.remedy for finding in findings):
         with contextlib.suppress(CloudError):
             service = Metadata(client.settings.metadata_url)
             compartment_id = within(node.at_most(_METADATA_SECONDS), lambda: service.get("instance/compartmentId"))
-    group = f"cloudvip-{node.config.cluster}" if node.config.cluster else "<group>"
     said = set()
     for finding in findings:
-        remedy = finding.remedy.replace(scope(""), scope(compartment_id)).replace("<group>", group)
+        remedy = finding.remedy.replace(scope(""), scope(compartment_id))
         refusal = (finding.operation, finding.permissions, remedy)
         if not finding.permissions or refusal not in said:
             yield finding._replace(remedy=remedy)
@@ -123,14 +130,16 @@ def _metadata(client: Client, node: NodeView) -> Iterator[Finding]:
     try:
         service = Metadata(url)
         limit = node.at_most(_METADATA_SECONDS)
-        instance, listed = within(limit, lambda: (service.get("instance/id"), service.get("vnics/")))
-        attached: Dict[str, Any] = {vnic["vnicId"]: vnic for vnic in json.loads(listed)}
-    except (CloudError, ValueError, KeyError, TypeError) as error:
+        instance, listed = within(limit, lambda: (service.get("instance/id"), service.json("vnics/")))
+        if not isinstance(listed, list) or not all(isinstance(vnic, dict) for vnic in listed):
+            raise MissingFieldError(_VNICS, "list of VNICs")
+    except CloudError as error:
         remedy = f"as root, curl -H 'Authorization: Bearer Oracle' {url}/instance/id has to print this instance's"
         remedy += " OCID: look at the route and the firewall, not at proxies"
-        yield failure(subject, str(error), remedy, temporary=True)
+        yield failure(subject, str(error), error.remedy or remedy, temporary=True)
         return
-    node.primary = {str(vnic.get("privateIp")) for vnic in attached.values()}
+    attached = {vnic.get("vnicId") or "": vnic for vnic in listed}
+    node.primary = {str(vnic.get("privateIp")) for vnic in listed}
     if instance != client.settings.instance_id:
         text = f"this is instance {instance}, the configuration is that of {client.settings.instance_id}"
         yield failure(subject, text, PLAYBOOK)
@@ -145,11 +154,14 @@ def _vnic(node: NodeView, name: str, vip: Vip, attached: Dict[str, Any]) -> Iter
     """Whether a VNIC is this instance's, with the MAC address and the subnet that its VIPs need."""
     vnic_id = ids(vip).vnic_id
     if vnic_id not in attached:
-        yield failure(name, f"{vnic_id} is not a VNIC of this instance", f"attach it, or {PLAYBOOK}")
+        detached = failure(name, f"{vnic_id} is not a VNIC of this instance", f"attach it, or {PLAYBOOK}")
+        yield _unknown(name, _VNICS, "vnicId") if "" in attached else detached
         return
     vnic = attached[vnic_id]
-    mac = str(vnic.get("macAddr", "")).lower()
-    if mac != vip.mac:
+    mac = str(vnic.get("macAddr") or "").lower()
+    if not mac:
+        yield _unknown(name, _VNICS, "macAddr")
+    elif mac != vip.mac:
         yield failure(name, f"{vnic_id} has the MAC address {mac}, in the configuration {vip.mac}", PLAYBOOK)
     for ours in node.vips:
         cidr = vnic.get("ipv6SubnetCidrBlock" if ours.ipv6 else "subnetCidrBlock")
@@ -183,20 +195,20 @@ def ocid(node: NodeView) -> Iterator[Finding]:
 def _token(client: Client, node: NodeView) -> Iterator[Finding]:
     """Whether there is a token to sign with, and a new one to be had."""
     # A token that was issued before the instance was in its dynamic group is refused for as long as it lives.
-    problem, temporary = "", False
+    problem, remedy, temporary = "", "", False
     try:
         refresh_token(client, node.vips, node.at_most(_TOKEN_SECONDS))
     except CloudError as error:
-        problem, temporary = str(error), error.kind is not ErrorKind.FATAL
+        problem, remedy, temporary = str(error), error.remedy, error.kind is not ErrorKind.FATAL
     credential = client.session.cached()
     left = credential.expires - client.clock.now() if credential else 0.0
     if not problem:
         yield ok("token", f"renewed, {duration(left)} left")
         return
-    remedy = (
+    remedy = remedy or (
         f"does {client.settings.federation_endpoint} answer this node at all? Is its clock right, and the metadata "
+        f"service in order?{_proxy()}"
     )
-    remedy += f"service in order?{_proxy()}"
     state = f"the present one has {duration(left)} left" if left > 0 else "and there is no valid one"
     yield failure("token", f"cannot be renewed, {state}: {problem}", remedy, temporary)
     if left <= 0:
@@ -209,7 +221,7 @@ def _allowed(client: Client, vip: Vip, holder: Location, deadline: Deadline) -> 
     kind, address = kind_of(vip), vip.address
     listing, reading, writing = f"List{kind.name}s", "Get" + kind.name, "Update" + kind.name
     if holder.presence is Presence.UNKNOWN and not holder.refused:
-        yield _unreachable(client, listing, f"subnet of {address}: {holder.detail}", not holder.lasting)
+        yield _unanswered(client, listing, f"subnet of {address}: {holder.detail}", not holder.lasting, holder.remedy)
         return
     target = f"{kind.path}/{ids(vip).private_ip_id}"
 
@@ -233,20 +245,20 @@ def _allowed(client: Client, vip: Vip, holder: Location, deadline: Deadline) -> 
         return
     try:
         found = read.json()
-        # Where the service reserves no private IPs, they have no lifetime.
-        harmless = "lifetime" if "lifetime" in found else "displayName"
-        vnic_id, as_it_is = found["vnicId"], {harmless: found[harmless]}
-        compartment_id = str(found["compartmentId"])
-    except (CloudError, KeyError, TypeError):
-        yield _unreachable(client, reading, f"{address}: the answer is not a private IP")
+        vnic_id = vnic_of(found, reading)
+    except CloudError as error:
+        yield _failed(client, reading, address, error)
         return
+    # Where the service reserves no private IPs, they have no lifetime.
+    as_it_is = next(({key: found[key]} for key in ("lifetime", "displayName") if found.get(key)), {})
+    compartment_id = str(found.get("compartmentId") or "")
     yield ok(reading, f"allowed for {address}")
     # It names the VNIC that has the VIP already, and if another node takes the VIP over at this very moment, the
     # etag is no longer the object's and the request is refused.
     etag = read.headers.get("etag") or "none"
     write = attempt(writing, "PUT", {"vnicId": vnic_id} if vnic_id else as_it_is, etag)
     if not isinstance(write, CloudError) or write.kind is ErrorKind.CONFLICT:
-        untried = f"; {' and '.join(MOVE)} can only be tried while a VNIC has it" if vip.ipv6 and not vnic_id else ""
+        untried = "; VNIC_UNASSIGN can only be tried while a VNIC has it" if vip.ipv6 and not vnic_id else ""
         yield ok(writing, f"allowed for {address} (it was left where it is{untried})")
         return
     part: Tuple[str, ...] = ()
@@ -257,6 +269,19 @@ def _allowed(client: Client, vip: Vip, holder: Location, deadline: Deadline) -> 
         elif alone.kind is ErrorKind.PERMISSION:
             part = ("IPV6_UPDATE",)
     yield _failed(client, writing, address, write, part, compartment_id)
+
+
+def _first_claims(client: Client, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
+    """Try to assign one unassigned VIP of each subnet, with an etag that makes a permitted call fail with 412."""
+    unassigned = (vip for vip in node.vips if node.held[vip.address] == Location(Presence.ELSEWHERE))
+    for vip in {(kind_of(vip), ids(vip).subnet_id): vip for vip in unassigned}.values():
+        kind, known = kind_of(vip), ids(vip)
+        operation, path = "Update" + kind.name, f"{kind.path}/{quote(known.private_ip_id)}"
+        try:
+            client.call(operation, "PUT", path, deadline, {"vnicId": known.vnic_id}, if_match="none")
+        except CloudError as error:
+            if error.kind is ErrorKind.PERMISSION:
+                yield first_vnic_refused(operation, f"{vip.address}: {error}")
 
 
 def _reboot(client: Client, deadline: Deadline) -> Iterator[Finding]:
@@ -283,9 +308,10 @@ def _forwarding(client: Client, vip: Vip, deadline: Deadline) -> Finding:
     """Whether the cloud lets a router forward through the VNIC of a VIP."""
     vnic_id, subject = ids(vip).vnic_id, f"source/destination check of {vip.interface}"
     try:
-        checked = not client.call("GetVnic", "GET", "vnics/" + vnic_id, deadline).json()["skipSourceDestCheck"]
-    except (CloudError, KeyError, TypeError) as error:
-        if isinstance(error, CloudError) and error.kind is ErrorKind.PERMISSION:
+        vnic = client.call("GetVnic", "GET", "vnics/" + vnic_id, deadline).json()
+        checked = not required(vnic, "GetVnic", "skipSourceDestCheck", bool)
+    except CloudError as error:
+        if error.kind is ErrorKind.PERMISSION:
             return refused("GetVnic", f"{subject}: {error}")
         return warning(subject, f"cannot be read: {error}", "look at the VNIC in the console")
     if checked:

@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What the fence agent does in Oracle Cloud, as one of a cluster's nodes or on an instance that has only the agent."""
 
-import json
 import ssl
-from typing import Any, Dict, Optional
+from typing import Dict, Optional
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config, Reader
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import CloudError, MissingFieldError, required
 from cloudvip.base.log import Log
 from cloudvip.base.state import State
 from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver
@@ -70,21 +69,21 @@ class OciFenceDriver(FenceDriver):
     def _ask(self) -> Reader:
         """What the metadata service says of this instance, as the settings of a node."""
         service = Metadata(self._metadata_url)
+        instance, call = service.json("instance/"), "metadata instance/"
+        region = required(instance, call, "regionInfo.regionIdentifier")
+        domain = required(instance, call, "regionInfo.realmDomainComponent")
         try:
-            instance: Any = json.loads(service.get("instance/"))
-            region = instance["regionInfo"]
-            where = "{}.{}".format(region["regionIdentifier"], region["realmDomainComponent"])
-            settings = {
-                "tenancy_id": instance.get("tenantId") or _tenancy(service.get("identity/cert.pem")),
-                "compartment_id": instance["compartmentId"],
-                "instance_id": instance["id"],
-                "endpoint": f"https://iaas.{where}",
-                "federation_endpoint": f"https://auth.{where}/v1/x509",
-                "metadata_url": self._metadata_url,
-            }
-        except (KeyError, TypeError, ValueError) as error:
-            text = "metadata service: the answer does not describe an instance"
-            raise CloudError(ErrorKind.RETRYABLE, text) from error
+            tenancy_id = instance.get("tenantId") or _tenancy(service.get("identity/cert.pem"))
+        except ValueError:
+            raise MissingFieldError(call, "tenantId, and the instance's certificate names no tenancy") from None
+        settings = {
+            "tenancy_id": tenancy_id,
+            "compartment_id": required(instance, call, "compartmentId"),
+            "instance_id": required(instance, call, "id"),
+            "endpoint": f"https://iaas.{region}.{domain}",
+            "federation_endpoint": f"https://auth.{region}.{domain}/v1/x509",
+            "metadata_url": self._metadata_url,
+        }
         self._state.write(_FILE, settings)
         return Reader(settings, _FILE)
 

@@ -8,7 +8,7 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.retry import at_once
-from cloudvip.clouds.driver import Location, nowhere
+from cloudvip.clouds.driver import Location, nowhere, unknown
 from cloudvip.clouds.oci.client import Client, Kind, PrivateIp, ids, kind_of, missing
 
 _T = TypeVar("_T")
@@ -27,14 +27,16 @@ def holders(client: Client, vips: Sequence[Vip], seconds: float) -> Dict[str, Lo
     def look(place: Tuple[Kind, str]) -> None:
         (kind, subnet_id), mine = place, places[place]
         try:
-            items = client.find(kind, {"subnetId": subnet_id}, deadline)
+            skipped: List[CloudError] = []
+            ours = {ids(vip).private_ip_id for vip in mine}
+            items = client.find(kind, {"subnetId": subnet_id}, deadline, ours=ours, skipped=skipped)
             # A list may leave out what no VNIC has: read the object itself.
             items += [item for vip in mine if not _match(vip, items) for item in _object(client, vip, deadline)]
-            found.update((vip.address, _holder(vip, items)) for vip in mine)
+            for vip in mine:
+                # An incomplete entry may be the one that has its address now.
+                found[vip.address] = unknown(skipped[0]) if skipped and not _match(vip, items) else _holder(vip, items)
         except CloudError as error:
-            refused, lasting = error.kind is ErrorKind.PERMISSION, error.kind is ErrorKind.FATAL
-            unknown = Location(Presence.UNKNOWN, str(error), refused=refused, lasting=lasting)
-            found.update((vip.address, unknown) for vip in mine)
+            found.update((vip.address, unknown(error)) for vip in mine)
 
     late = Location(Presence.UNKNOWN, at_once(look, list(places), deadline) or f"no answer within {seconds:.0f} s")
     return {vip.address: found.get(vip.address, late) for vip in vips}
@@ -93,7 +95,10 @@ def within(seconds: float, work: Callable[[], _T]) -> _T:
         except CloudError as error:
             failures.append(error)
 
-    crash.start_thread(run, lambda text: failures.append(CloudError(ErrorKind.FATAL, text))).join(seconds)
+    def crashed(text: str) -> None:
+        failures.append(CloudError(ErrorKind.FATAL, text, remedy=crash.REMEDY))
+
+    crash.start_thread(run, crashed).join(seconds)
     if failures:
         raise failures[0]
     if not results:

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The instance metadata service: who this node is, in certificates."""
 
-from typing import NamedTuple
+import json
+from typing import Any, NamedTuple
 
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError
 from cloudvip.base.transport import Endpoint, check
 
 _TIMEOUT = 5.0
@@ -33,8 +34,17 @@ class Metadata:
             response = check(endpoint.call("GET", target, headers, b"", _TIMEOUT), target)
         except CloudError as error:
             # Whatever it answers, it says nothing about this node's permissions or about the objects.
-            raise CloudError(ErrorKind.RETRYABLE, f"metadata service: {error}") from error
+            raise CloudError(ErrorKind.RETRYABLE, f"metadata service: {error}", remedy=error.remedy) from error
+        if response.body.strip() in (b"", b"null"):
+            raise MissingFieldError("metadata " + path, "value")
         return response.body.decode("utf-8", "replace")
+
+    def json(self, path: str) -> Any:
+        """The parsed value at a path such as `vnics/`. Raises CloudError."""
+        try:
+            return json.loads(self.get(path))
+        except ValueError:
+            raise MissingFieldError("metadata " + path, "JSON") from None
 
     def identity(self) -> Identity:
         """The instance's certificate, its key and the certificate's issuer. Raises CloudError."""

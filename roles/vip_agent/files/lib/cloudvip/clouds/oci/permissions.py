@@ -19,9 +19,12 @@ NEEDED: Dict[str, Tuple[str, ...]] = {
     "ListInstances": ("INSTANCE_READ",),
     "InstanceAction": ("INSTANCE_POWER_ACTIONS",),
 }
+# The creation of an address needs these. Oracle does not document whether the first VNIC of a reserved address does.
+FIRST_VNIC = {"UpdatePrivateIp": ("PRIVATE_IP_ASSIGN", "SUBNET_ATTACH"), "UpdateIpv6": (*MOVE, "SUBNET_ATTACH")}
 _REFUSED = (
-    "a policy has to say the next line. A new policy or dynamic group takes up to some minutes to work, a changed "
-    "matching rule up to an hour. Is this instance in the group, and the compartment that of the VIPs and VNICs?\n"
+    "a policy has to say the next line, where <group> is the nodes' dynamic group. A new policy or dynamic group takes "
+    "up to some minutes to work, a changed matching rule up to an hour. Is this instance in the group, and the "
+    "compartment that of the VIPs and VNICs?\n"
 )
 
 
@@ -35,6 +38,14 @@ def scope(compartment_id: str) -> str:
 def statement(permissions: Sequence[str], compartment_id: str = "") -> str:
     """The policy statement that allows it, with placeholders for what this node does not know."""
     return f"allow dynamic-group <group> to {{{', '.join(permissions)}}} in {scope(compartment_id)}"
+
+
+def first_vnic_refused(operation: str, text: str) -> Finding:
+    """What to do if the nodes may update an unassigned address, but not assign it."""
+    needed = FIRST_VNIC[operation]
+    text += f"; giving the address its first VNIC needs more than updating it, probably {' or '.join(needed)}"
+    remedy = "add the next line to a policy of your own, where <group> is the nodes' dynamic group, and run again\n"
+    return Finding(Level.FAILURE, operation, text, remedy + statement(needed), True, operation)
 
 
 def refused(operation: str, text: str, lacking: Sequence[str] = (), compartment_id: str = "") -> Finding:

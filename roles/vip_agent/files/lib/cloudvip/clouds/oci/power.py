@@ -4,7 +4,7 @@
 from typing import Any, Callable, Dict, Optional
 
 from cloudvip.base.clock import Deadline
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, required
 from cloudvip.base.findings import Finding
 from cloudvip.clouds.oci.client import Client, explained, quote
 from cloudvip.clouds.oci.permissions import refused
@@ -14,6 +14,7 @@ from cloudvip.clouds.power import Goal, Instances
 # SOFTRESET, it waits in that state for up to 15 minutes.
 OFF = Goal("STOP", ("STOPPED", "TERMINATED"), ("STOPPING", "TERMINATING"), gentle=("STOPPING",))
 ON = Goal("START", ("RUNNING",), ("STARTING", "PROVISIONING", "STOPPING"), ("TERMINATING", "TERMINATED"))
+_STATES = (*OFF.done, *OFF.under_way, *ON.done, *ON.under_way, "MOVING", "CREATING_IMAGE")
 _TAG_DOUBT = (
     "if cloudvip_fencing_tag is set, the instance needs that tag. If it has the tag, remove cloudvip_fencing_tag and "
     "give the cluster a compartment of its own: Oracle lists INSTANCE_POWER_ACTIONS among the permissions that a tag "
@@ -47,6 +48,10 @@ class OciInstances(Instances):
             if error.kind is ErrorKind.PERMISSION:
                 raise CloudError(error.kind, f"{error}; {_TAG_DOUBT}") from error
 
+    def unrecognised(self, state: str) -> str:
+        """By the values that Oracle's API reference lists."""
+        return "" if state in _STATES else "lifecycleState in the response to GetInstance"
+
     def advice(self, instance_id: str, state: str) -> str:
         """None: every state ends by itself."""
         del instance_id, state
@@ -71,17 +76,19 @@ class OciInstances(Instances):
             answer: Any = self._client.send(operation, method, path, deadline, may_send).json()
         except CloudError as error:
             raise explained(error, operation) from error
-        if not isinstance(answer, dict) or answer.get("id") != instance_id or "lifecycleState" not in answer:
+        if required(answer, operation, "id") != instance_id:
             raise CloudError(ErrorKind.RETRYABLE, f"{operation}: the answer is not the instance")
-        return str(answer["lifecycleState"])
+        return str(required(answer, operation, "lifecycleState"))
 
 
 def names(client: Client, compartment_id: str, deadline: Deadline) -> Dict[str, str]:
     """The OCIDs of a compartment's instances by their names, at most 1000. Raises CloudError."""
     path = f"instances?compartmentId={quote(compartment_id)}&limit=1000"
     try:
-        return {str(i["displayName"]): str(i["id"]) for i in client.send("ListInstances", "GET", path, deadline).json()}
+        items = client.send("ListInstances", "GET", path, deadline).json()
     except CloudError as error:
         raise explained(error, "ListInstances") from error
-    except (KeyError, TypeError) as error:
-        raise CloudError(ErrorKind.RETRYABLE, "ListInstances: the answer is not a list of instances") from error
+    if not isinstance(items, list):
+        raise MissingFieldError("ListInstances", "list of instances")
+    found = {required(item, "ListInstances", "id"): item.get("displayName") for item in items}
+    return {name or instance_id: instance_id for instance_id, name in found.items()}

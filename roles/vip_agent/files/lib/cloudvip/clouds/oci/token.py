@@ -5,11 +5,12 @@ import base64
 import contextlib
 import hashlib
 import json
+import os
 import threading
 from typing import TYPE_CHECKING, Any, Callable, Dict, List, NamedTuple, Optional
 
 from cloudvip.base.clock import Clock
-from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.errors import CloudError, ErrorKind, required
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response, check
 from cloudvip.clouds.oci.settings import Settings
@@ -66,7 +67,9 @@ def lifetime(token: str) -> float:
         claims = json.loads(base64.urlsafe_b64decode(payload + "=" * (-len(payload) % 4)).decode("utf-8"))
         return float(claims["exp"]) - float(claims["iat"])
     except (IndexError, KeyError, TypeError, ValueError) as error:
-        raise CloudError(ErrorKind.RETRYABLE, "federation: the answer holds no token with a lifetime") from error
+        raise CloudError(
+            ErrorKind.RETRYABLE, "federation: the answer holds no token with the claims exp and iat"
+        ) from error
 
 
 class Federation:
@@ -96,10 +99,7 @@ class Federation:
         if response.status in (400, 401):
             # Oracle's SDKs for Go and Java ask as above, the one for Python as here.
             response = self._ask(identity, body, "fed-x509", "sha1")
-        answer = check(response, "federation").json()
-        token = answer.get("token") if isinstance(answer, dict) else None
-        if not isinstance(token, str):
-            raise CloudError(ErrorKind.RETRYABLE, "federation: the answer holds no token")
+        token = required(check(response, "federation").json(), "federation", "token")
         # Counted by this node's clock, which may be off by minutes, so that the cache is right by the same clock.
         return Credential(token, key, now, now + lifetime(token))
 
@@ -182,7 +182,8 @@ class Session:
         try:
             self._store(fresh)
         except OSError as error:
-            raise CloudError(ErrorKind.FATAL, f"the token cannot be stored: {error}") from error
+            remedy = f"is the file system full? df {os.path.dirname(self._state.path(_FILE))}"
+            raise CloudError(ErrorKind.FATAL, f"the token cannot be stored: {error}", remedy=remedy) from error
         self._federation.remember_address()
         return fresh
 

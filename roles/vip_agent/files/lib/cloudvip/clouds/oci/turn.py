@@ -12,8 +12,8 @@ import os
 from typing import Callable, Dict, Iterable, Iterator, NamedTuple, Optional, Sequence
 
 from cloudvip.base.clock import Deadline
-from cloudvip.base.errors import CloudError, ErrorKind
-from cloudvip.base.findings import Finding, warning
+from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, required
+from cloudvip.base.findings import Finding, failure, warning
 from cloudvip.base.model import Vip
 from cloudvip.clouds.fencing import TieBreaker
 from cloudvip.clouds.oci.client import Client, ids, kind_of, quote
@@ -108,10 +108,9 @@ class OciTieBreaker(TieBreaker):
     def _read(self, vip: Vip, deadline: Deadline) -> _Tagged:
         operation = "Get" + kind_of(vip).name
         answer = self._client.send(operation, "GET", _path(vip), deadline)
-        data = answer.json()
-        if not isinstance(data, dict) or not answer.headers.get("etag"):
-            raise CloudError(ErrorKind.RETRYABLE, f"{operation}: the answer has no version")
-        return _Tagged(vip, dict(data.get("freeformTags") or {}), answer.headers["etag"])
+        # An update replaces all tags. Without the present ones, it would delete the VIP's mark and the other's turn.
+        tags = required(answer.json(), operation, "freeformTags", dict)
+        return _Tagged(vip, dict(tags), required(answer.headers, operation, "etag"))
 
     def _write(self, found: _Tagged, deadline: Deadline) -> None:
         operation, body = "Update" + kind_of(found.vip).name, {"freeformTags": found.tags}
@@ -126,8 +125,13 @@ def examine(client: Client, vips: Sequence[Vip], deadline: Deadline) -> Iterator
     """What `cloudvip doctor` says of the turn."""
     if len(client.instances) != 2 or not vips:
         return
-    # Other findings say why the API does not answer.
-    with contextlib.suppress(CloudError):
+    try:
         obstacle = OciTieBreaker(client, vips, lambda _: None).obstacle(deadline)
-        if obstacle:
-            yield warning("fencing", obstacle, "the nodes need one VIP that they may update, with at most 9 other tags")
+    except MissingFieldError as error:
+        yield failure("fencing", f"this node could not take its turn: {error}", error.remedy, temporary=True)
+        return
+    except CloudError:
+        # Other findings say why the API does not answer.
+        return
+    if obstacle:
+        yield warning("fencing", obstacle, "the nodes need one VIP that they may update, with at most 9 other tags")

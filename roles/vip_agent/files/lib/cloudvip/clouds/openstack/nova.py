@@ -11,7 +11,7 @@ from typing import Any, Callable, Dict, Optional
 from cloudvip.base import crash
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Reader, read
-from cloudvip.base.errors import CloudError, ErrorKind, with_request_id
+from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, required, with_request_id
 from cloudvip.base.findings import Finding, failure
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response, check
@@ -27,6 +27,10 @@ _UNSTOPPABLE = {"PAUSED": "unpause", "SUSPENDED": "resume", "RESCUE": "unrescue"
 _GONE = ("DELETED", "SHELVED", "SHELVED_OFFLOADED")
 _OFF = Goal("os-stop", ("SHUTOFF", *_GONE), ("powering-off",), tuple(_UNSTOPPABLE))
 _ON = Goal("os-start", ("ACTIVE",), ("powering-on", "powering-off"), _GONE)
+# The other statuses of Nova's API reference, except UNKNOWN.
+_OTHERS = ("ACTIVE", "BUILD", "ERROR", "HARD_REBOOT", "MIGRATING", "PASSWORD", "REBOOT", "REBUILD", "RESIZE")
+_STATUSES = (*_OFF.done, *_UNSTOPPABLE, *_OTHERS, "REVERT_RESIZE", "SOFT_DELETED")
+_SHOW, _TASK = "GET /servers", "OS-EXT-STS:task_state"
 _RULES = (
     "Keystone accepts the credential, and Nova does not: its access rules do not permit this call, or Nova or Neutron "
     "has no service_type in [keystone_authtoken] and so refuses all access rules"
@@ -53,15 +57,16 @@ class Nova(Instances):
     def state(self, server_id: str, deadline: Deadline) -> str:
         """Show the server."""
         answer: Any = self._send("GET", server_id, "", b"", deadline).json()
-        try:
-            server = answer["server"]
-            # An answer without the task state proves nothing.
-            state = server["OS-EXT-STS:task_state"] or server["status"]
-            if server["id"] == server_id:
-                return str(state)
-        except (KeyError, TypeError):
-            pass
-        raise CloudError(ErrorKind.RETRYABLE, "the answer is not the server and its task")
+        if required(answer, _SHOW, "server.id") != server_id:
+            raise CloudError(ErrorKind.RETRYABLE, f"{_SHOW}: the answer is about another server")
+        # Null means that there is no task. Without the field, a server that is starting would look switched off.
+        if _TASK not in answer["server"]:
+            raise MissingFieldError(_SHOW, "server." + _TASK)
+        return str(answer["server"][_TASK] or required(answer, _SHOW, "server.status"))
+
+    def unrecognised(self, state: str) -> str:
+        """Tasks are in lower case, and any task means that the server is not off."""
+        return "" if state in _STATUSES or state.islower() else f"server.status in the response to {_SHOW}"
 
     def act(self, server_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None) -> str:
         """Post an action."""
@@ -121,8 +126,9 @@ class Nova(Instances):
                 break
         if response.status == 401:
             raise CloudError(ErrorKind.AUTH, with_request_id(f"{what}: 401 {_RULES}", response.request_id))
-        self.asked, self.answered = asked, _seconds(response)
-        return _checked(response, what)
+        _checked(response, what)
+        self.asked, self.answered = asked, _seconds(response, what)
+        return response
 
     def _authenticate(self, deadline: Deadline) -> str:
         """A token from Keystone. Raises CloudError."""
@@ -133,7 +139,7 @@ class Nova(Instances):
             reason = "Keystone does not accept the credential: it has expired or was deleted"
             text = f"POST /auth/tokens: {response.status} {reason}"
             raise CloudError(ErrorKind.AUTH, with_request_id(text, response.request_id))
-        return _checked(response, "POST /auth/tokens").headers.get("x-subject-token", "")
+        return str(required(_checked(response, "POST /auth/tokens").headers, "POST /auth/tokens", "x-subject-token"))
 
     def _call(
         self,
@@ -158,12 +164,12 @@ def _is_url(value: str) -> bool:
     return value.startswith(("https://", "http://"))
 
 
-def _seconds(response: Response) -> float:
+def _seconds(response: Response, what: str) -> float:
     """When the API has answered, by its own clock. Raises CloudError."""
     try:
         return parsedate_to_datetime(response.headers["date"]).timestamp()
     except (KeyError, TypeError, ValueError) as error:
-        raise CloudError(ErrorKind.RETRYABLE, "the answer has no date") from error
+        raise MissingFieldError(what, "date") from error
 
 
 def _checked(response: Response, what: str) -> Response:

@@ -205,12 +205,12 @@ def _ask_cloud(node: Node) -> List[Finding]:
 
 def _with_unknown_holders(node: Node, findings: List[Finding]) -> List[Finding]:
     """The findings, and a failure if they have none although the cloud or the neighbours cannot be asked."""
-    unknown = [place.detail for place in node.held.values() if place.presence is Presence.UNKNOWN]
+    unknown = [place for place in node.held.values() if place.presence is Presence.UNKNOWN]
     if not unknown or Verdict(findings).failures:
         return findings
     subject = "cloud" if node.config.exclusive else "network"
     remedy = f"cloudvip doctor says more; if a permission or an object is missing, {PLAYBOOK}"
-    return [failure(subject, unknown[0], remedy, temporary=True), *findings]
+    return [failure(subject, unknown[0].detail, unknown[0].remedy or remedy, temporary=True), *findings]
 
 
 def _holders(node: Node) -> Iterator[Finding]:
