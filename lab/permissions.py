@@ -77,14 +77,14 @@ AWS = {
     ),
     "iam": Case(
         "unless `cloudvip_aws_iam` is false",
-        _actions("iam", "GetInstanceProfile GetRole GetRolePolicy ListRolePolicies PutRolePolicy DeleteRolePolicy"),
+        _actions("iam", "GetInstanceProfile GetRole GetRolePolicy PutRolePolicy DeleteRolePolicy"),
     ),
     "instance profile": Case(
         "the same, if a node has no instance profile",
         (
             *_actions(
                 "iam",
-                "CreateRole TagRole PassRole DeleteRole ListAttachedRolePolicies ListInstanceProfilesForRole "
+                "CreateRole TagRole PassRole DeleteRole ListRolePolicies ListAttachedRolePolicies "
                 "CreateInstanceProfile TagInstanceProfile DeleteInstanceProfile "
                 "AddRoleToInstanceProfile RemoveRoleFromInstanceProfile",
             ),
@@ -98,7 +98,10 @@ AWS = {
     "public ip": Case(
         "a VIP has `public_ip`", _actions("ec2", "AllocateAddress AssociateAddress DisassociateAddress ReleaseAddress")
     ),
-    "disk keys": Case("optional with fencing, to tell AWS's own key for disks from yours", ("kms:DescribeKey",)),
+    "optional": Case(
+        "optional, to see whether a policy fits into a role, who else uses a role, and whose key encrypts a disk",
+        ("iam:ListRolePolicies", "iam:ListInstanceProfilesForRole", "kms:DescribeKey"),
+    ),
 }
 
 # Access rules for the service `network`, as method and path. A rule has to match the whole path of the URL, and some
