@@ -10,7 +10,7 @@
   vars:
     lock_state: taken
 
-- name: Refuse hooks, electors, networks and addresses that cannot work here
+- name: Refuse hooks, electors, networks, kernels and addresses that cannot work here
   cloudvip.ha.refusals:
     model: "{{ cloudvip_model }}"
     of: "{{ model_questions | default(omit) }}"

@@ -10,7 +10,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from .._action import Action
-from .._agent import hooks
+from .._agent import hooks, kernel_modules
 from .._agent.routing import cut_off
 from .._clouds import cloud_of
 from .._engines import engine_of
@@ -46,6 +46,14 @@ def _networks(task: Action, model: Model) -> None:
         refuse(cut_off(model, task.node, vnic["vnics"], needed))
 
 
+def _kernel(task: Action, model: Model) -> None:
+    """Refuse a router whose kernel could not load its rules."""
+    if "routing" in model:
+        answer = task.command(kernel_modules.command(kernel_modules.needed(model["routing"])))
+        if problem := kernel_modules.problem(task.node, answer["stdout"]):
+            raise RefusalError(problem)
+
+
 def _neighbours(task: Action, model: Model) -> None:
     """Refuse addresses for which another device answers. One node asks for all."""
     if model["exclusive"] or task.in_play(model["nodes"])[:1] != [task.node]:
@@ -65,7 +73,7 @@ def _neighbours(task: Action, model: Model) -> None:
         raise RefusalError("\n".join(refusals))
 
 
-QUESTIONS = {"hooks": _hooks, "elector": _elector, "networks": _networks, "neighbours": _neighbours}
+QUESTIONS = {"hooks": _hooks, "elector": _elector, "networks": _networks, "kernel": _kernel, "neighbours": _neighbours}
 
 
 def entry_points(model: Model, known: Mapping[str, str]) -> list[dict[str, Any]]:

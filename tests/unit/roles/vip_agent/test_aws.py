@@ -4,6 +4,7 @@
 import json
 import re
 import time
+from pathlib import Path
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.aws import CLOUD
@@ -23,6 +24,7 @@ from cloudvip.core.audit import audit
 from cloudvip.core.fencing import Fencing
 from cloudvip.core.mover import Mover
 from cloudvip.report import doctor
+from cloudvip.report.status import places
 
 from lab.topology import REGION
 from tests.unit.aws import CLIENT, INSTANCES, N1, N2, PRIVATE_TABLE, SHAPE, account, served_account
@@ -240,3 +242,21 @@ def test_the_journal_says_if_a_fenced_instance_does_not_come_to_run(account, tmp
 
     warnings = [line for line in mover.log.lines if line.startswith("warning")]
     assert ["it is stopped" in line and "kms:CreateGrant" in line for line in warnings] == ([True] if is_said else [])
+
+
+@pytest.mark.parametrize("operation", ["apply", "claim"])
+def test_a_new_route_does_not_restart_the_time_since_which_a_vip_is_held(node, account, operation):
+    node.mover.claim("main", 30)
+    node.clock.sleep(100)
+    file = Path(node.mover.config_file)
+    config = json.loads(file.read_text())
+    routes = config["groups"]["main"]["vips"][2]["routes"]
+    config["groups"]["main"]["vips"][0]["routes"] = [routes.pop()]
+    file.write_text(json.dumps(config))
+    account.calls()
+
+    getattr(node.mover, operation)("main", 30)
+
+    assert "ReplaceRoute" in account.calls()
+    vips = places(node.mover, node.mover.config())[0]["groups"]["main"]["vips"]
+    assert [vip["claimed_seconds_ago"] for vip in vips] == [100] * 3

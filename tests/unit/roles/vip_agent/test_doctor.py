@@ -3,11 +3,14 @@
 
 from __future__ import annotations
 
+import json
+import os
 import re
 import time
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 import pytest
 from cloudvip.base.clock import Clock
@@ -17,13 +20,16 @@ from cloudvip.clouds.oci.permissions import statement
 from cloudvip.engines.engine import EngineStatus, Obstacle
 from cloudvip.report.doctor import doctor
 
+from lab.cloud import addresses
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.state import Ipv6
 from lab.cloud.testing import Running
 from lab.topology import ocid
 from tests.unit.roles.vip_agent.checking import exists, script, write
+from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.emulated import READ, UPDATE, Node, holders, private_ip
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
+from tests.unit.roles.vip_agent.tapped import Fault
 
 POD1_ADDRESS = str(POD1["address"])
 
@@ -509,7 +515,7 @@ def test_a_proxy_that_is_set_and_not_used_is_named_where_a_service_does_not_answ
 ) -> None:
     environment = tmp_path / "environment"
     environment.write_text(f"PATH=/usr/bin\nno_proxy=localhost\n{line}\n")
-    monkeypatch.setattr("cloudvip.clouds.oci.examine._ENVIRONMENT", str(environment))
+    monkeypatch.setattr("cloudvip.base.proxy.ENVIRONMENT", str(environment))
     node.lab.fault(effect="status", status=503, service="federation")
 
     token = trouble(node)[0]
@@ -664,3 +670,70 @@ def test_addresses_that_are_claimed_are_not_stale(node: Node) -> None:
     node.mover.claim("main", 20)
 
     assert trouble(node) == []
+
+
+@pytest.mark.parametrize(
+    ("said", "free", "remedy"),
+    [
+        ("crm_simulate failed with status 73: No space left on device", 9999, "the disk is full:"),
+        ("crm_simulate failed with status 1", 0, "the disk is full at /tmp, "),
+        ("crm_mon failed with status 102: Not connected", 9999, "is it starting?"),
+    ],
+)
+def test_a_full_disk_is_named(node: Node, monkeypatch: pytest.MonkeyPatch, said: str, free: int, remedy: str) -> None:
+    monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: EngineStatus("pacemaker", (), said))
+    monkeypatch.setattr("os.statvfs", lambda _: os.statvfs_result((4096, 4096, 9999, free, free, 9, 9, 9, 0, 255)))
+
+    assert only(node).remedy.startswith(remedy)
+
+
+@pytest.mark.parametrize(
+    ("method", "path"),
+    [("GET", "privateIps?subnetId"), ("GET", "privateIps/"), ("PUT", "privateIps/"), ("POST", "x509")],
+)
+def test_a_throttled_call_is_not_called_unreachable(bench: Bench, method: str, path: str) -> None:
+    bench.cloud.faults.append(Fault(method, path, 429, {"code": "TooManyRequests"}, count=99))
+
+    remedies = [f.remedy for f in doctor(bench.mover) if f.level is Level.FAILURE and "429" in f.text]
+
+    assert remedies
+    assert all("throttles" in remedy and "at all" not in remedy for remedy in remedies)
+
+
+def test_the_name_of_the_dynamic_group_is_not_guessed(node: Node) -> None:
+    file = Path(node.mover.config_file)
+    file.write_text(json.dumps({**json.loads(file.read_text()), "cluster": "web"}))
+    grant(node.lab, READ)
+
+    remedy = trouble(node)[0].remedy
+
+    assert "cloudvip-web" not in remedy
+    assert "<group> is the nodes' dynamic group" in remedy
+
+
+@pytest.mark.parametrize("needed", [(), ("PRIVATE_IP_ASSIGN",), ("SUBNET_ATTACH",)])
+def test_the_proof_agrees_with_the_first_claim(
+    node: Node, monkeypatch: pytest.MonkeyPatch, needed: tuple[str, ...]
+) -> None:
+    """Oracle does not document what the first VNIC of a reserved private IP needs."""
+    found = vars(addresses)["_found"]
+
+    def stricter(kind: Any, call: Any, *what: str) -> Any:
+        record = found(kind, call, *what)
+        if "move" in what and record.vnic_id is None:
+            call.require(COMPARTMENT_ID, *needed)
+        return record
+
+    monkeypatch.setattr(addresses, "_found", stricter)
+
+    failures = trouble(node)
+
+    assert holders(node.lab) == {None}
+    assert bool(failures) == bool(needed)
+    if needed:
+        assert needed[0] in failures[0].text
+        assert "its first VNIC may need more permissions" in node.mover.claim("main", 50).reason
+        added = failures[0].remedy.splitlines()[-1].replace("<group>", "nodes")
+        node.lab.call(node.lab.cloud.iam.create_policy, COMPARTMENT_ID, "own", "own", [added])
+        assert trouble(node) == []
+    assert node.mover.claim("main", 50).outcome is Outcome.SUCCESS

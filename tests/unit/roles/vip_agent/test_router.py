@@ -6,6 +6,7 @@ import sys
 
 import pytest
 
+from tests.unit.roles.vip_agent.alone import PACKAGE
 from tests.unit.roles.vip_agent.network import mac, network
 
 POD_VIP = "10.1.0.4"
@@ -181,3 +182,28 @@ def test_the_purge_deletes_routed_connections_and_spares_the_node_s_own(router):
     assert router.machines.run("n1", sys.executable, "-c", PURGE).stdout == "1\n"
     left = router.sh("cat /proc/net/nf_conntrack")
     assert ("src=10.1.0.5 " in left, "src=10.0.0.3 " in left) == (True, False)
+
+
+TRIAL = """
+from cloudvip.base.state import State
+from cloudvip.core.mover import Mover
+from cloudvip.core.router import rules
+from cloudvip.report.trial import configuration
+if sys.argv[2:]:
+    # The kernel has no such chain type, as it has no `nat` without the module nft_chain_nat.
+    rules._HOOKS["postrouting"] = ("route hook postrouting", 90)
+found = configuration(Mover(sys.argv[1] + "/config.json", State(sys.argv[1] + "/trial")), sys.argv[1] + "/none")
+print(*(f"{each.text} -> {each.remedy}" for each in found if each.subject == "SNAT and isolation"))
+"""
+
+
+def test_the_trial_finds_a_table_that_the_kernel_refuses_and_loads_none(router):
+    router.configure(snat=True, isolated=True)
+    program = f"import sys; sys.path.insert(0, {str(PACKAGE.parent)!r})\n{TRIAL}"
+    command = ["n1", sys.executable, "-c", program, str(router.machines.directory / "n1")]
+
+    accepted, refused = router.machines.run(*command), router.machines.run(*command, "refused")
+
+    assert (accepted.stdout, accepted.stderr) == ("\n", "")
+    assert "-> install the netfilter modules" in refused.stdout
+    assert router.sh("nft list ruleset") == ""

@@ -134,7 +134,8 @@ class Claim(NamedTuple):
     that holds.
     pending: why a VIP could not be claimed yet, or not all of it, by address. One for which the cloud lacks something
     is among `vips` and on its interface, so that services can bind to it. Any other is neither.
-    since: when each VIP was claimed, by address, in seconds of wall-clock time.
+    since: when each VIP was last claimed, by address, in seconds of wall-clock time.
+    arrived: for a VIP that was claimed again while this node held it, the time of the first claim.
     """
 
     group: str
@@ -143,6 +144,11 @@ class Claim(NamedTuple):
     vips: Tuple[Vip, ...]
     pending: Dict[str, str]
     since: Dict[str, float]
+    arrived: Mapping[str, float] = MappingProxyType({})
+
+    def held_since(self) -> Dict[str, float]:
+        """Since when this node has held each VIP without interruption, by address."""
+        return {address: self.arrived.get(address, at) for address, at in self.since.items()}
 
 
 class Observation(NamedTuple):

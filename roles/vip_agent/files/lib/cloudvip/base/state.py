@@ -159,6 +159,7 @@ class State:
                 tuple(Vip.read(vip) for vip in data["vips"]),
                 {str(address): str(reason) for address, reason in data["pending"].items()},
                 {str(address): float(at) for address, at in data["since"].items()},
+                {str(address): float(at) for address, at in data.get("arrived", {}).items()},
             )
         except (KeyError, TypeError, ValueError, AttributeError, OverflowError):
             return None
@@ -173,6 +174,7 @@ class State:
                 "vips": [vip.flat() for vip in claim.vips],
                 "pending": claim.pending,
                 "since": claim.since,
+                "arrived": dict(claim.arrived),
             },
         )
 

@@ -159,7 +159,7 @@ class Endpoint:
                 refusal = may_send() if may_send else ""
                 if refusal:
                     raise CloudError(ErrorKind.FATAL, refusal)
-                connection.settimeout(_left(end))
+                connection.settimeout(time_left(end))
                 connection.sendall(request)
                 return _receive(connection, end)
         except (OSError, ValueError) as error:
@@ -199,7 +199,7 @@ class Endpoint:
         if not self._tls:
             return raw
         try:
-            raw.settimeout(min(_CONNECT_TIMEOUT, _left(end)))
+            raw.settimeout(min(_CONNECT_TIMEOUT, time_left(end)))
             return self._tls_context().wrap_socket(raw, server_hostname=self._client.server_name or self._host)
         except (OSError, ValueError, CloudError):
             raw.close()
@@ -211,7 +211,7 @@ class Endpoint:
         each = max(_CONNECT_TIMEOUT / max(len(addresses), 1), _SHORTEST_CONNECT)
         for address in addresses:
             try:
-                return socket.create_connection((address, self._port), min(each, _left(end)))
+                return socket.create_connection((address, self._port), min(each, time_left(end)))
             except OSError as error:
                 problem = error
         raise problem
@@ -226,7 +226,7 @@ class Endpoint:
                 found.append(error)
 
         # In a thread of its own, because the system's resolver knows no time limit.
-        crash.start_thread(ask, lambda text: found.append(OSError(text))).join(_left(end))
+        crash.start_thread(ask, lambda text: found.append(OSError(text))).join(time_left(end))
         answer = found[0] if found else OSError(f"{self._host}: no answer from DNS in time")
         if isinstance(answer, Exception):
             raise answer
@@ -288,7 +288,7 @@ def _is_untrusted(error: Exception) -> bool:
     return refused and "not yet valid" not in str(error)
 
 
-def _left(end: float) -> float:
+def time_left(end: float) -> float:
     """The seconds until `end`. Raises OSError when there are none."""
     left = end - time.monotonic()
     if left <= 0:
@@ -299,7 +299,7 @@ def _left(end: float) -> float:
 def _receive(connection: socket.socket, end: float) -> Response:
     data = b""
     while True:
-        connection.settimeout(_left(end))
+        connection.settimeout(time_left(end))
         more = connection.recv(65536)
         data += more
         response = parse(data, not more)

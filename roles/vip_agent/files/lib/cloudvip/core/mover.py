@@ -396,7 +396,8 @@ class Mover:
                 if decision.remove:
                     self.netdev.change(self.netdev.read(), remove=self._own(name, decision.remove))
                 since = dict.fromkeys([vip.address for vip in group.vips], self.clock.now())
-                self.state.write_claim(Claim(name, group.revision, True, group.vips, unmoved.missing, since))
+                arrived = held.held_since() if held else {}
+                self.state.write_claim(Claim(name, group.revision, True, group.vips, unmoved.missing, since, arrived))
                 fields["problem"] = _pending(unmoved.missing)
                 self.lingering.note(name, None)
                 if not config.exclusive:
@@ -456,7 +457,9 @@ class Mover:
         now = self.clock.now()
         known = {vip.address: vip for vip in before.vips}
         since = {v.address: before.since.get(v.address, now) if v.is_same(known.get(v.address)) else now for v in held}
-        self.state.write_claim(Claim(group.name, group.revision, True, tuple(held), pending, since))
+        self.state.write_claim(
+            Claim(group.name, group.revision, True, tuple(held), pending, since, before.held_since())
+        )
 
     def move(
         self,

@@ -119,7 +119,7 @@ def _groups(mover: Mover, config: Config) -> Iterator[Family]:
     lingering = [Sample(int(bool(mover.lingering.of(n))), {"group": n}) for n in names]
     yield Family("cloudvip_group_lingering", "gauge", text, lingering)
     text = "When this node claimed the newest VIP of a group that it holds."
-    since = [Sample(max(c.since.values()), {"group": n}) for n, c in held.items() if c.since]
+    since = [Sample(max(c.held_since().values()), {"group": n}) for n, c in held.items() if c.since]
     yield Family("cloudvip_group_claimed_timestamp_seconds", "gauge", text, since)
     yield Family(
         "cloudvip_vip_held",

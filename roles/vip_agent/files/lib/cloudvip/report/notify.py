@@ -100,20 +100,27 @@ class Sender:
         {"command": self._run, "url": self._post, "topic": self._publish}[hook.kind](hook.target, event)
 
     def _run(self, command: str, event: Mapping[str, Any]) -> None:
+        # Imported here: it loads TLS, and `cloudvip doctor` needs this module only to name the hooks.
+        from cloudvip.base.proxy import variables
+
         environment = {f"CLOUDVIP_{key.upper()}": str(value) for key, value in event.items()}
+        for name, value in variables().items():
+            environment[name] = environment[name.upper()] = value
         data = json.dumps(event).encode("ascii") + b"\n"
-        process.run(shlex.split(command), data, _COMMAND_TIMEOUT, session=True, environment=environment)
+        try:
+            process.run(shlex.split(command), data, _COMMAND_TIMEOUT, session=True, environment=environment)
+        except process.ProcessError as error:
+            # The program may repeat the URL of the proxy, with its password.
+            raise process.ProcessError(re.sub(r"[^\s/'\"=]+:[^\s/]*@", "...@", str(error))) from None
 
     def _post(self, url: str, event: Mapping[str, Any]) -> None:
-        # Imported here: it loads TLS, and `cloudvip doctor` needs this module only to name the hooks.
-        from cloudvip.base.transport import Endpoint, check
+        from cloudvip.base.proxy import post
 
         server, _, target = _split(url)
-        endpoint = Endpoint(server)
         # Slack and Mattermost show the text and pass over the rest.
         body = json.dumps(dict(event, text=sentence(dict(event)))).encode("ascii")
-        headers = {"host": endpoint.netloc, "content-type": "application/json", "content-length": str(len(body))}
-        check(endpoint.call("POST", target, headers, body, _TIMEOUT), "POST")
+        headers = {"content-type": "application/json", "content-length": str(len(body))}
+        post(server, target, headers, body, _TIMEOUT)
 
     def _publish(self, topic: str, event: Mapping[str, Any]) -> None:
         self._publisher = self._publisher or self._connect_publisher()

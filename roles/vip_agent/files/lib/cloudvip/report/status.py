@@ -119,7 +119,7 @@ def _pending(seen: Observation, claim: Optional[Claim], holder: Location) -> Opt
 
 def _vip(seen: Observation, claim: Optional[Claim], holder: Location, now: float, config: Config) -> Dict[str, Any]:
     vip = seen.vip
-    since = claim.since.get(vip.address) if claim else None
+    since = claim.held_since().get(vip.address) if claim else None
     return {
         "name": vip.name,
         "address": vip.address,

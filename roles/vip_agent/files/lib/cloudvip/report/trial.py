@@ -8,6 +8,7 @@ What the playbook only sets up after the switch (interfaces, services, the engin
 import importlib
 import os
 import pwd
+import shutil
 import subprocess
 import sys
 import zipfile
@@ -23,6 +24,8 @@ from cloudvip.base.state import State
 from cloudvip.core import checks
 from cloudvip.core.config_file import load
 from cloudvip.core.mover import Mover
+from cloudvip.core.router import rules
+from cloudvip.core.router.settings import routing_of
 from cloudvip.engines.registry import ENGINES
 from cloudvip.report.doctor.node import Node
 
@@ -46,7 +49,7 @@ def configuration(mover: Mover, in_force: str = CONFIG_FILE) -> List[Finding]:
         node = Node(mover, mover.config(), Deadline(mover.clock, _SECONDS))
         node.interfaces = mover.netdev.read()
         findings = [*_checks(mover.checks_file), *_interfaces(node), *node.driver.examine(node), *_objects(node)]
-        findings += _engines(node, in_force)
+        findings += [*_engines(node, in_force), *_nftables(node)]
     except (ConfigError, NetdevError) as error:
         return [failure("configuration", str(error), "correct the inventory")]
     return [finding for finding in findings if finding.level is Level.FAILURE]
@@ -97,6 +100,21 @@ def _interfaces(node: Node) -> Iterator[Finding]:
         if find(node.interfaces, vip) is None:
             text = f"this node has no interface {vip.interface} with the address {vip.primary or vip.mac}"
             yield failure(vip.address, text, "attach it, or correct the inventory")
+
+
+def _nftables(node: Node) -> Iterator[Finding]:
+    """Have the kernel check a router's table without committing it."""
+    routing = routing_of(node.config)
+    chains = rules.chains_of(routing, node.interfaces, routing.isolated, is_waiting=True)
+    # A node that becomes a router gets nft only after the trial.
+    if not chains or not shutil.which("nft"):
+        return
+    table = rules.table(chains, routing.names(node.interfaces) if routing.isolated or routing.translated else ())
+    try:
+        process.run(["nft", "--check", "--file", "-"], (rules.DELETE + table).encode("utf-8"))
+    except process.ProcessError as error:
+        remedy = f"install the netfilter modules of the running kernel {os.uname().release}, or boot one that has them"
+        yield failure("SNAT and isolation", " ".join(str(error).split())[:300], remedy)
 
 
 def _engines(node: Node, in_force: str) -> Iterator[Finding]:

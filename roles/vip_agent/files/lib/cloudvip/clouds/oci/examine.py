@@ -5,11 +5,9 @@ import configparser
 import contextlib
 import glob
 import ipaddress
-import os
-import re
 from typing import Any, Dict, Iterator, Sequence, Tuple, Union
 
-from cloudvip.base import process
+from cloudvip.base import process, proxy
 from cloudvip.base.clock import Deadline, duration
 from cloudvip.base.errors import CloudError, ErrorKind, MissingFieldError, required
 from cloudvip.base.findings import PLAYBOOK, Finding, Level, failure, ok, warning
@@ -26,9 +24,6 @@ from cloudvip.clouds.oci.permissions import MOVE, NEEDED, first_vnic_refused, re
 _SECONDS = 20.0
 _METADATA_SECONDS = 10.0
 _TOKEN_SECONDS = 15.0
-# Where every login takes its environment from.
-_ENVIRONMENT = "/etc/environment"
-_PROXY = re.compile(r"(?:export )?((?:https?|all)_proxy)=.*[^\s\"']", re.IGNORECASE)
 _VNICS = "metadata vnics/"
 _OCID_FILES = "/etc/oci-utils.conf.d/*"
 # For systemd to say whether a service runs.
@@ -37,16 +32,8 @@ _SYSTEMD_SECONDS = 5.0
 
 def _proxy() -> str:
     """That no proxy is used, if this node has one in its environment; else empty."""
-    try:
-        with open(_ENVIRONMENT, encoding="utf-8", errors="replace") as stream:
-            lines = stream.read().splitlines()
-    except OSError:
-        lines = []
-    lines += [f"{name}={value}" for name, value in os.environ.items()]
-    found = next(filter(None, map(_PROXY.match, lines)), None)
-    if not found:
-        return ""
-    return f" {found.group(1)} is set on this node, but cloudvip uses no proxy: it needs a route of its own to there."
+    name = min(proxy.variables().keys() - {"no_proxy"}, default="")
+    return name and f" {name} is set on this node, but cloudvip uses no proxy for the cloud: it needs a direct route."
 
 
 def _unanswered(client: Client, operation: str, text: str, temporary: bool, remedy: str) -> Finding:

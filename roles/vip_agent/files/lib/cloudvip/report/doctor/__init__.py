@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Whether a takeover would work, and what to do if not: everything that one needs, tried without moving anything."""
 
+import errno
 import math
+import os
 from typing import Callable, Dict, Iterator, List, Optional, Tuple
 
 from cloudvip.base import crash
@@ -39,6 +41,7 @@ _SECONDS = 20.0
 _CACHED_SECONDS = 40.0
 # Between two rounds.
 _PAUSE = 3.0
+_STARTING = "is it starting? Look again"
 _HOLDER = "holder of "
 _RECREATE = "run the playbook, which creates what is missing; or set the VIP absent"
 # The kernel may take so many seconds longer to end a linger, and doctor has read the interfaces a while ago.
@@ -117,7 +120,10 @@ def _engine(node: Node) -> Iterator[Finding]:
         yield Finding(Level.WARNING, ENGINE, text, PLAYBOOK, kind=NO_ENGINE)
     elif found.unknown:
         text = f"whether {found.name} would have this node take over is unknown: {found.unknown}"
-        yield Finding(Level.FAILURE, ENGINE, text, "is it starting? Look again", True, kind=UNKNOWN)
+        full = prerequisites.full_file_systems()
+        is_full = bool(full) or os.strerror(errno.ENOSPC) in found.unknown
+        remedy = f"the disk is full{' at ' + ', '.join(full) if full else ''}: free some space; see df -h and df -i"
+        yield Finding(Level.FAILURE, ENGINE, text, remedy if is_full else _STARTING, not is_full, kind=UNKNOWN)
     for text, remedy, kind in found.obstacles:
         yield Finding(Level.FAILURE, ENGINE, WOULD_NOT + text, remedy, kind not in LASTING, kind=kind)
     if found.name and not found.unknown and not found.obstacles:

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a claim needs on the node itself: room for its state, the group's lock, and a kernel that takes the address."""
 
+import contextlib
 import os
 import tempfile
-from typing import Iterator
+from typing import Iterator, List
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.findings import Finding, failure
@@ -13,6 +14,9 @@ from cloudvip.report.doctor.node import Node
 _IPV6 = "/proc/sys/net/ipv6/conf/{}/disable_ipv6"
 # Seconds. A monitor holds the lock for much less.
 _LOCK_SECONDS = 2.0
+# Pacemaker's programs write their files and their IPC buffers there, and fail without naming the cause.
+_ENGINE_DIRECTORIES = ("/tmp", "/var/lib", "/var/lib/pacemaker", "/var/log", "/run", "/dev/shm")
+_LEAST_BYTES = 1 << 20
 
 
 def examine(node: Node) -> Iterator[Finding]:
@@ -33,6 +37,19 @@ def _directory(node: Node) -> Iterator[Finding]:
     except OSError as error:
         text = f"a claim could not write its state to {directory}: {error.strerror}"
         yield failure("runtime directory", text, f"df {place}; ls -ld {place}")
+
+
+def full_file_systems() -> List[str]:
+    """Those of the engines' directories whose file system has no space or no inodes left."""
+    full = []
+    for directory in _ENGINE_DIRECTORIES:
+        with contextlib.suppress(OSError):
+            usage = os.statvfs(directory)
+            if (usage.f_blocks and usage.f_bavail * usage.f_frsize < _LEAST_BYTES) or (
+                usage.f_files and not usage.f_favail
+            ):
+                full.append(directory)
+    return full
 
 
 def _lock(node: Node, group: str) -> Iterator[Finding]:

@@ -1,0 +1,62 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Find out whether a router's kernel has the netfilter modules that its rules need. Cloud images often omit modules."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from .._types import Routing
+
+# Prints the kernel's release, and each module that can neither be found nor loaded. Loads none. In a container, which
+# has no directory of modules, that cannot be known.
+_LOOK = r"""
+PATH=$PATH:/usr/sbin:/sbin
+root=$1 release=$(uname -r); shift; echo "$release"
+test -d "$root/lib/modules/$release" && command -v modprobe >/dev/null || exit 0
+for module; do
+  test -d "$root/sys/module/$module" && continue
+  steps=$(modprobe --show-depends "$module" 2>/dev/null) && ! echo "$steps" | grep -Eq '^install \S*(true|false) *$' ||
+    echo "$module"
+done
+"""
+
+
+def needed(routing: Routing) -> list[str]:
+    """Return the modules for the agent's nftables table (core/router/rules.py) and for conntrackd."""
+    subnets = routing.get("subnets", ())
+    modules = ["nf_tables"]
+    if any(subnet["isolated"] for subnet in subnets):
+        modules += ["nft_fib_inet"]
+    if any(subnet["snat"] for subnet in subnets):
+        modules += ["nft_fib_inet", "nft_ct", "nft_nat", "nft_chain_nat"]
+    if routing.get("aliases"):
+        modules += ["nft_ct"]
+    if routing.get("synced_group"):
+        modules += ["nft_ct", "nf_conntrack_netlink"]
+    return list(dict.fromkeys(modules))
+
+
+def command(modules: Sequence[str], root: str = "") -> list[str]:
+    """Return the command that looks for the modules on a node."""
+    return ["/bin/sh", "-c", _LOOK, "sh", root, *modules]
+
+
+def problem(node: str, output: str) -> str:
+    """Return what the node lacks and how to install it, from the output of `command`. Empty if it lacks nothing."""
+    release, *missing = output.split() or [""]
+    if not missing:
+        return ""
+    if ".el" in release:
+        kernel = "kernel-uek" if "uek" in release else "kernel"
+        package = (
+            f"Install {kernel}-modules-{release} or {kernel}-modules-extra-{release}; "
+            f"`dnf provides '/lib/modules/{release}/*/{missing[0]}.ko*'` names the right package"
+        )
+    else:
+        package = f"On Ubuntu, install linux-modules-extra-{release}; on Debian, boot a kernel of linux-image-*"
+    return (
+        f"The kernel {release} of {node} cannot load {', '.join(missing)}, which this router needs. {package}. If the "
+        "modules are installed, a line in /etc/modprobe.d disables them. Nothing was touched."
+    )

@@ -1,0 +1,62 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A router whose kernel lacks a module is refused before anything changes."""
+
+import subprocess
+from functools import partial
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import kernel_modules
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.refusals import QUESTIONS
+
+UEK = "5.15.0-300.163.18.el9uek.aarch64"
+MODPROBE = """case $2 in
+nft_nat) exit 1 ;;
+nf_conntrack_netlink) echo 'install /bin/false ' ;;
+nft_ct) echo 'install /sbin/modprobe --ignore-install nf_conntrack'; echo 'insmod nft_ct.ko' ;;
+*) echo "builtin $2" ;;
+esac"""
+
+
+@pytest.fixture
+def ask(tmp_path, monkeypatch):
+    """Runs the preflight on a node that lacks nft_nat, and has disabled nf_conntrack_netlink."""
+    (tmp_path / "lib/modules" / UEK).mkdir(parents=True)
+    for name, script in (("uname", f"echo {UEK}"), ("modprobe", MODPROBE)):
+        (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
+        (tmp_path / name).chmod(0o755)
+    monkeypatch.setattr(kernel_modules, "command", partial(kernel_modules.command, root=str(tmp_path)))
+
+    def command(argv):
+        environment = {"PATH": f"{tmp_path}:/usr/bin:/bin"}
+        return {"stdout": subprocess.run(argv, env=environment, capture_output=True, text=True, check=True).stdout}
+
+    def preflight(snat=False, synced_group=""):
+        routing = {"subnets": [{"snat": snat, "isolated": True}], "synced_group": synced_group}
+        QUESTIONS["kernel"](SimpleNamespace(node="vr1", command=command), {"routing": routing})
+
+    return preflight
+
+
+def test_the_refusal_names_the_modules_and_the_package(ask):
+    with pytest.raises(
+        RefusalError, match=f"vr1 cannot load nft_nat, nf_conntrack_netlink, .*kernel-uek-modules-{UEK}"
+    ):
+        ask(snat=True, synced_group="main")
+
+
+def test_only_the_modules_of_features_in_use_count(ask):
+    ask()
+
+
+def test_a_loaded_module_counts_without_its_file(ask, tmp_path):
+    (tmp_path / "sys/module/nft_nat").mkdir(parents=True)
+
+    ask(snat=True)
+
+
+def test_a_container_is_not_refused(ask, tmp_path):
+    (tmp_path / "lib/modules" / UEK).rmdir()
+
+    ask(snat=True)
