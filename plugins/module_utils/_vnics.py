@@ -119,29 +119,40 @@ def facts(
     :param instance: body of ``instance/``
     :param vnics: body of ``vnics/``; the first one is the primary
     """
-    try:
-        region = instance["regionInfo"]
-        return {
-            "instance_id": instance["id"],
-            "tenancy_id": tenancy_id,
-            "compartment_id": instance["compartmentId"],
-            "region": region["regionIdentifier"],
-            "realm_domain": region["realmDomainComponent"],
-            "availability_domain": instance["availabilityDomain"],
-            **({"fault_domain": instance["faultDomain"]} if "faultDomain" in instance else {}),
-            "network_managers": list(host.network_managers),
-            "health_checks": dict(host.health_checks),
-            "site": dict(host.site),
-            "vips": list(host.vips),
-            # A VNIC with only IPv6 addresses has no private IP, and cannot be used.
-            "vnics": [vnic_fact(vnic, host) for vnic in vnics if "privateIp" in vnic],
-        }
-    except KeyError as error:
-        raise MetadataError(f"metadata service: the answer lacks {error}") from error
+    region = _needed(instance, "regionInfo", "instance/")
+    return {
+        "instance_id": _needed(instance, "id", "instance/"),
+        "tenancy_id": tenancy_id,
+        "compartment_id": _needed(instance, "compartmentId", "instance/"),
+        "region": _needed(region, "regionIdentifier", "instance/"),
+        "realm_domain": _needed(region, "realmDomainComponent", "instance/"),
+        "availability_domain": instance.get("availabilityDomain") or "",
+        **({"fault_domain": instance["faultDomain"]} if instance.get("faultDomain") else {}),
+        "network_managers": list(host.network_managers),
+        "health_checks": dict(host.health_checks),
+        "site": dict(host.site),
+        "vips": list(host.vips),
+        "vnics": [vnic_fact(vnic, host) for vnic in vnics if _has_ipv4(vnic)],
+    }
+
+
+def _needed(body: Mapping[str, Any], key: str, path: str) -> Any:
+    """Return a field of the answer for a path. Raises MetadataError if the field is null or absent."""
+    if body.get(key) is None:
+        raise MetadataError(f"metadata service: the answer for {path} lacks {key!r}")
+    return body[key]
+
+
+def _has_ipv4(vnic: Mapping[str, Any]) -> bool:
+    """Tell whether a VNIC must have a private IP. One in a VLAN or with only IPv6 has none, and cannot be used."""
+    in_ipv4_subnet = "/" in (vnic.get("subnetCidrBlock") or "")
+    return bool(vnic.get("privateIp")) or (in_ipv4_subnet and not vnic.get("ipv6Addresses"))
 
 
 def vnic_fact(vnic: Mapping[str, Any], host: Host) -> Dict[str, Any]:
     """Return an entry of the fact's `vnics`, from the keys that Oracle's metadata service has."""
+    for key in ("vnicId", "macAddr", "privateIp", "subnetCidrBlock", "virtualRouterIp"):
+        _needed(vnic, key, "vnics/")
     mac = vnic["macAddr"].lower()
     interface = host.interfaces.get(mac)
     # An earlier run may have removed the interface from the configuration and stopped before it removed the interface's

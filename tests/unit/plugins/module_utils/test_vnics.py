@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import base64
+import copy
 import json
 import threading
 from collections.abc import Iterator
@@ -13,6 +14,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils import _host, _vnics
+
+from tests.unit.contract.sweep import Omission, Tap
 
 INSTANCE = {
     "id": "ocid1.instance.a",
@@ -201,17 +204,39 @@ def test_a_certificate_without_a_tenancy_is_an_error(certificate: str) -> None:
         _vnics.tenancy_of(certificate)
 
 
-def test_a_vnic_with_ipv6_addresses_only_is_left_out() -> None:
-    six = {"vnicId": "ocid1.vnic.six", "macAddr": "02:00:17:00:00:66", "subnetCidrBlock": "<null>"}
+@pytest.mark.parametrize(
+    "shape",
+    [
+        {"subnetCidrBlock": "<null>"},
+        {"privateIp": None, "subnetCidrBlock": "192.0.2.0/24", "ipv6Addresses": ["2001:db8::6"]},
+        {"vlanTag": 7},
+    ],
+)
+def test_a_vnic_without_ipv4_is_left_out(shape: dict[str, Any]) -> None:
+    other = {"vnicId": "ocid1.vnic.six", "macAddr": "02:00:17:00:00:66", **shape}
 
-    found = _vnics.facts(INSTANCE, [VNIC, six], "t", HOST)["vnics"]
+    found = _vnics.facts(INSTANCE, [VNIC, other], "t", HOST)["vnics"]
 
     assert [vnic["vnic_id"] for vnic in found] == ["ocid1.vnic.a"]
 
 
-def test_a_missing_key_is_named() -> None:
-    with pytest.raises(_vnics.MetadataError, match="lacks 'regionInfo'"):
-        _vnics.facts({}, [], "t", HOST)
+@pytest.mark.parametrize("form", ["absent", "null"])
+def test_each_missing_field_is_named_or_changes_nothing_that_a_failover_needs(form: str) -> None:
+    def read(tap: Tap) -> dict[str, Any]:
+        bodies = {"instance/": INSTANCE, "vnics/": [VNIC]}
+        instance, vnics = (tap.watch(path, tap.edit(path, copy.deepcopy(body))) for path, body in bodies.items())
+        return {**_vnics.facts(instance, vnics, "t", HOST), "availability_domain": None}
+
+    recording, refusals = Tap(), {}
+    complete = read(recording)
+    for call, path in recording.read:
+        try:
+            assert read(Tap(Omission(call, path, form))) == complete, path
+        except _vnics.MetadataError as error:
+            refusals[f"metadata service: the answer for {call} lacks {path[-1]!r}"] = str(error)
+
+    assert refusals
+    assert list(refusals) == list(refusals.values())
 
 
 def interface(root: Path, name: str, mac: str | None, lower: str | None = None) -> None:
