@@ -12,7 +12,7 @@ from ..plugin_utils._clouds.action import CloudAction
 from ..plugin_utils._clouds.oci import identity, pods
 from ..plugin_utils._clouds.oci.inputs import Inputs
 
-STEPS = {"pods": pods.plan_pods, "permissions": identity.plan_permissions}
+STEPS = {"pods": pods.plan_pods, "permissions": identity.plan_permissions, "administrator": identity.plan_administrator}
 
 
 class ActionModule(CloudAction):
@@ -24,7 +24,7 @@ class ActionModule(CloudAction):
         """Return the plan."""
         step, nodes = arguments["step"], arguments["nodes"]
         options = {field.name: value for field in fields(Inputs) if (value := arguments.get(field.name)) is not None}
-        if step == "permissions":
+        if step != "pods":
             options["failures"] = [one for node in nodes for one in self.variable_of(node, "vip_agent_failures", [])]
         given = Inputs(self.node, self.vnics(nodes), **options)
         return self.plan(partial(STEPS[step], given), arguments["timeout"])

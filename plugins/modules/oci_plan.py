@@ -13,9 +13,9 @@ description:
 extends_documentation_fragment: [cloudvip.ha.oci, cloudvip.ha.attributes.info]
 options:
   step:
-    description: The entry point of the role to plan.
+    description: The entry point or task file of the role to plan.
     type: str
-    choices: [pods, permissions]
+    choices: [pods, permissions, administrator]
     required: true
   nodes:
     description: The nodes whose facts it reads, by inventory name.
@@ -43,6 +43,9 @@ options:
   domain:
     description: The role's input C(oci_domain).
     type: str
+  model:
+    description: The role's input C(oci_model), to compare it with what the nodes have installed.
+    type: dict
   private_ips:
     description: The VIPs' private IPs by address, as M(cloudvip.ha.oci_private_ip) returns them.
     type: dict
@@ -71,4 +74,8 @@ missing_permissions:
   description: The needed permissions that no policy grants.
   returned: for V(permissions), if the cloud has refused a node something
   type: list
+is_needed:
+  description: Whether the cloud has refused a node something, or O(model) needs new permissions.
+  returned: for V(administrator)
+  type: bool
 """

@@ -17,10 +17,10 @@
     __oci_step: main
     __oci_title: Reserve the addresses, and permit the nodes to move them and to reach each other
 
-- name: Say what an administrator has to write
-  ansible.builtin.debug:
-    msg: "{{ __oci_done.found.for_administrator }}"
-  when: __oci_done.found.for_administrator is defined
+- name: Show new permissions
+  ansible.builtin.import_tasks: administrator.yml
+  vars:
+    __oci_wanted_model: "{{ oci_model }}"
 
 - name: Store the private IPs and the completed model
   ansible.builtin.set_fact:

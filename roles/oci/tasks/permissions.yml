@@ -31,3 +31,6 @@
     - name: Permissions | Report why the policies cannot be read
       ansible.builtin.debug:
         msg: "{{ ansible_failed_result.msg }}"
+
+- name: Permissions | Show the permissions that the nodes need
+  ansible.builtin.import_tasks: administrator.yml

@@ -5,6 +5,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any
+
+from ....module_utils._oci.permissions import features_of
 from ..preview import Preview, Result
 from .inputs import Inputs
 
@@ -33,3 +37,26 @@ def plan_permissions(given: Inputs, cloud: Preview) -> Result:
             dynamic_group_name="/".join(filter(None, (given.domain, given.dynamic_group))),
         )["missing_permissions"]
     return {"missing_permissions": list(dict.fromkeys(missing))}
+
+
+def plan_administrator(given: Inputs, _cloud: Preview) -> Result:
+    """Tell whether an administrator has to see the statements: a node was refused, or needs new permissions."""
+    is_refused = any(failure["permissions"] for failure in given.failures)
+    sites = (fact.get("site") for fact in given.vnics.values())
+    is_new = given.model is not None and any(not site or _needs_more(given, given.model, site) for site in sites)
+    return {"is_needed": is_refused or is_new}
+
+
+def _needs_more(given: Inputs, model: Mapping[str, Any], site: Mapping[str, Any]) -> bool:
+    """Tell whether the model needs a permission that a node's installed configuration, `site`, does not."""
+    addresses = [address for group in site.get("groups", {}).values() for address in group]
+    installed = {
+        "groups": [{"vips": [{"address": address} for address in addresses]}],
+        "absent": model["absent"],
+        "fencing": site.get("fencing") if site.get("fencing_tag") == model.get("fencing_tag") else None,
+        # A node notes only whether it has hooks.
+        "notify": model.get("notify", ()) if site.get("notify") else (),
+    }
+    compartments = {address: each["compartment_id"] for address, each in (given.private_ips or {}).items()}
+    granted = {given.compartment_id, *(compartments.get(address) for address in addresses)}
+    return not (set(features_of(model)) <= set(features_of(installed)) and set(compartments.values()) <= granted)

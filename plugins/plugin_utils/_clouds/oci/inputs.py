@@ -29,4 +29,5 @@ class Inputs:
     compartment_id: str = ""
     dynamic_group: str = ""
     domain: str | None = None
+    model: Mapping[str, Any] | None = None
     private_ips: Mapping[str, Mapping[str, Any]] | None = None

@@ -38,7 +38,7 @@ class Player(Cluster):
         self,
         model: dict[str, Any],
         *arguments: str,
-        tasks: tuple[str, ...] = ("main", "references", "absent"),
+        tasks: tuple[str | dict[str, Any], ...] = ("main", "references", "absent"),
         of_nodes: Mapping[str, dict[str, Any]] = MappingProxyType({}),
         players: str = NODES[0],
         answering: str = "all",
@@ -66,7 +66,10 @@ class Player(Cluster):
         become = {"ansible_become": True, "ansible_become_user": "nobody", "ansible_become_exe": "/nonexistent"}
         inventory = {"all": {"vars": become, "children": {"vrouters": {"hosts": hosts, "vars": settings}}}}
         fact = {"ansible.builtin.set_fact": {"cloudvip_vnic": "{{ test_vnic }}", "cacheable": True}}
-        roles = [{"ansible.builtin.include_role": {"name": "cloudvip.ha.oci", "tasks_from": e}} for e in tasks]
+        roles = [
+            {"ansible.builtin.include_role": {"name": "cloudvip.ha.oci", "tasks_from": e}} if isinstance(e, str) else e
+            for e in tasks
+        ]
         common = {"gather_facts": False, "become": True}
         playbook = [{"hosts": answering, "tasks": [fact], **common}, {"hosts": players, "tasks": roles, **common}]
         return play(self.folder, playbook, inventory, *arguments)
@@ -225,3 +228,15 @@ def test_a_long_wait_for_the_vnics_of_a_pod_says_what_is_missing(player: Player)
     assert (played.changes, set(player.addresses())) == (2, {"10.0.0.68"}), played.output
     attached = [v.instance for v in player.lab.cloud.vnics.values() if v.subnet_id == subnet_id and v.instance in NODES]
     assert sorted(attached) == sorted(NODES), played.output
+
+
+def test_without_iam_the_statements_are_shown_only_when_a_node_is_refused(player: Player) -> None:
+    installed = {n: {"test_vnic": {**player.facts(n), "site": {"groups": {"pod1": [POD1]}}}} for n in NODES}
+    refusal = {"name": "Refuse", "ansible.builtin.set_fact": {"vip_agent_failures": [{"permissions": ["VNIC_ASSIGN"]}]}}
+    model = player.model(player.vip("pod1", POD1, "ens5"))
+
+    played = player.play(model, tasks=("main", refusal, "permissions"), of_nodes=installed, cloudvip_oci_iam=False)
+
+    before, _, after = played.output.partition("TASK [Refuse]")
+    assert played.good, played.output
+    assert ("allow dynamic-group" in before, "allow dynamic-group" in after) == (False, True), played.output

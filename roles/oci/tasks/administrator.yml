@@ -1,0 +1,17 @@
+---
+- name: Administrator | Work for the node that has planned the cloud's objects, if IAM is left to an administrator
+  when: __oci_done.found.for_administrator is defined
+  block:
+    - name: Administrator | Find out whether the nodes lack permissions
+      cloudvip.ha.oci_plan:
+        step: administrator
+        nodes: "{{ __oci_present_nodes }}"
+        model: "{{ __oci_wanted_model | default(omit) }}"
+        compartment_id: "{{ oci_compartment_id }}"
+        private_ips: "{{ __oci_done.vips }}"
+      register: __oci_administrator
+
+    - name: Administrator | Show the dynamic group's rule and the statements
+      ansible.builtin.debug:
+        msg: "{{ __oci_done.found.for_administrator }}"
+      when: __oci_administrator.is_needed
