@@ -83,6 +83,13 @@ PERMISSIONS = {
 }
 
 _UNTRUSTED = "CertificateNotTrusted"
+_EXHAUSTED = {
+    "LimitExceeded": "A limit is reached. Delete objects of this kind that nobody needs, and run again. For a service "
+    "limit, you can also request an increase in the console, under Limits, Quotas and Usage; a free tenancy has to be "
+    "upgraded first.",
+    "QuotaExceeded": "A quota of the compartment is used up. Delete objects of this kind that nobody needs, or ask an "
+    "administrator to raise the quota, and run again.",
+}
 _RETRYABLE_CONFLICTS = frozenset({"IncorrectState", "LockConflict"})
 # The code `Conflict` means a busy instance or a name that is taken. Only the text tells which.
 _BUSY = "try again later"
@@ -106,6 +113,13 @@ class CloudError(AnyCloudError):
                 "The key, the fingerprint or the token is not accepted, or the clock is more than 5 minutes off. The "
                 "token of `oci session authenticate` ends after an hour: `oci session refresh` renews it."
             )
+        if self.status == 429:
+            return (
+                "OCI limits the rate of a tenancy's calls, and the call was repeated until its timeout. Run again when "
+                "other tools make fewer calls, or raise cloudvip_oci_timeout."
+            )
+        if self.code in _EXHAUSTED:
+            return _EXHAUSTED[self.code]
         if self.code == _UNTRUSTED:
             return "The service's certificate cannot be verified: set `ca_bundle` to its authority's."
         if self.code == "NotAllowed":

@@ -53,7 +53,7 @@ def test_a_programming_error_is_not_taken_for_a_failure_of_the_cloud() -> None:
 def test_the_text_names_the_operation_and_what_the_service_said() -> None:
     known = classify(oci, "CreatePrivateIp", refused(400, "InvalidParameter", "Not in the subnet."))
 
-    assert str(known) == "CreatePrivateIp failed: 400 InvalidParameter: Not in the subnet."
+    assert str(known) == "CreatePrivateIp failed: 400 InvalidParameter: Not in the subnet. Request ID: REQ"
     assert known is not None
     assert known.request_id == "REQ"
 
@@ -77,6 +77,9 @@ def test_not_found_names_the_permissions_that_may_be_missing(operation: str) -> 
         (CloudError("CreatePolicy", "refused", 403, "NotAllowed", "Go home"), "home region: set `identity_endpoint`"),
         (CloudError("GetVnic", "refused", 401, "NotAuthenticated", "Who?"), "clock is more than 5 minutes off"),
         (CloudError("UpdatePolicy", "changed", 412, "NoEtagMatch", "Stale"), "run again"),
+        (CloudError("GetVnic", "retryable", 429, "TooManyRequests", "Slow down"), "raise cloudvip_oci_timeout"),
+        (CloudError("CreatePrivateIp", "refused", 400, "LimitExceeded", "Full"), "request an increase"),
+        (CloudError("CreatePublicIp", "refused", 400, "QuotaExceeded", "Full"), "raise the quota"),
     ],
 )
 def test_the_text_says_what_to_do(error: CloudError, hint: str) -> None:
