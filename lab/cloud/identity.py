@@ -109,7 +109,9 @@ def _named(call: Call, items: list[dict[str, Any]]) -> Reply:
 async def list_dynamic_groups(call: Call) -> Reply:
     call.require(TENANCY_ID, "DYNAMIC_GROUP_INSPECT")
     here = call.needed("compartmentId") == TENANCY_ID
-    return _named(call, [_dynamic_group(g) for g in _classic(call).values()] if here else [])
+    # Tenancies with identity domains are reported to give the rule only to GetDynamicGroup.
+    listed = [{**_dynamic_group(group), "matchingRule": None} for group in _classic(call).values()]
+    return _named(call, listed if here else [])
 
 
 def _classic(call: Call) -> dict[str, DynamicGroup]:

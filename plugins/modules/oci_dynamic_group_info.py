@@ -71,12 +71,21 @@ dynamic_groups:
 """
 
 from collections.abc import Callable
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._oci import session
+from ..module_utils._oci.dynamic_group import DynamicGroup
+from ..module_utils._oci.item import is_known
 from ..module_utils._oci.named import read
 from ..module_utils._unexpected import run_module
+
+
+def shown(group: DynamicGroup) -> dict[str, Any]:
+    """Return a group as the module does, with None for a field that the cloud has omitted."""
+    fields = {key: getattr(group, key) for key in ("id", "name", "description", "matching_rule", "domain")}
+    return {key: value if is_known(value) else None for key, value in fields.items()}
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
@@ -93,8 +102,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
     with session.reported(module):
         cloud = connect(module)
         store = cloud.identity.dynamic_groups(params["compartment_id"] or cloud.tenancy_id, params["domain"])
-        found = [{"id": g.id, "name": g.name, **g.fields, "domain": g.domain} for g in read(store, params["name"])]
-        module.exit_json(changed=False, dynamic_groups=found)
+        module.exit_json(changed=False, dynamic_groups=[shown(group) for group in read(store, params["name"])])
 
 
 if __name__ == "__main__":

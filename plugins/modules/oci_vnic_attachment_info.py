@@ -78,13 +78,14 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._oci import session
+from ..module_utils._oci.item import certain
 from ..module_utils._oci.vnic_attachment import AttachedVnic, cidr_of
 from ..module_utils._unexpected import run_module
 
 
 def shown(vnic: AttachedVnic, cidrs: Sequence[str]) -> dict[str, Any]:
     """Return a VNIC in the form in which the module does. `cidrs` are the blocks of its subnet."""
-    return {
+    fields = {
         "subnet_id": vnic.subnet_id,
         "subnet_cidr": cidr_of(vnic.private_ip, cidrs),
         "vnic_id": vnic.id,
@@ -93,6 +94,7 @@ def shown(vnic: AttachedVnic, cidrs: Sequence[str]) -> dict[str, Any]:
         "private_ip": vnic.private_ip,
         "is_primary": vnic.is_primary,
     }
+    return {key: certain(value) for key, value in fields.items()}
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:

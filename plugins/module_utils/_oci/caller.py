@@ -10,8 +10,10 @@ from collections.abc import Callable
 from typing import Any, TypeVar
 
 from .._cloud_errors import CloudError
+from .._fields import required
 from .._retry import Patience
 from .errors import classify
+from .item import Item
 
 T = TypeVar("T")
 
@@ -55,19 +57,27 @@ class Caller:
 
         return self._patience.call(once, worth_it)
 
-    def _create(self, operation: str, method: str, *args: Any, **kwargs: Any) -> Any:
-        # If the answer to a creation is lost, the token makes the repeated call return the object of the first one.
-        return self._call(operation, method, *args, opc_retry_token=uuid.uuid4().hex, **kwargs)
+    def _item(self, operation: str, method: str, *args: Any, **kwargs: Any) -> Item:
+        response = self._call(operation, method, *args, **kwargs)
+        return Item(operation, required(response.data, operation, "body"), response.headers.get("etag"))
 
-    def _list(self, operation: str, method: str, *args: Any, **kwargs: Any) -> list[Any]:
-        items: list[Any] = []
+    def _create(self, operation: str, method: str, *args: Any, **kwargs: Any) -> Item:
+        # If the answer to a creation is lost, the token makes the repeated call return the object of the first one.
+        return self._item(operation, method, *args, opc_retry_token=uuid.uuid4().hex, **kwargs)
+
+    def _list(self, operation: str, method: str, *args: Any, **kwargs: Any) -> list[Item]:
+        items: list[Item] = []
         page: dict[str, Any] = {}
         while True:
             response = self._call(operation, method, *args, **kwargs, **page)
-            items += response.data
+            items += [Item(operation, model) for model in required(response.data, operation, "body")]
             if not response.has_next_page:
                 return items
             page = {"page": response.next_page}
+
+    def _completed(self, listed: Item, operation: str, method: str) -> Item:
+        """Return an item of a listing that makes this Get call if it lacks a field."""
+        return listed.completed_by(lambda key: unless_absent(lambda: self._item(operation, method, key)))
 
     def _delete(self, operation: str, method: str, key: str, exists: Callable[[str], Any], **kwargs: Any) -> None:
         try:

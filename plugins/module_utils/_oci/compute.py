@@ -12,6 +12,7 @@ from typing import Any
 from .._retry import Patience
 from .caller import Caller, unless_absent
 from .errors import CloudError, ModuleError
+from .item import Item, certain
 from .network import Network
 from .vnic_attachment import AttachedVnic, Request, VnicAttachment
 
@@ -32,7 +33,9 @@ class Compute(Caller):
     def vnic_attachments(self, compartment_id: str, instance_id: str) -> list[VnicAttachment]:
         """Return the attachments of an instance that exist or are being made."""
         found = self._list("ListVnicAttachments", "list_vnic_attachments", compartment_id, instance_id=instance_id)
-        return [_attachment(a) for a in found if a.lifecycle_state in (_ATTACHING, ATTACHED)]
+        # A VNIC in a VLAN has no subnet, and cannot carry a VIP.
+        items = (self._completed(a, "GetVnicAttachment", "get_vnic_attachment") for a in found if not a.get("vlan_id"))
+        return [_attachment(item) for item in items if item.need("lifecycle_state") in (_ATTACHING, ATTACHED)]
 
     def attached(self, attachment: VnicAttachment) -> AttachedVnic:
         """Wait until an attachment is complete, and return its VNIC."""
@@ -63,7 +66,7 @@ class Compute(Caller):
                 assign_public_ip=False,
             ),
         )
-        return _attachment(self._create("AttachVnic", "attach_vnic", details).data)
+        return _attachment(self._create("AttachVnic", "attach_vnic", details))
 
     def detach_vnic(self, vnic: AttachedVnic) -> None:
         """Detach a VNIC, which deletes it, and wait until it is gone."""
@@ -93,19 +96,19 @@ class Compute(Caller):
     def instance_of(self, vnic_id: str) -> str | None:
         """Return the instance that has a VNIC, or None if that cannot be read."""
 
-        def read() -> list[Any]:
-            compartment_id = self._network.vnic(vnic_id).compartment_id
+        def read() -> list[Item]:
+            compartment_id = certain(self._network.vnic(vnic_id).compartment_id)
             return self._list("ListVnicAttachments", "list_vnic_attachments", compartment_id, vnic_id=vnic_id)
 
-        return next((str(each.instance_id) for each in unless_absent(read) or ()), None)
+        return next((each.get("instance_id") for each in unless_absent(read) or ()), None)
 
     def instance_names(self, vnic_ids: Iterable[str | None]) -> dict[str, str]:
         """Return the names of the instances that have these VNICs, for a message, as far as they can be read."""
         names = {}
         for vnic_id in filter(None, vnic_ids):
-            with contextlib.suppress(CloudError):
+            with contextlib.suppress(ModuleError):
                 if instance_id := self.instance_of(vnic_id):
-                    names[vnic_id] = self._call("GetInstance", "get_instance", instance_id).data.display_name
+                    names[vnic_id] = self._item("GetInstance", "get_instance", instance_id).need("display_name")
         return names
 
     def subnet_cidrs(self, subnet_id: str) -> list[str]:
@@ -114,12 +117,14 @@ class Compute(Caller):
 
     def instance_state(self, instance_id: str) -> str | None:
         """Return the state of an instance, or None if it does not exist or may not be read."""
-        found = unless_absent(lambda: self._call("GetInstance", "get_instance", instance_id).data)
-        return None if found is None else str(found.lifecycle_state)
+        found = unless_absent(lambda: self._item("GetInstance", "get_instance", instance_id))
+        return None if found is None else str(found.get("lifecycle_state") or "UNKNOWN")
 
     def _read(self, attachment_id: str) -> VnicAttachment:
-        return _attachment(self._call("GetVnicAttachment", "get_vnic_attachment", attachment_id).data)
+        return _attachment(self._item("GetVnicAttachment", "get_vnic_attachment", attachment_id))
 
 
-def _attachment(data: Any) -> VnicAttachment:
-    return VnicAttachment(data.id, data.instance_id, data.subnet_id, data.vnic_id, data.lifecycle_state)
+def _attachment(item: Item) -> VnicAttachment:
+    state = item.need("lifecycle_state")
+    vnic_id = item.need("vnic_id") if state == ATTACHED else item.get("vnic_id")
+    return VnicAttachment(item.need("id"), item.need("instance_id"), item.need("subnet_id"), vnic_id, state)

@@ -10,6 +10,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from .item import certain
+
 DEFAULT_DOMAIN = "Default"
 
 _CONDITION = r"""[\w.-]+(?:\s*!?=\s*(?:'[^']*'|"[^"]*"))?"""
@@ -36,7 +38,7 @@ class DynamicGroup:
     @property
     def fields(self) -> dict[str, Any]:
         """Return the fields that can be changed."""
-        return {"description": self.description, "matching_rule": self.matching_rule}
+        return {"description": certain(self.description), "matching_rule": certain(self.matching_rule)}
 
 
 def is_default(domain: str | None) -> bool:

@@ -10,11 +10,13 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
+from .._fields import required
 from .._retry import Patience
 from .caller import Caller
 from .dynamic_group import DynamicGroup, is_default
 from .errors import CloudError, ModuleError
-from .named import Fields, Store
+from .item import Item
+from .named import Fields, Store, description_of
 from .policy import Policy
 from .scim import ScimDynamicGroups
 
@@ -67,8 +69,11 @@ class _Service(Caller):
         except CloudError as error:
             if error.code != "NotAllowed" or self._clients.in_region is None:
                 raise
-        regions = super()._call("ListRegionSubscriptions", "list_region_subscriptions", self._tenancy_id).data
-        self._client = self._clients.in_region(next(r.region_name for r in regions if r.is_home_region))
+        operation_of_regions = "ListRegionSubscriptions"
+        regions = super()._call(operation_of_regions, "list_region_subscriptions", self._tenancy_id).data
+        homes = (region.region_name for region in regions or () if region.is_home_region)
+        home = required(next(homes, None), operation_of_regions, "regionName with isHomeRegion")
+        self._client = self._clients.in_region(home)
         return super()._call(operation, method, *args, **kwargs)
 
     def _active(self, created: T, what: str, read: Callable[[str], T]) -> T:
@@ -96,12 +101,19 @@ class _Store(_Service):
 class _DynamicGroups(_Store):
     """`Store` of the dynamic groups in the default domain, which are in the root compartment."""
 
-    def all(self, **where: str) -> list[DynamicGroup]:
-        found = self._list("ListDynamicGroups", "list_dynamic_groups", self._compartment_id, **where)
-        return [_dynamic_group(item) for item in found]
+    def all(self) -> list[DynamicGroup]:
+        return [_dynamic_group(item) for item in self._listed()]
+
+    def names(self) -> dict[str, str]:
+        return {item.need("id"): item.need("name") for item in self._listed()}
 
     def find(self, name: str) -> DynamicGroup | None:
-        return next((group for group in self.all(name=name) if group.name == name), None)
+        return next((_dynamic_group(item) for item in self._listed(name=name) if item.need("name") == name), None)
+
+    def _listed(self, **where: str) -> list[Item]:
+        # In a tenancy with identity domains, the listing has no matching rules. Each rule that is read costs a call.
+        found = self._list("ListDynamicGroups", "list_dynamic_groups", self._compartment_id, **where)
+        return [self._completed(item, "GetDynamicGroup", "get_dynamic_group") for item in found]
 
     def latest(self, found: DynamicGroup) -> DynamicGroup:
         return self._read(found.id)
@@ -111,29 +123,35 @@ class _DynamicGroups(_Store):
             compartment_id=self._compartment_id, name=name, **fields
         )
         created = self._create("CreateDynamicGroup", "create_dynamic_group", details)
-        return self._active(_dynamic_group(created.data, created), f"dynamic group {name}", self._read)
+        return self._active(_dynamic_group(created), f"dynamic group {name}", self._read)
 
     def update(self, current: DynamicGroup, changes: Fields) -> DynamicGroup:
         details = self._oci.identity.models.UpdateDynamicGroupDetails(**changes)
-        changed = self._call("UpdateDynamicGroup", "update_dynamic_group", current.id, details, if_match=current.etag)
-        return _dynamic_group(changed.data, changed)
+        changed = self._item("UpdateDynamicGroup", "update_dynamic_group", current.id, details, if_match=current.etag)
+        return _dynamic_group(changed)
 
     def delete(self, current: DynamicGroup) -> None:
         self._delete("DeleteDynamicGroup", "delete_dynamic_group", current.id, self._read, if_match=current.etag)
 
     def _read(self, group_id: str) -> DynamicGroup:
-        response = self._call("GetDynamicGroup", "get_dynamic_group", group_id)
-        return _dynamic_group(response.data, response)
+        return _dynamic_group(self._item("GetDynamicGroup", "get_dynamic_group", group_id))
 
 
 class _Policies(_Store):
     """`Store` of the policies."""
 
-    def all(self, **where: str) -> list[Policy]:
-        return [_policy(item) for item in self._list("ListPolicies", "list_policies", self._compartment_id, **where)]
+    def all(self) -> list[Policy]:
+        return [_policy(item) for item in self._listed()]
+
+    def names(self) -> dict[str, str]:
+        return {item.need("id"): item.need("name") for item in self._listed()}
 
     def find(self, name: str) -> Policy | None:
-        return next((policy for policy in self.all(name=name) if policy.name == name), None)
+        return next((_policy(item) for item in self._listed(name=name) if item.need("name") == name), None)
+
+    def _listed(self, **where: str) -> list[Item]:
+        found = self._list("ListPolicies", "list_policies", self._compartment_id, **where)
+        return [self._completed(item, "GetPolicy", "get_policy") for item in found]
 
     def latest(self, found: Policy) -> Policy:
         return self._read(found.id)
@@ -143,11 +161,11 @@ class _Policies(_Store):
             compartment_id=self._compartment_id, name=name, **fields
         )
         created = self._create("CreatePolicy", "create_policy", details, worth_it=_may_become_known)
-        return self._active(_policy(created.data, created), f"policy {name}", self._read)
+        return self._active(_policy(created), f"policy {name}", self._read)
 
     def update(self, current: Policy, changes: Fields) -> Policy:
         details = self._oci.identity.models.UpdatePolicyDetails(**changes)
-        changed = self._call(
+        changed = self._item(
             "UpdatePolicy",
             "update_policy",
             current.id,
@@ -155,14 +173,13 @@ class _Policies(_Store):
             if_match=current.etag,
             worth_it=_may_become_known,
         )
-        return _policy(changed.data, changed)
+        return _policy(changed)
 
     def delete(self, current: Policy) -> None:
         self._delete("DeletePolicy", "delete_policy", current.id, self._read, if_match=current.etag)
 
     def _read(self, policy_id: str) -> Policy:
-        response = self._call("GetPolicy", "get_policy", policy_id)
-        return _policy(response.data, response)
+        return _policy(self._item("GetPolicy", "get_policy", policy_id))
 
 
 class Identity(_Service):
@@ -184,22 +201,23 @@ class Identity(_Service):
         """
         if domain is None or is_default(domain):
             return _DynamicGroups(compartment_id, *self._service)
-        domains = {d.display_name: d.url for d in self._list("ListDomains", "list_domains", compartment_id)}
+        domains = {d.need("display_name"): d for d in self._list("ListDomains", "list_domains", compartment_id)}
         name = next((n for n in domains if n.lower() == domain.lower()), None)
         if name is None:
             there = ", ".join(sorted(domains)) or "none"
             raise ModuleError(
                 f"domain = {domain!r}: expected an identity domain of {compartment_id}, which has {there}"
             )
-        return ScimDynamicGroups(self._oci, self._clients.of_domain(domains[name]), self._patience, name)
+        return ScimDynamicGroups(self._oci, self._clients.of_domain(domains[name].need("url")), self._patience, name)
 
     def lineage(self, compartment_id: str) -> list[Compartment]:
         """Return a compartment and those above it, with the root last."""
         found: list[Compartment] = []
         while not found or found[-1].id != self._tenancy_id:
-            data = self._call("GetCompartment", "get_compartment", compartment_id).data
-            found.append(Compartment(data.id, data.name))
-            compartment_id = data.compartment_id
+            item = self._item("GetCompartment", "get_compartment", compartment_id)
+            found.append(Compartment(compartment_id, item.need("name")))
+            if compartment_id != self._tenancy_id:
+                compartment_id = item.need("compartment_id")
         return found
 
 
@@ -208,29 +226,24 @@ def _may_become_known(error: CloudError) -> bool:
     return error.kind == "retryable" or error.code == "RelatedResourceNotAuthorizedOrNotFound" or unknown_group
 
 
-def _etag(response: Any) -> str | None:
-    # The items of a list have no ETag.
-    return None if response is None else response.headers.get("etag")
-
-
-def _dynamic_group(data: Any, response: Any = None) -> DynamicGroup:
+def _dynamic_group(item: Item) -> DynamicGroup:
     return DynamicGroup(
-        id=data.id,
-        name=data.name,
-        description=data.description or "",
-        matching_rule=data.matching_rule,
-        lifecycle_state=data.lifecycle_state,
-        etag=_etag(response),
+        id=item.need("id"),
+        name=item.need("name"),
+        description=description_of(item, item.need("name")),
+        matching_rule=item.lazy("matching_rule"),
+        lifecycle_state=item.lazy("lifecycle_state"),
+        etag=item.etag,
     )
 
 
-def _policy(data: Any, response: Any = None) -> Policy:
+def _policy(item: Item) -> Policy:
     return Policy(
-        id=data.id,
-        compartment_id=data.compartment_id,
-        name=data.name,
-        description=data.description or "",
-        statements=tuple(data.statements),
-        lifecycle_state=data.lifecycle_state,
-        etag=_etag(response),
+        id=item.need("id"),
+        compartment_id=item.lazy("compartment_id"),
+        name=item.need("name"),
+        description=description_of(item, item.need("name")),
+        statements=tuple(item.need("statements")),
+        lifecycle_state=item.lazy("lifecycle_state"),
+        etag=item.etag,
     )

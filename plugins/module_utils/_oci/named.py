@@ -12,6 +12,7 @@ from typing import Any, Literal, Protocol, TypeVar
 
 from .._cloud.steps import Plan, Step
 from .errors import CloudError
+from .item import Item, is_known
 
 DEFAULT_DESCRIPTION = "Managed by Ansible"
 
@@ -47,6 +48,10 @@ class Store(Protocol[T]):
         """Return all objects."""
         ...
 
+    def names(self) -> dict[str, str]:
+        """Return the names of all objects by OCID. Unlike `all`, this never needs a call for each object."""
+        ...
+
     def find(self, name: str) -> T | None:
         """Return the object with this name."""
         ...
@@ -66,6 +71,15 @@ class Store(Protocol[T]):
     def delete(self, current: T) -> None:
         """Delete an object, unless somebody else has changed it since it was read."""
         ...
+
+
+def description_of(item: Item, name: str) -> str:
+    """Return the description of a group or a policy.
+
+    A person may leave it out. But it is the mark of a cluster's object, so it is unknown for a cluster's default name.
+    """
+    description: str = item.lazy("description")
+    return description if is_known(description) or name.startswith("cloudvip-") else ""
 
 
 def read(store: Store[T], name: str | None) -> list[T]:
@@ -118,8 +132,8 @@ def plan(store: Store[T], request: Request, current: T | None) -> Plan:
     todo = Plan()
     if current is None:
         changes = {**request.fields, "description": request.fields["description"] or DEFAULT_DESCRIPTION}
-        twins = [o.name for o in store.all() if o.name.lower() == request.name.lower()] if request.ignores_case else []
-        for twin in twins:
+        names = store.names().values() if request.ignores_case else ()
+        for twin in (name for name in names if name.lower() == request.name.lower()):
             problem = f"expected a name that does not differ from {twin!r}, which exists, by upper and lower case alone"
             todo.problems.append(f"name = {request.name!r}: {problem}")
     else:

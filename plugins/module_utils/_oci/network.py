@@ -11,10 +11,27 @@ from typing import Any
 
 from .caller import Caller, unless_absent
 from .errors import CloudError, ModuleError
-from .records import RESERVED, Create, DefinedTags, Family, PrivateIp, PublicIp, Reference, Route, Subnet, Vnic, family
+from .item import Item, is_known
+from .records import (
+    EPHEMERAL,
+    RESERVED,
+    Create,
+    DefinedTags,
+    Family,
+    PrivateIp,
+    PublicIp,
+    Reference,
+    Route,
+    Subnet,
+    Vnic,
+    family,
+)
+from .route_rule import described, is_private_ip
+from .routing import rules_of
 
 # IPv4 and IPv6 objects differ only in the names of operations, models and SDK methods.
 _NAMES: Mapping[Family, tuple[str, str]] = {"IPv4": ("PrivateIp", "private_ip"), "IPv6": ("Ipv6", "ipv6")}
+_BLOCKS = {"cidr_block": "ipv4_cidr_blocks", "ipv6_cidr_block": "ipv6_cidr_blocks"}
 _RENAMED = {"tags": "freeform_tags"}
 # A public IP is UNASSIGNED for a moment while it is deleted, or while it moves from one private IP to another.
 _GONE = ("UNASSIGNED", "TERMINATING", "TERMINATED")
@@ -33,12 +50,12 @@ class Network(Caller):
 
     def vnic(self, vnic_id: str) -> Vnic:
         """Return a VNIC."""
-        return _vnic(self._call("GetVnic", "get_vnic", vnic_id))
+        return _vnic(self._item("GetVnic", "get_vnic", vnic_id))
 
     def update_vnic(self, vnic: Vnic, changes: Mapping[str, Any]) -> Vnic:
         """Change skip_source_dest_check, tags or nsg_ids, unless somebody has changed the VNIC since it was read."""
         details = self._oci.core.models.UpdateVnicDetails(**_renamed(changes))
-        return _vnic(self._call("UpdateVnic", "update_vnic", vnic.id, details, if_match=vnic.etag))
+        return _vnic(self._item("UpdateVnic", "update_vnic", vnic.id, details, if_match=vnic.etag))
 
     def private_ips(self, subnet_id: str, family: Family = "IPv4") -> list[PrivateIp]:
         """Return all private IPs of a subnet, including the primary ones."""
@@ -54,7 +71,10 @@ class Network(Caller):
 
     def _private_ips(self, family: Family, **where: str) -> list[PrivateIp]:
         name, method = _NAMES[family]
-        return [_private_ip(p) for p in self._list(f"List{name}s", f"list_{method}s", **where)]
+        found = self._list(f"List{name}s", f"list_{method}s", **where)
+        # A subnet has many primary private IPs, and none of them can be a VIP.
+        items = (p if p.get("is_primary") else self._completed(p, f"Get{name}", f"get_{method}") for p in found)
+        return [_private_ip(item, family) for item in items]
 
     def create_private_ip(self, wanted: Create) -> PrivateIp:
         """Create a private IP, on a VNIC or unassigned. It is an ephemeral one if the region cannot reserve any."""
@@ -83,20 +103,26 @@ class Network(Caller):
             defined_tags=dict(wanted.defined_tags) or None,
             **prefix,
         )
-        return _private_ip(self._create(f"Create{name}", f"create_{method}", details).data)
+        return _private_ip(self._create(f"Create{name}", f"create_{method}", details), wanted.family)
 
     def update_private_ip(self, private_ip: PrivateIp, changes: Mapping[str, Any]) -> PrivateIp:
         """Change lifetime, display_name or tags, or move the private IP to the VNIC `vnic_id`."""
         name, method = _NAMES[private_ip.family]
         details = getattr(self._oci.core.models, f"Update{name}Details")(**_renamed(changes))
-        return _private_ip(self._call(f"Update{name}", f"update_{method}", private_ip.id, details).data)
+        return _private_ip(self._item(f"Update{name}", f"update_{method}", private_ip.id, details), private_ip.family)
 
     def delete_private_ip(self, private_ip: PrivateIp) -> None:
         """Unassign and delete a private IP. Succeeds if it is already gone."""
         name, method = _NAMES[private_ip.family]
         if private_ip.vnic_id is not None and private_ip.lifetime == RESERVED:
             # The cloud refuses to delete a reserved private IP that is assigned.
-            self.detach_private_ip(private_ip)
+            try:
+                self.detach_private_ip(private_ip)
+            except CloudError as error:
+                if error.kind != "absent":
+                    raise
+                # OCI is reported to answer 404 for a private IP that is assigned. An ephemeral one needs no detach.
+                self.update_private_ip(private_ip, {"lifetime": EPHEMERAL})
         self._delete(
             f"Delete{name}",
             f"delete_{method}",
@@ -111,33 +137,48 @@ class Network(Caller):
             self._call(f"{name}VnicDetach", f"{method}_vnic_detach", private_ip.id)
         except CloudError as error:
             # The private IP may have lost its VNIC since it was read, or by this call if its answer was lost.
-            if error.kind != "absent" or ((now := self.private_ip(private_ip.id)) and now.vnic_id):
+            if error.kind != "absent":
+                raise
+            if (now := self.private_ip(private_ip.id)) and now.vnic_id:
+                error.way_out = f"If the permissions are granted, unassign {now.address} in the console, and run again."
                 raise
 
     def private_ip(self, private_ip_id: str) -> PrivateIp | None:
         """Return a private IP, or None if it is gone."""
-        name, method = _NAMES["IPv6" if private_ip_id.startswith("ocid1.ipv6.") else "IPv4"]
-        return unless_absent(lambda: _private_ip(self._call(f"Get{name}", f"get_{method}", private_ip_id).data))
+        kind: Family = "IPv6" if private_ip_id.startswith("ocid1.ipv6.") else "IPv4"
+        name, method = _NAMES[kind]
+        return unless_absent(lambda: _private_ip(self._item(f"Get{name}", f"get_{method}", private_ip_id), kind))
 
     def subnet(self, subnet_id: str) -> Subnet:
         """Return a subnet."""
-        data = self._call("GetSubnet", "get_subnet", subnet_id).data
-        cidrs = (*(data.ipv4_cidr_blocks or [data.cidr_block]), *(data.ipv6_cidr_blocks or ()))
-        return Subnet(data.id, data.vcn_id, data.compartment_id, bool(data.prohibit_public_ip_on_vnic), cidrs)
+        item = self._item("GetSubnet", "get_subnet", subnet_id)
+        blocks = [
+            block for key in ("cidr_block", "ipv6_cidr_block") for block in item.get(_BLOCKS[key]) or [item.get(key)]
+        ]
+        # A subnet with only one family has null or a placeholder for the other.
+        cidrs = tuple(block for block in blocks if block and "/" in block)
+        if not cidrs:
+            raise item.missing("cidr_block")
+        is_private = bool(item.get("prohibit_public_ip_on_vnic"))
+        return Subnet(subnet_id, item.need("vcn_id"), item.need("compartment_id"), is_private, cidrs)
 
     def routes(self, vcn_id: str, compartment_id: str) -> list[Route]:
         """Return the rules of all route tables that a VCN has in a compartment."""
-        tables = self._list("ListRouteTables", "list_route_tables", compartment_id, vcn_id=vcn_id)
-        return [
-            Route(t.id, t.display_name or "", r.destination or r.cidr_block, r.network_entity_id, r.description or "")
-            for t in tables
-            for r in t.route_rules
-        ]
+        found = []
+        for listed in self._list("ListRouteTables", "list_route_tables", compartment_id, vcn_id=vcn_id):
+            table = self._completed(listed, "GetRouteTable", "get_route_table")
+            key, name, rules = table.need("id"), table.get("display_name") or "", rules_of(table)
+            # The description of a rule that leads to a private IP can be a cluster's mark.
+            if any(r.description is None and is_private_ip(str(r.network_entity_id)) for r in rules) and table.whole:
+                rules = described(rules, rules_of(table.whole))
+            found += [Route(key, name, r.destination, str(r.network_entity_id), r.description or "") for r in rules]
+        return found
 
     def public_ips(self, compartment_id: str) -> list[PublicIp]:
         """Return the reserved public IPs of a compartment."""
-        found = self._list("ListPublicIps", "list_public_ips", "REGION", compartment_id, lifetime=RESERVED)
-        return [_public_ip(p) for p in found if p.lifecycle_state not in _GONE]
+        listed = self._list("ListPublicIps", "list_public_ips", "REGION", compartment_id, lifetime=RESERVED)
+        existing = (item for item in listed if item.get("lifecycle_state") not in _GONE)
+        return [_public_ip(self._completed(item, "GetPublicIp", "get_public_ip")) for item in existing]
 
     def public_ip_of(self, private_ip_id: str) -> PublicIp | None:
         """Return the public IP that is assigned to a private IP."""
@@ -161,7 +202,7 @@ class Network(Caller):
             freeform_tags=dict(tags) or None,
             defined_tags=defined_tags,
         )
-        made = _public_ip(self._create("CreatePublicIp", "create_public_ip", details).data)
+        made = _public_ip(self._create("CreatePublicIp", "create_public_ip", details))
         return made if private_ip_id is None else self._assigned(made, private_ip_id)
 
     def update_public_ip(self, public_ip: PublicIp, changes: Mapping[str, Any]) -> PublicIp:
@@ -169,13 +210,13 @@ class Network(Caller):
         # The SDK would leave None out.
         fields = {key: "" if value is None else value for key, value in _renamed(changes).items()}
         details = self._oci.core.models.UpdatePublicIpDetails(**fields)
-        changed = _public_ip(self._call("UpdatePublicIp", "update_public_ip", public_ip.id, details).data)
+        changed = _public_ip(self._item("UpdatePublicIp", "update_public_ip", public_ip.id, details))
         return self._assigned(changed, changes["private_ip_id"]) if "private_ip_id" in changes else changed
 
     def _assigned(self, public_ip: PublicIp, private_ip_id: str | None) -> PublicIp:
         settled = self._patience.until(
             f"public IP {public_ip} to be assigned to {private_ip_id or 'nothing'}",
-            lambda: _public_ip(self._call("GetPublicIp", "get_public_ip", public_ip.id).data),
+            lambda: _public_ip(self._item("GetPublicIp", "get_public_ip", public_ip.id)),
             lambda seen: seen.lifecycle_state not in _IN_TRANSITION,
         )
         if private_ip_id and (settled.lifecycle_state != "ASSIGNED" or settled.private_ip_id != private_ip_id):
@@ -202,8 +243,8 @@ class Network(Caller):
         )
 
     def _unless_gone(self, operation: str, method: str, key: Any) -> PublicIp | None:
-        found = unless_absent(lambda: _public_ip(self._call(operation, method, key).data))
-        return None if found is None or found.lifecycle_state in _GONE else found
+        found = unless_absent(lambda: self._item(operation, method, key))
+        return None if found is None or found.get("lifecycle_state") in _GONE else _public_ip(found)
 
 
 def in_subnets(
@@ -234,47 +275,56 @@ def _renamed(changes: Mapping[str, Any]) -> dict[str, Any]:
     return {_RENAMED.get(key, key): value for key, value in changes.items()}
 
 
-def _vnic(response: Any) -> Vnic:
-    data = response.data
+def _vnic(item: Item) -> Vnic:
+    mac_address = item.lazy("mac_address")
+    group_ids = item.lazy("nsg_ids")
+    has_only_ipv6 = item.get("private_ip") is None and item.get("ipv6_addresses")
     return Vnic(
-        id=data.id,
-        subnet_id=data.subnet_id,
-        display_name=data.display_name or "",
-        skip_source_dest_check=bool(data.skip_source_dest_check),
-        compartment_id=data.compartment_id,
-        mac_address=data.mac_address.lower(),
-        private_ip=data.private_ip,
-        is_primary=bool(data.is_primary),
-        tags=dict(data.freeform_tags or {}),
-        group_ids=tuple(data.nsg_ids or ()),
-        etag=response.headers.get("etag"),
+        id=item.need("id"),
+        subnet_id=item.lazy("subnet_id"),
+        display_name=item.lazy("display_name"),
+        skip_source_dest_check=item.lazy("skip_source_dest_check"),
+        compartment_id=item.lazy("compartment_id"),
+        mac_address=mac_address.lower() if is_known(mac_address) else mac_address,
+        private_ip=None if has_only_ipv6 else item.lazy("private_ip"),
+        is_primary=item.lazy("is_primary"),
+        tags=item.lazy("freeform_tags"),
+        group_ids=tuple(group_ids) if is_known(group_ids) else group_ids,
+        etag=item.etag,
     )
 
 
-def _private_ip(data: Any) -> PrivateIp:
+def _private_ip(item: Item, kind: Family) -> PrivateIp:
+    state, lifetime = item.get("ip_state"), item.get("lifetime")
+    # Only a reserved private IP can be without a VNIC, and a region without reservations sends neither field.
+    is_unassigned = item.get("vnic_id") is None and (state == "AVAILABLE" or (state is None and lifetime == RESERVED))
     return PrivateIp(
-        id=data.id,
-        address=data.ip_address,
-        subnet_id=data.subnet_id,
-        vnic_id=data.vnic_id,
+        id=item.need("id"),
+        address=item.need("ip_address"),
+        subnet_id=item.lazy("subnet_id"),
+        vnic_id=None if is_unassigned else item.lazy("vnic_id"),
         # IPv6 objects are never primary.
-        is_primary=bool(getattr(data, "is_primary", False)),
-        lifetime=data.lifetime,
-        display_name=data.display_name or "",
-        tags=dict(data.freeform_tags or {}),
-        compartment_id=data.compartment_id,
-        defined_tags=data.defined_tags or {},
+        is_primary=kind == "IPv4" and item.lazy("is_primary"),
+        lifetime=None if state is None and lifetime is None else item.lazy("lifetime"),
+        display_name=item.lazy("display_name"),
+        tags=item.lazy("freeform_tags"),
+        compartment_id=item.get("compartment_id"),
+        defined_tags=item.lazy("defined_tags"),
     )
 
 
-def _public_ip(data: Any) -> PublicIp:
+def _public_ip(item: Item) -> PublicIp:
+    state = item.lazy("lifecycle_state")
+    # The deprecated field privateIpId repeats assignedEntityId.
+    holder = item.get("assigned_entity_id") or item.get("private_ip_id") or None
+    is_free = is_known(state) and state != "ASSIGNED"
     return PublicIp(
-        id=data.id,
-        address=data.ip_address,
-        private_ip_id=data.assigned_entity_id or None,
-        lifetime=data.lifetime,
-        lifecycle_state=data.lifecycle_state,
-        display_name=data.display_name or "",
-        tags=dict(data.freeform_tags or {}),
-        defined_tags=data.defined_tags or {},
+        id=item.need("id"),
+        address=item.lazy("ip_address"),
+        private_ip_id=holder if holder or is_free else item.lazy("assigned_entity_id"),
+        lifetime=item.lazy("lifetime"),
+        lifecycle_state=state,
+        display_name=item.lazy("display_name"),
+        tags=item.lazy("freeform_tags"),
+        defined_tags=item.lazy("defined_tags"),
     )

@@ -9,6 +9,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
+from .item import certain
+
 
 @dataclass(frozen=True)
 class Policy:
@@ -25,7 +27,7 @@ class Policy:
     @property
     def fields(self) -> dict[str, Any]:
         """Return the fields that can be changed."""
-        return {"description": self.description, "statements": list(self.statements)}
+        return {"description": certain(self.description), "statements": list(self.statements)}
 
 
 def same_statements(left: Iterable[str], right: Iterable[str]) -> bool:

@@ -14,6 +14,7 @@ from typing import Any, Literal
 from .._cloud.ownership import CLUSTER_TAG, Mark, let_go
 from .._cloud.steps import Plan, Step
 from .errors import PlanError
+from .item import is_known
 from .marks import BROUGHT_TAG, mark_of, marked
 from .network import Network
 from .records import EPHEMERAL, PER_VNIC, RESERVED, Create, DefinedTags, Family, PrivateIp, Reference, family, merged
@@ -131,7 +132,9 @@ def is_used_by_others(request: Request, found: PrivateIp) -> bool:
 def unlisted(cluster: str | None, asked: Iterable[str], current: Iterable[PrivateIp]) -> list[PrivateIp]:
     """Return the objects that have the mark of a cluster, and other addresses than these."""
     listed = set(asked)
-    return [p for p in current if p.address not in listed and (mark := mark_of(p.tags)) and mark.cluster == cluster]
+    # An object whose tags are unknown is not provably the cluster's, so it is left alone.
+    others = (p for p in current if p.address not in listed and is_known(p.tags))
+    return [p for p in others if (mark := mark_of(p.tags)) and mark.cluster == cluster]
 
 
 def plan(
@@ -152,8 +155,8 @@ def plan(
     after: dict[str, Any] = {}
     todo = Plan(problems=_overfull(requests, current), diff={"before": before, "after": after})
     found = {(p.subnet_id, p.address): p for p in current}
-    # One object tells enough, because lifetimes are the same in the whole region.
-    reserving = current[0].lifetime is not None if current else None
+    # One object with a lifetime is enough, because the whole region either has lifetimes or does not.
+    reserving = any(p.lifetime is not None for p in current) if current else None
     for request in requests:
         address, there = request.address, found.get((str(request.subnet_id), request.address))
         if there is not None:
@@ -206,9 +209,10 @@ def _keep(todo: Plan, network: Network, request: Request, found: PrivateIp) -> d
         "lifetime": found.lifetime and RESERVED,
         "display_name": request.display_name if is_renamed else found.display_name,
         "tags": tags,
-        "defined_tags": merged(found.defined_tags, request.defined_tags),
         "vnic_id": request.vnic_id or found.vnic_id,
     }
+    if request.defined_tags:
+        wanted["defined_tags"] = merged(found.defined_tags, request.defined_tags)
     todo.steps += _changing(network, found, wanted)
     return replace(found, **wanted).shown()
 
@@ -295,7 +299,7 @@ def _overfull(requests: Sequence[Request], current: Iterable[PrivateIp]) -> list
                 wanted.setdefault((vnic_id, family(request.address)), []).append(request)
     others: dict[tuple[str | None, Family], int] = {}
     for private_ip in current:
-        if private_ip.address not in asked:
+        if private_ip.address not in asked and is_known(private_ip.vnic_id):
             key = private_ip.vnic_id, private_ip.family
             others[key] = others.get(key, 0) + 1
     return [

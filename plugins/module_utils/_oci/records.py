@@ -1,13 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""The objects of a virtual network, as the plans need them."""
+"""The objects of a virtual network, as the plans need them. A field that a response lacks is an `item.Unknown`."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal
+
+from .item import certain
 
 Family = Literal["IPv4", "IPv6"]
 # By namespace and key.
@@ -66,7 +68,7 @@ class PrivateIp:
     def shown(self) -> dict[str, Any]:
         """Return it in the form in which the modules do."""
         keys = ("id", "subnet_id", "compartment_id", "vnic_id", "is_primary", "display_name")
-        fields = {key: getattr(self, key) for key in keys}
+        fields = {key: certain(getattr(self, key)) for key in keys}
         return {**fields, "lifetime": self.lifetime or EPHEMERAL, "tags": dict(self.tags)}
 
 
@@ -91,7 +93,7 @@ class Vnic:
     skip_source_dest_check: bool
     compartment_id: str
     mac_address: str
-    private_ip: str
+    private_ip: str | None
     is_primary: bool
     tags: Mapping[str, str]
     group_ids: tuple[str, ...]
@@ -171,5 +173,5 @@ class PublicIp:
 
     def shown(self) -> dict[str, Any]:
         """Return it in the form in which the modules do."""
-        fields = {key: getattr(self, key) for key in ("id", "address", "private_ip_id", "display_name")}
+        fields = {key: certain(getattr(self, key)) for key in ("id", "address", "private_ip_id", "display_name")}
         return {**fields, "tags": dict(self.tags)}

@@ -75,6 +75,20 @@ def parse(params: Iterable[Mapping[str, Any]], *, predict: bool) -> tuple[Reques
     return tuple(requests)
 
 
+def is_private_ip(entity_id: str) -> bool:
+    """Tell whether a next hop is a private IP of either family."""
+    return entity_id.startswith(("ocid1.privateip.", "ocid1.ipv6."))
+
+
+def described(rules: Iterable[RouteRule], others: Iterable[RouteRule]) -> tuple[RouteRule, ...]:
+    """Return the rules, with their missing descriptions from another read of the same table."""
+    texts = {(rule.destination, rule.network_entity_id): rule.description for rule in others}
+    return tuple(
+        replace(rule, description=rule.description or texts.get((rule.destination, rule.network_entity_id)))
+        for rule in rules
+    )
+
+
 def merge(requests: Sequence[Request], rules: Sequence[RouteRule]) -> tuple[RouteRule, ...]:
     """Return the rules of a table with the wanted ones. Keep rules for other destinations, and the order of all."""
     wanted = {r.destination: r for r in requests}

@@ -6,11 +6,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from dataclasses import asdict
-from typing import Any
 
-from .caller import Caller
-from .route_rule import CIDR_BLOCK, Request, RouteRule, RouteTable, merge
+from .caller import Caller, unless_absent
+from .item import Item, certain
+from .route_rule import CIDR_BLOCK, Request, RouteRule, RouteTable, described, merge
 
 
 class Routing(Caller):
@@ -22,13 +21,24 @@ class Routing(Caller):
 
     def route_table(self, route_table_id: str) -> RouteTable:
         """Return a route table."""
-        return _table(self._call("GetRouteTable", "get_route_table", route_table_id))
+        table = self._item("GetRouteTable", "get_route_table", route_table_id)
+        rules = rules_of(table)
+        # An update replaces all rules, so a description that this response has omitted would be erased.
+        if any(rule.description is None for rule in rules):
+            rules = described(rules, unless_absent(lambda: self._listed_rules(route_table_id, table)) or ())
+        return RouteTable(route_table_id, rules, table.etag)
 
-    def set_rules(self, table: RouteTable, rules: Iterable[RouteRule]) -> RouteTable:
+    def _listed_rules(self, route_table_id: str, table: Item) -> list[RouteRule]:
+        compartment_id, vcn_id = table.need("compartment_id"), table.need("vcn_id")
+        listed = self._list("ListRouteTables", "list_route_tables", compartment_id, vcn_id=vcn_id)
+        return [rule for each in listed if each.need("id") == route_table_id for rule in rules_of(each)]
+
+    def set_rules(self, table: RouteTable, rules: Iterable[RouteRule]) -> None:
         """Replace all rules of a route table, unless somebody else has changed it since it was read."""
         models = self._oci.core.models
-        details = models.UpdateRouteTableDetails(route_rules=[models.RouteRule(**asdict(r)) for r in rules])
-        return _table(self._call("UpdateRouteTable", "update_route_table", table.id, details, if_match=table.etag))
+        written = [models.RouteRule(**{key: certain(value) for key, value in vars(rule).items()}) for rule in rules]
+        details = models.UpdateRouteTableDetails(route_rules=written)
+        self._call("UpdateRouteTable", "update_route_table", table.id, details, if_match=table.etag)
 
     def write(self, route_table_id: str, requests: Sequence[Request]) -> None:
         """Change single rules of a table. Start again if somebody else has changed it since it was read."""
@@ -42,16 +52,17 @@ class Routing(Caller):
         self._patience.call(once, lambda error: error.kind == "changed" or "invalid route target" in error.message)
 
 
-def _table(response: Any) -> RouteTable:
-    rules = tuple(
-        # An old rule, from before there were types of destinations, has only a `cidr_block`.
+def rules_of(table: Item) -> tuple[RouteRule, ...]:
+    """Return the rules of a route table. Raises MissingFieldError."""
+    return tuple(
         RouteRule(
-            r.destination or r.cidr_block,
-            r.destination_type or CIDR_BLOCK,
-            r.network_entity_id,
-            r.description,
-            r.route_type,
+            # An old rule, from before there were types of destinations, has only a `cidr_block`.
+            destination := rule.get("destination") or rule.get("cidr_block") or rule.need("destination"),
+            # The destination of a service gateway's rule is a label.
+            rule.lazy("destination_type") if rule.get("destination_type") or "/" not in destination else CIDR_BLOCK,
+            rule.need("network_entity_id"),
+            rule.get("description"),
+            rule.get("route_type") and rule.lazy("route_type"),
         )
-        for r in response.data.route_rules
+        for rule in table.parts("route_rules")
     )
-    return RouteTable(response.data.id, rules, response.headers.get("etag"))

@@ -11,7 +11,8 @@ from typing import Any
 from .._retry import Patience
 from .caller import Caller
 from .dynamic_group import DynamicGroup
-from .named import Fields
+from .item import Item
+from .named import Fields, description_of
 
 _SCHEMA = "urn:ietf:params:scim:schemas:oracle:idcs:DynamicResourceGroup"
 _PATCH_SCHEMA = "urn:ietf:params:scim:api:messages:2.0:PatchOp"
@@ -34,12 +35,16 @@ class ScimDynamicGroups(Caller):
 
     def all(self) -> list[DynamicGroup]:
         """See Store."""
-        return self._search()
+        return [self._group(item) for item in self._search()]
+
+    def names(self) -> dict[str, str]:
+        """See Store."""
+        return {item.need("ocid"): item.need("display_name") for item in self._search()}
 
     def find(self, name: str) -> DynamicGroup | None:
         """See Store."""
         found = self._search(filter=f"displayName eq {json.dumps(name)}")
-        return next((group for group in found if group.name == name), None)
+        return next((self._group(item) for item in found if item.need("display_name") == name), None)
 
     def latest(self, found: DynamicGroup) -> DynamicGroup:
         """See Store. The listing of a domain includes the ETags."""
@@ -54,13 +59,13 @@ class ScimDynamicGroups(Caller):
             dynamic_resource_group=details,
             attributes=_ATTRIBUTES,
         )
-        return self._group(created.data)
+        return self._group(created)
 
     def update(self, current: DynamicGroup, changes: Fields) -> DynamicGroup:
         """See Store."""
         models = self._oci.identity_domains.models
         operations = [models.Operations(op="REPLACE", path=_NAMES[k], value=v) for k, v in changes.items()]
-        changed = self._call(
+        changed = self._item(
             "PatchDynamicResourceGroup",
             "patch_dynamic_resource_group",
             current.key,
@@ -68,7 +73,7 @@ class ScimDynamicGroups(Caller):
             if_match=current.etag,
             attributes=_ATTRIBUTES,
         )
-        return self._group(changed.data)
+        return self._group(changed)
 
     def delete(self, current: DynamicGroup) -> None:
         """See Store."""
@@ -80,28 +85,32 @@ class ScimDynamicGroups(Caller):
             if_match=current.etag,
         )
 
-    def _search(self, **criteria: Any) -> list[DynamicGroup]:
-        groups: list[DynamicGroup] = []
+    def _search(self, **criteria: Any) -> list[Item]:
+        groups: list[Item] = []
         while True:
-            page = self._call(
+            page = self._item(
                 "ListDynamicResourceGroups",
                 "list_dynamic_resource_groups",
                 attributes=_ATTRIBUTES,
                 start_index=len(groups) + 1,
                 **criteria,
-            ).data
-            groups += [self._group(data) for data in page.resources]
-            if not page.resources or len(groups) >= page.total_results:
+            )
+            total = page.need("total_results")
+            # SCIM lets an empty result leave out its resources.
+            found = page.parts("resources") if total > len(groups) else []
+            groups += found
+            if not found or len(groups) >= total:
                 return groups
 
-    def _group(self, data: Any) -> DynamicGroup:
+    def _group(self, item: Item) -> DynamicGroup:
+        meta = item.part("meta")
         return DynamicGroup(
-            id=data.ocid,
-            name=data.display_name,
-            description=data.description or "",
-            matching_rule=data.matching_rule,
+            id=item.need("ocid"),
+            name=item.need("display_name"),
+            description=description_of(item, item.need("display_name")),
+            matching_rule=item.lazy("matching_rule"),
             lifecycle_state="ACTIVE",
-            etag=data.meta.version,
+            etag=meta.get("version") if meta else None,
             domain=self._domain,
-            key=data.id,
+            key=item.need("id"),
         )

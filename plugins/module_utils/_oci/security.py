@@ -5,20 +5,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
 from .._cloud.ownership import Mark
 from .._cloud.security_group import Group
-from .._peers import SELF
+from .._peers import SELF, is_peer_rule
 from .._security_rules import Ports, Rule, port_range
 from .caller import Caller
 from .errors import CloudError
+from .item import Item, is_known
 from .marks import mark_of, marked
 
 _AVAILABLE = "AVAILABLE"
+_GONE = ("TERMINATING", "TERMINATED")
 _AT_ONCE = 25
 _OPTIONS = {"6": "tcp_options", "17": "udp_options"}
 
@@ -36,6 +38,19 @@ def rule_of(rule: Rule, is_stateless: bool = False, source_ports: Ports = None, 
     return Rule(rule.direction, rule.protocol, rule.peer, rule.ports, rule.description, (*more.items(), ("icmp", icmp)))
 
 
+def unconfirmed(wanted: Iterable[Rule], there: Collection[Rule]) -> list[Rule]:
+    """Return the wanted rules that a group has only without their description or without their ports.
+
+    Both fields are optional, so the response may have omitted them. Such a rule lets the traffic through either way.
+    """
+    return [
+        rule
+        for rule in wanted
+        if rule not in there
+        if rule_of(replace(rule, description="")) in there or rule_of(replace(rule, ports=None)) in there
+    ]
+
+
 class Security(Caller):
     """Network security groups. Every method raises CloudError; one that waits also raises ModuleError.
 
@@ -51,36 +66,42 @@ class Security(Caller):
             "ListNetworkSecurityGroups",
             "list_network_security_groups",
             compartment_id=compartment_id,
-            lifecycle_state=_AVAILABLE,
             **({"vcn_id": vcn_id} if vcn_id else {}),
         )
-        marks = {group.id: mark_of(group.freeform_tags or {}) for group in found}
-        return [
-            VcnGroup(g.id, g.display_name, self._rules(g.id), self._vnic_ids(g.id), marks[g.id], vcn_id=g.vcn_id)
-            for g in found
-            if name in (None, g.display_name) or ((mark := marks[g.id]) and mark.cluster == cluster)
-        ]
+        groups = []
+        for listed in (each for each in found if each.get("lifecycle_state") not in _GONE):
+            item = self._completed(listed, "GetNetworkSecurityGroup", "get_network_security_group")
+            key, tags, own_name = item.need("id"), item.lazy("freeform_tags"), item.lazy("display_name")
+            is_named = name is None or (is_known(own_name) and own_name == name)
+            # Without its tags, a renamed group of a cluster is still recognisable by its rules.
+            if not (is_named or is_known(tags) or any(is_peer_rule(r.shown()) for r in self._rules(key).values())):
+                continue
+            mark = mark_of(tags)
+            if is_named or (mark and mark.cluster == cluster):
+                shown, vcn = own_name if is_known(own_name) else "", vcn_id or item.need("vcn_id")
+                groups.append(VcnGroup(key, shown, self._rules(key), self._vnic_ids(key), mark, vcn_id=vcn))
+        return groups
 
     def set_mark(self, group_id: str, mark: Mark | None) -> None:
         """Replace or remove the mark of a group."""
-        now = self._call("GetNetworkSecurityGroup", "get_network_security_group", group_id)
-        tags = marked(now.data.freeform_tags or {}, mark)
-        details = self._oci.core.models.UpdateNetworkSecurityGroupDetails(freeform_tags=tags)
-        etag = now.headers.get("etag")
-        self._call("UpdateNetworkSecurityGroup", "update_network_security_group", group_id, details, if_match=etag)
+        now = self._get(group_id)
+        details = self._oci.core.models.UpdateNetworkSecurityGroupDetails(
+            freeform_tags=marked(now.need("freeform_tags"), mark)
+        )
+        self._call("UpdateNetworkSecurityGroup", "update_network_security_group", group_id, details, if_match=now.etag)
 
     def create_group(self, compartment_id: str, vcn_id: str, name: str, mark: Mark | None = None) -> str:
         """Create a group without rules, wait until it is available, and return its OCID."""
         details = self._oci.core.models.CreateNetworkSecurityGroupDetails(
             compartment_id=compartment_id, vcn_id=vcn_id, display_name=name, freeform_tags=marked({}, mark) or None
         )
-        created = self._create("CreateNetworkSecurityGroup", "create_network_security_group", details).data
-        seen = self._patience.until(
+        key: str = self._create("CreateNetworkSecurityGroup", "create_network_security_group", details).need("id")
+        self._patience.until(
             f"network security group {name} to become {_AVAILABLE}",
-            lambda: self._get(created.id),
-            lambda group: group.lifecycle_state == _AVAILABLE,
+            lambda: self._get(key),
+            lambda group: group.need("lifecycle_state") == _AVAILABLE,
         )
-        return str(seen.id)
+        return key
 
     def add_rules(self, group_id: str, rules: Sequence[Rule]) -> None:
         """Add new rules. The peer SELF stands for the group."""
@@ -130,18 +151,18 @@ class Security(Caller):
             "DeleteNetworkSecurityGroup", "delete_network_security_group", group_id, self._get, worth_it=_may_be_deleted
         )
 
-    def _get(self, group_id: str) -> Any:
-        return self._call("GetNetworkSecurityGroup", "get_network_security_group", group_id).data
+    def _get(self, group_id: str) -> Item:
+        return self._item("GetNetworkSecurityGroup", "get_network_security_group", group_id)
 
     def _rules(self, group_id: str) -> dict[str, Rule]:
         found = self._list(
             "ListNetworkSecurityGroupSecurityRules", "list_network_security_group_security_rules", group_id
         )
-        return {rule.id: _rule(rule, group_id) for rule in found}
+        return {rule.need("id"): _rule(rule, group_id) for rule in found}
 
     def _vnic_ids(self, group_id: str) -> tuple[str, ...]:
         found = self._list("ListNetworkSecurityGroupVnics", "list_network_security_group_vnics", group_id)
-        return tuple(vnic.vnic_id for vnic in found)
+        return tuple(vnic.need("vnic_id") for vnic in found)
 
 
 def _may_be_deleted(error: CloudError) -> bool:
@@ -165,17 +186,21 @@ def _details(oci: Any, rule: Rule, group_id: str) -> Any:
     )
 
 
-def _rule(data: Any, group_id: str) -> Rule:
-    peer = data.source if data.direction == "INGRESS" else data.destination
-    options = data.tcp_options or data.udp_options
-    ports, icmp = _range(options and options.destination_port_range), data.icmp_options
+def _rule(item: Item, group_id: str) -> Rule:
+    # A direction that the SDK does not know only makes the rule somebody else's.
+    direction = item.get("direction") or item.need("direction")
+    end = {"INGRESS": "source", "EGRESS": "destination"}.get(direction)
+    peer = item.need(end) if end else ""
+    options, icmp = item.part("tcp_options") or item.part("udp_options"), item.part("icmp_options")
+    ports, source_ports = (_range(options and options.part(f"{each}_port_range")) for each in ("destination", "source"))
+    protocol, description = item.need("protocol"), item.get("description") or ""
     return rule_of(
-        Rule(data.direction.lower(), data.protocol, SELF if peer == group_id else peer, ports, data.description or ""),
-        bool(data.is_stateless),
-        _range(options and options.source_port_range),
-        "/".join(str(number) for number in (icmp.type, icmp.code) if number is not None) if icmp else None,
+        Rule(direction.lower(), protocol, SELF if peer == group_id else peer, ports, description),
+        bool(item.get("is_stateless")),
+        source_ports,
+        "/".join(str(number) for number in map(icmp.get, ("type", "code")) if number is not None) if icmp else None,
     )
 
 
-def _range(ports: Any) -> tuple[int, int] | None:
-    return (ports.min, ports.max) if ports else None
+def _range(ports: Item | None) -> Ports:
+    return (ports.need("min"), ports.need("max")) if ports else None

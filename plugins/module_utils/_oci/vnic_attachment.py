@@ -12,6 +12,7 @@ from typing import Any, Literal
 
 from .._cloud.ownership import Mark
 from .errors import PlanError
+from .item import certain
 from .marks import marked
 from .records import Vnic
 
@@ -154,12 +155,13 @@ def result(request: Request, vnic: AttachedVnic | None, cidrs: Sequence[str]) ->
         "subnet_id": request.subnet_id,
         "subnet_cidr": cidr_of(address, cidrs),
         "vnic_id": None if vnic is None else vnic.id,
-        "display_name": request.display_name if vnic is None else vnic.display_name,
-        "mac_address": None if vnic is None else vnic.mac_address,
+        "display_name": request.display_name if vnic is None else certain(vnic.display_name),
+        "mac_address": None if vnic is None else certain(vnic.mac_address),
         "private_ip": address,
     }
 
 
-def cidr_of(address: str | None, cidrs: Sequence[str]) -> str:
-    """Return the block of a subnet that contains an address, or the first block if there is no address yet."""
-    return next((c for c in cidrs if address is not None and IPv4Address(address) in IPv4Network(c)), cidrs[0])
+def cidr_of(address: str | None, cidrs: Sequence[str]) -> str | None:
+    """Return the IPv4 block of a subnet that contains an address; otherwise the first block, if there is one."""
+    containing = [cidr for cidr in cidrs if address and IPv4Address(address) in IPv4Network(cidr)]
+    return next(iter(containing or cidrs), None)

@@ -32,7 +32,8 @@ class Tenancy:
         for policy in seen.policies_in(seen.settings["compartment_id"]):
             named = set(re.findall(r"dynamic-group id (\S+)", " ".join(policy.statements)))
             if seen.is_own(policy) and named - {seen.group.id if seen.group else ""}:
-                groups = [group for group in seen.groups.all() if group.id in named and seen.is_own(group)]
+                found = (seen.groups.find(name) for key, name in seen.groups.names().items() if key in named)
+                groups = [group for group in found if group and seen.is_own(group)]
                 instances.update(key for group in groups for key in instances_of(group.matching_rule))
         own = {interface.id: node.instance_id for node in seen.cluster.nodes for interface in node.interfaces}
         joined = [vnic_id for group in seen.security_groups if seen.has_mark(group.mark) for vnic_id in group.joined]

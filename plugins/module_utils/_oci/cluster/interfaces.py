@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from functools import partial
 
 from ..._cloud.ownership import Mark, let_go
@@ -15,7 +16,7 @@ from ..foreign import security_problems
 from ..marks import MOST_TAGS, mark_of
 from ..network_security_group import MOST_RULES, VcnGroups
 from ..records import Vnic
-from ..security import rule_of
+from ..security import rule_of, unconfirmed
 from ..vnic_attachment import pod_vnic_name
 from . import routes
 from .survey import Survey
@@ -43,6 +44,8 @@ def _security_group(seen: Survey) -> Plan:
     members = [node.interfaces[0].id for node in cluster.nodes if node.interfaces[0].id in seen.vnics]
     request = Request(name, cluster.name, not cluster.is_removed, parse(cluster.rules, MOST_RULES, rule_of), members)
     found = choose(request, seen.security_groups)
+    present = unconfirmed(request.rules, [rule for group in found for rule in group.rules.values()])
+    request = replace(request, rules=[rule for rule in request.rules if rule not in present])
     todo = plan_group(VcnGroups(seen.cloud, seen.settings["compartment_id"], seen.vcn_id), request, found)
     for group in (group for group in found if request.is_wanted and group.mark is None):
         # The rules would open the cluster's ports between the other members.
@@ -75,10 +78,12 @@ def _stop_forwarding(todo: Plan, seen: Survey, vnic: Vnic) -> None:
     if vnic.tags.get(_FORWARDING_TAG) != seen.cluster.name:
         return
     unwanted = {place for place, request in seen.requests.items() if request.state == "absent"}
+    targets = {rule.network_entity_id for rule in seen.routes}
     # A VIP can get to each VNIC of its subnet.
     hops = {
         p.id
         for place, p in seen.private_ips.items()
+        if p.id in targets
         if (p.subnet_id == vnic.subnet_id and place not in unwanted if p.id in seen.own else p.vnic_id == vnic.id)
     }
     is_node = seen.instances[vnic.id] in seen.settings["instance_ids"]
@@ -115,9 +120,10 @@ def _let_vnic_go(todo: Plan, seen: Survey, vnic: Vnic) -> bool:
             "state: absent into cloudvip_pods for one run."
         )
         return False
-    secondary = [p for p in seen.private_ips.values() if p.vnic_id == vnic.id and not p.is_primary]
+    carried = [p for (key, _), p in seen.private_ips.items() if key == vnic.subnet_id and p.vnic_id == vnic.id]
+    secondary = [p for p in carried if not p.is_primary]
     leaving = {key for key, p in seen.own.items() if (p.subnet_id, p.address) in seen.requests and mark_of(p.tags)}
-    own_ips = {p.id for p in seen.private_ips.values() if p.vnic_id == vnic.id and p.is_primary}
+    own_ips = {p.id for p in carried if p.is_primary}
     users = [f"the private IP {p.address}" for p in secondary if p.id not in leaving]
     users += [str(rule) for rule in seen.routes if rule.network_entity_id in own_ips]
     detach = partial(seen.cloud.compute.detach_from, seen.settings["compartment_id"], instance_id, vnic.id)

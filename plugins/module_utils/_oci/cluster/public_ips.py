@@ -13,6 +13,7 @@ from ..._cloud.cluster import Vip
 from ..._cloud.ownership import Mark, let_go
 from ..._cloud.steps import Plan
 from ..caller import unless_absent
+from ..item import certain, is_known
 from ..marks import mark_of, marked
 from ..public_ip import Request, changing, deleting, find, keep
 from ..records import PublicIp
@@ -68,7 +69,7 @@ def _read(seen: Survey) -> list[PublicIp]:
 
 def _place(seen: Survey, found: PublicIp) -> Place | None:
     """Return the VIP that the cluster's mark on a public IP names. A namesake's is in a subnet without these nodes."""
-    mark = mark_of(found.tags)
+    mark = mark_of(found.tags) if is_known(found.tags) else None
     if mark and seen.has_mark(mark) and len(mark.details) > 1 and mark.details[0] in seen.subnets:
         return mark.details[0], mark.details[1]
     return None
@@ -94,6 +95,10 @@ def _of(seen: Survey, vip: Vip, current: Sequence[PublicIp]) -> PublicIp | None:
             )
     if not vip.public_ip:
         return None
+    # A free public IP whose tags are unknown may be this VIP's, and a new one would then be a second copy.
+    for each in current:
+        if each.private_ip_id is None:
+            certain(each.tags)
     named = [each for each in current if each.display_name == vip.display_name]
     wanted = {seen.place(each) for each in seen.cluster.wanted}
     for each in named:

@@ -12,7 +12,7 @@ from ..._cloud.ownership import CLUSTER_TAG, Mark, let_go
 from ..._cloud.steps import Plan, Step
 from ..errors import CloudError
 from ..records import Route
-from ..route_rule import Request
+from ..route_rule import Request, is_private_ip
 from .survey import Survey
 
 _LONGEST_DESCRIPTION = 255
@@ -60,8 +60,7 @@ def _rules_of(todo: Plan, seen: Survey, vip: Vip, table: str) -> list[Route]:
 def _user(seen: Survey, rule: Route) -> str:
     """Return the next hop of a rule, unless that is one of the cluster's VIPs or a private IP that is gone."""
     hop = rule.network_entity_id
-    is_address = hop.startswith(("ocid1.privateip.", "ocid1.ipv6."))
-    return "" if hop in seen.own or (is_address and seen.cloud.network.private_ip(hop) is None) else hop
+    return "" if hop in seen.own or (is_private_ip(hop) and seen.cloud.network.private_ip(hop) is None) else hop
 
 
 def _keep(todo: Plan, seen: Survey, vip: Vip, table: str, destination: str, rule: Route | None) -> None:

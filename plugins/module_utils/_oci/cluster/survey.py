@@ -126,7 +126,7 @@ class Survey:
         places = [self.place(vip) for vip in self.cluster.vips]
         for key, subnet in self.subnets.items():
             needed = {family(address) for subnet_id, address in places if subnet_id == key}
-            for kind in dict.fromkeys(map(family, subnet.cidrs)):
+            for kind in sorted({*map(family, subnet.cidrs), *needed}):
                 read = partial(network.private_ips, key, kind)
                 found.update({(key, p.address): p for p in (read() if kind in needed else unless_absent(read) or ())})
         # A listing may lack an address that a question for it finds.

@@ -21,7 +21,8 @@ def test_a_group_is_made_once(world: World, run: Run) -> None:
     world.calls()
     second = run(main, world.connect, **WANTED)
 
-    assert world.calls() == [("GET", "dynamicGroups")]
+    # The listing lacks the rule.
+    assert world.calls() == [("GET", "dynamicGroups")] * 2
     made = world.cloud.identity.dynamic_groups(TENANCY_ID, None).find("nodes")
     assert made is not None
     assert first["changed"] is True

@@ -76,7 +76,7 @@ def test_a_second_run_only_reads(world: World, run: Run, vip: str) -> None:
     answer = run(main, world.connect, route_table_id=TABLE, rules=rules)
 
     assert answer["changed"] is False
-    assert world.calls() == [READ]
+    assert set(world.calls()) == {READ}
 
 
 @pytest.mark.parametrize("named", [False, True])

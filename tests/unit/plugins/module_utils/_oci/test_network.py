@@ -338,12 +338,21 @@ def test_a_detachment_that_has_happened_already_is_no_error(world: World) -> Non
     assert POD1 not in {p.address for p in world.cloud.network.private_ips(found.subnet_id)}
 
 
-def test_a_detachment_that_is_not_allowed_is_an_error(world: World) -> None:
+def test_an_assigned_private_ip_is_deleted_although_its_detachment_answers_404(world: World) -> None:
     found = assigned(world)
     world.lab.fault(effect="status", status=404, path="/detach")
 
-    with pytest.raises(CloudError, match="PRIVATE_IP_UNASSIGN"):
-        world.cloud.network.delete_private_ip(found)
+    world.cloud.network.delete_private_ip(found)
+
+    assert found.id not in world.lab.cloud.private_ips
+
+
+def test_a_detachment_that_answers_404_and_leaves_the_private_ip_assigned_says_what_to_do(world: World) -> None:
+    found = assigned(world)
+    world.lab.fault(effect="status", status=404, path="/detach")
+
+    with pytest.raises(CloudError, match=f"PRIVATE_IP_UNASSIGN.* unassign {POD1} in the console"):
+        world.cloud.network.detach_private_ip(found)
 
 
 def test_a_listing_of_several_pages_is_read_to_its_end(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
