@@ -29,6 +29,7 @@ build_ignore:
   - ansible.cfg
   - bench
   - campaign-*
+  - "*cloudvip-report.txt"
   - collections
   - drill.html
   - execution-environment.yml

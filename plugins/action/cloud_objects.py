@@ -18,8 +18,15 @@ _EXAMINING = 5
 class ActionModule(CloudAction):
     """Does a step of a cloud's role."""
 
+    def module(self, name: str, arguments: Mapping[str, Any], check_mode: bool | None = None) -> dict[str, Any]:
+        """Run a module, and note the call to the cloud for which it has failed."""
+        result = super().module(name, arguments, check_mode)
+        self._failed_calls += [result["failed_call"]] if "failed_call" in result else []
+        return result
+
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
         """Return the result of the step."""
+        self._failed_calls: list[dict[str, Any]] = []
         # What is null is left to the environment.
         connection = {name: value for name, value in arguments["connection"].items() if value not in (None, "")}
 
@@ -37,5 +44,7 @@ class ActionModule(CloudAction):
         try:
             found = do_step(request, "examine", {}, run)
         except RefusalError as refusal:
-            return {"examined": {"unexamined": str(refusal).partition("\n")[0]}}
-        return {"examined": {key: found[key] for key in ("lacks", "public")}}
+            examined = {"unexamined": str(refusal).partition("\n")[0]}
+        else:
+            examined = {key: found[key] for key in ("lacks", "public")}
+        return {"examined": {**examined, "failed_calls": self._failed_calls}}

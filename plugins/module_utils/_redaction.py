@@ -3,25 +3,40 @@
 # This module util is PRIVATE to the collection.
 """Mask the secrets in free text, such as the message of an exception. Runs on nodes too."""
 
+import functools
 import json
 import re
-from typing import Iterable, Iterator, Mapping
+from typing import Any, Collection, Iterable, Iterator, Mapping
+from urllib.parse import quote
 
 HIDDEN = "…"
 SECRET_NAME = re.compile(r"pass(w|_?phrase)|secret|credential|authoriz|api_?key|key_content|(?<!pacemaker_)token", re.I)
 
 # A shorter secret is masked only as a whole word, because it also occurs by chance inside other words.
 _DISTINCTIVE_LENGTH = 6
-_NAME = r"(?:pass(?:w|_?phrase)|auth_pass|secret|api_?key|key_content|signature|token)[\w-]*"
+# Of a secret that a program has cut short, so many characters are enough to recognise it.
+_RECOGNISABLE_LENGTH = 12
+# "token: 4 min old", corosync's "token: 3000" and "ExpiredToken: The ..." explain failures, and are no secrets.
+_PROSE = r"[\w-]*: (?-i:[A-Z]?[a-z]{1,12}|(?:[A-Z][a-z]+){2,}|GET|PUT|POST|\d{1,6})(?:[\s:,]|\Z)"
+_NAME = (
+    r"(?:pass(?:w|_?phrase)|[_-]pass\b|(?<=[a-z_])pwd|secret|(?:api|access|auth|private)[_-]?key(?![_-]?file)|key_content"
+    rf"|community|(?:signature|token)(?!{_PROSE}))[\w-]{{0,40}}"
+)
+_VALUE = r"""(?:b?'[^'\n]*'|b?\\?"[^"\n]*"|[^\s,}]+)"""
+_USUAL_PATH = r"(?:primary|leader|healthz?|readyz?|status|v\d(?:\.\d)?)(?:[\s'\"]|[:,)]\s|\Z)"
 # Group 1 of each pattern stays, and the rest of the match is masked.
 _PATTERNS = (
     r"(?s)(-----BEGIN [A-Z ]*PRIVATE KEY-----).*?(?:-----END [A-Z ]*PRIVATE KEY-----|\Z)",
     r"(://)[^\s/'\"]+(?=@)",
-    # The path of a web hook is its password.
-    r"(://[^\s/?#'\"]+[/?#])[^\s'\"]+",
+    # The path of a web hook is its password. The metadata service, electors and health checks have well-known ones.
+    rf"(://(?!169\.254\.169\.254/)[^\s/?#'\"]+[/?#])(?!{_USUAL_PATH})[^\s'\"]+",
     r"(?i)(authorization['\"]?\s*[=:]\s*b?['\"]?)[^'\n]+",
     r"(?i)(\bbearer\s+)[\w.~+/=-]+",
-    rf"(?i)({_NAME}['\"]?\s*[=:]\s*)(?:b?'[^']*'|b?\"[^\"]*\"|[^\s,}}]+)",
+    rf"(?i)({_NAME}\\?['\"]?[ \t]*[=:][ \t]*){_VALUE}",
+    # An option of a command, a line of keepalived.conf, and a parameter in the CIB.
+    rf"(?i)((?:--[\w-]{{0,40}}{_NAME}|\bauth_pass)[ \t]+|{_NAME}\" value=){_VALUE}",
+    # Keystone's tokens, and long runs of base64 such as AWS's session tokens.
+    r"()(?:\bgAAAAA[\w=-]+|(?<![\w+/-])[\w+/-]{160,}=*)",
     r"()\beyJ[\w-]+\.[\w-]+\.[\w-]*",
 )
 
@@ -37,11 +52,29 @@ def texts_in(value: object) -> Iterator[str]:
 
 def redact(text: str, secrets: Iterable[str] = ()) -> str:
     """Return the text without the given secrets, and without anything that has the usual form of a secret."""
-    # An exception usually quotes a value with its special characters escaped.
-    spellings = {form for secret in secrets for form in (secret, repr(str(secret))[1:-1], json.dumps(secret)[1:-1])}
-    for secret in sorted(filter(str.strip, spellings), key=len, reverse=True):
+    spellings = {form for secret in secrets for form in _spellings(str(secret))}
+    for secret in sorted((form for form in spellings if form.strip() and form in text), key=len, reverse=True):
         pattern = re.escape(secret)
         text = re.sub(pattern if len(secret) >= _DISTINCTIVE_LENGTH else rf"(?<!\w){pattern}(?!\w)", HIDDEN, text)
+    for secret in spellings:
+        beginning = secret[:_RECOGNISABLE_LENGTH]
+        if beginning != secret and beginning in text and not re.search(r"[\s/]", secret):
+            text = re.sub(rf"{re.escape(beginning)}[\w+=-]*", HIDDEN, text)
     for pattern in _PATTERNS:
         text = re.sub(pattern, rf"\1{HIDDEN}", text)
     return text
+
+
+def redact_values(value: Any, secrets: Collection[str]) -> Any:
+    """Return the data of a JSON document with `redact` applied to each string, except to the keys."""
+    if isinstance(value, dict):
+        return {key: redact_values(part, secrets) for key, part in value.items()}
+    if isinstance(value, list):
+        return [redact_values(part, secrets) for part in value]
+    return redact(value, secrets) if isinstance(value, str) else value
+
+
+@functools.lru_cache(maxsize=None)
+def _spellings(secret: str) -> Iterable[str]:
+    """Return a secret as it is, and as exceptions, the journal and URLs escape its special characters."""
+    return secret, repr(secret)[1:-1], json.dumps(secret)[1:-1], quote(secret, safe="", errors="replace")

@@ -4,14 +4,12 @@
 """Take the secrets out of a value before a message shows it.
 
 A value that is refused has the wrong form, so its secret may be anywhere in it. Where secrets are usual, a message
-shows only the parts that are known to be harmless.
+shows only the parts that are known to be harmless. Runs on nodes too.
 """
-
-from __future__ import annotations
 
 import difflib
 import re
-from collections.abc import Mapping
+from typing import Iterator, Mapping, Match
 
 from ._redaction import HIDDEN as HIDDEN
 from ._redaction import SECRET_NAME
@@ -26,6 +24,19 @@ _URL = re.compile(r"([A-Za-z][A-Za-z0-9+.-]*://)(.*@)?([^/?#\s]*)(.*)", re.S)
 _WORD = re.compile(r"[\w. -]*")
 _PROGRAM = re.compile(r"[\w./+-]+")
 _OCID = re.compile(r"ocid1\.[\w.-]*")
+_SERVICE = re.compile(r"\w+_services\b(?:\[\d+\])?(.*)", re.S)
+_PLAIN_OF_SERVICE = (".name", ".unit", ".agent", ".group", ".essential")
+# A message may quote a single argument of a command, or a single part of a URL.
+_SEPARATORS = re.compile(r"""[\s/?#&=:@'",;]+""")
+# Shorter parts are mostly option names and ordinary words.
+_SHORTEST_PART = 6
+# Masking these everywhere would ruin a text: switches, small numbers, addresses, option names and the system's paths.
+_COMMON = re.compile(
+    r"(?i)yes|no|on|off|true|false|\d{1,3}|\d+(\.\d+){3}(/\d+)?|--[a-z-]+"
+    r"|/(bin|dev|etc|home|mnt|opt|run|sbin|srv|usr|var)/[\w./-]*"
+)
+# Some services give each web hook a random host name.
+_RANDOM_LABEL = re.compile(r"://(?:[^/]*@)?((?=[a-z-]*\d)[\w-]{12,})\.")
 
 
 def masked(variable: str, value: object) -> object:
@@ -47,6 +58,49 @@ def masked(variable: str, value: object) -> object:
     if _setting(variable) == _DEVICE:
         return value if _key(variable) == "agent" and _PROGRAM.fullmatch(str(value)) else HIDDEN
     return _text(variable, value) if isinstance(value, str) else value
+
+
+def without_secrets(variable: str, value: object) -> object:
+    """Return a value for strangers to read. Unlike `masked`, this also hides the options and checks of services."""
+    service = _SERVICE.fullmatch(variable)
+    if not service or not value:
+        return masked(variable, value)
+    key = service.group(1)
+    if key == ".check" or key.startswith(".check."):
+        return masked(key.replace(".check", "cloudvip_checks", 1), value)
+    if isinstance(value, Mapping):
+        return {masked_key(_DEVICE, name): without_secrets(f"{variable}.{name}", value[name]) for name in value}
+    if isinstance(value, (list, tuple)):
+        return [without_secrets(f"{variable}[{index}]", part) for index, part in enumerate(value)]
+    return masked(variable, value) if key in _PLAIN_OF_SERVICE else HIDDEN
+
+
+def secrets_in(variable: str, value: object) -> Iterator[str]:
+    """Yield the texts that `without_secrets` hides, whole and in parts, so that `redact` can mask them in free text."""
+    if isinstance(value, Mapping):
+        for key, part in value.items():
+            yield from secrets_in(f"{variable}.{key}", part)
+    elif isinstance(value, (list, tuple)):
+        for index, part in enumerate(value):
+            yield from secrets_in(f"{variable}[{index}]", part)
+    else:
+        text, shown = str(value), str(without_secrets(variable, value))
+        yield from _RANDOM_LABEL.findall(text) if _setting(variable) == "notify" else ()
+        if shown == text or _COMMON.fullmatch(text):
+            return
+        if SECRET_NAME.search(variable) or len(text) >= _SHORTEST_PART:
+            yield text
+        yield from (part for part in _parts(text) if len(part) >= _SHORTEST_PART and part not in shown)
+
+
+def _parts(text: str) -> Iterator[str]:
+    for word in re.sub(r"-----[A-Z ]+-----", " ", text).split():
+        # Plain words in the middle of a URL's path, such as /services/ or /webhooks/, are the same for all users.
+        rest = re.sub(r"(?<=[^/]/)[a-z]{1,10}(?=/[^?#])", "", word) if _URL.match(word) else word
+        parts = [] if _COMMON.fullmatch(word) else _SEPARATORS.split(rest)
+        # A short option may be joined with its value, as in -pSECRET.
+        parts += [word[2:]] if re.match(r"-\w", word) else []
+        yield from (part for part in parts if not _COMMON.fullmatch(part))
 
 
 def masked_key(variable: str, key: object) -> str:
@@ -101,7 +155,7 @@ def _text(variable: str, text: str) -> str:
 def _url(text: str, with_path: bool) -> str:
     """Return a text up to the end of its first URL, without the URL's user, password and query."""
 
-    def replace(found: re.Match[str]) -> str:
+    def replace(found: Match[str]) -> str:
         scheme, login, host, rest = found.groups()
         # An @ in the path or the query leaves open which part is the host.
         if login and re.search(r"[/?#\s]", login):

@@ -65,6 +65,7 @@ EXAMPLES = r"""
 RETURN = r"""
 examined:
   description: In C(lacks), what is missing for clients or a failover. Or in C(unexamined), why it was not read.
+    C(failed_calls) has the operation, status, code and request ID of each call that ended an attempt.
   returned: for V(examine)
   type: dict
 completed_model:

@@ -38,6 +38,17 @@ def play(lab, inventory, file, variables, secret=SECRET, playbook="site.yml", go
     assert (played.returncode == 0) == good, played.output[-6000:]
 
 
+def report(lab, inventory, file, variables, secret=SECRET):
+    """Return the file for a bug report, and insist that neither it nor the output with -vvv has the secret."""
+    written = file.with_name("report.txt")
+    file.write_text(json.dumps({**variables, "report_file": str(written)}))
+    played = lab.play(inventory, "-vvv", "-e", f"@{file}", playbook="playbooks/report.yml")
+    assert played.returncode == 0, played.output[-6000:]
+    text = written.read_text()
+    assert [line for line in (played.output + text).splitlines() if secret in line] == []
+    return text
+
+
 def test_hooks_and_the_password_of_pcs(lab, tmp_path):
     # In a plain network, because the cloud's security groups do not let pcs through.
     inventory, file = "inventory/lab-l2", tmp_path / "secrets.json"
@@ -56,11 +67,14 @@ def test_hooks_and_the_password_of_pcs(lab, tmp_path):
         for variables in MISSPELT:
             play(lab, inventory, file, variables, good=False)
         # Nothing listens at the hook, so the node has failures to report.
-        report = {"drill_report": str(tmp_path / "drill.html")}
+        page = {"drill_report": str(tmp_path / "drill.html")}
         for name in (*LOOKING, "drill", "update"):
-            play(lab, inventory, file, {**secrets(3), **report}, playbook=f"playbooks/{name}.yml")
+            play(lab, inventory, file, {**secrets(3), **page}, playbook=f"playbooks/{name}.yml")
         assert SECRET not in (tmp_path / "drill.html").read_text()
         assert [trace for node in NODES for trace in traces(lab, node, SECRET)] == []
+        # Without the variables, only the nodes know the hooks.
+        for variables in (secrets(3), {}, MISSPELT[-1]):
+            assert "hook 127.0.0.1:9" in report(lab, inventory, file, variables)
         play(lab, inventory, file, {})
         play(lab, inventory, file, {**secrets(3), "cloudvip_teardown": "lan"}, playbook="playbooks/teardown.yml")
     assert [trace for node in NODES for trace in traces(lab, node, SECRET)] == []
@@ -77,6 +91,7 @@ def test_the_credential_for_fencing_in_openstack(lab, tmp_path):
     with watching(NODES, secret):
         play(lab, inventory, file, fencing, secret)
         assert secret in lab.sh("n1", "cat /etc/cloudvip/fencing.json")
+        assert "Node n1: doctor" in report(lab, inventory, file, fencing, secret)
         play(lab, inventory, file, {**fencing, "cloudvip_fencing_cloud": "power2"}, secret, good=False)
         # A credential that may not stop servers is tried beside the one in force.
         play(lab, inventory, file, {**fencing, "cloudvip_fencing_cloud": "limited"}, '"secret": ', good=False)

@@ -68,6 +68,9 @@ class Engine:
     :param has_pcs: whether pcs can administer it from another node
     :param has_virtual_routers: whether each VIP group is a VRRP instance
     :param has_elector: whether another program elects the holder, and may have elected nobody yet
+    :param packages: the packages whose versions a bug report names
+    :param config_files: the files that a bug report shows. They must not contain secrets
+    :param state_commands: the commands whose output a bug report shows
     """
 
     units: tuple[str, ...] = ()
@@ -82,3 +85,6 @@ class Engine:
     has_pcs: bool = False
     has_virtual_routers: bool = False
     has_elector: bool = False
+    packages: tuple[str, ...] = ()
+    config_files: tuple[str, ...] = ()
+    state_commands: tuple[tuple[str, ...], ...] = ()

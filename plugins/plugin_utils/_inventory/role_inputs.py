@@ -56,7 +56,7 @@ def problems(given: Sequence[Mapping[str, Any]], roles: Iterable[str], failure: 
     :param failure: what Ansible raises for a variable that it cannot work out yet
     """
     found = Problems()
-    for name, option in _inputs(roles).items():
+    for name, option in declared_inputs(roles).items():
         for variables in given:
             try:
                 value = variables.get(name)
@@ -74,7 +74,7 @@ def _source(name: str, value: object, variables: Mapping[str, Any]) -> str:
     return shared if variables.get(shared) == value else name
 
 
-def _inputs(roles: Iterable[str]) -> dict[str, dict[str, Any]]:
+def declared_inputs(roles: Iterable[str]) -> dict[str, dict[str, Any]]:
     """Return the inputs of all entry points. A misspelt engine or cloud, which others report, has none."""
     paths = [path for role in roles if (path := ROLES / role / "meta" / "argument_specs.yml").exists()]
     specs = [yaml_load(path.read_text(encoding="utf-8"))["argument_specs"] for path in paths]

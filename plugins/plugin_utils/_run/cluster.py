@@ -16,6 +16,7 @@ from .._inventory.role_inputs import role_input_problems
 from .._model import absence, review
 from .._problems import RefusalError, too_long
 from .._settings import TABLE, Settings
+from .._types import Model
 
 Result = dict[str, Any]
 
@@ -122,6 +123,13 @@ class Steps:
         """Return the model of what the nodes have been given, or why there is none."""
         facts = inputs.facts_of(self._nodes, self._task.hostvars, {})
         return review.running(self._task.variable("node_vips"), self._settings(vnics=facts))
+
+    def intended(self) -> Model:
+        """Return the model that a run would build from the inventory. Raises RefusalError."""
+        result, problems = self._build(predicted=True)
+        inputs.refuse(problems)
+        model: Model = result["model"]
+        return model
 
     def _settings(self, **more: Any) -> Settings:
         return inputs.settings_of(self._task.variable, self._name, self._nodes, self._task.hostvars, **more)

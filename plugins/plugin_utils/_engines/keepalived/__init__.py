@@ -27,4 +27,6 @@ ENGINE = Engine(
     ),
     check_user="keepalived_script",
     has_virtual_routers=True,
+    packages=("keepalived",),
+    config_files=("/etc/keepalived/keepalived.conf",),
 )

@@ -35,4 +35,8 @@ ENGINE = Engine(
     fences=True,
     has_quorum=True,
     has_pcs=True,
+    packages=("corosync", "pacemaker", "pcs"),
+    # Not the CIB, which has the parameters of the user's resources.
+    config_files=("/etc/corosync/corosync.conf",),
+    state_commands=(("crm_mon", "--one-shot", "--inactive", "--failcounts", "--show-node-attributes"),),
 )

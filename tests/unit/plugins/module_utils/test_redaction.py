@@ -24,6 +24,14 @@ from hypothesis import strategies as st
         "-----BEGIN RSA PRIVATE KEY-----\nCANARY\n-----END RSA PRIVATE KEY-----",
         "-----BEGIN PRIVATE KEY-----\nCANARY",
         "ST$eyJhbGci.CANARY.c2ln",
+        "fence_ipmilan --password CANARY",
+        "    auth_pass CANARY",
+        '<nvpair id="db-1" name="monitor_passwd" value="CANARY"/>',
+        r'problem="it said {\"secret\": \"CANARY\"}"',
+        "MYSQL_PWD=CANARY community=CANARY ansible_become_pass: CANARY",
+        "gAAAAABCANARY",
+        "IQoJb3JpZ2lu" * 20 + "CANARY",
+        "https://example.com/status/CANARY",
     ],
 )
 def test_the_usual_forms_of_secrets_are_masked(text):
@@ -34,6 +42,27 @@ def test_an_ordinary_message_stays():
     text = "KeyError: 'PrivateIpAddress' (in plugins/module_utils/_oci/token.py:73, _token) at https://example.com"
 
     assert redact(text, ["", " ", "Key"]) == text
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "token: 4 min old, 16 min left",
+        "    token: 3000\n    token_coefficient: 0",
+        "failure token: cannot be renewed",
+        "400 ExpiredToken: The security token is expired",
+        "Missing sudo password:\nn2 does not answer",
+        "GET http://169.254.169.254/opc/v2/instance/: 404",
+        "http://127.0.0.1:8008/primary: status 503",
+        "ansible_ssh_private_key_file: /root/key",
+    ],
+)
+def test_the_words_of_a_diagnosis_stay(text):
+    assert redact(text) == text
+
+
+def test_a_known_secret_is_masked_when_it_is_cut_short_or_part_of_a_url():
+    assert redact("said 0123456789abcd... and p%40ss%20word", ["0123456789abcdefgh", "p@ss word"]) == "said …... and …"
 
 
 @given(st.text(max_size=8))
@@ -57,3 +86,31 @@ def test_the_secrets_of_an_inventory_are_found_whole_and_in_parts():
     masked = redact(f"20261229 for-pcs for-ipmi for-hook for-check {harmless}", secret_values(variables))
 
     assert masked == f"… … … … … {harmless}"
+
+
+def test_the_secrets_of_services_and_of_unusual_hooks_are_found():
+    variables = {
+        "cloudvip_services": [
+            {"name": "db", "agent": "ocf:heartbeat:pgsql", "options": {"dsn": "user=ha;key=for-option"}},
+            {"name": "web", "unit": "nginx", "check": {"type": "script", "command": "/bin/ask -pfor-service"}},
+        ],
+        "cloudvip_notify": "[{url: 'https://eo1a2b3c4d5e6f.example.com'}, {url: 'https://example.com/mytopic'}]",
+        "vault_database": "for-vault",
+    }
+
+    assert redact("for-option for-service eo1a2b3c4d5e6f mytopic for-vault", secret_values(variables)) == "… … … … …"
+
+
+def test_the_ordinary_words_beside_a_secret_are_none():
+    variables = {
+        "cloudvip_fence_device": {"options": {"ip": "10.0.0.9", "plug": "n1", "lanplus": 1, "password": "x9y8"}},
+        "cloudvip_notify": [
+            {"url": "https://example.com/services/T0/x7"},
+            {"command": "/bin/say --verbose /etc/hosts"},
+        ],
+        "sshd_password_authentication": "no",
+        "signing_private_key": "-----BEGIN PRIVATE KEY-----\nMIIEvQIBADAN\n-----END PRIVATE KEY-----",
+    }
+    text = "n1 at 10.0.0.9 has 1 of its services and no PRIVATE_IP_UPDATE; see /etc/hosts, or use --verbose"
+
+    assert redact(f"x9y8 MIIEvQIBADAN {text}", secret_values(variables)) == f"… … {text}"

@@ -1,0 +1,14 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Action bug_report; its documentation is in the module of that name."""
+
+from __future__ import annotations
+
+from ..plugin_utils._action import StepAction
+from ..plugin_utils._bug_report.steps import STEPS
+
+
+class ActionModule(StepAction):
+    """Take a step of playbooks/report.yml."""
+
+    steps = STEPS

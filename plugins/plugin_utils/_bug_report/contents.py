@@ -1,0 +1,181 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Arrange the results of the nodes and the cloud into the sections of a report."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+import yaml
+
+from ...module_utils._unexpected import describe
+from .._inventory.clusters import why_silent
+from .._reports import history, verdict
+from .document import Section
+from .sources import AGENT_VERSION, CALLS, DOCTOR, HISTORY, SOURCES, VERDICT, Source
+
+# A call that got no response has no request ID, and older agents log none outside of Oracle Cloud.
+_FAILED_CALL = re.compile(r": [45]\d\d\b|no answer|timed out|\[Errno (10[1-9]|11[0-3])\]|CERTIFICATE_VERIFY")
+# Hooks, health checks and electors fail in the same words, but are no calls to the cloud.
+_OTHER_CALL = re.compile(r"\b(notify|hook|check|elector)\b")
+_MOST_CALLS = 50
+
+
+@dataclass
+class Node:
+    """The results of one node.
+
+    :param problem: why nothing could be collected there
+    :param outputs: the result of each source, by its name
+    :param variables: its variables in the inventory, without secrets
+    """
+
+    name: str
+    problem: str = ""
+    outputs: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
+    versions: Mapping[str, str] = field(default_factory=dict)
+    variables: Mapping[str, Any] = field(default_factory=dict)
+
+    def answer(self, source: Source) -> Mapping[str, Any]:
+        """Return the result of a source, or the node's problem in the form of one."""
+        return self.outputs.get(source.name) or {"msg": self.problem}
+
+    def text(self, source: Source) -> str:
+        """Return the standard output of a source."""
+        return str(self.answer(source).get("stdout", ""))
+
+
+@dataclass
+class Cluster:
+    """The results of one cluster.
+
+    :param refusal: why site.yml would refuse its inventory
+    :param cloud: the result of the entry point `examine` of the cloud's role
+    :param gaps: the further parts that could not be collected, each with its reason
+    """
+
+    name: str
+    nodes: list[Node] = field(default_factory=list)
+    refusal: str = ""
+    cloud: Mapping[str, Any] = field(default_factory=dict)
+    gaps: list[str] = field(default_factory=list)
+
+
+def sections(controller: Mapping[str, str], refusal: str, clusters: Sequence[Cluster]) -> list[Section]:
+    """Return the overview first, and then the details of each node. `refusal` concerns the whole inventory."""
+    nodes = [node for cluster in clusters for node in cluster.nodes]
+    versions = {"controller": controller, **{node.name: _versions(node) for node in nodes if node.versions}}
+    found = [
+        Section("Versions", _as_yaml(versions, compact=False)),
+        Section("Not collected", "\n".join(gaps(clusters))),
+    ]
+    found += [Section("Inventory", refusal)] if refusal else []
+    for cluster in clusters:
+        parts = {"verdict": _verdict, "failed calls": _failed_calls, "history": _history, "inventory": _inventory}
+        for title, lines in parts.items():
+            try:
+                text = "\n".join(lines(cluster))
+            # A report is most needed when a node answers something that this code does not expect.
+            except Exception as error:
+                text = describe(error)
+            found.append(Section(f"Cluster {cluster.name}: {title}", text))
+    return [*found, *(section for node in nodes for section in _of_node(node))]
+
+
+def gaps(clusters: Sequence[Cluster]) -> list[str]:
+    """Return a line for each part that could not be collected, with the reason."""
+    lines = []
+    for cluster in clusters:
+        lines += cluster.gaps
+        if reason := cluster.cloud.get("unexamined"):
+            lines.append(f"the cloud of cluster {cluster.name}: {reason}")
+        for node in cluster.nodes:
+            lines += [f"everything of {node.name}: {node.problem}"] if node.problem else _gaps_of(node)
+    return lines
+
+
+def _gaps_of(node: Node) -> list[str]:
+    by_reason: dict[str, list[str]] = {}
+    for source in SOURCES:
+        answer = node.answer(source)
+        if answer.get("rc") != 0 and not answer.get("stdout") and not (source.is_optional and answer.get("missing")):
+            by_reason.setdefault(why_silent(answer), []).append(source.name)
+    return [f"{', '.join(names)} of {node.name}: {reason}" for reason, names in by_reason.items()]
+
+
+def _versions(node: Node) -> dict[str, str]:
+    return {"agent": node.text(AGENT_VERSION).strip() or "none", **node.versions}
+
+
+def _verdict(cluster: Cluster) -> list[str]:
+    lacks, unexamined = cluster.cloud.get("lacks", ()), cluster.cloud.get("unexamined", "")
+    asked = verdict.Cluster(cluster.name, [node.name for node in cluster.nodes], lacks=lacks, unexamined=unexamined)
+    for node in cluster.nodes:
+        asked.take(node.name, node.answer(VERDICT))
+    judged = verdict.judge(asked)
+    # The verdict leaves out the cloud if no node runs the agent, but it shows how far the first run has come.
+    in_cloud = [] if asked.statuses else [f"in the cloud: {text}" for text in lacks]
+    problems = [*judged.lines(), *in_cloud, judged.result] if judged.fails(strict=True) else []
+    return [*verdict.report([judged], strict=True), *problems]
+
+
+def _failed_calls(cluster: Cluster) -> Iterator[str]:
+    for call in cluster.cloud.get("failed_calls", ()):
+        answer = f"{call['status'] or 'no answer:'} {call['code']}"
+        yield f"controller: {call['operation']}: {answer} (request-id {call['request_id'] or 'unknown'})"
+    for node in cluster.nodes:
+        lines = [*node.text(CALLS).splitlines(), *node.text(DOCTOR).splitlines()]
+        failed = [line for line in lines if _is_failed_call(line)]
+        if len(failed) > _MOST_CALLS:
+            yield f"{node.name}: [{len(failed) - _MOST_CALLS} earlier lines left out]"
+        yield from (f"{node.name}: {line}" for line in failed[-_MOST_CALLS:])
+
+
+def _is_failed_call(line: str) -> bool:
+    return "request-id " in line or bool(_FAILED_CALL.search(line) and not _OTHER_CALL.search(line))
+
+
+def _history(cluster: Cluster) -> list[str]:
+    if not any(node.text(HISTORY) for node in cluster.nodes):
+        return []
+    known = {node.name: {"cloudvip_cluster": cluster.name, "answer": node.answer(HISTORY)} for node in cluster.nodes}
+    return history.cluster_history(known, known, "answer")
+
+
+def _inventory(cluster: Cluster) -> Iterator[str]:
+    """Yield the variables that all nodes share, and then those of single nodes."""
+    shared = {
+        name: value
+        for name, value in cluster.nodes[0].variables.items()
+        if all(name in node.variables and node.variables[name] == value for node in cluster.nodes)
+    }
+    own = {
+        node.name: {name: value for name, value in node.variables.items() if name not in shared}
+        for node in cluster.nodes
+    }
+    yield from [f"site.yml would refuse it: {cluster.refusal}\n"] if cluster.refusal else []
+    yield _as_yaml({"vars": shared, "hosts": own})
+
+
+def _of_node(node: Node) -> Iterator[Section]:
+    for source in SOURCES:
+        answer = node.answer(source)
+        if source.is_shown and (answer.get("stdout") or answer.get("rc") == 0):
+            title, text = f"Node {node.name}: {source.name}", node.text(source)
+            if source.name.endswith(".json"):
+                with contextlib.suppress(ValueError):
+                    title, text = f"{title}, as YAML", _as_yaml(json.loads(text))
+            yield Section(title, text + answer["stderr"])
+
+
+def _as_yaml(value: object, compact: bool = True) -> str:
+    """Return YAML whose lines are not folded, because a folded secret would not be recognised."""
+    plain = json.loads(json.dumps(value))
+    style = None if compact else False
+    return yaml.safe_dump(plain, default_flow_style=style, sort_keys=False, allow_unicode=True, width=2**30)

@@ -1,0 +1,151 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Replace addresses and cloud IDs in text, so that equal ones stay equal and a subnet stays recognisable.
+
+A pseudonym is numbered by its first occurrence, so it cannot be reversed, and it cannot be mistaken for a real address.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from collections import defaultdict
+from collections.abc import Callable, Hashable, Iterable
+
+Network = ipaddress.IPv4Network | ipaddress.IPv6Network
+
+# By IP version, the prefix length of the networks that get a name.
+_NAMED_PREFIX = {4: 24, 6: 64}
+_LARGEST_KEPT_HOST = 0xFFFF
+_WELL_KNOWN = tuple(
+    ipaddress.ip_network(network)
+    for network in (
+        *("0.0.0.0/8", "127.0.0.0/8", "::/96", "fe80::/128"),
+        # Multicast, broadcast and netmasks.
+        *("224.0.0.0/3", "ff00::/8"),
+        # The clouds' metadata, DNS and time services.
+        *("169.254.0.0/16", "fd00:ec2::/64", "fd00:c1::/64", "fe80::a9fe:a9fe/128"),
+        # The markers of keepalived's masters, and the examples in messages.
+        "192.0.2.0/24",
+    )
+)
+# None, broadcast, and the virtual routers of VRRP.
+_WELL_KNOWN_MACS = ("00:00:00:00:00:00", "ff:ff:ff:ff:ff:ff", "00:00:5e:00:")
+
+# The journal has JSON strings, in which a word may follow an escaped line break.
+_START, _END = r"(?:(?<![0-9a-z])|(?<=\\[nt]))", r"(?![0-9a-z])"
+_GROUP, _QUAD = r"[0-9a-f]{1,4}", r"\d{1,3}(?:\.\d{1,3}){3}"
+_GROUPS = rf"(?:{_GROUP}(?::{_GROUP}){{0,6}})?"
+_AWS_TYPES = "i|eni|eni-attach|subnet|vpc|vpce|sg|sgr|rtb|rtbassoc|eipalloc|eipassoc|igw|nat|acl|ami|vol|pl|pcx"
+# At one position, the first pattern that matches wins.
+_PATTERNS = {
+    "request": rf"(?:request[-_ ]?id['\"]?[ :=]+['\"]?|\brequests=)[\w/,-]+|{_START}req-[0-9a-f-]{{36}}",
+    "version": rf"(?:\bversion[ :=]+|\bv){_QUAD}|{_QUAD}(?=\.el\d)",
+    "ocid": r"ocid1(?:\.[\w-]*){3,4}\.[\w-]+",
+    "arn": r"arn:aws[\w-]*:[\w-]+:[\w-]*:\w*:[\w+=.@/*-]*[\w*]",
+    "uuid": rf"{_START}(?:[0-9a-f]{{8}}(?:-[0-9a-f]{{4}}){{3}}-[0-9a-f]{{12}}|[0-9a-f]{{32}}){_END}",
+    "resource": rf"{_START}(?:(?:{_AWS_TYPES})-[0-9a-f]{{8}}|[a-z]{{1,16}}-[0-9a-f]{{17}}){_END}",
+    "principal": rf"{_START}(?-i:A(?:ROA|IDA|IPA|KIA|SIA)[A-Z0-9]{{16,17}}){_END}",
+    "account": rf"{_START}(?<!\d\.)\d{{12}}{_END}(?!\.\d)",
+    # Six pairs are a MAC address, and sixteen the fingerprint of an API key.
+    "mac": rf"{_START}(?:(?:[0-9a-f]{{2}}:){{15}}|(?:[0-9a-f]{{2}}:){{5}})[0-9a-f]{{2}}{_END}(?!:[0-9a-f]{{1,4}}:)",
+    "hostname": rf"{_START}(?:ip|ec2|host)(?:-\d{{1,3}}){{4}}(?!\d)",
+    "address": (
+        rf"(?:(?<!\d)(?<!\d\.){_QUAD}(?!\.?\d)"
+        rf"|{_START}(?:{_GROUP}(?::{_GROUP}){{7}}|{_GROUPS}::{_GROUPS}){_END}(?!\.\d))(?:/\d{{1,3}}(?!\.?\d))?"
+    ),
+}
+
+
+class Pseudonyms:
+    """The replacements of one report."""
+
+    def __init__(self, kept: Iterable[str] = ()) -> None:
+        """Start without any. `kept` are texts that may look like an address or an ID, such as version numbers."""
+        literal = "|".join(map(re.escape, sorted(filter(None, kept), key=len, reverse=True))) or "(?!)"
+        patterns = {"kept": rf"(?<![\w.])(?:{literal})(?![.:]?\w)", **_PATTERNS}
+        alternatives = "|".join(f"(?P<{kind}>{pattern})" for kind, pattern in patterns.items())
+        self._pattern = re.compile(rf"(?:{alternatives})(?P<gap> {{2,}})?", re.IGNORECASE | re.ASCII)
+        self._numbers: dict[str, dict[Hashable, int]] = defaultdict(dict)
+        self._named: dict[Network, str] = {}
+        self._wide: dict[Network, str] = {}
+        self._replacers: dict[str, Callable[[str], str]] = {
+            "ocid": lambda text: f"{text.rpartition('.')[0]}.{self._name('id', text)}",
+            "resource": lambda text: f"{text.rpartition('-')[0]}-{self._name('id', text)}",
+            "uuid": lambda text: self._name("uuid", text.replace("-", "").lower()),
+            "principal": lambda text: f"{text[:4]}-{self._name('id', text)}",
+            "account": lambda text: self._name("account", text),
+            "mac": lambda text: text if text.lower().startswith(_WELL_KNOWN_MACS) else self._name("mac", text.lower()),
+            "arn": self._arn,
+            "hostname": self._hostname,
+            "address": self._address,
+        }
+
+    def replace(self, text: str) -> str:
+        """Return the text with a pseudonym in place of each address and ID."""
+        return self._pattern.sub(self._replacement, text)
+
+    def wide_networks(self) -> list[str]:
+        """Return a line for each network that spans several named ones, because the names do not show that."""
+        lines = []
+        for wide, written in self._wide.items():
+            inside = [name for network, name in self._named.items() if network.network_address in wide]
+            lines += [f"{written} contains {', '.join(inside)}"] if len(inside) > 1 else []
+        return lines
+
+    def _replacement(self, found: re.Match[str]) -> str:
+        kind = next((kind for kind in self._replacers if found[kind]), None)
+        if kind is None:
+            return found[0]
+        new = self._replacers[kind](found[kind])
+        # The columns of a table stay aligned.
+        return f"{new}  ".ljust(len(found[0])) if found["gap"] else new
+
+    def _name(self, kind: str, original: Hashable) -> str:
+        numbers = self._numbers[kind]
+        return f"{kind}{numbers.setdefault(original, len(numbers) + 1)}"
+
+    def _arn(self, text: str) -> str:
+        *service, account, resource = text.split(":", 5)
+        # A policy that AWS manages has a word in place of the account.
+        if account.isalpha():
+            return text
+        *kind, path = resource.split("/", 1)
+        parts = [*kind, *(self._part_of_arn(part) for part in path.split("/"))]
+        return ":".join([*service, self.replace(account), "/".join(parts)])
+
+    def _part_of_arn(self, part: str) -> str:
+        """Replace an ID as it is replaced elsewhere. Any other part may be the name of a person."""
+        if self._pattern.fullmatch(part) or part in ("*", "root") or part.startswith("cloudvip"):
+            return self.replace(part)
+        return self._name("name", part)
+
+    def _hostname(self, text: str) -> str:
+        prefix, _, address = text.partition("-")
+        return f"{prefix}-{self._address(address.replace('-', '.')).replace('.', '-')}"
+
+    def _address(self, text: str) -> str:
+        written, slash, length = text.partition("/")
+        try:
+            address = ipaddress.ip_address(written)
+        except ValueError:
+            return text
+        if any(address in network for network in _WELL_KNOWN):
+            return text
+        prefix = _NAMED_PREFIX[address.version]
+        network = ipaddress.ip_network((address, prefix), strict=False)
+        name = "fe80" if address.is_link_local else self._name("public" if address.is_global else "net", network)
+        self._named[network] = name
+        host = int(address) - int(network.network_address)
+        if address.version == 4:
+            new = f"{name}.{host}"
+        elif host > _LARGEST_KEPT_HOST:
+            # It may contain the MAC address.
+            new = f"{name}::{self._name('host', host)}"
+        else:
+            new = f"{name}::{host:x}" if host else f"{name}::"
+        if slash and int(length) < prefix:
+            wide = ipaddress.ip_network((address, int(length)), strict=False)
+            self._wide.setdefault(wide, f"{new}/{length}")
+        return f"{new}{slash}{length}"

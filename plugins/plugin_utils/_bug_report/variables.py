@@ -1,0 +1,42 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Choose the variables of a host that a report shows."""
+
+from __future__ import annotations
+
+import functools
+import json
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ...module_utils._redaction import HIDDEN
+from ...module_utils._secrets import without_secrets
+from .._inventory.role_inputs import declared_inputs
+from .._model.settings import VARIABLES
+from .._paths import ROLES
+from .._values import structure
+
+_OF_ANSIBLE = ("ansible_become", "ansible_become_method", "ansible_connection", "ansible_python_interpreter")
+# The playbooks derive or gather these.
+_DERIVED = ("cluster", "nodes", "present_nodes", "wanted_nodes", "model", "newest_model", "vnic")
+
+
+@functools.cache
+def _known() -> frozenset[str]:
+    inputs = declared_inputs(path.name for path in ROLES.iterdir())
+    plain_inputs = [name for name in inputs if not name.endswith("_model")]
+    return frozenset([*_OF_ANSIBLE, *plain_inputs, *(f"cloudvip_{name}" for name in VARIABLES)])
+
+
+def relevant(names: Iterable[str]) -> list[str]:
+    """Return the names of the variables that concern the collection, misspelt ones included."""
+    derived = {f"cloudvip_{name}" for name in _DERIVED}
+    return sorted(name for name in names if (name in _known() or name.startswith("cloudvip_")) and name not in derived)
+
+
+def shown(name: str, variables: Mapping[str, Any]) -> Any:
+    """Return a variable as plain data without secrets. Raises whatever the evaluation of its template raises."""
+    if name not in _known():
+        return HIDDEN
+    return json.loads(json.dumps(without_secrets(name, structure(variables[name])), default=str))
