@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import re
 import sys
 from pathlib import Path
 from typing import Any
@@ -10,7 +11,7 @@ from typing import Any
 import pytest
 
 from tests.unit.interpreter import ROOT
-from tests.unit.roles.firewall.hosts import ALL, PEER, STRANGER, Host
+from tests.unit.roles.firewall.hosts import ADDRESSES, ALL, NODE, PEER, STRANGER, Host
 
 # Knows the policies whose files it has; each option is a line of the log. The rules in force are in files of their own.
 FIREWALL_CMD = """#!{python}
@@ -155,10 +156,14 @@ def test_a_provider_that_is_given_wins(host: Host) -> None:
 
 def test_a_node_without_a_firewall_stays_open_and_the_run_says_so(tmp_path: Path) -> None:
     with Host(tmp_path, "none").make() as host:
-        changed, printed = host.play("main")
+        # A change of the engine plays the role twice.
+        changed, printed = host.play("main close", engines="inactive active")
 
         assert changed == [0]
-        assert "it has to let in from 192.0.2.12, 2001:db8:0:1::12: udp 5405-5412." in " ".join(printed.split())
+        (said,) = re.findall(
+            r"it has to let in from the other nodes \((.*?)\): (.*?)\. ", " ".join(printed.split()) + " "
+        )
+        assert said == (f"{ADDRESSES[NODE][0]}, 192.0.2.12, 2001:db8:0:1::12", "udp 5405-5412")
         assert host.heard()[STRANGER] >= ALL
 
 
