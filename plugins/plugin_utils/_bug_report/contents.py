@@ -70,7 +70,7 @@ class Cluster:
 def sections(controller: Mapping[str, str], refusal: str, clusters: Sequence[Cluster]) -> list[Section]:
     """Return the overview first, and then the details of each node. `refusal` concerns the whole inventory."""
     nodes = [node for cluster in clusters for node in cluster.nodes]
-    versions = {"controller": controller, **{node.name: _versions(node) for node in nodes if node.versions}}
+    versions = {"controller": controller, **{f"node {n.name}": _versions(n) for n in nodes if n.versions}}
     found = [
         Section("Versions", _as_yaml(versions, compact=False)),
         Section("Not collected", "\n".join(gaps(clusters))),

@@ -101,8 +101,8 @@ def review(task: Action) -> Result:
             return {}
         try:
             steps.input()
-        except RefusalError as refusal:
-            result["refusal"] = str(refusal)
+        except Exception as error:
+            result["refusal"] = _reason(error)
         if not (role := cloud_named(task.variable("node_cloud")).role):
             return result
         if unknown := [node for node in nodes if "ansible_facts" not in task.variable_of(node, "report_node", {})]:
@@ -214,7 +214,8 @@ def _save(file: Path, text: str) -> None:
     A task with `copy` would follow the inventory's variables for become, the connection and the interpreter.
     """
     try:
-        if file.exists() and not file.is_file():
+        # The new file would take the place of a device or a link, such as /dev/stdout.
+        if file.is_symlink() or (file.exists() and not file.is_file()):
             raise RefusalError(f"report_file = {str(file)!r}: expected the path of a regular file")
         with tempfile.TemporaryDirectory(dir=file.parent) as directory:
             new = Path(directory, file.name)

@@ -152,7 +152,7 @@ def test_dead_nodes_and_unreadable_variables_need_no_sudo_and_addresses_can_be_k
     _, sections = report(tmp_path, inventory, "--check", report_keep_addresses="yes", **sudo)
 
     assert re.search(r"everything of a: .*undefined(.|\n)*everything of b: .*refused", sections["Not collected"])
-    assert re.search("cloudvip_checks of a: .*'missing' is undefined", sections["Not collected"])
+    assert re.match("site.yml would refuse it: .*'missing' is undefined", sections["Cluster web: inventory"])
     assert VIP in sections["Cluster web: inventory"]
     assert not (tmp_path / "sudo-ran").exists()
 
@@ -164,8 +164,14 @@ def test_an_inventory_without_a_cluster_gives_a_report_with_the_refusal(tmp_path
     assert sections["Inventory"].startswith("The inventory cannot be used")
 
 
-def test_a_file_that_cannot_be_written_fails_the_run_with_the_way_out(tmp_path):
-    played = play(tmp_path, ROOT / "playbooks/report.yml", "localhost,", report_file=str(tmp_path / "no/such"))
+@pytest.mark.parametrize(
+    ("path", "message"),
+    [("no/such", "No such file or directory. Name another file with -e report_file"), ("link", "of a regular file")],
+)
+def test_a_file_that_cannot_be_written_fails_the_run_with_the_way_out(tmp_path, path, message):
+    (tmp_path / "link").symlink_to(tmp_path / "target")
+
+    played = play(tmp_path, ROOT / "playbooks/report.yml", "localhost,", report_file=str(tmp_path / path))
 
     assert played.returncode == 2
-    assert "No such file or directory. Name another file with -e report_file=PATH" in played.output
+    assert message in played.output
