@@ -14,15 +14,22 @@ from .._cloud_errors import Kind
 _OVERTAKEN = frozenset({"IpAddressAlreadyAllocated", "SecurityGroupRuleExists", "FloatingIPPortAlreadyAssociated"})
 _LATER = frozenset({429, 502, 503, 504})
 _AUTHENTICATION = "Authentication"
+_LOG_IN_AGAIN = (
+    "Keystone does not accept the credentials: they are wrong, have expired or were deleted. Put a new application "
+    "credential, password or token into clouds.yaml or the OS_ variables, and test it with `openstack token issue`."
+)
 
 
 class CloudError(AnyCloudError):
     """A call to OpenStack that failed."""
 
     def _hint(self) -> str:
+        if self.status == 429:
+            return (
+                "The cloud limits the rate of calls. Run again later, or raise openstack_timeout to retry for longer."
+            )
         if self.operation == _AUTHENTICATION:
-            refused = "Keystone does not accept the credentials: they are wrong, have expired or were deleted."
-            return refused if self.status in (401, 404) else ""
+            return _LOG_IN_AGAIN if self.status in (401, 403, 404) else ""
         if self.status == 401:
             return (
                 "Keystone accepts the credentials, so it is probably the access rules of the application credential "
