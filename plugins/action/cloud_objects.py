@@ -18,15 +18,17 @@ _EXAMINING = 5
 class ActionModule(CloudAction):
     """Does a step of a cloud's role."""
 
+    _failed_calls: tuple[dict[str, Any], ...] = ()
+
     def module(self, name: str, arguments: Mapping[str, Any], check_mode: bool | None = None) -> dict[str, Any]:
         """Run a module, and note the call to the cloud for which it has failed."""
         result = super().module(name, arguments, check_mode)
-        self._failed_calls += [result["failed_call"]] if "failed_call" in result else []
+        if "failed_call" in result:
+            self._failed_calls += (result["failed_call"],)
         return result
 
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
         """Return the result of the step."""
-        self._failed_calls: list[dict[str, Any]] = []
         # What is null is left to the environment.
         connection = {name: value for name, value in arguments["connection"].items() if value not in (None, "")}
 
@@ -47,4 +49,4 @@ class ActionModule(CloudAction):
             examined = {"unexamined": str(refusal).partition("\n")[0]}
         else:
             examined = {key: found[key] for key in ("lacks", "public")}
-        return {"examined": {**examined, "failed_calls": self._failed_calls}}
+        return {"examined": {**examined, "failed_calls": list(self._failed_calls)}}
