@@ -160,6 +160,8 @@ def vnic_fact(vnic: Mapping[str, Any], host: Host) -> Dict[str, Any]:
     table = host.tables.get(mac, host.rules.get(vnic["privateIp"]))
     addressed = interface is not None and vnic["privateIp"] in host.addresses.get(interface, ())
     needs_ocid = addressed and interface in host.left_to_ocid and interface != host.way_out
+    # Taking the default route's interface from NetworkManager would cut off SSH and an iSCSI boot volume.
+    is_automatic = interface in host.automatic and interface != host.way_out
     return {
         "vnic_id": vnic["vnicId"],
         "mac": mac,
@@ -170,7 +172,7 @@ def vnic_fact(vnic: Mapping[str, Any], host: Host) -> Dict[str, Any]:
         "ipv6_virtual_router_ip": vnic.get("ipv6VirtualRouterIp"),
         "interface": interface,
         # Do not take an interface from NetworkManager while it serves a VIP.
-        "addressed": addressed and (mac in host.served or not (needs_ocid or interface in host.automatic)),
+        "addressed": addressed and (mac in host.served or not (needs_ocid or is_automatic)),
         **({"needs_ocid": True} if needs_ocid else {}),
         "network_file": None if interface is None else host.network_files.get(interface),
         "permanent": interface in host.permanent,

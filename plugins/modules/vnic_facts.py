@@ -153,7 +153,7 @@ ansible_facts:
               description:
                 - Whether the primary private address is on the interface now.
                 - One that NetworkManager has fetched by a profile of its own making does not count, unless the
-                  interface carries a VIP already.
+                  interface carries a VIP already, or the default route.
               type: bool
             needs_ocid:
               description: Oracle's C(ocid) seems to have addressed the interface, which does not count either.

@@ -422,10 +422,14 @@ def test_a_profile_that_nobody_wrote(tmp_path: Path, name: str, text: str, activ
 
 
 def test_an_interface_that_only_networkmanager_wanted_is_nobodys_until_it_serves_a_vip() -> None:
-    host = HOST._replace(automatic=frozenset({"ens3"}))
+    host = HOST._replace(automatic=frozenset({"ens3"}), way_out="ens5")
 
     assert vnic(host)["addressed"] is False
     assert vnic(host._replace(served=frozenset({MAC})))["addressed"] is True
+
+
+def test_the_interface_of_the_default_route_stays_with_networkmanager_whatever_its_profile() -> None:
+    assert vnic(HOST._replace(automatic=frozenset({"ens3"})))["addressed"] is True
 
 
 # From systemd 247, which fills the names up with blanks, and 257, which lists drop-ins.

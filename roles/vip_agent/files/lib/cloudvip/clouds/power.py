@@ -64,10 +64,12 @@ class Power(abc.ABC):
 
     def known(self, state: str) -> str:
         """Return the state. Raises CloudError for a value that the cloud has added since this program was written."""
-        source = self.unrecognised(state)
-        if source:
-            raise CloudError(ErrorKind.RETRYABLE, f"{source} has the unknown value {state}")
+        if self.unrecognised(state):
+            raise CloudError(ErrorKind.RETRYABLE, self._unknown_value(state))
         return state
+
+    def _unknown_value(self, state: str) -> str:
+        return f"{self.unrecognised(state)} has the unknown value {state}"
 
     def advice(self, instance_id: str, state: str) -> str:
         """What a person can do about an instance that stays in this state when it should stop; empty for most."""
@@ -92,9 +94,11 @@ class Power(abc.ABC):
         """
         problem = CloudError(ErrorKind.RETRYABLE, "no time left")
         pause, is_sent = _PAUSE, False
+        states = set()
         while deadline.remaining() > 0:
             try:
                 found = self.state(instance_id, deadline)
+                states.add(found)
                 is_done = found in goal.done
                 if not is_done and found not in goal.under_way + goal.lost:
                     refusal = may_act()
@@ -107,12 +111,13 @@ class Power(abc.ABC):
                     with contextlib.suppress(CloudError):
                         if not may_act():
                             self.act(instance_id, goal.action, deadline, may_send)
+                states.add(found)
                 tell(found)
                 if is_done:
                     return
                 advice = self.advice(instance_id, found) if goal is self.off else ""
                 kind = ErrorKind.FATAL if found in goal.lost else ErrorKind.RETRYABLE
-                problem = CloudError(kind, f"it is {self.known(found)}{advice and '; ' + advice}")
+                problem = CloudError(kind, f"it is {found}{advice and '; ' + advice}")
                 pause = _PAUSE
             except CloudError as error:
                 problem = error
@@ -120,7 +125,8 @@ class Power(abc.ABC):
             if problem.kind is ErrorKind.FATAL:
                 break
             self.clock.sleep(max(0.0, min(pause, deadline.remaining())))
-        raise problem
+        unknown = [self._unknown_value(state) for state in sorted(states) if self.unrecognised(state)]
+        raise CloudError(problem.kind, "; ".join([str(problem), *unknown])) if unknown else problem
 
     def failed_start(self, instance_id: str, deadline: Deadline) -> str:
         """Watch an instance whose start was accepted, and return why it does not run. Empty if it does.

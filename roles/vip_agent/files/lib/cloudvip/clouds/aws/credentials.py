@@ -49,7 +49,7 @@ class Metadata:
             text = f"metadata service: {path}: status {answer.status}{hint}"
             raise CloudError(ErrorKind.RETRYABLE, text, remedy=THROTTLED if answer.status == 429 else "")
         if not answer.body.strip():
-            raise MissingFieldError("metadata " + path, "value")
+            raise MissingFieldError("metadata " + path.replace("meta-data/", ""), "value")
         return answer.body.decode("utf-8", "replace").strip()
 
 

@@ -18,7 +18,6 @@ _STOP = "StopInstances"
 _AT_ONCE = {"Force": "true", "SkipOsShutdown": "true"}
 _OFF = Goal(_STOP, ("stopped", "terminated"), ("stopping", "shutting-down"), gentle=("stopping",))
 _ON = Goal("StartInstances", ("running",), ("pending", "stopping"), ("shutting-down", "terminated"))
-_UNPROVED = "said to be stopped"
 
 
 def refused(subject: str, error: CloudError) -> Finding:
@@ -36,6 +35,8 @@ class Ec2Instances(Instances):
         super().__init__(client.clock, _OFF, _ON, "pending")
         self._client = client
         self._unproved: Optional[str] = None
+        # The field and the call that each state was last read from.
+        self._sources: Dict[str, str] = {}
 
     def reach(
         self,
@@ -54,7 +55,7 @@ class Ec2Instances(Instances):
         """Describe the instance."""
         path = "reservationSet/item/instancesSet/item/instanceState/name"
         state = self._ask("DescribeInstances", {"InstanceId.1": instance_id}, path, deadline)
-        return _UNPROVED if (instance_id, state) == (self._unproved, "stopped") else state
+        return "said to be stopped" if (instance_id, state) == (self._unproved, "stopped") else state
 
     def act(
         self, instance_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
@@ -68,8 +69,8 @@ class Ec2Instances(Instances):
 
     def unrecognised(self, state: str) -> str:
         """By the values that EC2's API reference lists."""
-        is_known = state in (*_OFF.done, *_OFF.under_way, *_ON.done, *_ON.under_way, _UNPROVED)
-        return "" if is_known else "instanceState/name in the response to DescribeInstances"
+        is_known = state in (*_OFF.done, *_OFF.under_way, *_ON.done, *_ON.under_way)
+        return "" if is_known else self._sources.get(state, "")
 
     def ask_to_stop(self, instance_id: str, deadline: Deadline) -> None:
         """A dry run."""
@@ -94,7 +95,9 @@ class Ec2Instances(Instances):
         asked = self.clock.uptime()
         response = self._client.call(action, parameters, deadline, may_send)
         self.asked, self.answered = asked, date_of(response, self.clock)
-        return text_in(parsed(response, action), action, path)
+        state = text_in(parsed(response, action), action, path)
+        self._sources[state] = f"{path} in the response to {action}"
+        return state
 
 
 class AwsFenceDriver(FenceDriver):

@@ -237,7 +237,8 @@ def _allowed(client: Client, vip: Vip, holder: Location, deadline: Deadline) -> 
         yield _failed(client, reading, address, error)
         return
     # Where the service reserves no private IPs, they have no lifetime.
-    as_it_is = next(({key: found[key]} for key in ("lifetime", "displayName") if found.get(key)), {})
+    harmless = "lifetime" if found.get("lifetime") in ("RESERVED", "EPHEMERAL") else "displayName"
+    as_it_is = {harmless: found[harmless]} if found.get(harmless) else {}
     compartment_id = str(found.get("compartmentId") or "")
     yield ok(reading, f"allowed for {address}")
     # It names the VNIC that has the VIP already, and if another node takes the VIP over at this very moment, the

@@ -6,7 +6,7 @@ It has an application credential that may do nothing else.
 
 import json
 from email.utils import parsedate_to_datetime
-from typing import Any, Callable, Dict, Optional
+from typing import Any, Callable, Dict, Optional, Set
 
 from cloudvip.base import crash
 from cloudvip.base.clock import Clock, Deadline
@@ -53,6 +53,7 @@ class Nova(Instances):
         self._credential = {key: settings.text(key, bool, "a text") for key in ("id", "secret")}
         crash.hide(self._credential["secret"])
         self._token = ""
+        self._tasks: Set[str] = set()
 
     def state(self, server_id: str, deadline: Deadline) -> str:
         """Show the server."""
@@ -62,11 +63,14 @@ class Nova(Instances):
         # Null means that there is no task. Without the field, a server that is starting would look switched off.
         if _TASK not in answer["server"]:
             raise MissingFieldError(_SHOW, "server." + _TASK)
-        return str(answer["server"][_TASK] or required(answer, _SHOW, "server.status"))
+        task = answer["server"][_TASK]
+        if task:
+            self._tasks.add(str(task))
+        return str(task or required(answer, _SHOW, "server.status"))
 
     def unrecognised(self, state: str) -> str:
-        """Tasks are in lower case, and any task means that the server is not off."""
-        return "" if state in _STATUSES or state.islower() else f"server.status in the response to {_SHOW}"
+        """Only a status can be unknown: any task means that the server is not off."""
+        return "" if state in _STATUSES or state in self._tasks else f"server.status in the response to {_SHOW}"
 
     def act(self, server_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None) -> str:
         """Post an action."""
