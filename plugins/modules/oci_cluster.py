@@ -36,6 +36,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._cloud import provider
 from ..module_utils._cloud.cluster import Cluster
+from ..module_utils._cloud_errors import PlanError
 from ..module_utils._oci import session
 from ..module_utils._oci.cluster import Tenancy
 from ..module_utils._unexpected import run_module
@@ -47,7 +48,11 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
     with session.reported(module):
         cluster = Cluster.of(module.params["cluster"])
         tenancy = Tenancy(connect(module), cluster)
-        module.exit_json(**provider.carry_out(cluster, tenancy, module.params["step"], module.check_mode))
+        try:
+            result = provider.carry_out(cluster, tenancy, module.params["step"], module.check_mode)
+        except PlanError as error:
+            raise PlanError([*error.problems, *tenancy.doubts]) from error
+        module.exit_json(**result)
 
 
 if __name__ == "__main__":

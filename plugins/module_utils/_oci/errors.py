@@ -14,6 +14,7 @@ from .._cloud_errors import Kind
 from .._cloud_errors import ModuleError as ModuleError
 from .._cloud_errors import PlanError as PlanError
 from .._cloud_errors import WaitError as WaitError
+from .grants import advice
 
 # The permissions for each operation, from Oracle's policy reference for the core services and IAM. The reference does
 # not list the detach; these are the permissions for unassigning in a deletion.
@@ -100,11 +101,12 @@ class CloudError(AnyCloudError):
 
     def _hint(self) -> str:
         if self.kind == "absent":
-            is_iam = PERMISSIONS[self.operation].startswith(("DYNAMIC_GROUP_", "POLICY_", "DOMAIN_"))
+            needed = PERMISSIONS[self.operation]
+            is_iam = needed.startswith(("DYNAMIC_GROUP_", "POLICY_", "DOMAIN_"))
             way_out = " If an administrator has to see to IAM, set cloudvip_oci_iam: false." if is_iam else ""
             return (
                 "OCI gives the same answer if an object does not exist and if the caller may not use it. "
-                f"Permissions that this call needs: {PERMISSIONS[self.operation]}.{way_out}"
+                f"Permissions that this call needs: {needed}. {advice(self.operation, needed)}{way_out}"
             )
         if self.kind == "changed":
             return "Something else changed the object at the same time; run again."

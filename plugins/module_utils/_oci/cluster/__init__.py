@@ -25,6 +25,17 @@ class Tenancy:
         self.patience = cloud.patience
         self._seen = Survey(cloud, cluster)
 
+    @property
+    def doubts(self) -> list[str]:
+        """Say which instances the controller has failed to read, if any. A refusal may have no other cause."""
+        if not self._seen.unread:
+            return []
+        return [
+            f"The controller cannot read {', '.join(sorted(self._seen.unread))}. Such an instance counts as existing, "
+            "addresses on its VNICs count as somebody else's, and a source/destination check that the cluster has "
+            "switched off there stays off. A policy grants INSTANCE_READ and INSTANCE_INSPECT with `read instances`."
+        ]
+
     def members(self) -> Collection[str]:
         """See Provider. The groups of a cluster of this name can have other names than this one's."""
         seen = self._seen
@@ -50,6 +61,7 @@ class Tenancy:
         if None in states.values() and self._sees_the_members(own):
             # Another region does not know the instances of this one.
             return [key for key, state in states.items() if _region(key) != _region(own) or state not in (None, *_GONE)]
+        seen.unread.update(key for key, state in states.items() if state is None)
         return [key for key, state in states.items() if state not in _GONE]
 
     def _sees_the_members(self, own: str) -> bool:
@@ -67,6 +79,7 @@ class Tenancy:
         vips = plan.include(addresses.plan(seen))
         public = plan.include(public_ips.plan(seen))
         plan.include(routes.plan(seen))
+        plan.notes += self.doubts
         unlisted = [seen.with_prefix(*place) for place in dict.fromkeys([*seen.unlisted, *public["unlisted"]])]
         plan.result = {"vips": vips, "public": public["addresses"], "unlisted": list(filter(None, unlisted))}
         plan.result |= permissions

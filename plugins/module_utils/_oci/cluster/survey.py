@@ -42,6 +42,8 @@ class Survey:
         )
         self.policies: Callable[[str], Store[Policy]] = earlier.policies if earlier else cache(identity.policies)
         self.subnet: Callable[[str], Subnet] = earlier.subnet if earlier else cache(cloud.network.subnet)
+        # The instances outside of the inventory that this survey or an earlier one has failed to read.
+        self.unread: set[str] = earlier.unread if earlier else set()
         self.policies_in = cache(lambda compartment_id: self.policies(compartment_id).all() if self.has_iam else [])
 
     def afresh(self) -> Survey:
@@ -74,7 +76,9 @@ class Survey:
         known = {*self.grouped, *(key for key in self.cluster.former if key.startswith("ocid1.instance."))}
         for instance_id in sorted(known - {*found.values(), *self.settings["instance_ids"]}):
             read = partial(self.cloud.compute.vnic_attachments, self.settings["compartment_id"], instance_id)
-            found.update({each.vnic_id: instance_id for each in unless_absent(read) or () if each.vnic_id})
+            if (attachments := unless_absent(read)) is None:
+                self.unread.add(instance_id)
+            found.update({each.vnic_id: instance_id for each in attachments or () if each.vnic_id})
         return found
 
     @cached_property

@@ -15,6 +15,7 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._oci.identity import I
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.named import Store
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.permissions import statements
 
+from lab import permissions
 from lab.cloud.names import (
     COMPARTMENT_ID,
     COMPARTMENT_NAME,
@@ -248,6 +249,13 @@ def test_changes_go_to_the_home_region_and_reads_do_not(abroad: World) -> None:
     assert made is not None
     latest = groups.latest(made)
     assert asked(abroad, lambda: groups.update(latest, {"description": "Theirs"})) == [("PUT", "dynamicGroups")]
+
+
+def test_the_permission_to_find_the_home_region_is_named(abroad: World) -> None:
+    abroad.lab.cloud.iam.granted = permissions.OCI["iam"].permissions
+
+    with pytest.raises(CloudError, match="`inspect tenancies`"):
+        local(abroad).dynamic_groups(TENANCY_ID, None).create("nodes", GROUP)
 
 
 def test_the_home_region_is_not_looked_up_at_home(abroad: World) -> None:
