@@ -14,6 +14,8 @@ description:
   - Then pings each address every 10 ms until the file is gone, and returns when there was no answer. Run it with
     C(async), do what may interrupt the addresses, and delete the file.
   - Meanwhile, the file says C(well) if everything has answered for a second, and otherwise C(lost).
+  - For a user who may open neither a ping socket nor a raw one, it runs the program C(ping), every 20 ms or as often as
+    that permits.
 extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
   addresses:
@@ -34,6 +36,11 @@ options:
       to which addresses they go. Needs root.
     type: bool
     default: false
+  dry_run:
+    description: Send nothing to the addresses. Only fail if this user cannot ping at all.
+    type: bool
+    default: false
+    version_added: "0.4.0"
 """
 
 EXAMPLES = r"""
@@ -62,18 +69,24 @@ seen:
 outages:
   description: >-
     For each address, when it stopped answering and when it answered again, in seconds since the epoch. The end is null
-    if it did not answer any more.
-  returned: without O(listen)
+    if it did not answer any more. The times are those at the address, half a round trip after a ping was sent.
+  returned: with O(file)
   type: dict
   sample: {192.0.2.50: [[1700000000.5, 1700000001.1]]}
 ended:
   description: When the last ping was sent.
-  returned: without O(listen)
+  returned: with O(file)
   type: float
 resolution:
   description: The longest time between two pings to an address, in seconds.
-  returned: without O(listen)
+  returned: with O(file)
   type: float
+program:
+  description: The program that has sent the pings. Empty if the module has sent them itself.
+  returned: with O(file)
+  type: str
+  sample: /usr/bin/ping
+  version_added: "0.4.0"
 """
 
 import contextlib
@@ -83,76 +96,28 @@ import select
 import socket
 import struct
 import time
-from typing import Dict, Iterator, List, Optional, Sequence, Set, Tuple
+from typing import Any, Dict, Iterator, List, Optional, Sequence, Set
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._ping import program, sockets
+from ..module_utils._ping.series import JITTER, LATE, Series, family_of
 from ..module_utils._unexpected import run_module
 
 # Seconds at which to ping an address of which nobody knows yet whose it is. On a busy machine, it takes a while until
 # somebody listens.
 FIRST = (0, 1, 2, 4, 8, 16, 32, 64)
 _LISTEN = 30.0
-_INTERVAL = 0.01
-# Seconds. An answer that comes later helps no client. One that is on its way for less means nothing yet.
-LATE, IN_FLIGHT = 1.0, 0.2
-REQUEST = {socket.AF_INET: 8, socket.AF_INET6: 128}
-ANSWER = {socket.AF_INET: 0, socket.AF_INET6: 129}
-_HEADER, _NUMBERS = struct.Struct("!BBHHH"), struct.Struct("!HI")
 # Of a packet of each family: its type on the wire, where it says what it carries, and where its sender is.
 _PACKETS = {
     socket.AF_INET: (0x0800, 9, socket.IPPROTO_ICMP, slice(12, 16)),
     socket.AF_INET6: (0x86DD, 6, socket.IPPROTO_ICMPV6, slice(8, 24)),
 }
 _SO_ATTACH_FILTER = 26
-
-
-def family_of(address: str) -> socket.AddressFamily:
-    """Return the family of an address."""
-    return socket.AF_INET6 if ":" in address else socket.AF_INET
-
-
-def message(kind: int, token: bytes, index: int, number: int) -> bytes:
-    """Return a ping with its checksum, which Linux leaves to root."""
-    body = token + _NUMBERS.pack(index, number)
-    whole = _HEADER.pack(kind, 0, 0, 0, number & 0xFFFF) + body + bytes(len(body) % 2)
-    total = sum(struct.unpack(f"!{len(whole) // 2}H", whole))
-    total = (total >> 16) + (total & 0xFFFF)
-    return _HEADER.pack(kind, 0, ~(total + (total >> 16)) & 0xFFFF, 0, number & 0xFFFF) + body
-
-
-def open_channel(family: socket.AddressFamily) -> socket.socket:
-    """Return a socket for pings. Raises PermissionError."""
-    protocol = socket.IPPROTO_ICMP if family == socket.AF_INET else socket.IPPROTO_ICMPV6
-    try:
-        found = socket.socket(family, socket.SOCK_DGRAM, protocol)
-    except PermissionError:
-        # Some systems let root do only this.
-        found = socket.socket(family, socket.SOCK_RAW, protocol)
-    found.setblocking(False)
-    return found
-
-
-def arrived(channel: socket.socket, token: bytes) -> Iterator[Tuple[int, int]]:
-    """Yield the two numbers of each answer with the token."""
-    for data in received(channel):
-        if channel.type == socket.SOCK_RAW and channel.family == socket.AF_INET:
-            data = data[(data[0] & 15) * 4 :]
-        yield from numbers(data, ANSWER[channel.family], token)
-
-
-def received(channel: socket.socket) -> Iterator[bytes]:
-    """Yield what has come."""
-    with contextlib.suppress(OSError):
-        while True:
-            yield channel.recvfrom(2048)[0]
-
-
-def numbers(data: bytes, kind: int, token: bytes) -> Iterator[Tuple[int, int]]:
-    """Yield the two numbers of a ping or an answer if it has the token."""
-    body = data[_HEADER.size :]
-    if data[:1] == bytes([kind]) and body[: -_NUMBERS.size] == token:
-        yield _NUMBERS.unpack(body[-_NUMBERS.size :])
+_WAY_OUT = (
+    "Install ping (iputils-ping or iputils), permit ping sockets with sysctl net.ipv4.ping_group_range='{0} {0}', "
+    "or name another host that may ping with --extra-vars drill_prober=HOST"
+)
 
 
 def overhear(family: socket.AddressFamily) -> socket.socket:
@@ -168,12 +133,17 @@ def overhear(family: socket.AddressFamily) -> socket.socket:
     return found
 
 
-def overheard(channel: socket.socket, family: socket.AddressFamily, token: bytes) -> Iterator[Tuple[str, int]]:
-    """Yield the sender and the first number of each ping with the token."""
-    for packet in received(channel):
-        start = (packet[0] & 15) * 4 if family == socket.AF_INET else 40
-        for index, _ in numbers(packet[start:], REQUEST[family], token):
-            yield socket.inet_ntop(family, packet[_PACKETS[family][3]]), index
+def pinged(packet: bytes, family: socket.AddressFamily, addresses: Sequence[str], token: bytes) -> Iterator[str]:
+    """Yield the address for which a prober with the token has sent an IP packet. NAT may have changed its target."""
+    data = sockets.without_ipv4_header(packet) if family == socket.AF_INET else packet[40:]
+    if data[:1] != bytes([sockets.REQUEST[family]]):
+        return
+    sender = socket.inet_ntop(family, packet[_PACKETS[family][3]])
+    named = [index for index, _ in sockets.numbers(data, sockets.REQUEST[family], token)]
+    for index, address in enumerate(addresses):
+        # A machine that pings its own address proves nothing.
+        if sender != address and (index in named or program.has_signature(data[sockets.HEADER.size :], token, index)):
+            yield address
 
 
 def listen(addresses: Sequence[str], token: bytes, seconds: float = _LISTEN) -> List[str]:
@@ -183,57 +153,81 @@ def listen(addresses: Sequence[str], token: bytes, seconds: float = _LISTEN) -> 
     end = time.monotonic() + seconds
     while len(seen) < len(addresses) and time.monotonic() < end:
         for channel in select.select(list(channels), [], [], max(0.0, end - time.monotonic()))[0]:
-            # A machine that pings its own address proves nothing.
-            found = overheard(channel, channels[channel], token)
-            seen.update(addresses[i] for sender, i in found if sender != addresses[i])
+            for packet in sockets.received(channel):
+                seen.update(pinged(packet, channels[channel], addresses, token))
     return sorted(seen)
 
 
+def check_permission(addresses: Sequence[str]) -> None:
+    """Raise CannotPingError unless this user can ping. A missing route is no error: a drill then tries public IPs."""
+    families = set()
+    for address in addresses:
+        with contextlib.suppress(OSError):
+            program.source_for(address)
+            families.add(family_of(address))
+    for family in families or {socket.AF_INET}:
+        channel = sockets.open_channel(family)
+        if channel is None:
+            program.find(family)
+        else:
+            channel.close()
+
+
 class Prober:
-    """Pings all addresses in turns. Raises OSError if it cannot."""
+    """Pings all addresses. Raises CannotPingError, or OSError if an address has no route."""
 
     def __init__(self, addresses: Sequence[str], token: bytes) -> None:
-        self.addresses = addresses
-        self._token = token
-        self._channels = [open_channel(family_of(address)) for address in addresses]
-        for channel, address in zip(self._channels, addresses):
-            # The kernel keeps the sender's address. If that goes, such as with a VPN, nothing is sent another way.
-            channel.connect((address, 0))
-        self.begin()
+        self._programs: Dict[socket.AddressFamily, program.Program] = {}
+        self.series = {address: self._open(address, token, index) for index, address in enumerate(addresses)}
 
-    def begin(self) -> None:
-        """Forget what was sent until now."""
-        self.sent: List[List[float]] = [[] for _ in self.addresses]
-        self.answered: List[Dict[int, float]] = [{} for _ in self.addresses]
-
-    def ask(self) -> None:
-        """Ping every address."""
-        for index, channel in enumerate(self._channels):
-            number = len(self.sent[index])
-            self.sent[index].append(time.monotonic())
-            # What the kernel will not even send is lost like any other.
-            with contextlib.suppress(OSError):
-                channel.send(message(REQUEST[channel.family], self._token, index, number))
+    def _open(self, address: str, token: bytes, index: int) -> Series:
+        family = family_of(address)
+        channel = sockets.open_channel(family)
+        if channel is not None:
+            return sockets.SocketSeries(channel, address, token, index)
+        if family not in self._programs:
+            self._programs[family] = program.find(family)
+        return program.ProgramSeries(self._programs[family], address, token, index)
 
     def receive(self, seconds: float) -> None:
-        """Take answers for so long."""
+        """Record replies for so long."""
         end = time.monotonic() + seconds
         while True:
             left = end - time.monotonic()
-            for channel in select.select(self._channels, [], [], max(0.0, left))[0]:
-                for index, number in arrived(channel, self._token):
-                    self.answered[index].setdefault(number, time.monotonic())
+            waiting = {descriptor: series for series in self.series.values() for descriptor in series.descriptors()}
+            for descriptor in select.select(list(waiting), [], [], max(0.0, left))[0]:
+                waiting[descriptor].receive()
             if left <= 0:
                 return
 
-    def is_well(self) -> bool:
-        """Return whether every ping of the last second was answered."""
-        end = time.monotonic() - IN_FLIGHT
-        for sent, answered in zip(self.sent, self.answered):
-            recent = [n for n in range(max(0, len(sent) - 200), len(sent)) if end - 1 <= sent[n] <= end]
-            if sent[0] > end - 1 or not recent or any(n not in answered for n in recent):
-                return False
-        return True
+    def finish(self) -> None:
+        """Wait for the replies that are still in flight."""
+        end, everything = time.monotonic(), self.series.values()
+        self.receive(max(series.allowance() for series in everything))
+        deadline = time.monotonic() + LATE + max(series.interval for series in everything)
+        while time.monotonic() < deadline and not all(series.is_complete(end) for series in everything):
+            self.receive(sockets.INTERVAL)
+        for series in everything:
+            series.complete(end)
+
+    def close(self) -> None:
+        """Stop pinging."""
+        for series in self.series.values():
+            series.close()
+
+    def result(self) -> Dict[str, Any]:
+        """Return the module's return values."""
+        # Others may set the clock meanwhile, so take only one moment from it.
+        shift = time.time() - time.monotonic()
+        return {
+            "outages": {
+                address: [[None if at is None else at + shift for at in outage] for outage in series.outages()]
+                for address, series in self.series.items()
+            },
+            "ended": max(series.sent[-1] + series.round_trip() / 2 for series in self.series.values()) + shift,
+            "resolution": max(series.resolution() for series in self.series.values()),
+            "program": min((found.path for found in self._programs.values()), default=""),
+        }
 
 
 def read(path: str) -> Optional[str]:
@@ -253,47 +247,46 @@ def is_known(prober: Prober, path: str) -> bool:
         if said is None or said == "seen":
             return said is not None
         if turn in FIRST:
-            prober.ask()
+            for series in prober.series.values():
+                series.greet()
         turn += 1
         prober.receive(1.0)
 
 
 def measure(prober: Prober, path: str) -> None:
     """Ping until the file is gone."""
-    prober.begin()
     due = looked = time.monotonic()
     said = "seen"
     while True:
-        prober.ask()
+        for series in prober.series.values():
+            series.send()
         # A turn that was missed is left out: a burst afterwards would measure nothing that happened in it.
-        due = max(due + _INTERVAL, time.monotonic())
+        due = max(due + sockets.INTERVAL, time.monotonic())
         prober.receive(due - time.monotonic())
-        if time.monotonic() < looked + IN_FLIGHT:
+        if time.monotonic() < looked + JITTER:
             continue
         looked = time.monotonic()
         if read(path) is None:
             break
-        now = "well" if prober.is_well() else "lost"
+        now = "well" if all(series.is_well(looked) for series in prober.series.values()) else "lost"
         if now != said:
             # All of these words are equally long.
             said = now
             with contextlib.suppress(FileNotFoundError), open(path, "r+", encoding="utf-8") as stream:
                 stream.write(said)
-    prober.receive(IN_FLIGHT)
+    prober.finish()
 
 
-def outages(sent: Sequence[float], answered: Dict[int, float]) -> List[List[Optional[float]]]:
-    """Return the runs of lost pings, each until the next one that was answered was sent."""
-    found: List[List[Optional[float]]] = []
-    away = False
-    for number, at in enumerate(sent):
-        lost = answered.get(number, at + 2 * LATE) - at > LATE
-        if lost and not away:
-            found.append([at, None])
-        elif away and not lost:
-            found[-1][1] = at
-        away = lost
-    return found
+def probe(addresses: Sequence[str], token: bytes, path: str) -> Optional[Dict[str, Any]]:
+    """Return the measurement, or None if the file never said that the first pings were seen. Raises as Prober does."""
+    with contextlib.closing(Prober(addresses, token)) as prober:
+        if not is_known(prober, path):
+            return None
+        # While this program waits for its turn on a busy machine, it sees nothing. Only root may do this.
+        with contextlib.suppress(OSError):
+            os.setpriority(os.PRIO_PROCESS, 0, -15)
+        measure(prober, path)
+        return prober.result()
 
 
 def main() -> None:
@@ -304,37 +297,33 @@ def main() -> None:
             "token": {"type": "str", "required": True, "no_log": False},
             "file": {"type": "path"},
             "listen": {"type": "bool", "default": False},
+            "dry_run": {"type": "bool", "default": False},
         },
-        required_if=[("listen", False, ["file"])],
         supports_check_mode=True,
     )
     addresses, token, path = module.params["addresses"], module.params["token"].encode(), module.params["file"]
-    try:
-        if module.params["listen"]:
+    if module.params["listen"]:
+        try:
             module.exit_json(changed=False, seen=listen(addresses, token))
-        prober = Prober(addresses, token)
-    except PermissionError:
-        module.fail_json(msg="this user may not ping; set ansible_become to true for this host")
+        except PermissionError:
+            module.fail_json(msg="only root may listen for pings; set ansible_become to true for this host")
+    if not path and not module.params["dry_run"]:
+        module.fail_json(msg="missing required argument: file, unless listen or dry_run is true")
+    try:
+        if module.params["dry_run"]:
+            check_permission(addresses)
+            module.exit_json(changed=False)
+        measured = probe(addresses, token, path)
+    except program.CannotPingError as error:
+        module.fail_json(
+            msg=f"This user may open neither a ping socket nor a raw one, and {error}. {_WAY_OUT.format(os.getgid())}"
+        )
     except OSError as error:
         module.fail_json(msg="cannot ping {}: {}".format(", ".join(addresses), error.strerror))
-    if not is_known(prober, path):
+    if measured is None:
         module.fail_json(msg="nobody has said that the pings arrive where they should")
-    # While this program waits for its turn on a busy machine, it sees nothing. Only root may do this.
-    with contextlib.suppress(OSError):
-        os.setpriority(os.PRIO_PROCESS, 0, -15)
-    measure(prober, path)
-    # Others may set the clock meanwhile, so take only one moment from it.
-    shift = time.time() - time.monotonic()
-    times = prober.sent[0]
-    module.exit_json(
-        changed=False,
-        outages={
-            address: [[None if at is None else at + shift for at in outage] for outage in outages(sent, answered)]
-            for address, sent, answered in zip(addresses, prober.sent, prober.answered)
-        },
-        ended=times[-1] + shift,
-        resolution=max([b - a for a, b in zip(times, times[1:])], default=0.0),
-    )
+    else:
+        module.exit_json(changed=False, **measured)
 
 
 if __name__ == "__main__":

@@ -62,6 +62,7 @@ import select
 import selectors
 import socket
 import time
+from concurrent.futures import ThreadPoolExecutor
 from typing import Callable, List, Sequence, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
@@ -70,6 +71,27 @@ from ..module_utils._unexpected import run_module
 
 # Seconds. After an outage, TCP waits about as long again before it repeats a packet.
 _PATIENCE = 60.0
+# OPEN_MAX of macOS, which refuses a higher soft limit of open files although its hard limit is infinite.
+_OPEN_MAX = 10240
+# Each connection takes a round trip to open. This many at once fit the smallest usual backlog, 128.
+_AT_ONCE = 64
+
+
+def allow_many_files() -> None:
+    """Raise the soft limit of open files as far as the system permits."""
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    try:
+        resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
+    except (ValueError, OSError):
+        resource.setrlimit(resource.RLIMIT_NOFILE, (max(soft, _OPEN_MAX), hard))
+
+
+def connect(where: Tuple[str, int], count: int) -> List[socket.socket]:
+    """Open so many connections. Raises OSError."""
+    # The first one alone, so that a closed port fails at once.
+    first = socket.create_connection(where, 10)
+    with ThreadPoolExecutor(_AT_ONCE) as pool:
+        return [first, *pool.map(lambda _: socket.create_connection(where, 10), range(count - 1))]
 
 
 def serve(listener: socket.socket, goes_on: Callable[[], bool]) -> None:
@@ -133,9 +155,9 @@ def main() -> None:
         module.params["count"],
         module.params["file"],
     )
-    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    allow_many_files()
     try:
-        sockets = [socket.create_connection(where, 10) for _ in range(count)] if count else [_listen(where)]
+        sockets = connect(where, count) if count else [_listen(where)]
     except OSError as error:
         _say(path, "failed")
         module.fail_json(msg="cannot {} {}:{}: {}".format("connect to" if count else "listen at", *where, error))

@@ -3,12 +3,16 @@
 
 from __future__ import annotations
 
+import json
 import os
 import socket
+import subprocess
+import sys
+import time
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils._ping import program, series, sockets
 from ansible_collections.cloudvip.ha.plugins.modules import probe
 
 from tests.unit.plugins.modules.conftest import Run
@@ -20,31 +24,22 @@ TIMES = [n / 100 for n in range(10)]
 class Wire:
     """Stands for a socket for pings: what is sent stays here, and is answered as long as `answers`."""
 
+    # The bytes before the ICMP message of a reply.
+    header = b""
+
     def __init__(self, family: socket.AddressFamily) -> None:
-        self.family, self.type = family, socket.SOCK_DGRAM
+        self.family = family
         self.sent: list[bytes] = []
         self.answers = True
-        self._there, self._here = socket.socketpair(socket.AF_UNIX, socket.SOCK_DGRAM)
-        self._here.setblocking(False)
-        self._peers: list[str] = []
-
-    def fileno(self) -> int:
-        return self._here.fileno()
-
-    def connect(self, peer: tuple[str, int]) -> None:
-        self.peer = peer[0]
+        there, here = socket.socketpair(socket.AF_UNIX, socket.SOCK_DGRAM)
+        here.setblocking(False)
+        self.bring, self.fileno, self.recv = there.send, here.fileno, here.recv
+        self.connect = self.setblocking = self.close = lambda *_: None
 
     def send(self, message: bytes) -> None:
         self.sent.append(message)
         if self.answers:
-            self.bring(bytes([probe.ANSWER[self.family]]) + message[1:], self.peer)
-
-    def bring(self, message: bytes, sender: str) -> None:
-        self._peers.append(sender)
-        self._there.send(message)
-
-    def recvfrom(self, size: int) -> tuple[bytes, tuple[str, int]]:
-        return self._here.recv(size), (self._peers.pop(0), 0)
+            self.bring(self.header + bytes([sockets.REPLY[self.family]]) + message[1:])
 
 
 @pytest.fixture
@@ -56,7 +51,7 @@ def wires(monkeypatch: pytest.MonkeyPatch) -> list[Wire]:
         opened.append(Wire(family))
         return opened[-1]
 
-    monkeypatch.setattr(probe, "open_channel", open_channel)
+    monkeypatch.setattr(sockets, "open_channel", open_channel)
     # Or all later tests of this process would have a higher priority than what they wait for.
     monkeypatch.setattr(os, "setpriority", lambda *_: None)
     return opened
@@ -77,17 +72,21 @@ def test_only_a_few_pings_go_where_nobody_has_seen_them(
     assert [len(wire.sent) for wire in wires] == [8, 8]
 
 
+@pytest.mark.parametrize("header", [b"", bytes([0x45, *bytes(19)])], ids=["Linux", "macOS"])
 def test_it_measures_once_they_were_seen(
-    run: Run, wires: list[Wire], monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+    run: Run, wires: list[Wire], monkeypatch: pytest.MonkeyPatch, tmp_path: Path, header: bytes
 ) -> None:
+    monkeypatch.setattr(Wire, "header", header)
     file = tmp_path / "probing"
     file.write_text("seen")
-    read = probe.read
+    read, answered_until = probe.read, []
 
     def then_lose_it(path: str) -> str | None:
         """The module looks at the file before it begins, and now and then."""
         if not wires[0].answers:
             file.unlink()
+        else:
+            answered_until.append(time.time())
         wires[0].answers = not wires[0].sent
         return read(path)
 
@@ -97,20 +96,21 @@ def test_it_measures_once_they_were_seen(
 
     ((start, end),) = answer["outages"][VIP]
     assert end is None
-    assert answer["ended"] - start > probe.IN_FLIGHT / 2
+    # The first pings were answered.
+    assert start > answered_until[-1] - 0.001
+    assert answer["ended"] - start > series.JITTER / 2
     assert 0 < answer["resolution"] < 1
 
 
-@pytest.mark.usefixtures("wires")
-def test_it_is_well_when_the_last_second_was_answered(monkeypatch: pytest.MonkeyPatch) -> None:
-    prober = probe.Prober([VIP], TOKEN.encode())
-    monkeypatch.setattr(probe, "time", SimpleNamespace(monotonic=lambda: 10.0))
-    prober.sent = [[8.0 + n / 100 for n in range(200)]]
-    prober.answered = [dict.fromkeys(range(181), 10.0)]
-    assert prober.is_well()
+@pytest.mark.parametrize("round_trip", [0.001, 0.22, 0.4, 1.2])
+def test_it_is_well_when_the_last_second_was_answered(round_trip: float) -> None:
+    pings = series.Series(0.01)
+    pings.sent = [n / 100 for n in range(1000)]
+    pings.answered = {n: at + round_trip for n, at in enumerate(pings.sent) if at + round_trip <= 10}
+    assert pings.is_well(10)
 
-    del prober.answered[0][180]
-    assert not prober.is_well()
+    del pings.answered[int((10 - pings.allowance()) * 100) - 1]
+    assert not pings.is_well(10)
 
 
 @pytest.mark.parametrize(
@@ -123,25 +123,72 @@ def test_it_is_well_when_the_last_second_was_answered(monkeypatch: pytest.Monkey
         ([], [5], [[0.05, 0.06]]),
     ],
 )
-def test_outages(lost: list[int], late: list[int], expected: list[list[float | None]]) -> None:
-    answered = {n: at + (2 if n in late else 0.001) for n, at in enumerate(TIMES) if n not in lost}
+@pytest.mark.parametrize("round_trip", [0.0, 0.4, 1.2])
+def test_outages(lost: list[int], late: list[int], expected: list[list[float | None]], round_trip: float) -> None:
+    pings = series.Series(0.01)
+    pings.sent = [at - round_trip / 2 for at in TIMES]
+    pings.answered = {n: at + round_trip + (2 if n in late else 0) for n, at in enumerate(pings.sent) if n not in lost}
 
-    assert probe.outages(TIMES, answered) == expected
+    assert pings.outages() == [pytest.approx(outage) for outage in expected]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("way", "sender"), [("sockets", ""), ("program", "ping")])
+def test_an_ordinary_user_measures_an_outage_at_400_ms_of_round_trip(way: str, sender: str) -> None:
+    command = ["unshare", "--net", sys.executable, str(Path(__file__).with_name("distant.py")), way]
+    environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
+
+    done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
+
+    assert done.returncode == 0, done.stderr
+    measured, real = json.loads(done.stdout).values()
+    assert Path(measured["program"]).name == sender
+    # The resolution grows with the load of the machine, and so does the error of the stand-in for the VIP.
+    error = 0.05 + 2 * measured["resolution"]
+    assert measured["outages"] == {address: [pytest.approx(outage, abs=error)] for address, outage in real.items()}
+
+
+def test_a_user_who_cannot_ping_at_all_learns_the_ways_out(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(sockets, "open_channel", lambda _: None)
+    monkeypatch.setattr(program, "source_for", lambda _: "192.0.2.9")
+    monkeypatch.setattr(program.shutil, "which", lambda *_, **__: None)
+
+    said = run(probe.main, addresses=[VIP], token=TOKEN, dry_run=True)["msg"]
+
+    for part in ("ping is not installed", f"ping_group_range='{os.getgid()} {os.getgid()}'", "drill_prober=HOST"):
+        assert part in said
+
+
+def test_a_dry_run_sends_nothing_and_needs_no_route(
+    run: Run, wires: list[Wire], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def unreachable(_address: str) -> str:
+        raise OSError("Network is unreachable")
+
+    monkeypatch.setattr(program, "source_for", unreachable)
+
+    assert not run(probe.main, addresses=[VIP], token=TOKEN, dry_run=True).get("failed")
+    assert [wire.sent for wire in wires] == [[]]
 
 
 @pytest.mark.parametrize(("address", "client"), [(VIP, "192.0.2.9"), ("2001:db8::50", "2001:db8::9")])
+@pytest.mark.parametrize("sender_kind", ["socket", "iputils", "busybox"])
 def test_a_node_has_seen_the_pings_of_others_with_the_token(
-    address: str, client: str, monkeypatch: pytest.MonkeyPatch
+    address: str, client: str, sender_kind: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    family = probe.family_of(address)
+    family = series.family_of(address)
     wire = Wire(family)
     monkeypatch.setattr(probe, "overhear", lambda _: wire)
 
     def bring(sender: str, token: bytes) -> None:
-        ping = probe.message(probe.REQUEST[family], token, 0, 3)
+        ping = sockets.message(sockets.REQUEST[family], token, 0, 3)
+        if sender_kind != "socket":
+            size, pattern = program.signature(token, 0)
+            filling = pattern * size if sender_kind == "iputils" else bytes(size)
+            ping = ping[:8] + b"time" + filling[4:size]
         source, target = (socket.inet_pton(family, each) for each in (sender, address))
         head = bytes([0x45, *bytes(11)]) if family == socket.AF_INET else bytes([0x60, *bytes(7)])
-        wire.bring(head + source + target + ping, "")
+        wire.bring(head + source + target + ping)
 
     bring(client, b"of-others")
     bring(address, TOKEN.encode())
@@ -153,7 +200,7 @@ def test_a_node_has_seen_the_pings_of_others_with_the_token(
 
 @pytest.mark.parametrize("token", [b"even", b"odd"])
 def test_a_ping_with_its_checksum_adds_up_to_nothing(token: bytes) -> None:
-    ping = probe.message(8, token, 1, 70_000)
+    ping = sockets.message(8, token, 1, 70_000)
     ping += bytes(len(ping) % 2)
     total = sum(int.from_bytes(ping[n : n + 2], "big") for n in range(0, len(ping), 2))
 

@@ -1,0 +1,232 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""Send pings with the program ping, which has privileges that its user lacks.
+
+The program may come from iputils, BusyBox, GNU inetutils, macOS or a BSD. `find` tries out which options work.
+"""
+
+import contextlib
+import fcntl
+import hashlib
+import itertools
+import os
+import re
+import shutil
+import signal
+import socket
+import subprocess
+import termios
+import time
+from typing import Dict, List, NamedTuple, Optional, Tuple
+
+from .series import JITTER, Series, family_of
+
+# Seconds. For ordinary users, macOS permits 0.1, iputils before 2021 and inetutils 0.2, and the BSDs 1.
+# iputils waits for intervals of up to 0.01 in a busy loop.
+_INTERVALS = (0.02, 0.1, 0.2, 1.0)
+_LOOPBACK = {socket.AF_INET: "127.0.0.1", socket.AF_INET6: "::1"}
+# Seconds within which ping reports a missing privilege or a wrong option.
+_START_TIMEOUT = 5
+_REPLY = re.compile(rb"seq=(\d+) .*time=([\d.]+)")
+# The program overwrites up to so many bytes at the start of the payload with a timestamp.
+_TIMESTAMP = 16
+
+
+class CannotPingError(Exception):
+    """The program is missing, or does not work for this user."""
+
+
+class Program(NamedTuple):
+    """A ping that works, the shortest interval that it accepts, and whether it fills the payload with a pattern."""
+
+    path: str
+    interval: float
+    # BusyBox takes only a single byte, and also writes it into the ICMP code, for which firewalls may drop the ping.
+    has_patterns: bool
+
+
+def signature(token: bytes, index: int) -> Tuple[int, bytes]:
+    """Return the payload's size and pattern, which stand for the token and the address's index."""
+    digest = hashlib.sha256(token).digest()
+    return 100 + (digest[0] + index) % 400, digest[1:9]
+
+
+def has_signature(payload: bytes, token: bytes, index: int) -> bool:
+    """Return whether the program has sent this payload for the address with that index. BusyBox sends zeros."""
+    size, pattern = signature(token, index)
+    return len(payload) == size and (pattern in payload or not any(payload[_TIMESTAMP:]))
+
+
+def source_for(address: str) -> str:
+    """Return the source address of packets to an address. Sends nothing. Raises OSError if there is no route."""
+    with socket.socket(family_of(address), socket.SOCK_DGRAM) as channel:
+        channel.connect((address, 9))
+        return str(channel.getsockname()[0])
+
+
+def _command(program: Program, token: bytes, index: int) -> List[str]:
+    size, pattern = signature(token, index)
+    filling = ["-p", pattern.hex()] if program.has_patterns else []
+    return [program.path, "-n", "-i", f"{program.interval:g}", "-s", str(size), *filling]
+
+
+def _environment() -> Dict[str, str]:
+    return {**os.environ, "LC_ALL": "C"}
+
+
+def find(family: socket.AddressFamily) -> Program:
+    """Return the program for a family, after trying it on the loopback address. Raises CannotPingError."""
+    search = os.pathsep.join([*os.get_exec_path(), "/sbin", "/usr/sbin"])
+    # Where ping6 exists, ping may know only IPv4.
+    names = ("ping6", "ping") if family == socket.AF_INET6 else ("ping",)
+    path = next(filter(None, (shutil.which(name, path=search) for name in names)), None)
+    if path is None:
+        raise CannotPingError("the program ping is not installed")
+    for interval, has_patterns in itertools.product(_INTERVALS, (True, False)):
+        program = Program(path, interval, has_patterns)
+        complaint = _try(program, _LOOPBACK[family])
+        if complaint is None:
+            return program
+    raise CannotPingError(f"{path} fails: {complaint}")
+
+
+def _try(program: Program, address: str) -> Optional[str]:
+    """Return the program's complaint, or None if it has sent a ping. A firewall may drop the reply."""
+    command = [*_command(program, b"", 0), "-c", "1", address]
+    try:
+        subprocess.check_output(command, stderr=subprocess.STDOUT, env=_environment(), timeout=_START_TIMEOUT)
+    except subprocess.CalledProcessError as error:
+        lines = error.output.decode(errors="replace").splitlines()
+        if not any("transmitted" in line for line in lines):
+            return "; ".join(line for line in lines if line[:4] not in ("PING", "PATT"))[:300] or "it gives no reason"
+    except subprocess.TimeoutExpired:
+        pass
+    except OSError as error:
+        return str(error.strerror)
+    return None
+
+
+def _adopt_terminal() -> None:
+    """Make the standard output the controlling terminal, so that ping gets SIGHUP even if the module is killed."""
+    signal.signal(signal.SIGHUP, signal.SIG_DFL)
+    fcntl.ioctl(1, termios.TIOCSCTTY, 0)
+
+
+class ProgramSeries(Series):
+    """Pings with the program. Raises OSError if there is no route to the address.
+
+    The program only prints replies. Each gives the time at which its ping was sent, and lost pings lie evenly between.
+    """
+
+    def __init__(self, program: Program, address: str, token: bytes, index: int) -> None:
+        super().__init__(program.interval)
+        self._command = _command(program, token, index)
+        self._address, self._source = address, source_for(address)
+        self._process: Optional[subprocess.Popen[bytes]] = None
+        self._terminal: Optional[int] = None
+        self._unread = b""
+        # The index in `sent` of the running program's sequence number 0; None until its first reply.
+        self._offset: Optional[int] = None
+        self._began: Optional[float] = None
+        self._next_check = 0.0
+
+    def greet(self) -> None:
+        """Send one ping that is not measured."""
+        self.close()
+        if self._has_its_route():
+            self._start("-c", "1")
+
+    def send(self) -> None:
+        """Keep the program running while the route is the same. BusyBox exits when it cannot send a ping."""
+        now = time.monotonic()
+        if now < self._next_check:
+            return
+        self._next_check = now + JITTER
+        if self._began is None:
+            self._began = now
+            self.close()
+        if not self._has_its_route():
+            self.close()
+        elif self._process is None:
+            self._start()
+
+    def _has_its_route(self) -> bool:
+        """Without the first source address, such as that of a VPN, the pings would reach somebody else."""
+        with contextlib.suppress(OSError):
+            return source_for(self._address) == self._source
+        return False
+
+    def _start(self, *options: str) -> None:
+        # Into a pipe, some programs write only when their buffer is full.
+        self._terminal, output = os.openpty()
+        os.set_blocking(self._terminal, False)
+        self._process = subprocess.Popen(
+            [*self._command, *options, self._address],
+            stdin=subprocess.DEVNULL,
+            stdout=output,
+            stderr=subprocess.DEVNULL,
+            env=_environment(),
+            start_new_session=True,
+            preexec_fn=_adopt_terminal,
+        )
+        os.close(output)
+
+    def descriptors(self) -> List[int]:
+        """Return the program's terminal while it runs."""
+        return [] if self._terminal is None else [self._terminal]
+
+    def receive(self) -> None:
+        """Record the replies that the program has printed."""
+        if self._terminal is None:
+            return
+        try:
+            data = os.read(self._terminal, 65536)
+        except BlockingIOError:
+            return
+        except OSError:
+            # After the program's exit, Linux raises EIO, and macOS returns nothing.
+            data = b""
+        now = time.monotonic()
+        *lines, self._unread = (self._unread + data).split(b"\n")
+        for found in filter(None, map(_REPLY.search, lines if self._began is not None else [])):
+            self.record(int(found.group(1)), float(found.group(2)) / 1000, now)
+        if not data:
+            self.close()
+
+    def record(self, sequence: int, round_trip: float, now: float) -> None:
+        """Record a reply, and the lost pings before it."""
+        at = now - round_trip
+        if self._offset is None:
+            self._assume_lost(at - self.interval / 2)
+            self._offset = len(self.sent) - sequence
+        # Sequence numbers have 16 bits.
+        ahead = (self._offset + sequence - len(self.sent) + 0x8000) % 0x10000 - 0x8000
+        number, last = len(self.sent) + ahead, self.sent[-1] if self.sent else at
+        self.sent += [last + max(0.0, at - last) * step / (ahead + 1) for step in range(1, ahead + 2)]
+        if number >= 0:
+            self.answered.setdefault(number, self.sent[number] + round_trip)
+
+    def _assume_lost(self, until: float) -> None:
+        while self.sent and self.sent[-1] + self.interval < until:
+            self.sent.append(self.sent[-1] + self.interval)
+
+    def is_complete(self, end: float) -> bool:
+        """Return whether a ping after that time was answered. Only then are the earlier ones known."""
+        return bool(self.sent) and self.sent[-1] >= end
+
+    def complete(self, end: float) -> None:
+        """Count the silence before a time as lost pings, and forget later pings."""
+        self.sent = self.sent or [self._began or end]
+        self._assume_lost(end)
+        self.sent[1:] = [at for at in self.sent[1:] if at <= end]
+        self.answered = {number: at for number, at in self.answered.items() if number < len(self.sent)}
+
+    def close(self) -> None:
+        """Stop the program."""
+        if self._process is not None and self._terminal is not None:
+            # On macOS, a process does not exit while its terminal has unread output.
+            os.close(self._terminal)
+            self._process.kill()
+            self._process.wait()
+        self._process, self._terminal, self._offset, self._unread = None, None, None, b""
