@@ -2,6 +2,7 @@
 # Make a VIP group fail over, measure what clients see of it, and draw that as a page. docs/operations.md has the variables.
 - name: Drill
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
+  strategy: ansible.builtin.linear
   gather_facts: false
   vars:
     drill_prober: localhost
@@ -9,6 +10,9 @@
     drill_report: "{{ lookup('ansible.builtin.env', 'PWD') }}/drill.html"
     drill_advice: Nothing was moved. Name another host that may ping the VIPs with --extra-vars drill_prober=HOST
     drill_unseen: "{{ drill_planned.pinged | difference(drill_heard.seen) }}"
+    # Whether the prober and the server use sudo; the controller never does. A delegated task evaluates ansible_become
+    # with the variables of its delegate, hence hostvars.
+    drill_become: "{{ hostvars[ansible_play_hosts_all | first].drill_planned.become }}"
   tasks:
     - name: Check the inventory as a whole
       ansible.builtin.import_tasks: tasks/inventory.yml
@@ -30,6 +34,16 @@
         connections: "{{ drill_connections | default(0) }}"
         server: "{{ drill_server | default('') }}"
       register: drill_planned
+      run_once: true
+
+    - name: Make sure that the prober can ping
+      cloudvip.ha.probe:
+        addresses: "{{ drill_planned.pinged | list }}"
+        token: "{{ drill_planned.token }}"
+        dry_run: true
+      delegate_to: "{{ drill_prober }}"
+      vars:
+        ansible_become: "{{ drill_become[drill_prober] }}"
       run_once: true
 
     - name: Move nothing in check mode
@@ -69,6 +83,8 @@
               failed_when: false
               when: drill_unseen | length > 0
               delegate_to: "{{ drill_prober }}"
+              vars:
+                ansible_become: "{{ drill_become[drill_prober] }}"
 
             - name: Refuse to ping what may be somebody else's
               ansible.builtin.fail:
@@ -84,6 +100,8 @@
                 mode: "0600"
               changed_when: false
               delegate_to: "{{ drill_prober }}"
+              vars:
+                ansible_become: "{{ drill_become[drill_prober] }}"
 
             - name: Wait until everything answers
               ansible.builtin.wait_for:
@@ -92,6 +110,8 @@
                 timeout: 20
                 msg: "{{ drill_planned.holder }} sees the pings, but {{ drill_prober }} does not get all answers. {{ drill_advice }}"
               delegate_to: "{{ drill_prober }}"
+              vars:
+                ansible_become: "{{ drill_become[drill_prober] }}"
 
             - name: Make sure that the report can be written
               ansible.builtin.file:
@@ -100,6 +120,8 @@
                 mode: "0644"
               changed_when: false
               delegate_to: localhost
+              vars:
+                ansible_become: false
 
             - name: Start the server of the TCP connections
               ansible.builtin.include_tasks: tasks/drill_tcp_end.yml
@@ -145,11 +167,15 @@
           # The report says what does not.
           failed_when: false
           delegate_to: "{{ drill_prober }}"
+          vars:
+            ansible_become: "{{ drill_become[drill_prober] }}"
           run_once: true
 
         - name: Count the TCP connections that have survived
           when: drill_planned.connections is defined
           delegate_to: "{{ drill_prober }}"
+          vars:
+            ansible_become: "{{ drill_become[drill_prober] }}"
           run_once: true
           block:
             - name: Tell the prober to count
@@ -167,15 +193,10 @@
               delay: 1
       always:
         - name: End the TCP connections
-          ansible.builtin.file:
-            path: "{{ drill_end.file }}"
-            state: absent
-          changed_when: false
+          ansible.builtin.include_tasks: tasks/drill_tcp_stop.yml
           loop: "{{ drill_ends | default([]) }}"
           loop_control:
             loop_var: drill_end
-          delegate_to: "{{ drill_end.host | default(drill_prober) }}"
-          run_once: true
 
         - name: Stop the prober
           ansible.builtin.file:
@@ -184,6 +205,8 @@
           changed_when: false
           when: drill_file.path is defined
           delegate_to: "{{ drill_prober }}"
+          vars:
+            ansible_become: "{{ drill_become[drill_prober] }}"
           run_once: true
 
     - name: Collect the prober's measurements
@@ -194,6 +217,8 @@
       retries: 30
       delay: 1
       delegate_to: "{{ drill_prober }}"
+      vars:
+        ansible_become: "{{ drill_become[drill_prober] }}"
       run_once: true
 
     - name: Read the journals
@@ -226,6 +251,8 @@
         mode: "0644"
       changed_when: false
       delegate_to: localhost
+      vars:
+        ansible_become: false
       run_once: true
 
     - name: Fail if the drill went wrong

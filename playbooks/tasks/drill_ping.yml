@@ -5,6 +5,8 @@
   register: drill_file
   changed_when: false
   delegate_to: "{{ drill_prober }}"
+  vars:
+    ansible_become: "{{ drill_become[drill_prober] }}"
   run_once: true
 
 # It only sends a few pings until the file says that the holder has seen them: elsewhere, somebody else may have the addresses.
@@ -18,6 +20,8 @@
   register: drill_probing
   changed_when: false
   delegate_to: "{{ drill_prober }}"
+  vars:
+    ansible_become: "{{ drill_become[drill_prober] }}"
   run_once: true
 
 - name: Ask the holder whether it sees the pings

@@ -19,6 +19,8 @@
         state: absent
       changed_when: false
       delegate_to: "{{ drill_prober }}"
+      vars:
+        ansible_become: "{{ drill_become[drill_prober] }}"
       run_once: true
 
     - name: Ping the public addresses

@@ -6,6 +6,8 @@
   register: tcp_file
   changed_when: false
   delegate_to: "{{ tcp_host }}"
+  vars:
+    ansible_become: "{{ drill_become[tcp_host] }}"
   run_once: true
 
 - name: Start the TCP connections' end on {{ tcp_host }}
@@ -19,6 +21,8 @@
   register: tcp_job
   changed_when: false
   delegate_to: "{{ tcp_host }}"
+  vars:
+    ansible_become: "{{ drill_become[tcp_host] }}"
   run_once: true
 
 - name: Remember it
@@ -33,6 +37,8 @@
     timeout: 120
   register: tcp_ready
   delegate_to: "{{ tcp_host }}"
+  vars:
+    ansible_become: "{{ drill_become[tcp_host] }}"
   run_once: true
 
 - name: Say why it is not; nothing was moved
@@ -43,4 +49,6 @@
   delay: 1
   when: tcp_ready.match_groups == ['failed']
   delegate_to: "{{ tcp_host }}"
+  vars:
+    ansible_become: "{{ drill_become[tcp_host] }}"
   run_once: true

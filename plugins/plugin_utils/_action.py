@@ -17,8 +17,10 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, ClassVar
 
+from ansible.constants import LOCALHOST
 from ansible.errors import AnsibleError
 from ansible.module_utils.common.yaml import yaml_load
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.release import __version__
 from ansible.utils.unsafe_proxy import wrap_var
@@ -193,6 +195,14 @@ class Action(ActionBase):
     def variable_of(self, host: str, name: str, default: Any = None) -> Any:
         """Return a variable or a fact of another host."""
         return self.hostvars[host].get(name, default)
+
+    def becomes_on(self, host: str) -> bool:
+        """Return whether a task that is delegated to a host should use `become`: as configured, but never locally."""
+        # Ansible gives a host that the inventory lacks the variables of `all`, which this node has too.
+        known = self.hostvars[host if host in self.hostvars else self.node]
+        if host in LOCALHOST or str(known.get("ansible_connection")).rpartition(".")[2] == "local":
+            return False
+        return bool(boolean(known.get("ansible_become", self._task.become), strict=False))
 
     def render(self, template: str, more: Mapping[str, Any] | None = None) -> str:
         """Return the text of a template of the role, rendered with the task's variables and with more."""

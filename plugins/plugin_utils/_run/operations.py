@@ -107,7 +107,8 @@ def plan_drill(
     plan = drill_plan(nodes, known, "answer", kind, group, prober, flows, connections, server)
     if problems := plan.pop("problems"):
         raise RefusalError("\n- ".join(["There can be no drill. Nothing was moved.", *problems]))
-    return {**plan, "token": secrets.token_hex(8)}
+    become = {host: task.becomes_on(host) for host in (prober, server) if host}
+    return {**plan, "token": secrets.token_hex(8), "become": become}
 
 
 def plan_public_drill(_task: Action, *, plan: dict[str, Any], public: dict[str, Any]) -> Result:
@@ -140,6 +141,8 @@ def judge_drill(
     measurement = (plan, measured, began, survival)
     result = drill_result(nodes, known, "answer", "journal", *measurement)
     notes = [f"{name} was not measured: it has no public address" for name in plan.get("unpinged", ())]
+    if program := measured.get("program"):
+        notes.append(f"measured with {program}, whose pings were up to {measured['resolution'] * 1000:.0f} ms apart")
     summary = "\n- ".join([f"{result['verdict']} See {path}", *result["problems"], *notes])
     return {"well": result["well"], "summary": summary, "page": result["page"]}
 
