@@ -52,7 +52,7 @@ class Pacemaker(Role):
             result["ids"] = cluster.node_ids()
             result |= cluster.work_on(task.node, task.render("corosync.conf.j2", {"__pacemaker_ids": result["ids"]}))
         if serves and self.purpose != "forget":
-            result["repositories"] = self._repositories()
+            result["repositories"] = self._repositories(is_member=task.node in result["members"])
             services = model.get("services", [])
             result["units"] = self._units(_units.of_services(services))
             if self.purpose == "check" and (unwatched := _units.unwatched(services, _units.parse(result["units"]))):
@@ -99,7 +99,7 @@ class Pacemaker(Role):
             yield "the password of pcs has to be tried"
         yield from (f"the repository {name} is disabled" for name in self.planned["repositories"])
 
-    def _repositories(self) -> list[str]:
+    def _repositories(self, is_member: bool) -> list[str]:
         facts = self.task.variables["ansible_facts"]
         if facts["pkg_mgr"] == "apt" or self.model.get("engine", self.name) != self.name:
             return []
@@ -107,7 +107,11 @@ class Pacemaker(Role):
             # The preflight has asked dnf already.
             return list(self.internal("repositories"))
         system = f"{self.task.node} ({facts['distribution']})"
-        return repositories.to_enable(system, self.internal("usual_repositories"), self.task.command)
+        enabling = repositories.to_enable(system, self.internal("usual_repositories"), self.task.command)
+        # The preflight comes before the cloud's objects. A member has its packages, so an idle run asks nothing more.
+        if self.purpose == "check" and not is_member:
+            repositories.check_offered(system, self.internal("packages"), enabling, self.task.command)
+        return enabling
 
     def _check_options(self) -> None:
         distribution = self.task.variables["ansible_facts"]["distribution"]

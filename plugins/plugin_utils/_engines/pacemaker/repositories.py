@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Find the repository with Pacemaker's packages on a node with dnf."""
+"""Find the repository with Pacemaker's packages on a node with dnf, and make sure that it has all of them."""
 
 from __future__ import annotations
 
@@ -14,9 +14,12 @@ from ..._problems import RefusalError
 _DNF = ("env", "LC_ALL=C", "dnf", "--quiet")
 # ULN puts it into the middle of a name, and OS Management Hub at its end.
 _ARCHITECTURE = re.compile(r"[_-](x86_64|aarch64)")
+_NOT_INSTALLED = re.compile(r"^package (\S+) is not installed", re.MULTILINE)
+
+Run = Callable[[Sequence[str]], Mapping[str, Any]]
 
 
-def to_enable(system: str, usual: Sequence[str], run: Callable[[Sequence[str]], Mapping[str, Any]]) -> list[str]:
+def to_enable(system: str, usual: Sequence[str], run: Run) -> list[str]:
     """Return the repositories that the node needs and has not enabled. Raises RefusalError if it has none.
 
     :param system: the node and its distribution, for the message
@@ -41,3 +44,28 @@ def to_enable(system: str, usual: Sequence[str], run: Callable[[Sequence[str]], 
         "with subscription-manager. Amazon Linux has none at all: set cloudvip_engine: keepalived there. Nothing was "
         f"touched. {offered['stderr']}".strip()
     )
+
+
+def check_offered(system: str, packages: Sequence[str], enabling: Sequence[str], run: Run) -> None:
+    """Raise RefusalError unless each package is installed or in a repository, which may lack it for an architecture.
+
+    :param enabling: the repositories that the run will enable
+    """
+    missing = _NOT_INSTALLED.findall(run(["env", "LC_ALL=C", "rpm", "--query", *packages])["stdout"])
+    if not missing:
+        return
+    options = [f"--enablerepo={name}" for name in enabling]
+    found = run([*_DNF, *options, "repoquery", "--queryformat=%{name}/%{arch} ", *missing])
+    if found["rc"] != 0:
+        raise RefusalError(
+            f"{system} cannot look for {', '.join(missing)} in its repositories. Make dnf makecache work there. "
+            f"Nothing was touched. {found['stderr']}".strip()
+        )
+    # Oracle's repositories also list source packages.
+    offered = {word.partition("/")[0] for word in found["stdout"].split() if not word.endswith("/src")}
+    if lacking := [name for name in missing if name not in offered]:
+        raise RefusalError(
+            f"cloudvip_engine = 'pacemaker': expected its packages; no repository of {system} has {', '.join(lacking)} "
+            "for that node's architecture. Enable one that has them, use machines of another architecture, or set "
+            "cloudvip_engine: keepalived. Nothing was touched."
+        )

@@ -3,7 +3,10 @@
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._host import left_to_ocid
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.repositories import to_enable
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.repositories import (
+    check_offered,
+    to_enable,
+)
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.node import plan_for
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.plan import placement_warnings
@@ -30,6 +33,35 @@ def test_a_mirror_with_pacemaker_is_enough():
 def test_a_system_without_pacemaker_is_refused_with_the_way_out():
     with pytest.raises(RefusalError, match=r"n1 .Amazon. has none.*cloudvip_engine: keepalived"):
         to_enable("n1 (Amazon)", [], dnf("amazonlinux Amazon Linux 2023 enabled"))
+
+
+def without_pcs(offered, status=0):
+    """A node that has Pacemaker but not pcs, and whose dnf finds something only with ol9_addons."""
+
+    def run(argv):
+        if "rpm" in argv:
+            return {"rc": 1, "stdout": "pacemaker-2.1.9-1.el9.aarch64\npackage pcs is not installed", "stderr": ""}
+        said = offered if "--enablerepo=ol9_addons" in argv else ""
+        return {"rc": status, "stdout": said, "stderr": "Failed to download metadata" if status else ""}
+
+    return run
+
+
+def test_a_package_may_come_from_the_repository_that_the_run_will_enable():
+    check_offered("n1", ["pacemaker", "pcs"], ["ol9_addons"], without_pcs("pcs/aarch64 \npcs/src"))
+
+
+@pytest.mark.parametrize(
+    ("run", "said"),
+    [
+        (without_pcs(""), "no repository of n1 has pcs for .* cloudvip_engine: keepalived"),
+        (without_pcs("pcs/src"), "no repository of n1 has pcs for"),
+        (without_pcs("", status=1), "cannot look for pcs .* Failed to download metadata"),
+    ],
+)
+def test_a_package_that_cannot_be_installed_is_refused(run, said):
+    with pytest.raises(RefusalError, match=said):
+        check_offered("n1", ["pacemaker", "pcs"], ["ol9_addons"], run)
 
 
 @pytest.mark.parametrize(

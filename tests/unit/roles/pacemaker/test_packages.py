@@ -12,6 +12,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import Refus
 
 from tests.unit.interpreter import ROOT
 from tests.unit.playing import play
+from tests.unit.roles.fake_nodes import Nodes
 
 
 def role(folder, **replaced):
@@ -76,3 +77,23 @@ def test_the_host_of_the_quorum_device_gets_its_own_repositories(tmp_path):
     )
 
     assert "from ol8_addons." in found.output
+
+
+def test_the_preflight_refuses_a_new_node_without_packages_and_spares_a_member_the_search(tmp_path):
+    nodes = Nodes(tmp_path, ("member", "new"))
+    (tmp_path / "member/etc/corosync").mkdir()
+    (tmp_path / "member/etc/corosync/authkey").write_text("of the cluster")
+    for name, said in {"dnf": "ol9_addons Addons enabled", "rpm": "package pcs is not installed"}.items():
+        (tmp_path / "bin" / name).write_text(f'#!/bin/sh\necho "$NODE {name}" >>{tmp_path}/calls\necho {said}\n')
+        (tmp_path / "bin" / name).chmod(0o755)
+    addresses = {"member": "192.0.2.11", "new": "192.0.2.12"}
+    model = {"engine": "pacemaker", "cluster": "web", "groups": [], "nodes": nodes.names, "addresses": addresses}
+    facts = {"os_family": "RedHat", "distribution": "OracleLinux", "distribution_major_version": "9", "pkg_mgr": "dnf"}
+
+    good, _, output = nodes.play(
+        "pacemaker", "preflight", cloudvip_nodes=nodes.names, cloudvip_model=model, ansible_facts=facts
+    )
+
+    assert not good
+    assert "no repository of new (OracleLinux) has pcs" in output, output
+    assert [call for call in nodes.calls() if call.startswith("member")] == ["member dnf"]
