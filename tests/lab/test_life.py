@@ -2,7 +2,7 @@
 """The whole life of a cluster, with each engine, on hosts where other things live.
 
 It gets a service, a hook and a VIP; a run goes wrong; nodes die, come back and leave; it is updated, and one day it
-goes. Each test builds on the ones before it.
+goes. Each test builds on the ones before it. With keepalived, an ordinary user without sudo runs every playbook.
 """
 
 from __future__ import annotations
@@ -10,6 +10,7 @@ from __future__ import annotations
 import contextlib
 import json
 import shutil
+import subprocess
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -20,8 +21,9 @@ from lab.probe import Probe, Target, plan_targets
 from tests.lab import bystanders
 from tests.lab.canary import traces
 from tests.lab.conftest import ENGINES, ROOT, Lab, Play, wait_until
-from tests.lab.inventories import extra
+from tests.lab.inventories import copy_of_checkout, extra
 from tests.lab.moves import slow_cloud, without_a_gap
+from tests.lab.unprivileged import User, ordinary_user
 from tests.lab.web import SECRET, WANTED, install_service, listening, pid
 
 pytestmark = pytest.mark.life
@@ -53,6 +55,7 @@ class Life:
     """A cluster and its inventory, which changes.
 
     hosts: the machine of each node. untouched: what each machine was like before the first run.
+    user: who runs the playbooks, if not root.
     """
 
     lab: Lab
@@ -62,6 +65,15 @@ class Life:
     vips: tuple[str, ...] = (STAYING,)
     variables: dict = field(default_factory=dict)
     untouched: dict = field(default_factory=dict)
+    user: User | None = None
+
+    def hand_to(self, user: User) -> None:
+        """Let an ordinary user run the playbooks, with an inventory that asks for sudo on every host."""
+        copy_of_checkout(user.collection)
+        self.user, self.inventory = user, Path(shutil.copytree(self.inventory, user.directory / "inventory"))
+        with (self.inventory / "group_vars/all.yml").open("a") as variables:
+            variables.write("ansible_become: true\n")
+        subprocess.run(["chmod", "--recursive", "a+rX", user.collection, self.inventory], check=True)
 
     def play(self, *arguments: str, playbook: str = "site.yml", absent: str = "") -> Play:
         """Run a playbook with the inventory as it is now. absent: a VIP that is to go."""
@@ -72,7 +84,13 @@ class Life:
             vips.append({"name": "leaving", "address": absent, "prefix": 24, "state": "absent"})
         variables = {"cloudvip_engine": self.engine, "cloudvip_vips": vips, **self.variables}
         (self.inventory / "group_vars/pair.yml").write_text(json.dumps({"cloudvip_profile": "balanced", **variables}))
-        play = self.lab.play(str(self.inventory), "--diff", "-vv", *arguments, playbook=playbook)
+        options = ("--diff", "-vv", *arguments)
+        if self.user:
+            path = str(self.user.collection / playbook)
+            done = self.user.run("ansible-playbook", path, "-i", str(self.inventory), *options)
+            play = Play(done.returncode, done.stdout + done.stderr)
+        else:
+            play = self.lab.play(str(self.inventory), *options, playbook=playbook)
         assert [line for line in play.output.splitlines() if SECRET in line] == []
         return play
 
@@ -124,8 +142,11 @@ def life(lab: Lab, request: pytest.FixtureRequest, tmp_path_factory: pytest.Temp
     life = Life(lab, request.param, inventory)
     for machine in life.hosts.values():
         life.move_in(machine)
-    life.run()
-    yield life
+    with contextlib.ExitStack() as stack:
+        if life.engine == "keepalived":
+            life.hand_to(stack.enter_context(ordinary_user()))
+        life.run()
+        yield life
     lab.down()
 
 
@@ -216,13 +237,14 @@ def test_the_playbooks_that_look_say_what_has_happened_and_that_all_is_well(life
 
 
 @with_engine("keepalived")
-def test_a_drill_moves_the_vips_and_reports_it(life: Life, tmp_path: Path) -> None:
-    holder, report = life.holder(), tmp_path / "drill.html"
+def test_a_drill_by_a_user_without_ping_sockets_moves_the_vips_and_reports_it(life: Life) -> None:
+    holder = life.holder()
 
-    life.run(*extra(drill_report=str(report)), playbook="playbooks/drill.yml")
+    drill = life.run(playbook="playbooks/drill.yml")
 
     assert life.holder() != holder
-    assert STAYING in report.read_text()
+    assert "measured with /usr/bin/ping" in " ".join(drill.output.split())
+    assert STAYING in (life.user.home / "drill.html").read_text()
 
 
 @pytest.mark.long
