@@ -324,8 +324,10 @@ WATCH = 5.0
 WATCH_PAUSE = 0.1
 # How crm_simulate names what the cluster still has to do on a node.
 ACTION = re.compile(r"\* (Resource action:|Cluster action:|Fencing )")
-# The last line of crm_verify, if it has complained about a configuration.
+# The exit status of crm_verify if it has complained about a configuration.
 INVALID = 78
+# Its last line if there are only warnings: up to Pacemaker 3.0.1, and since 3.0.2.
+ONLY_WARNINGS = re.compile("warnings|may need attention", re.IGNORECASE)
 
 ARGUMENTS: Dict[str, Any] = {
     "properties": {"type": "dict", "default": {}},
@@ -464,7 +466,7 @@ class Cluster:
             return []
         known = self._check(before)[1]
         new = [line for line in said if line not in known]
-        harmless = "warnings" in said[-1].lower() if said else False
+        harmless = said and ONLY_WARNINGS.search(said[-1])
         if not harmless and any("warning:" not in line for line in new):
             raise _cib.CibError(f"crm_verify --xml-file failed with status {rc}: {'; '.join(new)}")
         # Pacemaker 2.1.5 prints nothing but the last line for a change that removes a running service.

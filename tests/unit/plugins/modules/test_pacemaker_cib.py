@@ -68,7 +68,8 @@ elif tool == "crm_verify" and "finds" in there:
     said = [text for cause, text in found if cause in checked]
     worst = "errors" if "error:" in str(said) else "warnings"
     if said:
-        print(*said, "Configuration invalid (with " + worst + ")", sep="\\n", file=sys.stderr)
+        last = read(worst) if worst in there else "Configuration invalid (with " + worst + ")"
+        print(*said, last, sep="\\n", file=sys.stderr)
         sys.exit(78)
 elif tool == "crm_simulate" and args[0] == "--live-check":
     action, _, later = read("to_do").partition("\\n")
@@ -282,6 +283,17 @@ def test_neither_warnings_nor_what_was_wrong_before_keep_a_change_off(
     assert answer["changed"] is True
     assert cluster.calls() == [READY, QUERY, VERIFY, VERIFY, DIFF, PATCH, SETTLE, QUERY, READY]
     assert warnings == told
+
+
+def test_the_first_warning_of_pacemaker_3_0_2_keeps_no_change_off(
+    run: Run, cluster: Cluster, warnings: list[str]
+) -> None:
+    """Its last line no longer has the word "warnings"."""
+    (cluster.state / "finds").write_text(NEW)
+    (cluster.state / "warnings").write_text("Configuration may need attention")
+
+    assert push(run)["changed"] is True
+    assert warnings == ["crm_verify: warning: of the change; Configuration may need attention"]
 
 
 @pytest.mark.parametrize("before", ["", OLD, OLD.replace("error", "warning")])
