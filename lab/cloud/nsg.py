@@ -257,7 +257,7 @@ def parse_rule(call: Call, data: Mapping[str, Any]) -> SecurityRule:
         peer,
         peer_type,
         _ports(call, data, protocol),
-        bool(typed(data, "isStateless", bool)),
+        typed(data, "isStateless", bool),
         typed(data, "description", str),
     )
 

@@ -30,7 +30,8 @@ PeerType = Literal["CIDR_BLOCK", "NETWORK_SECURITY_GROUP"]
 class SecurityRule:
     """`peer` is the source of a rule for ingress and the destination of one for egress: a CIDR, or a group's OCID.
 
-    `protocol` is `all` or a number, `ports` the destination's (None: all of them).
+    `protocol` is `all` or a number, `ports` the destination's (None: all of them). As in OCI, `is_stateless` stays None
+    if the rule's author has left it out.
     """
 
     direction: Direction
@@ -38,7 +39,7 @@ class SecurityRule:
     peer: str
     peer_type: PeerType
     ports: tuple[int, int] | None = None
-    is_stateless: bool = False
+    is_stateless: bool | None = False
     description: str | None = None
     id: str = field(default_factory=lambda: secrets.token_hex(3).upper())
     time_created: str = field(default_factory=now)

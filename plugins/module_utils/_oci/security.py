@@ -38,17 +38,20 @@ def rule_of(rule: Rule, is_stateless: bool = False, source_ports: Ports = None, 
     return Rule(rule.direction, rule.protocol, rule.peer, rule.ports, rule.description, (*more.items(), ("icmp", icmp)))
 
 
-def unconfirmed(wanted: Iterable[Rule], there: Collection[Rule]) -> list[Rule]:
-    """Return the wanted rules that a group has only without their description or without their ports.
+def unconfirmed(wanted: Iterable[Rule], there: Collection[Rule]) -> dict[Rule, str]:
+    """Return the wanted rules that a group has only without their description or their ports, with that field's name.
 
     Both fields are optional, so the response may have omitted them. Such a rule lets the traffic through either way.
     """
-    return [
-        rule
+    return {
+        rule: field
         for rule in wanted
-        if rule not in there
-        if rule_of(replace(rule, description="")) in there or rule_of(replace(rule, ports=None)) in there
-    ]
+        for field, without in (
+            ("description", replace(rule, description="")),
+            ("udpOptions.destinationPortRange", replace(rule, ports=None)),
+        )
+        if rule not in there and rule_of(without) in there
+    }
 
 
 class Security(Caller):

@@ -159,6 +159,7 @@ def made(tenancy):
 def brought(tenancy):
     """A cluster that uses a person's objects, and gives them back."""
     site = Site.full(tenancy)
+    site.variables["engine"] = "pacemaker"
     tenancy.bring(site)
     return site
 

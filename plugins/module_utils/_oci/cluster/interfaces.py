@@ -11,6 +11,7 @@ from functools import partial
 from ..._cloud.ownership import Mark, let_go
 from ..._cloud.security_group import Request, choose, plan_group
 from ..._cloud.steps import Plan, Step
+from ..._fields import MissingFieldError
 from ..._security_rules import parse
 from ..foreign import security_problems
 from ..marks import MOST_TAGS, mark_of
@@ -44,7 +45,13 @@ def _security_group(seen: Survey) -> Plan:
     members = [node.interfaces[0].id for node in cluster.nodes if node.interfaces[0].id in seen.vnics]
     request = Request(name, cluster.name, not cluster.is_removed, parse(cluster.rules, MOST_RULES, rule_of), members)
     found = choose(request, seen.security_groups)
-    present = unconfirmed(request.rules, [rule for group in found for rule in group.rules.values()])
+    rules = [rule for group in found if seen.has_mark(group.mark) for rule in group.rules.values()]
+    present = unconfirmed(request.rules, rules)
+    if present and cluster.is_removed and any(group.mark and not group.mark.is_made for group in found):
+        # The group stays, and only the missing field tells the cluster's rules from those of the group's owner.
+        field = next(iter(present.values()))
+        error = MissingFieldError("ListNetworkSecurityGroupSecurityRules", field, f"a rule of {found[0].name}")
+        return Plan(problems=[f"{error} If the rule is yours, give it a description of your own."])
     request = replace(request, rules=[rule for rule in request.rules if rule not in present])
     todo = plan_group(VcnGroups(seen.cloud, seen.settings["compartment_id"], seen.vcn_id), request, found)
     for group in (group for group in found if request.is_wanted and group.mark is None):

@@ -169,7 +169,7 @@ def test_rules_are_added_changed_and_removed_by_their_ids(lab: Running, network:
         {**peers, "protocol": "6", "tcp_options": ports, "description": "pcsd"},
         {**ANYWHERE, "protocol": "112"},
     )
-    assert (pcsd.direction, pcsd.source, pcsd.is_stateless, pcsd.is_valid) == ("INGRESS", group, False, True)
+    assert (pcsd.direction, pcsd.source, pcsd.is_stateless, pcsd.is_valid) == ("INGRESS", group, None, True)
     assert (pcsd.tcp_options, pcsd.description) == (ports, "pcsd")
 
     narrower = UpdateSecurityRuleDetails(id=vrrp.id, protocol="112", is_stateless=True, **peers)
