@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 from .._cloud_errors import CloudError as AnyCloudError
@@ -14,6 +15,8 @@ from .._cloud_errors import Kind
 _OVERTAKEN = frozenset({"IpAddressAlreadyAllocated", "SecurityGroupRuleExists", "FloatingIPPortAlreadyAssociated"})
 _LATER = frozenset({429, 502, 503, 504})
 _AUTHENTICATION = "Authentication"
+# What follows the collection in the path of an access rule, by method. Tags are below their object.
+_RULE_ENDS = {"POST": "", "PUT": "/**", "DELETE": "/*"}
 _LOG_IN_AGAIN = (
     "Keystone does not accept the credentials: they are wrong, have expired or were deleted. Put a new application "
     "credential, password or token into clouds.yaml or the OS_ variables, and test it with `openstack token issue`."
@@ -57,7 +60,8 @@ def classify(operation: str, error: Exception) -> CloudError | None:
         code = _neutron_type(error.response)
         where = operation if error.response is None else f"{operation} ({error.response.url.partition('?')[0]})"
         message = error.details if isinstance(error.details, str) else str(error)
-        return CloudError(where, _kind(status, code), status, code, message, error.request_id)
+        way_out = _access_rule(error.response) if status == 401 else ""
+        return CloudError(where, _kind(status, code), status, code, message, error.request_id, way_out=way_out)
     if isinstance(error, authentication.HttpError):
         status = int(error.http_status)
         return CloudError(_AUTHENTICATION, _kind(status, ""), status, "", f"{error.message} ({error.url})")
@@ -69,6 +73,16 @@ def classify(operation: str, error: Exception) -> CloudError | None:
     if isinstance(error, (exceptions.SDKException, authentication.ClientException)):
         return CloudError(operation, "refused", 0, type(error).__name__, str(error))
     return None
+
+
+def _access_rule(response: Any) -> str:
+    """Name the access rule that permits a request to Neutron, as the manual writes it."""
+    collection = None if response is None else re.search(r"/v2\.0/([\w-]+)", response.url)
+    if collection is None:
+        return ""
+    method = response.request.method
+    path = f"/**/{collection[1]}{_RULE_ENDS[method]}" if method in _RULE_ENDS else "/**"
+    return f"The access rule for this call is `{method} {path}`, for the service network."
 
 
 def _neutron_type(response: Any) -> str:
