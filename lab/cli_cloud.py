@@ -20,7 +20,7 @@ from lab.openstack import installation
 from lab.topology import API_ADDRESS
 
 # Terraform's provider looks for Oracle's own host with every client that is not listed.
-_CLIENTS = (
+CLIENTS = (
     *("oci_core.VirtualNetworkClient", "oci_core.ComputeClient", "oci_core.BlockstorageClient"),
     *("oci_identity.IdentityClient", "oci_work_requests.WorkRequestClient"),
 )
@@ -47,7 +47,7 @@ def _of_oci() -> dict[str, object]:
         "OCI_CLI_CERT_BUNDLE": authority,
         # If it is set, the SDK's HTTP library prefers it.
         **({"REQUESTS_CA_BUNDLE": _also_trusting(authority)} if os.environ.get("REQUESTS_CA_BUNDLE") else {}),
-        "CLIENT_HOST_OVERRIDES": ";".join(f"{client}={url}" for client in _CLIENTS),
+        "CLIENT_HOST_OVERRIDES": ";".join(f"{client}={url}" for client in CLIENTS),
         "custom_cert_location": authority,
         "TF_VAR_tenancy_ocid": profile["tenancy"],
         "TF_VAR_user_ocid": profile["user"],

@@ -6,6 +6,7 @@ The lab has one VCN with one internet gateway, and derives each OCID from the na
 
 from __future__ import annotations
 
+import re
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from ipaddress import IPv4Network
@@ -14,15 +15,19 @@ from typing import Any, NamedTuple
 from lab.cloud import iaas, nsg
 from lab.cloud.call import Call, Operation, Reply, page
 from lab.cloud.errors import ApiError, invalid, missing, not_found
-from lab.cloud.names import COMPARTMENT_ID, availability_domain
-from lab.cloud.records import find, now
+from lab.cloud.names import AVAILABILITY_DOMAINS, COMPARTMENT_ID, TENANCY_ID, availability_domain
+from lab.cloud.records import changed, find, now
 from lab.cloud.security import SecurityList
 from lab.cloud.state import Cloud, Instance
 from lab.cloud.state.building import refuse_in_use
 from lab.topology import ocid
 
 _BASE = "/20160918"
-_IMAGE = ocid("image", "lab")
+# Oracle may choose the same fault domain for all instances that name none, so the lab does.
+_CHOSEN_FAULT_DOMAIN = "FAULT-DOMAIN-2"
+# A change of these attributes restarts a running instance.
+_HARDWARE = ("shape", "shapeConfig", "faultDomain")
+_SETTINGS = ("instanceOptions", "displayName", "metadata", "extendedMetadata", "freeformTags", "definedTags")
 _RULES = ("ingressSecurityRules", "egressSecurityRules")
 Body = dict[str, Any]
 
@@ -102,23 +107,57 @@ async def _add_subnet(call: Call, _: str, body: Body) -> None:
     )
 
 
+def _image_for(shape: str) -> str:
+    return ocid("image", "aarch64" if re.search(r"\.A\d\.", shape) else "x86_64")
+
+
+def _check_shape(instance: Body) -> None:
+    shape, image = instance["shape"], instance["sourceDetails"]["imageId"]
+    if image != _image_for(shape):
+        raise invalid(f"Shape {shape} is not valid for image {image}.")
+
+
 async def _launch(call: Call, key: str, body: Body) -> None:
+    call.require(COMPARTMENT_ID, "INSTANCE_IMAGE_READ", "VNIC_CREATE", "VNIC_ATTACH", "SUBNET_ATTACH")
+    call.require(TENANCY_ID, "APP_CATALOG_LISTING_READ")
     known = ("subnetId", "privateIp", "assignPublicIp", "assignPrivateDnsRecord", "assignIpv6Ip", "skipSourceDestCheck")
     # The provider sends empty lists and maps for what a configuration does not mention.
     vnic = call.known({k: v for k, v in body.pop("createVnicDetails").items() if v not in ([], {}, "")}, *known)
-    if body["sourceDetails"]["imageId"] != _IMAGE or body["availabilityDomain"] != availability_domain("AD-1"):
+    if body["availabilityDomain"] not in map(availability_domain, AVAILABILITY_DOMAINS):
         raise not_found()
-    instance = Instance(
-        key, body["displayName"], body["availabilityDomain"], "PROVISIONING", now(), body["faultDomain"]
-    )
+    _check_shape(body)
+    if call.cloud.refuses_legacy_imds and not body.get("instanceOptions", {}).get("areLegacyImdsEndpointsDisabled"):
+        raise invalid("Invalid instanceOptions.areLegacyImdsEndpointsDisabled: false, by the limit imds-disable-v1.")
+    fault_domain = body.get("faultDomain", _CHOSEN_FAULT_DOMAIN)
+    instance = Instance(key, body["displayName"], body["availabilityDomain"], "PROVISIONING", now(), fault_domain)
     instance = replace(instance, ssh_keys=body.get("metadata", {}).get("ssh_authorized_keys", ""))
     await call.cloud.launch(instance, vnic["subnetId"], vnic.get("privateIp"), public=vnic.get("assignPublicIp", True))
 
 
+async def _update_instance(call: Call) -> Reply:
+    call.require(COMPARTMENT_ID, "INSTANCE_UPDATE")
+    cloud, old = call.cloud, find(call.cloud.instances, call.path["id"], call.if_match)
+    if old.id not in cloud.given:
+        raise invalid("The lab updates only instances that a client has launched.")
+    body = call.body(*_HARDWARE, *_SETTINGS)
+    before = {"faultDomain": old.fault_domain, **cloud.given[old.id]}
+    after = {**before, **body}
+    _check_shape(after)
+    cloud.given[old.id] = after
+    cloud.instances[old.id] = changed(old, fault_domain=after["faultDomain"])
+    if old.lifecycle_state == "RUNNING" and any(before.get(key) != after.get(key) for key in _HARDWARE):
+        await cloud.instance_action(old.id, "SOFTRESET")
+    reply = await iaas.get_instance(call)
+    # Terraform's provider crashes without this header, and would ask Oracle's own host for a work request in spite of
+    # CLIENT_HOST_OVERRIDES. With an empty list, it polls the instance instead.
+    return replace(reply, headers={**reply.headers, "opc-work-request-id": ","})
+
+
 async def _list_images(call: Call) -> Reply:
-    """Whatever is asked for, an instance has the release that `lab up` was given."""
+    """Each architecture has one image. With either, an instance has the release that `lab up` was given."""
     call.require(COMPARTMENT_ID, "INSTANCE_IMAGE_INSPECT")
-    return page(call, [{"id": _IMAGE, "displayName": "lab", "lifecycleState": "AVAILABLE"}])
+    image = _image_for(call.query.get("shape", ""))
+    return page(call, [{"id": image, "displayName": "lab", "lifecycleState": "AVAILABLE"}])
 
 
 async def _list_boot_volumes(call: Call) -> Reply:
@@ -127,7 +166,10 @@ async def _list_boot_volumes(call: Call) -> Reply:
 
 
 class _Kind(NamedTuple):
-    """name: as in a permission. keys: the attributes that the lab knows, beside the name, compartment and VCN."""
+    """name: as in a permission. keys: the attributes that the lab knows, beside the name, compartment and VCN.
+
+    to_delete: the permissions that a deletion needs on other kinds of objects.
+    """
 
     name: str
     path: str
@@ -135,6 +177,7 @@ class _Kind(NamedTuple):
     add: Callable[[Call, str, Body], Awaitable[None]]
     get: Callable[[Call], Awaitable[Reply]]
     remove: Callable[[Cloud, str], Awaitable[None]]
+    to_delete: tuple[str, ...] = ()
 
     @property
     def title(self) -> str:
@@ -156,7 +199,7 @@ class _Kind(NamedTuple):
         return await self.get(replace(call, path={"id": key}))
 
     async def delete(self, call: Call) -> Reply:
-        call.require(COMPARTMENT_ID, f"{self.name}_DELETE")
+        call.require(COMPARTMENT_ID, f"{self.name}_DELETE", *self.to_delete)
         key = call.path["id"]
         if key not in call.cloud.given or not key.startswith(f"ocid1.{self.title.lower()}."):
             raise not_found()
@@ -174,7 +217,9 @@ _OF_INSTANCE = (
     "metadata",
     "sourceDetails",
     "createVnicDetails",
+    "instanceOptions",
 )
+_TO_TERMINATE = ("VNIC_DELETE", "SUBNET_DETACH", "VOLUME_ATTACHMENT_DELETE", "VOLUME_WRITE", "INSTANCE_DETACH_VOLUME")
 _KINDS = (
     _Kind("VCN", "vcns", ("cidrBlocks",), _add_vcn, iaas.get_vcn, _delete_vcn),
     _Kind("INTERNET_GATEWAY", "internetGateways", ("isEnabled",), _add_gateway, _get_gateway, _delete_gateway),
@@ -185,7 +230,7 @@ _KINDS = (
         "SECURITY_LIST", "securityLists", _RULES, _put_security_list, nsg.get_security_list, Cloud.delete_security_list
     ),
     _Kind("SUBNET", "subnets", _OF_SUBNET, _add_subnet, iaas.get_subnet, Cloud.delete_subnet),
-    _Kind("INSTANCE", "instances", _OF_INSTANCE, _launch, iaas.get_instance, Cloud.scrap),
+    _Kind("INSTANCE", "instances", _OF_INSTANCE, _launch, iaas.get_instance, Cloud.scrap, _TO_TERMINATE),
 )
 
 OPERATIONS = (
@@ -193,6 +238,7 @@ OPERATIONS = (
     *(Operation(f"Delete{kind.title}", "DELETE", f"{_BASE}/{kind.path}/{{id}}", kind.delete) for kind in _KINDS),
     Operation("GetInternetGateway", "GET", f"{_BASE}/internetGateways/{{id}}", _get_gateway),
     Operation("UpdateSecurityList", "PUT", f"{_BASE}/securityLists/{{id}}", _update_security_list),
+    Operation("UpdateInstance", "PUT", f"{_BASE}/instances/{{id}}", _update_instance),
     Operation("ListImages", "GET", f"{_BASE}/images", _list_images),
     Operation("ListBootVolumeAttachments", "GET", f"{_BASE}/bootVolumeAttachments", _list_boot_volumes),
 )

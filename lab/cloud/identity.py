@@ -10,6 +10,7 @@ from lab.cloud.call import Call, Operation, Reply, page, typed
 from lab.cloud.errors import ApiError, invalid, missing, not_found
 from lab.cloud.iam import DynamicGroup, Policy
 from lab.cloud.names import (
+    AVAILABILITY_DOMAINS,
     COMPARTMENTS,
     DEFAULT_DOMAIN,
     DOMAINS,
@@ -310,7 +311,7 @@ def _domain(call: Call, name: str) -> dict[str, Any]:
 async def list_availability_domains(call: Call) -> Reply:
     compartment_id = call.needed("compartmentId")
     call.require(compartment_id, "COMPARTMENT_INSPECT")
-    names = sorted({availability_domain("AD-1"), *(i.availability_domain for i in call.cloud.instances.values())})
+    names = map(availability_domain, AVAILABILITY_DOMAINS)
     return Reply([{"name": n, "id": ocid("availabilitydomain", n), "compartmentId": compartment_id} for n in names])
 
 

@@ -26,6 +26,7 @@ DEFAULT_DOMAIN = "Default"
 """The identity domain of the classic identity API."""
 FURTHER_DOMAIN = "OracleIdentityCloudService"
 DOMAINS = (DEFAULT_DOMAIN, FURTHER_DOMAIN)
+AVAILABILITY_DOMAINS = ("AD-1", "AD-2", "AD-3")
 
 
 def availability_domain(short: str) -> str:

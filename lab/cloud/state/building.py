@@ -22,6 +22,9 @@ def refuse_in_use(key: str, users: list[str]) -> None:
 
 
 class Building(Vnics):
+    # Whether the tenancy has the limit imds-disable-v1, which refuses a launch with version 1 of the metadata service.
+    refuses_legacy_imds = True
+
     def add_route_table(self, key: str, name: str) -> None:
         table = RouteTable(key, name, (), (), now())
         self._state = replace(self._state, route_tables=added(self.route_tables, table))
