@@ -16,7 +16,7 @@ HostVars = Mapping[str, Mapping[str, Any]]
 
 # The model checks these by itself, or the playbook has derived them.
 _NO_PLACEHOLDERS = (
-    *("vips", "pods", "checks", "notify", "services", "cluster"),
+    *("vips", "pods", "generated_vips", "generated_pods", "checks", "notify", "services", "cluster"),
     *("nodes", "present_nodes", "wanted_nodes", "model", "newest_model"),
 )
 

@@ -21,12 +21,13 @@ from .requests import vips_of
 
 def plan_pods(given: Inputs, cloud: Preview) -> Result:
     """Return the addresses to reserve and the VNICs to attach for the PODs for which a node has no VNIC."""
-    wanted = oci_new_addresses(given.pods, given.cluster, given.vnics)
+    pods = [pod.written for pod in _new_pods(given.pods, given.cluster, given.vnics, given.generated_pods)]
+    wanted = oci_new_addresses(pods, given.cluster, given.vnics)
     planned = cloud.ask("oci_private_ip", cluster=given.cluster, private_ips=wanted)["private_ips"] if wanted else {}
     return {
         # An existing address keeps its name here: only the cluster's plan knows whether a person has brought it.
         "private_ips": [{**each, "display_name": None} if planned[each["address"]]["id"] else each for each in wanted],
-        "attachments": oci_new_vnics(given.pods, given.cluster, given.vnics),
+        "attachments": oci_new_vnics(pods, given.cluster, given.vnics),
     }
 
 
@@ -67,9 +68,9 @@ def oci_new_addresses(pods: object, cluster: str, vnics: Mapping[str, Mapping[st
     ]
 
 
-def _new_pods(pods: object, cluster: str, nodes: Iterable[str]) -> list[Vip]:
+def _new_pods(pods: object, cluster: str, nodes: Iterable[str], generated: object = None) -> list[Vip]:
     try:
-        return new_pods(pods, cluster, list(nodes))
+        return new_pods(pods, cluster, list(nodes), generated)
     except ModelError as error:
         raise RefusalError(str(error)) from error
 

@@ -1,7 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A user's `cloudvip_vips` and `cloudvip_pods` add to the lists that Terraform has generated."""
 
+from collections import defaultdict
+from types import SimpleNamespace
+
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.inputs import Inputs
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.pods import plan_pods
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import review
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.removal import belongings
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._settings import Settings
@@ -57,3 +62,14 @@ def test_a_teardown_names_the_generated_vips_before_it_asks():
     variables |= {"cloudvip_generated_vips": [SERVICE], "cloudvip_generated_pods": [POD]}
 
     assert "VIPs: service 10.20.0.50, shop 10.20.0.51, pod1 10.20.1.50" in belongings(["first1"], {"first1": variables})
+
+
+def test_a_generated_pod_is_attached_beside_the_users():
+    given = Inputs(
+        "first1", {"first1": {"instance_id": "i", "vnics": []}}, cluster="first", pods=[OWN_POD], generated_pods=[POD]
+    )
+    empty_cloud = SimpleNamespace(ask=lambda *_, **__: {"private_ips": defaultdict(lambda: {"id": None})})
+
+    attachments = plan_pods(given, empty_cloud)["attachments"]
+
+    assert [each["subnet_id"] for each in attachments] == [POD["subnet_id"], OWN_POD["subnet_id"]]
