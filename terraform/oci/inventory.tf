@@ -2,8 +2,10 @@ locals {
   private_key_file = trimsuffix(abspath(pathexpand(var.ssh_public_key_file)), ".pub")
 }
 
+# Terraform deletes a changed file at the start of an apply and writes it at the end, so a failure in between would leave no
+# inventory. Therefore it owns only a link to hosts.yml, through which it still notices that the file was edited or deleted.
 resource "local_file" "inventory" {
-  filename             = "${path.module}/../../inventory/${var.name}/hosts.yml"
+  filename             = "${path.module}/../../inventory/${var.name}/.hosts.link"
   file_permission      = "0644"
   directory_permission = "0755"
   content = templatefile("${path.module}/hosts.yml.tftpl", {
@@ -15,9 +17,15 @@ resource "local_file" "inventory" {
       vip            = cidrhost(subnet.cidr_block, 50)
       subnet_id      = subnet.id
       route_table_id = subnet.route_table_id
-      destinations   = [for other, cidr in local.pod_cidrs : cidr if other != pod]
+      is_leaving     = contains(keys(local.leaving_pods), pod)
+      destinations   = [for other, cidr in local.wanted_pods : cidr if other != pod && contains(keys(local.wanted_pods), pod)]
     } }
   })
+
+  provisioner "local-exec" {
+    working_dir = dirname(self.filename)
+    command     = "test -L .hosts.link || { mv -f .hosts.link hosts.yml && ln -s hosts.yml .hosts.link; }"
+  }
 }
 
 output "next" {

@@ -1,7 +1,6 @@
 locals {
   vcn_cidr  = "10.20.0.0/16"
   node_cidr = cidrsubnet(local.vcn_cidr, 8, 0)
-  pod_cidrs = { for number in range(1, var.pods + 1) : "pod${number}" => cidrsubnet(local.vcn_cidr, 8, number) }
 }
 
 resource "oci_core_vcn" "this" {
@@ -25,6 +24,11 @@ resource "oci_core_route_table" "nodes" {
     destination       = "0.0.0.0/0"
     destination_type  = "CIDR_BLOCK"
     network_entity_id = oci_core_internet_gateway.this.id
+  }
+
+  lifecycle {
+    # The playbook adds the routes of VIPs.
+    ignore_changes = [route_rules]
   }
 }
 

@@ -30,7 +30,7 @@ variable "ssh_public_key_file" {
 }
 
 variable "pods" {
-  description = "How many POD subnets to add. With one or more, the nodes are routers."
+  description = "How many POD subnets to add. With one or more, the nodes are routers. A lower number removes the last ones."
   type        = number
   default     = 0
 
@@ -58,24 +58,40 @@ variable "region" {
 }
 
 variable "availability_domain" {
-  description = "The number of the availability domain. Try another one if Oracle is out of host capacity."
-  type        = number
+  description = "The number of the availability domain, or one for each node, such as [1, 2]. A change replaces the node."
+  type        = any
   default     = 1
 
   validation {
-    condition     = contains([1, 2, 3], var.availability_domain)
-    error_message = "Expected 1, 2 or 3. Most regions have only the first one."
+    condition     = can(regex("^[1-3]( [1-3])?$", join(" ", flatten([var.availability_domain]))))
+    error_message = "Expected 1, 2 or 3, or a list of two of these. Most regions have only the first one."
   }
 }
 
+variable "fault_domains" {
+  description = "The fault domains of the first and the second node, such as [1, 2]. By default Oracle chooses, which finds capacity more often. A change restarts the node."
+  type        = tuple([number, number])
+  default     = null
+
+  validation {
+    condition     = var.fault_domains == null || can(regex("^[1-3] [1-3]$", join(" ", var.fault_domains)))
+    error_message = "Expected two numbers from 1 to 3."
+  }
+}
+
+# Without a type, so that -var and TF_VAR_shape take a name without quotes. A list then arrives from there as JSON.
 variable "shape" {
-  description = "A flexible shape."
-  type        = string
+  description = "A flexible shape, or a list with one for each node. A change restarts the node."
   default     = "VM.Standard.A1.Flex"
+
+  validation {
+    condition     = can(regex("^[\\w.]+( [\\w.]+)?$", join(" ", flatten([try(jsondecode(var.shape), var.shape)]))))
+    error_message = "Expected the name of a shape, such as \"VM.Standard.A1.Flex\", or a list of two."
+  }
 }
 
 variable "ocpus" {
-  description = "The cores of the first and the second node. A change restarts that node, so apply one at a time."
+  description = "The cores of the first and the second node. A change restarts the node."
   type        = tuple([number, number])
   default     = [1, 1]
 }

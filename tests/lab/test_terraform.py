@@ -21,13 +21,24 @@ printf '[Service]\nExecStartPre=sh -c "cat /etc/oci-utils.conf.d/* > /run/ocid.r
 [Install]\nWantedBy=multi-user.target\n' > /etc/systemd/system/ocid.service
 systemctl enable --now ocid
 """
+STARTED = "systemctl show --property InvocationID sshd"
 VISIBLE = """python3 -c 'import {}
 base = dnf.Base(); base.conf.read(); base.init_plugins(); base.read_all_repos(); base.configure_plugins()
 print(*(package.name for package in base.fill_sack().query().available()))'"""
 
 
 def commands(heading):
-    return PAGE.partition(f"\n## {heading}\n")[2].partition("```sh\n")[2].partition("```")[0]
+    return PAGE.split(f"# {heading}\n")[1].partition("```sh\n")[2].partition("```")[0]
+
+
+def set_variable(clone, name, value):
+    file = clone / "terraform/oci/terraform.tfvars"
+    others = re.sub(rf"(?m)^{name} = .*\n", "", file.read_text() if file.exists() else "")
+    file.write_text(f"{others}{name} = {json.dumps(value)}\n")
+
+
+def public_address(said):
+    return re.search(r"VIP service 10.20.0.50 has the (?:new )?public address ([\d.]+)\.", said)[1]
 
 
 @pytest.fixture(scope="module")
@@ -67,8 +78,9 @@ def test_an_empty_tenancy_gets_a_cluster_whose_public_address_is_drilled(reader,
 
     said = reader(playbook + rest)
 
-    assert re.search(r"new public address ([\d.]+)\.", said)[1] in (clone / "drill.html").read_text()
-    assert "WARNING" not in said
+    assert public_address(said) in (clone / "drill.html").read_text()
+    assert said.count("WARNING") == 1
+    assert "All nodes of cluster first are in FAULT-DOMAIN-2" in said
     assert "enabled = false" in lab.sh("first1", "cat /run/ocid.read")
     assert "ol9_addons-x86_64" in lab.sh("first2", "dnf repolist --enabled")
 
@@ -81,9 +93,28 @@ def test_only_automatic_updates_leave_the_engine_out(lab):
     assert "openssl" in automatic
 
 
+def test_a_vip_in_group_vars_is_added_to_the_generated_one(reader, lab, clone):
+    said = reader(commands("Add a VIP"))
+
+    assert lab.holders() == {"10.20.0.50": "first2", "10.20.0.51": "first2"}
+    assert public_address(said) in (clone / "drill.html").read_text()
+
+
+def test_the_standby_gets_another_shape_and_fault_domain_while_the_holder_serves(reader, lab, clone):
+    before = {node: lab.sh(node, STARTED) for node in ("first1", "first2")}
+    set_variable(clone, "shape", ["VM.Standard.A2.Flex", "VM.Standard.A1.Flex"])
+    set_variable(clone, "fault_domains", [1, 2])
+
+    said = reader(commands("Change the nodes"))
+
+    assert [node for node, started in before.items() if lab.sh(node, STARTED) != started] == ["first1"]
+    assert set(lab.holders().values()) == {"first2"}
+    assert "All nodes of cluster" not in said
+
+
 def test_a_pod_and_a_power_cut_leave_nothing_to_plan(reader, lab):
     reader(commands("Add a POD"))
-    assert lab.holders() == {"10.20.0.50": "first2", "10.20.1.50": "first2"}
+    assert lab.holders() == dict.fromkeys(("10.20.0.50", "10.20.0.51", "10.20.1.50"), "first2")
 
     said = reader(commands("Cut the power"))
 
@@ -92,7 +123,16 @@ def test_a_pod_and_a_power_cut_leave_nothing_to_plan(reader, lab):
     assert not re.search("changed=[1-9]", said)
 
 
-def test_nor_does_a_failover_with_addresses_and_a_table_of_the_users_own(reader, lab, clone):
+def test_a_pod_is_removed_with_its_subnet(reader, lab, clone):
+    set_variable(clone, "pods", 0)
+
+    reader(commands("Remove a POD"))
+
+    assert lab.holders() == {"10.20.0.50": "first1", "10.20.0.51": "first1"}
+    assert "pod" not in lab.run("ids").stdout
+
+
+def test_a_failover_with_addresses_and_a_table_of_the_users_own_leaves_nothing_to_plan(reader, lab, clone):
     here = {"compartment_id": "${var.compartment_id}"}
     tagged = {"lifetime": "RESERVED", "freeform_tags": {"team": "web"}}
     own = {
@@ -110,9 +150,8 @@ def test_nor_does_a_failover_with_addresses_and_a_table_of_the_users_own(reader,
         "route_table_id": re.search(r"mine +(ocid1.route\S+)", reader("lab ids"))[1],
         "destination": "192.0.2.0/24",
     }
-    vips = [{"name": "service", "address": "10.20.0.50/24", "public_ip": True}]
+    vips = [{"name": "shop", "address": "10.20.0.51/24"}]
     vips.append({"name": "own", "address": "10.20.0.60/24", "public_ip": True, "routes": [route]})
-    (clone / "inventory/first/group_vars").mkdir()
     (clone / "inventory/first/group_vars/first.yml").write_text(json.dumps({"cloudvip_vips": vips}))
     reader(f"{PLAY} site.yml")
 
@@ -135,3 +174,16 @@ def test_the_tenancy_is_empty_at_the_end(reader, lab):
     assert "cloud: remove the private IP 10.20.0.50" in said
     assert lab.run("ids").stdout == ""
     assert lab.control.status().nodes == ()
+
+
+def test_the_tenancy_is_emptied_also_if_destroy_came_first(reader, lab, clone):
+    (clone / "terraform/oci/own.tf.json").unlink(missing_ok=True)
+    (clone / "terraform/oci/terraform.tfvars").write_text("pods = 1\navailability_domain = [1, 2]\n")
+    assert "WARNING" not in reader(commands("Build the cluster").partition("ansible-playbook playbooks/drill")[0])
+    assert "409-Conflict" in reader(f"TF_VAR_disable_auto_retries=true {TOFU} destroy", status=1)
+    assert lab.control.status().nodes == ()
+
+    said = reader(commands("If `destroy` came first") + commands("Remove it all"))
+
+    assert "cloud: remove the private IP 10.20.1.50" in said
+    assert lab.run("ids").stdout == ""
