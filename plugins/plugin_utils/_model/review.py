@@ -10,10 +10,11 @@ from dataclasses import replace
 from typing import Any
 
 from .._inventory import clusters, files, rivals
-from .._problems import ModelError
+from .._problems import ModelError, Problems
 from .._settings import Settings
 from .._types import Model
 from . import absence, build, present_vips, routers_of
+from .vips import parse_vips
 
 # The settings from which security rules and permissions follow.
 _SEEN_IN_THE_CLOUD = ("engine", "sync_connections", "fencing", "fencing_tag")
@@ -43,6 +44,12 @@ def running(vips: object, settings: Settings) -> dict[str, Any]:
     ]
     groups = [group for group in groups if group["vips"]]
     return {"model": {**model, "groups": groups, "absent": [], "router": fact["site"]["router"]}}
+
+
+def all_entries(vips: object, settings: Settings) -> tuple[list[object], list[object]]:
+    """Return the valid entries of the VIPs and of the PODs, the generated ones included."""
+    parsed = parse_vips(vips, settings, Problems())
+    return [vip.written for vip in parsed if not vip.subnet_id], [vip.written for vip in parsed if vip.subnet_id]
 
 
 def _of_filter(inputs: Mapping[str, Any]) -> Settings:

@@ -88,11 +88,12 @@ class Steps:
         present = [node for node in nodes if node not in self._absent]
         if task.in_play(present)[:1] != [task.node]:
             return {}
-        engine, pods = engine_name(task.variable("node_engine")), task.variable("node_pods")
+        engine = engine_name(task.variable("node_engine"))
+        vips, pods = review.all_entries(task.variable("node_vips"), self._settings())
         result: Result = {}
         if engine_named(engine).has_virtual_routers:
             facts, ids = inputs.facts_of(nodes, hostvars, {}), task.variable("node_virtual_router_ids")
-            result["virtual_routers"] = review.virtual_routers(task.variable("node_vips"), self._name, facts, pods, ids)
+            result["virtual_routers"] = review.virtual_routers(vips, self._name, facts, pods, ids)
         try:
             if silent := clusters.silent(present, hostvars):
                 raise RefusalError("\n- ".join([f"Nothing was touched in cluster {self._name}.", *silent]))
