@@ -97,7 +97,7 @@ def test_it_measures_once_they_were_seen(
     ((start, end),) = answer["outages"][VIP]
     assert end is None
     # The first pings were answered.
-    assert start > answered_until[-1] - 0.001
+    assert start > answered_until[0] + series.JITTER / 2
     assert answer["ended"] - start > series.JITTER / 2
     assert 0 < answer["resolution"] < 1
 
