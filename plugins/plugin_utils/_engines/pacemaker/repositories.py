@@ -61,11 +61,11 @@ def check_offered(system: str, packages: Sequence[str], enabling: Sequence[str],
             f"{system} cannot look for {', '.join(missing)} in its repositories. Make dnf makecache work there. "
             f"Nothing was touched. {found['stderr']}".strip()
         )
-    # Oracle's repositories also list source packages.
-    offered = {word.partition("/")[0] for word in found["stdout"].split() if not word.endswith("/src")}
-    if lacking := [name for name in missing if name not in offered]:
+    # repoquery also lists source packages, and packages for other architectures.
+    architecture, offered = run(["uname", "--machine"])["stdout"].strip(), set(found["stdout"].split())
+    if lacking := [name for name in missing if not {f"{name}/{architecture}", f"{name}/noarch"} & offered]:
         raise RefusalError(
             f"cloudvip_engine = 'pacemaker': expected its packages; no repository of {system} has {', '.join(lacking)} "
-            "for that node's architecture. Enable one that has them, use machines of another architecture, or set "
+            f"for {architecture}. Enable one that has them, use machines of another architecture, or set "
             "cloudvip_engine: keepalived. Nothing was touched."
         )

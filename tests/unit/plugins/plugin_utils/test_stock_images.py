@@ -39,6 +39,8 @@ def without_pcs(offered, status=0):
     """A node that has Pacemaker but not pcs, and whose dnf finds something only with ol9_addons."""
 
     def run(argv):
+        if "uname" in argv:
+            return {"rc": 0, "stdout": "aarch64", "stderr": ""}
         if "rpm" in argv:
             return {"rc": 1, "stdout": "pacemaker-2.1.9-1.el9.aarch64\npackage pcs is not installed", "stderr": ""}
         said = offered if "--enablerepo=ol9_addons" in argv else ""
@@ -55,7 +57,7 @@ def test_a_package_may_come_from_the_repository_that_the_run_will_enable():
     ("run", "said"),
     [
         (without_pcs(""), "no repository of n1 has pcs for .* cloudvip_engine: keepalived"),
-        (without_pcs("pcs/src"), "no repository of n1 has pcs for"),
+        (without_pcs("pcs/src \npcs/x86_64"), "no repository of n1 has pcs for aarch64"),
         (without_pcs("", status=1), "cannot look for pcs .* Failed to download metadata"),
     ],
 )
