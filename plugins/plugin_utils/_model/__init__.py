@@ -8,7 +8,6 @@ from __future__ import annotations
 import hashlib
 import json
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
 from typing import Any, cast
 
 from .._clouds import CLOUDS, cloud_named
@@ -164,9 +163,9 @@ def routers_of(raw: object, settings: Settings) -> dict[str, Any]:
 
 def present_vips(variables: Mapping[str, Any], cluster: str, nodes: Sequence[str]) -> list[Vip]:
     """Return the present VIPs and PODs in a node's variables that can be read; `build` reports the others."""
-    lists = {name: variables.get(f"cloudvip_{name}") or [] for name in ("pods", "generated_vips", "generated_pods")}
-    settings = replace(Settings(cluster=cluster, nodes=nodes), **lists)
-    vips = parse_vips(variables.get("cloudvip_vips") or [], settings, Problems())
+    names = ("pods", "generated_vips", "generated_pods")
+    lists: dict[str, Any] = {name: variables.get(f"cloudvip_{name}") or [] for name in names}
+    vips = parse_vips(variables.get("cloudvip_vips") or [], Settings(cluster=cluster, nodes=nodes, **lists), Problems())
     return [vip for vip in vips if vip.state == "present"]
 
 

@@ -28,7 +28,7 @@ def without_vips(model: Model, node: str = "") -> Model:
             "nodes": [node],
             "engine": "none",
         }
-    present = [*(vip for group in model["groups"] for vip in group["vips"]), *model.get("unattached", ())]
+    present = [*(vip for group in model["groups"] for vip in group["vips"]), *model.get("unattached", [])]
     vips: list[ModelVip] = [{**vip, "state": "absent"} for vip in present]
     nothing: Model = {"checks": [], "services": [], "notify": [], "groups": [], "router": False}
     rest: Model = {**model}
