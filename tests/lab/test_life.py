@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import re
 import shutil
 import subprocess
 from collections.abc import Iterator
@@ -234,6 +235,22 @@ def test_the_playbooks_that_look_say_what_has_happened_and_that_all_is_well(life
     assert f"main moved to {life.holder()}" in life.run(playbook="playbooks/history.yml").output
     for name in ("status", "doctor"):
         assert "All is well" in life.run(playbook=f"playbooks/{name}.yml").output
+
+
+@with_engine("keepalived")
+def test_a_bug_report_has_the_nodes_and_a_failed_call_but_no_secret_and_no_address(life: Life) -> None:
+    # Only the controller makes this call.
+    life.lab.control.add_fault({"effect": "status", "status": 404, "method": "GET", "path": "/dynamicGroups"})
+    try:
+        life.run("-v", playbook="playbooks/report.yml")
+    finally:
+        life.lab.control.clear_faults()
+
+    report = (life.user.home / "cloudvip-report.txt").read_text()
+    assert re.search(r"^controller: \w+: 404 \w+ \(request-id [0-9A-F]{32}", report, re.MULTILINE), report[:5000]
+    assert "operation=claim group=main outcome=success" in report
+    assert re.findall(r"===== Node (\w+): doctor", report) == list(life.hosts)
+    assert re.findall(rf"{SECRET}|10\.10\.1\.\d+|ocid1\.\S+\.\w{{20}}", report) == []
 
 
 @with_engine("keepalived")
