@@ -130,6 +130,14 @@ class Project(contract.Tenancy):
             body = {"port" if kind == "port" else "security_group": {"name": f"renamed {identity}"}}
             self.call("PUT", f"{_PATHS[kind]}/{identity}", **body)
 
+    def untag(self):
+        """Descriptions are marks too, so they go as well. Without any mark, a run would refuse the group."""
+        for path, key in (("ports", "port"), ("floatingips", "floatingip"), ("security-groups", "security_group")):
+            for found in (each for each in self.call("GET", path) if each["tags"]):
+                self.call("PUT", f"{path}/{found['id']}/tags", tags=[])
+                if key != "security_group":
+                    self.call("PUT", f"{path}/{found['id']}", **{key: {"description": ""}})
+
     def delete(self, key):
         kind, identity, *more = key.split()
         if kind == "group":

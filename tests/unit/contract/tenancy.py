@@ -86,6 +86,10 @@ class Tenancy(abc.ABC):
         """Give an object another name, and leave its tags."""
 
     @abc.abstractmethod
+    def untag(self):
+        """Remove the cluster's tags from all objects, as a tool that enforces a tagging policy does."""
+
+    @abc.abstractmethod
     def delete(self, key):
         """Delete an object, with what is in the way, or put a setting back."""
 

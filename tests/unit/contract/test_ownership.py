@@ -94,13 +94,35 @@ def test_what_is_brought_is_used_and_given_back(cloud):
     before = cloud.snapshot()
     assert set(brought) == set(possible(cloud, "bring"))
 
-    site.run()
+    first = site.run()
     (public,) = assert_served(site).values()
     assert public in brought["public address"]
-    assert site.run().changes == []
+    assert re.search(f"count as brought.*{public}", first.said)
+    again = site.run()
+    assert again.changes == []
+    assert "brought" not in again.said
 
     assert public in site.teardown().said
     assert cloud.snapshot() == before
+
+
+@each_quick_cloud
+def test_a_run_that_finds_the_tags_removed_names_the_objects_that_a_teardown_will_leave(cloud):
+    site, before, _ = built(cloud)
+    cloud.untag()
+
+    announced = site.run(check=True).said
+    (note,) = (line for line in site.run().said.splitlines() if "count as brought" in line)
+    assert note in announced
+    site.teardown()
+
+    left = differing(before, cloud.snapshot())
+    # A source check is only a setting, and an interface stays because it carries a brought address.
+    kinds, remaining = left.keys() - {"source check", "interface", ""}, cloud.snapshot()
+    keys = [key for kind in kinds for key in left[kind] if key in remaining]
+    assert {"address", "public address"} <= left.keys()
+    for key in keys:
+        assert any(word in note for word in key.split() if re.search(r"\d", word)), (key, note)
 
 
 @each_quick_cloud
