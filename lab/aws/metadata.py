@@ -45,7 +45,10 @@ def _values(account: Account, instance: str, ec2: Ec2, now: float) -> dict[str, 
             "subnet-ipv4-cidr-block": str(account.subnet(each["SubnetId"])),
             "vpc-id": VPC,
         }
-        values |= {f"network/interfaces/macs/{each['MacAddress']}/{key}": value for key, value in facts.items()}
+        if not facts["local-ipv4s"]:
+            del facts["local-ipv4s"], facts["subnet-ipv4-cidr-block"]
+        directory = f"network/interfaces/macs/{each['MacAddress']}"
+        values |= {directory: "\n".join(facts), **{f"{directory}/{key}": value for key, value in facts.items()}}
     for role in account.profiles.get(account.instance_profiles.get(instance, ""), ()):
         key = ec2.keys.issue(role, instance, now)
         expires = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(key.expires))

@@ -3,9 +3,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from fnmatch import fnmatchcase
 from typing import Any
 
+from lab.aws import bystanders
 from lab.aws.account import ADDRESSES, INSTANCE_TYPE, LOCAL_ZONE, OWNER, TYPE_WITH_STORE, Account, border_group
 from lab.aws.wire import AwsError, Object
 from lab.topology import REGION
@@ -14,6 +16,7 @@ from lab.topology import REGION
 _FILTERS = {
     "addresses.private-ip-address": "PrivateIpAddresses.PrivateIpAddress",
     "allocation-id": "AllocationId",
+    "association.subnet-id": "Associations.SubnetId",
     "attachment.instance-id": "Attachment.InstanceId",
     "domain": "Domain",
     "group-id": "Groups.GroupId",
@@ -25,13 +28,14 @@ _FILTERS = {
     "route-table-id": "RouteTableId",
     "state": "State",
     "subnet-id": "SubnetId",
+    "tag-key": "Tags.Key",
     "vpc-id": "VpcId",
     "zone-name": "ZoneName",
 }
 
 
 # Some kinds have another path for a filter of the same name.
-_OF_KIND = {("vol", "attachment.instance-id"): "Attachments.InstanceId"}
+_OF_KIND = {("vol", "attachment.instance-id"): "Attachments.InstanceId", ("eni", "tag-key"): "TagSet.Key"}
 
 
 def _values(found: Any, path: list[str]) -> list[Any]:
@@ -48,8 +52,9 @@ def _chosen(account: Account, objects: Iterable[Object], asked: Object, kind: st
         if wanted["Name"] not in _FILTERS:
             raise AwsError("InvalidParameterValue", f"The filter '{wanted['Name']}' is invalid")
         path = _OF_KIND.get((kind, wanted["Name"]), _FILTERS[wanted["Name"]]).split(".")
-        chosen = [each for each in chosen if set(_values(each, path)) & set(wanted["Values"])]
-    return chosen
+        chosen = [e for e in chosen if any(fnmatchcase(v, w) for v in _values(e, path) for w in wanted["Values"])]
+    # EC2 omits an empty list of tags for several kinds of objects.
+    return [{key: value for key, value in each.items() if (key, value) != ("Tags", [])} for each in chosen]
 
 
 def _interface(account: Account, found: Object) -> Object:
@@ -60,12 +65,13 @@ def _interface(account: Account, found: Object) -> Object:
         public[each["PrivateIpAddress"]] = {"Association": {"PublicIp": each["PublicIp"], "IpOwnerId": OWNER}}
     listed = [{"PrivateIpAddress": each, "Primary": each == addresses[0], **public.get(each, {})} for each in addresses]
     described = {key: value for key, value in found.items() if key != "Tags"}
+    described["Status"] = "in-use" if "Attachment" in found else "available"
     return {**described, **public.get(addresses[0], {}), "PrivateIpAddresses": listed}
 
 
 def _interfaces(account: Account, asked: Object) -> Object:
     found = ({**_interface(account, each), "TagSet": each.get("Tags", [])} for each in account.all("eni"))
-    return {"NetworkInterfaces": _chosen(account, found, asked, "eni", "NetworkInterfaceId")}
+    return {"NetworkInterfaces": _chosen(account, [*found, *bystanders.INTERFACES], asked, "eni", "NetworkInterfaceId")}
 
 
 def _instances(account: Account, asked: Object) -> Object:
@@ -91,7 +97,7 @@ def _tables(account: Account, asked: Object) -> Object:
         return {**route, "InstanceId": instance, "State": "active" if is_up else "blackhole"}
 
     chosen = _chosen(account, account.all("rtb"), asked, "rtb", "RouteTableId")
-    return {"RouteTables": [{**table, "Routes": list(map(described, table["Routes"]))} for table in chosen]}
+    return {"RouteTables": [{**t, "Routes": list(map(described, [*bystanders.ROUTES, *t["Routes"]]))} for t in chosen]}
 
 
 def _elastic_ips(account: Account, asked: Object) -> Object:
@@ -99,7 +105,7 @@ def _elastic_ips(account: Account, asked: Object) -> Object:
         {**each, **({"NetworkInterfaceId": account.owner(each["PrivateIpAddress"])} if "AssociationId" in each else {})}
         for each in account.all("eipalloc")
     ]
-    return {"Addresses": _chosen(account, found, asked, "eipalloc", "AllocationId")}
+    return {"Addresses": _chosen(account, [*bystanders.ELASTIC_IPS, *found], asked, "eipalloc", "AllocationId")}
 
 
 def _profiles(account: Account, asked: Object) -> Object:
@@ -115,8 +121,13 @@ def _profiles(account: Account, asked: Object) -> Object:
     return {"IamInstanceProfileAssociations": _chosen(account, found, asked)}
 
 
-def _plain(name: str, kind: str, key: str) -> Callable[[Account, Object], Object]:
-    return lambda account, asked: {name: _chosen(account, account.all(kind), asked, kind, key)}
+def _reservations(account: Account, asked: Object) -> Object:
+    found = (each for each in account.all("scr") if each["SubnetId"] == asked["SubnetId"])
+    return {"SubnetIpv4CidrReservations": _chosen(account, found, asked), "SubnetIpv6CidrReservations": []}
+
+
+def _plain(name: str, kind: str, key: str, others: Sequence[Object] = ()) -> Callable[[Account, Object], Object]:
+    return lambda account, asked: {name: _chosen(account, [*account.all(kind), *others], asked, kind, key)}
 
 
 def _quotas(account: Account, _: Object) -> Object:
@@ -148,13 +159,11 @@ READS: Mapping[str, Callable[[Account, Object], Object]] = {
     "DescribeInstances": _instances,
     "DescribeNetworkInterfaces": _interfaces,
     "DescribeRouteTables": _tables,
-    "DescribeSecurityGroups": _plain("SecurityGroups", "sg", "GroupId"),
+    "DescribeSecurityGroups": _plain("SecurityGroups", "sg", "GroupId", bystanders.GROUPS),
     "DescribeSpotInstanceRequests": _plain("SpotInstanceRequests", "sir", "SpotInstanceRequestId"),
-    "DescribeSubnets": _plain("Subnets", "subnet", "SubnetId"),
+    "DescribeSubnets": _plain("Subnets", "subnet", "SubnetId", bystanders.SUBNETS),
     "DescribeVolumes": _plain("Volumes", "vol", "VolumeId"),
-    "DescribeVpcEndpoints": _plain("VpcEndpoints", "vpce", "VpcEndpointId"),
+    "DescribeVpcEndpoints": _plain("VpcEndpoints", "vpce", "VpcEndpointId", bystanders.ENDPOINTS),
     "DescribeVpcs": _plain("Vpcs", "vpc", "VpcId"),
-    "GetSubnetCidrReservations": lambda account, asked: {
-        "SubnetIpv4CidrReservations": [each for each in account.all("scr") if each["SubnetId"] == asked["SubnetId"]]
-    },
+    "GetSubnetCidrReservations": _reservations,
 }

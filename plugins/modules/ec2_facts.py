@@ -79,9 +79,16 @@ def address_files(root: Path) -> Dict[IPv4Address, List[str]]:
 
 def gather(get: Callable[[str], str], host: _host.Host, root: Path = Path("/")) -> Dict[str, Any]:
     """Return the fact, from a function that reads a path below meta-data/."""
-    macs = sorted(
-        (mac.rstrip("/") for mac in get(_MACS).split()), key=lambda mac: int(get(f"{_MACS}{mac}/device-number"))
-    )
+    # An IPv6-only or EFA-only interface has no IPv4 address, and cannot carry a VIP.
+    macs = [mac.rstrip("/") for mac in get(_MACS).split()]
+    macs = [mac for mac in macs if "local-ipv4s" in get(f"{_MACS}{mac}/").split()]
+    primary = get("mac")
+    if primary not in macs:
+        raise _vnics.MetadataError(
+            f"metadata service: {_MACS}{primary}/ has no local-ipv4s: expected an IPv4 address on the primary interface"
+        )
+    # Each network card counts its devices from 0.
+    macs.sort(key=lambda mac: (mac != primary, int(get(f"{_MACS}{mac}/device-number"))))
     vnics = []
     for mac in macs:
         subnet = IPv4Network(get(f"{_MACS}{mac}/subnet-ipv4-cidr-block"))

@@ -100,7 +100,7 @@ class Aws:
         return [each for answer in answers for found in answer.values() if isinstance(found, list) for each in found]
 
     def _public(self):
-        return {each["PublicIp"]: each for each in self._read("addresses")}
+        return {each["PublicIp"]: each for each in self._read("addresses") if "PublicIp" in each}
 
     def objects(self):
         found = self._read("vpcs", "subnets", "route_tables", "security_groups", "addresses", "network_interfaces")

@@ -76,8 +76,8 @@ def _problem(request: Request, vpc: Vpc, vip: Vip, subnet: str, is_marked: bool)
         return "AWS keeps the first four for itself"
     if rival not in ("", request.cluster):
         return f"this one is a VIP of the cluster {rival}"
-    if reservation and vpc.reservations[reservation]["ReservationType"] != "explicit":
-        return f"{reservation} keeps this one for prefixes"
+    if reservation and (kind := vpc.reservations[reservation]["ReservationType"]) != "explicit":
+        return f"{reservation} keeps this one for {'prefixes' if kind == 'prefix' else kind}"
     if owner and (vpc.is_primary(vip.address) or not (is_marked or owner in vip.interfaces)):
         return f"the network interface {owner} has this one"
     if owner and request.is_stranger(owner):

@@ -93,7 +93,7 @@ class Trial:
 
         def owners() -> list[str]:
             routes = self._aws.find("RouteTables", {"route-table-id": [table]})[0]["Routes"]
-            return [r["NetworkInterfaceId"] for r in routes if r.get("DestinationCidrBlock") == f"{self._address}/32"]
+            return [r["NetworkInterfaceId"] for r in routes if vpc.destination_of(r) == f"{self._address}/32"]
 
         self._aws.call("ec2:CreateRoute", first)
         try:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from .._cloud.ownership import CLUSTER_TAG, Mark, let_go
+from .._response import Response
 from . import addresses, anchors
 from .anchors import VIP_TAG
 from .request import Request, Vip
@@ -17,16 +18,24 @@ from .vpc import Vpc
 
 # On one that was the VIP's before the cluster was, with the VIP's address. It stays associated when the VIP goes.
 _ORIGIN_TAG = "cloudvip-origin"
+_ASSOCIATION = ("AssociationId", "NetworkInterfaceId", "PrivateIpAddress")
 
 
-def marked(vpc: Vpc, cluster: str) -> list[tuple[str, Object]]:
+def marked(vpc: Vpc, cluster: str) -> list[tuple[str, Response]]:
     """Return the Elastic IPs of a cluster, each with the address of its VIP. Those in use come first."""
     ordered = sorted(vpc.elastic_ips.values(), key=lambda each: "AssociationId" not in each)
     tagged = ((tags_of(each).get(VIP_TAG, "").rpartition("/"), each) for each in ordered)
-    return [(address, each) for (owner, _, address), each in tagged if owner == f"{vpc.id}/{cluster}"]
+    return [(address, _whole(each)) for (owner, _, address), each in tagged if owner == f"{vpc.id}/{cluster}"]
 
 
-def find(request: Request, vpc: Vpc, vip: Vip) -> Object | None:
+def _whole(found: Response) -> Response:
+    """Return an Elastic IP that has all fields of an association or none, so that a missing one means it is free."""
+    if any(key in found for key in _ASSOCIATION):
+        found.require(*_ASSOCIATION)
+    return found
+
+
+def find(request: Request, vpc: Vpc, vip: Vip) -> Response | None:
     """Return the Elastic IP of a VIP: the one with its mark, the one on its address, or one with its name."""
     ours = marked(vpc, request.cluster)
     found = [each for address, each in ours if address == vip.address and vip.public_ip is not False]
@@ -36,11 +45,12 @@ def find(request: Request, vpc: Vpc, vip: Vip) -> Object | None:
         # If the address of a VIP is edited, its Elastic IP goes with it.
         spare = [each for address, each in ours if all(address != other.address for other in request.present)]
         found += [each for each in spare + unmarked if tags_of(each).get("Name") == vip.display_name]
-    return next(iter(found), None)
+    return next(map(_whole, found), None)
 
 
 def _is_on(found: Object, vip: Vip) -> bool:
-    return found.get("PrivateIpAddress") == vip.address and found.get("NetworkInterfaceId") in vip.interfaces
+    is_near = found.get("PrivateIpAddress") == vip.address or found.get("NetworkInterfaceId") in vip.interfaces
+    return is_near and found["PrivateIpAddress"] == vip.address and found["NetworkInterfaceId"] in vip.interfaces
 
 
 def _user(request: Request, vpc: Vpc, found: Object) -> str:
@@ -76,7 +86,8 @@ def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, holder: str, anchor
 
     :param anchored: its anchors by interface
     """
-    found, mark = find(request, vpc, vip) or {}, {VIP_TAG: f"{vpc.id}/{request.cluster}/{vip.address}"}
+    found: Object = find(request, vpc, vip) or {}
+    mark = {VIP_TAG: f"{vpc.id}/{request.cluster}/{vip.address}"}
     subject, tags = f"the Elastic IP of {vip.address}", tags_of(found)
     zones = {vpc.subnets[vpc.interfaces[each]["SubnetId"]]["AvailabilityZone"] for each in vip.interfaces}
     groups = {group for zone, group in vpc.border_groups.items() if zone in zones}

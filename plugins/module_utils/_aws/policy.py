@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from .._cloud.ownership import CLUSTER_TAG, Mark, let_go
 from .._cloud.steps import Plan, Step
@@ -70,27 +70,36 @@ def read(aws: Aws, name: str, instances: Collection[str], further_roles: Iterabl
     described = {
         profile: found["InstanceProfile"]
         for profile in sorted({name, *(link[1] for link in links)})
-        if (found := aws.get("GetInstanceProfile", InstanceProfileName=profile))
+        if (found := aws.get("GetInstanceProfile", InstanceProfileName=profile)) is not None
     }
     roles = {profile: next((role["RoleName"] for role in each["Roles"]), "") for profile, each in described.items()}
     policies = {
-        role: found["PolicyDocument"]
+        role: _document(found)
         for role in sorted({name, *roles.values(), *further_roles} - {""})
-        if (found := aws.get("GetRolePolicy", RoleName=role, PolicyName=name))
+        if (found := aws.get("GetRolePolicy", RoleName=role, PolicyName=name)) is not None
     }
-    role = (aws.get("GetRole", RoleName=name) or {}).get("Role")
+    role = found["Role"] if (found := aws.get("GetRole", RoleName=name)) is not None else None
     profiles, associations = ({link[0]: link[index] for link in links} for index in (1, 2))
     return Seen(
         profiles, associations, roles, policies, role, described.get(name), _additions(aws, name) if role else []
     )
 
 
+def _document(found: Object) -> Object:
+    """Return the document of a policy as plain data, which a module can return."""
+    return dict(json.loads(json.dumps(found["PolicyDocument"])))
+
+
+def _of_role(aws: Aws, role: str, action: str, key: str) -> list[Any]:
+    """Return one of a role's lists, which is empty if the role does not exist."""
+    found = aws.get(action, RoleName=role)
+    return [] if found is None else list(found[key])
+
+
 def _additions(aws: Aws, name: str) -> list[str]:
-    inline = (aws.get("ListRolePolicies", RoleName=name) or {}).get("PolicyNames", ())
-    attached = (aws.get("ListAttachedRolePolicies", RoleName=name) or {}).get("AttachedPolicies", ())
-    profiles = (permitted(lambda: aws.get("ListInstanceProfilesForRole", RoleName=name)) or {}).get(
-        "InstanceProfiles", ()
-    )
+    inline = _of_role(aws, name, "ListRolePolicies", "PolicyNames")
+    attached = _of_role(aws, name, "ListAttachedRolePolicies", "AttachedPolicies")
+    profiles = permitted(lambda: _of_role(aws, name, "ListInstanceProfilesForRole", "InstanceProfiles")) or ()
     return [
         *(f"the policy {each}" for each in inline if each != name),
         *(f"the policy {each['PolicyName']}" for each in attached),
@@ -192,9 +201,11 @@ def _write(plan: AwsPlan, request: Request, seen: Seen, role: str) -> None:
 
 
 def _other_policies(aws: Aws, role: str, name: str) -> list[Object]:
-    names = set((aws.get("ListRolePolicies", RoleName=role) or {}).get("PolicyNames", ())) - {name}
+    names = set(_of_role(aws, role, "ListRolePolicies", "PolicyNames")) - {name}
     return [
-        found["PolicyDocument"] for each in names if (found := aws.get("GetRolePolicy", RoleName=role, PolicyName=each))
+        _document(found)
+        for each in names
+        if (found := aws.get("GetRolePolicy", RoleName=role, PolicyName=each)) is not None
     ]
 
 

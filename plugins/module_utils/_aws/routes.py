@@ -53,14 +53,18 @@ def wanted(request: Request, vpc: Vpc, vip: Vip) -> list[Route]:
 
 
 def target(route: Object) -> str:
-    """Return the ID of what a route leads to."""
-    return str(route.get("NetworkInterfaceId") or next((route[key] for key in route if key.endswith("Id")), "nothing"))
+    """Return the ID or the ARN of a route's target."""
+    # A route to an instance always names the interface too.
+    if "NetworkInterfaceId" in route or "InstanceId" in route:
+        return str(route["NetworkInterfaceId"])
+    keys = (key for key in route if key.endswith(("Id", "Arn", "Address")) and not key.startswith("Destination"))
+    return str(next((route[key] for key in keys), "a target that this version of boto3 does not know"))
 
 
 def _user(request: Request, vpc: Vpc, route: Object) -> str:
     """Return what a route leads to, unless that is a node or has been deleted."""
     interface = route.get("NetworkInterfaceId")
-    is_dead = route.get("State") == "blackhole" and interface not in vpc.interfaces
+    is_dead = interface not in vpc.interfaces and route["State"] == "blackhole"
     return "" if is_dead or request.owns(interface or "") else target(route)
 
 

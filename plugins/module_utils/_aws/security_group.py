@@ -13,14 +13,16 @@ from .._cloud.ownership import CLUSTER_TAG, Mark
 from .._cloud.security_group import Group, Request, plan_group
 from .._cloud.steps import Plan, Step
 from .._peers import SELF
+from .._response import Response
 from .._security_rules import Rule, parse
-from .session import Aws, Object, as_tags, permitted, require, tags_of
+from .session import Aws, Object, as_tags, permitted, require, tags_of, with_tags
 from .vpc import by_id
 
 # A brought group has the first in place of the cluster's tag. The second has the details of the mark.
 _USED_TAG, _DETAILS_TAG = "cloudvip-used-by", "cloudvip-details"
 _MOST_RULES = 60
 _SIDES = {"ingress": "IpPermissions", "egress": "IpPermissionsEgress"}
+_PEERS = {"IpRanges": "CidrIp", "Ipv6Ranges": "CidrIpv6", "UserIdGroupPairs": "GroupId"}
 _NAMES = {"all": "-1", "1": "icmp", "6": "tcp", "17": "udp"}
 _ALL_PORTS = {"6": (0, 65535), "17": (0, 65535)}
 # Each new group has these rules, the second in a VPC with IPv6. They would add to what the nodes' own groups let out.
@@ -37,19 +39,21 @@ def _rule(direction: str, protocol: str, peer: str, ports: tuple[int, int] | Non
     return Rule(direction, protocol, peer, None if ports == _ALL_PORTS.get(protocol, ports) else ports, description)
 
 
-def _rules_of(group: Object) -> Iterator[Rule]:
-    """Yield the rules of a group for networks and for itself."""
+def _rules_of(group: Response) -> Iterator[Rule]:
+    """Yield the rules of a group for networks and for itself, and none for prefix lists or other groups."""
     numbers = {name: number for number, name in _NAMES.items()}
     for direction, side in _SIDES.items():
-        for rule in group.get(side, ()):
-            protocol, ports = (
-                numbers.get(rule["IpProtocol"], rule["IpProtocol"]),
-                (rule.get("FromPort"), rule.get("ToPort")),
-            )
-            for each in (each for key in ("IpRanges", "Ipv6Ranges", "UserIdGroupPairs") for each in rule.get(key, ())):
-                peer = SELF if each.get("GroupId") == group["GroupId"] else each.get("CidrIp") or each.get("CidrIpv6")
-                if peer:
-                    yield _rule(direction, protocol, peer, ports, each.get("Description", ""))
+        for rule in group[side]:
+            protocol = numbers.get(rule["IpProtocol"], rule["IpProtocol"])
+            ports = (rule["FromPort"], rule["ToPort"]) if protocol in _ALL_PORTS else None
+            # EC2 may omit an empty list of peers, but a rule has at least one peer.
+            if not any(rule.get(key) for key in (*_PEERS, "PrefixListIds")):
+                raise rule.missing(*_PEERS, "PrefixListIds")
+            for key, field in _PEERS.items():
+                for each in rule.get(key, ()):
+                    if field != "GroupId" or each[field] == group["GroupId"]:
+                        peer = SELF if field == "GroupId" else each[field]
+                        yield _rule(direction, protocol, peer, ports, each.get("Description", ""))
 
 
 def _permission(group: str, rule: Rule) -> Object:
@@ -82,7 +86,7 @@ class SecurityGroups:
     def __init__(self, aws: Aws, name: str, interfaces: Mapping[str, Object]) -> None:
         self._aws, self._interfaces = aws, interfaces
         self._vpc = next(iter(interfaces.values()))["VpcId"]
-        self._all = aws.find("SecurityGroups", {"vpc-id": [self._vpc]})
+        self._all = with_tags(partial(aws.find, "SecurityGroups"), {"vpc-id": [self._vpc]})
         self.group = next((self._read(each) for each in self._all if each["GroupName"] == name), None)
 
     @classmethod
@@ -93,11 +97,13 @@ class SecurityGroups:
         every = aws.find("NetworkInterfaces", {"vpc-id": [own[interfaces[0]]["VpcId"]]})
         return cls(aws, name, {**own, **by_id(every, "NetworkInterface")})
 
-    def _read(self, found: Object) -> Group:
+    def _read(self, found: Response) -> Group:
         tags, key = tags_of(found), found["GroupId"]
         cluster = tags.get(CLUSTER_TAG) or tags.get(_USED_TAG)
         mark = Mark(cluster, CLUSTER_TAG in tags, tuple(tags.get(_DETAILS_TAG, "").split())) if cluster else None
-        members = [each for each in self._interfaces if key in self._groups(each)]
+        # The interface of a NAT gateway or a load balancer may have no groups.
+        groups = ((name, group) for name, each in self._interfaces.items() for group in each.get("Groups", ()))
+        members = [name for name, group in groups if group["GroupId"] == key]
         return Group(key, found["GroupName"], {repr(rule): rule for rule in _rules_of(found)}, members, mark)
 
     def _groups(self, interface: str) -> list[str]:
@@ -192,10 +198,10 @@ class SecurityGroups:
     @cached_property
     def _most_groups(self) -> int | None:
         """The account's quota for each interface, if the controller may read it."""
-        said = permitted(lambda: self._aws.call("ec2:DescribeAccountAttributes", {})) or {}
+        said: Object = permitted(lambda: self._aws.call("ec2:DescribeAccountAttributes", {})) or {}
         for each in said.get("AccountAttributes", ()):
-            if each["AttributeName"] == "vpc-max-security-groups-per-interface":
-                return int(each["AttributeValues"][0]["AttributeValue"])
+            if each.get("AttributeName") == "vpc-max-security-groups-per-interface":
+                return next((int(value["AttributeValue"]) for value in each.get("AttributeValues", ())), None)
         return None
 
 

@@ -5,13 +5,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any, TypeVar
 
 from ansible.module_utils.basic import missing_required_lib
 
 from .._cloud_errors import CloudError, ModuleError, PlanError
+from .._response import Response
 from .._retry import Patience
+from .errors import LOG_IN, classify
 
 try:
     import boto3
@@ -24,11 +26,16 @@ else:
     HAS_BOTO3 = True
 
 Object = dict[str, Any]
+Filters = Mapping[str, Collection[str]]
 T = TypeVar("T")
 
-_BUSY = ("RequestLimitExceeded", "EC2ThrottledException", "Throttling", "ConcurrentModification")
 _DENIED = ("UnauthorizedOperation", "AccessDenied", "AccessDeniedException")
-_LOG_IN = "Log in as for the AWS CLI: with AWS_PROFILE, `aws sso login`, or AWS_ACCESS_KEY_ID and its secret."
+# An object also has the IDs of the objects that it belongs to, so the more specific keys come first.
+_ID_KEYS = (
+    *("AllocationId", "SubnetCidrReservationId", "RouteTableId", "NetworkInterfaceId", "GroupId", "VolumeId"),
+    *("InstanceId", "SubnetId", "VpcId"),
+)
+OWN_TAGS = "cloudvip-*"
 
 
 def argument_spec(**own: Any) -> dict[str, Any]:
@@ -44,8 +51,36 @@ def argument_spec(**own: Any) -> dict[str, Any]:
 
 
 def tags_of(found: Mapping[str, Any]) -> dict[str, str]:
-    """Return the tags of an object."""
-    return {tag["Key"]: tag["Value"] for tag in found.get("Tags", found.get("TagSet", ()))}
+    """Return the tags of an object. Only the values of the tags that a plan reads are required."""
+    return {
+        tag["Key"]: tag["Value"] if tag["Key"].startswith(("cloudvip-", "Name")) else tag.get("Value", "")
+        for tag in found.get("Tags", found.get("TagSet", ()))
+    }
+
+
+def with_tags(
+    find: Callable[[Filters], list[Response]],
+    filters: Filters,
+    field: str = "Tags",
+    keys: Collection[str] = (OWN_TAGS,),
+) -> list[Response]:
+    """Return what `find` does, after checking that no object has lost its tags. Raises MissingFieldError.
+
+    EC2 omits an empty list of tags, so only a second call, in which EC2 itself filters by tag, can tell an untagged
+    object from an incomplete response.
+
+    :param keys: patterns of the tags on which the caller's decisions depend
+    """
+    found = find(filters)
+    if any(field not in each for each in found):
+        for each in find({**filters, "tag-key": keys}):
+            each.require(field)
+    return found
+
+
+def as_filters(filters: Filters) -> list[Object]:
+    """Return filters as a parameter."""
+    return [{"Name": name, "Values": sorted(set(values))} for name, values in filters.items()]
 
 
 def as_tags(tags: Mapping[str, str]) -> list[dict[str, str]]:
@@ -84,9 +119,9 @@ class Aws:
         try:
             self._session = boto3.Session(botocore_session=core, region_name=params["region"])
         except botocore.exceptions.BotoCoreError as error:
-            raise ModuleError(f"{error}. {_LOG_IN}") from error
+            raise ModuleError(f"{error}. {LOG_IN}") from error
 
-    def call(self, action: str, parameters: Mapping[str, Any], later: tuple[str, ...] = ()) -> Object:
+    def call(self, action: str, parameters: Mapping[str, Any], later: tuple[str, ...] = ()) -> Response:
         """Return the answer to an action as a policy names it, such as `ec2:CreateRoute`. Raises CloudError.
 
         :param later: further error codes after which the call is repeated
@@ -95,7 +130,7 @@ class Aws:
             lambda: self.send(action, parameters), lambda error: error.kind == "retryable" or error.code in later
         )
 
-    def get(self, action: str, **parameters: Any) -> Object | None:
+    def get(self, action: str, **parameters: Any) -> Response | None:
         """Return the answer to a read of IAM; None if there is no such object."""
         try:
             return self.call(f"iam:{action}", parameters)
@@ -104,19 +139,22 @@ class Aws:
                 raise
         return None
 
-    def find(self, kind: str, filters: Mapping[str, Iterable[str]], key: str = "") -> list[Object]:
+    def find(self, kind: str, filters: Filters, key: str = "") -> list[Response]:
         """Return all objects of EC2 that pass the filters. Unlike IDs, filters do not fail if an object has gone."""
-        asked = [{"Name": name, "Values": sorted(set(values))} for name, values in filters.items()]
-        if not all(each["Values"] for each in asked):
+        if not all(filters.values()):
             return []
-        return list(self.call(f"ec2:Describe{kind}", {"Filters": asked}).get(key or kind, ()))
+        return list(self.call(f"ec2:Describe{kind}", {"Filters": as_filters(filters)})[key or kind])
 
-    def instances(self, filters: Mapping[str, Iterable[str]]) -> list[Object]:
+    def instances(self, filters: Filters) -> list[Response]:
         """Return the instances that pass the filters."""
         return [each for launch in self.find("Instances", filters, "Reservations") for each in launch["Instances"]]
 
-    def send(self, action: str, parameters: Mapping[str, Any]) -> Object:
+    def send(self, action: str, parameters: Mapping[str, Any]) -> Response:
         """Make a call once, and return all pages of the answer. Raises CloudError."""
+        return Response.of(action, self.fetch(action, parameters), _ID_KEYS)
+
+    def fetch(self, action: str, parameters: Mapping[str, Any]) -> Object:
+        """Do the same as `send`, and return boto3's own result."""
         service, name = action.split(":")
         try:
             if service not in self._clients:
@@ -128,17 +166,9 @@ class Aws:
                 if client.can_paginate(method)
                 else getattr(client, method)(**parameters)
             )
-        except botocore.exceptions.ClientError as error:
-            said, meta = error.response.get("Error", {}), error.response["ResponseMetadata"]
-            status, code = meta["HTTPStatusCode"], said.get("Code", "")
-            message = said.get("Message", "").partition(" Encoded authorization")[0]
-            is_busy = code in _BUSY or status == 429 or status >= 500
-            way_out = {401: _LOG_IN, 403: "docs/aws.md lists what the controller must be allowed."}.get(status, "")
-            kind: Any = "retryable" if is_busy else "refused"
-            raise CloudError(action, kind, status, code, message, meta.get("RequestId"), way_out=way_out) from error
-        except (botocore.exceptions.ConnectionError, botocore.exceptions.HTTPClientError) as error:
-            kind = "refused" if isinstance(error, botocore.exceptions.SSLError) else "retryable"
-            raise CloudError(action, kind, 0, type(error).__name__, str(error)) from error
-        except botocore.exceptions.BotoCoreError as error:
-            raise CloudError(action, "refused", 0, type(error).__name__, str(error), way_out=_LOG_IN) from error
+        except Exception as error:
+            known = classify(action, error)
+            if known is None:
+                raise
+            raise known from error
         return answer

@@ -10,7 +10,8 @@ from typing import NamedTuple, TypeVar
 
 from .._cloud.cluster import Cluster
 from .._cloud_errors import CloudError
-from .session import Aws, Object, permitted, tags_of
+from .._response import Response
+from .session import Aws, Object, permitted, tags_of, with_tags
 from .vpc import Vpc
 
 T = TypeVar("T")
@@ -38,7 +39,7 @@ class Reader:
             self.denied.add(action)
         return found
 
-    def _find(self, kind: str, name: str, value: str) -> list[Object]:
+    def _find(self, kind: str, name: str, value: str) -> list[Response]:
         return self._try(f"ec2:Describe{kind}", lambda: self._aws.find(kind, {name: [value]})) or []
 
     def obstacles(self, found: Object) -> Iterator[str]:
@@ -48,10 +49,12 @@ class Reader:
             {"InstanceId": found["InstanceId"], "Attribute": "disableApiStop"},
         )
         protection = self._try(action, lambda: self._aws.call(action, asked))
-        if protection and protection["DisableApiStop"]["Value"]:
+        if protection is not None and protection["DisableApiStop"]["Value"]:
             yield "has stop protection"
-        if found["RootDeviceType"] != "ebs":
-            yield "has its root on an instance store"
+        if (root := found["RootDeviceType"]) != "ebs":
+            yield (
+                "has its root on an instance store" if root == "instance-store" else f"has a root device of type {root}"
+            )
         if "aws:autoscaling:groupName" in tags_of(found):
             yield "is in an Auto Scaling group, which would replace it"
         if found.get("InstanceLifecycle") != "spot":
@@ -65,12 +68,13 @@ class Reader:
     def has_instance_store(self, found: Object) -> bool:
         """Tell whether an instance has disks that a stop erases."""
         types = self._find("InstanceTypes", "instance-type", found["InstanceType"])
-        return any(each.get("InstanceStorageSupported") for each in types)
+        return any(each["InstanceStorageSupported"] for each in types)
 
     def disk_keys(self, found: Object) -> list[str]:
         """Return the customer's keys with which the disks of an instance are encrypted."""
         volumes = self._find("Volumes", "attachment.instance-id", found["InstanceId"])
-        return sorted(filter(self._needs_grant, {each["KmsKeyId"] for each in volumes if each.get("KmsKeyId")}))
+        keys = {each["KmsKeyId"] for each in volumes if "KmsKeyId" in each or each["Encrypted"]}
+        return sorted(filter(self._needs_grant, keys))
 
     def _needs_grant(self, key: str) -> bool:
         """Everybody may use the key that AWS manages. One that cannot be read may be a customer's."""
@@ -82,10 +86,14 @@ class Reader:
 
     def needs_public_address(self, vpc: Vpc, interface: str) -> bool:
         """Tell whether an interface reaches EC2 through the internet gateway."""
-        if not (vpc.route(vpc.table_of(interface), "0.0.0.0/0") or {}).get("GatewayId", "").startswith("igw-"):
+        default = vpc.route(vpc.table_of(interface), "0.0.0.0/0")
+        if default is None or not default.get("GatewayId", "").startswith("igw-"):
             return False
         endpoints = self._find("VpcEndpoints", "vpc-id", vpc.id)
-        return not any(each["ServiceName"].endswith(".ec2") and each.get("PrivateDnsEnabled") for each in endpoints)
+        # An endpoint for a resource or a service network has no ServiceName.
+        return not any(
+            each.get("ServiceName", "").endswith(".ec2") and each.get("PrivateDnsEnabled") for each in endpoints
+        )
 
 
 def judge(aws: Aws, cluster: Cluster, vpc: Vpc) -> Findings:
@@ -93,7 +101,8 @@ def judge(aws: Aws, cluster: Cluster, vpc: Vpc) -> Findings:
     reader, found, is_fenced = Reader(aws), Findings([], [], []), cluster.model["fencing"] == "aws"
     for node in cluster.nodes:
         first = vpc.interfaces[node.interfaces[0].id]
-        if (link := first.get("Association", {})).get("IpOwnerId") != "amazon":
+        # In a Wavelength Zone, the association has a carrier IP in place of a public one.
+        if (link := first.get("Association")) is None or "CarrierIp" in link or link["IpOwnerId"] != "amazon":
             continue
         count = sum(vpc.instance(each) == node.instance_id for each in vpc.interfaces)
         why = _why_no_new_address(first, count, any(vip.public_ip for vip in cluster.wanted))
@@ -109,7 +118,7 @@ def judge(aws: Aws, cluster: Cluster, vpc: Vpc) -> Findings:
                 "else names that address, give the node an Elastic IP of its own."
             )
     names = {node.instance_id: node.name for node in cluster.nodes if is_fenced}
-    for instance in aws.instances({"instance-id": names}):
+    for instance in with_tags(aws.instances, {"instance-id": names}, keys=["aws:*"]):
         _judge_fencing(found, reader, cluster, names[instance["InstanceId"]], instance)
     if is_fenced and reader.denied:
         found.warnings.append(

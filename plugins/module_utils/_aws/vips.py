@@ -15,7 +15,7 @@ from . import addresses, anchors, elastic_ips, routes
 from .request import Request, Vip
 from .session import Aws
 from .steps import AwsPlan
-from .vpc import Vpc
+from .vpc import Vpc, destination_of
 
 # On an interface whose source/destination check was on before. The value is the cluster's name.
 FORWARDING_TAG = "cloudvip-forwarding"
@@ -126,7 +126,7 @@ def _switch_checks_on(plan: AwsPlan, request: Request, vpc: Vpc, needed: Collect
             f"a route in {table}"
             for table, each in vpc.tables.items()
             for route in each["Routes"]
-            if routes.target(route) == interface and (table, route.get("DestinationCidrBlock")) not in ours
+            if routes.target(route) == interface and (table, destination_of(route)) not in ours
         }
         if not found["SourceDestCheck"]:
             step, mark = _switching(plan, interface, is_on=True), Mark(request.cluster, True)

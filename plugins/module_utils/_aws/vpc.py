@@ -5,16 +5,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from ipaddress import IPv4Network, ip_address
 
 from .._cloud_errors import PlanError
+from .._fields import required
+from .._response import Response
 from .request import Vip
-from .session import Aws, Object, permitted, require, tags_of
+from .session import OWN_TAGS, Aws, Filters, Object, as_filters, permitted, require, tags_of, with_tags
 
 _MOST_TAGS = 50
+_DESTINATIONS = ("DestinationCidrBlock", "DestinationIpv6CidrBlock", "DestinationPrefixListId")
 
 
 @dataclass(frozen=True)
@@ -30,17 +33,17 @@ class Vpc:
     id: str
     account: str
     ranges: Sequence[IPv4Network]
-    subnets: Mapping[str, Object]
-    reservations: Mapping[str, Object]
-    interfaces: Mapping[str, Object]
-    tables: Mapping[str, Object]
-    elastic_ips: Mapping[str, Object]
+    subnets: Mapping[str, Response]
+    reservations: Mapping[str, Response]
+    interfaces: Mapping[str, Response]
+    tables: Mapping[str, Response]
+    elastic_ips: Mapping[str, Response]
     room: Mapping[str, int]
     border_groups: Mapping[str, str]
 
     @property
     def networks(self) -> dict[str, IPv4Network]:
-        """The range of each subnet."""
+        """The range of each subnet that is not IPv6-only."""
         return {key: IPv4Network(each["CidrBlock"]) for key, each in self.subnets.items() if "CidrBlock" in each}
 
     @property
@@ -66,11 +69,16 @@ class Vpc:
 
     def addresses(self, interface: str) -> list[str]:
         """Return the private addresses of an interface."""
-        return [each["PrivateIpAddress"] for each in self.interfaces.get(interface, {}).get("PrivateIpAddresses", ())]
+        found: Object = self.interfaces.get(interface, {})
+        if "PrivateIpAddress" in found:
+            return [each["PrivateIpAddress"] for each in found["PrivateIpAddresses"]]
+        # An IPv6-only or EFA-only interface has no IPv4 address.
+        return [address for each in found.get("PrivateIpAddresses", ()) if (address := each.get("PrivateIpAddress"))]
 
     def is_primary(self, address: str) -> bool:
         """Tell whether an address is an interface's own."""
-        return any(each["PrivateIpAddress"] == address for each in self.interfaces.values())
+        owner = self.owner(address)
+        return owner is not None and self.interfaces[owner]["PrivateIpAddress"] == address
 
     def owner(self, address: str) -> str | None:
         """Return the interface that has a private address."""
@@ -82,14 +90,29 @@ class Vpc:
 
     def table_of(self, interface: str) -> str:
         """Return the route table of an interface's subnet."""
-        links = [(link, key) for key, table in self.tables.items() for link in table["Associations"]]
-        own = [key for link, key in links if link.get("SubnetId") == self.interfaces[interface]["SubnetId"]]
-        return next(iter(own + [key for link, key in links if link.get("Main")]))
+        if own := _associated(self.tables, self.interfaces[interface]["SubnetId"]):
+            return own
+        links = [(link, key) for key, table in self.tables.items() for link in table.get("Associations", ())]
+        main = next((key for link, key in links if link.get("Main")), None)
+        return required(main, "ec2:DescribeRouteTables", "RouteTables.Associations.Main", self.id)
 
-    def route(self, table: str, destination: str) -> Object | None:
+    def route(self, table: str, destination: str) -> Response | None:
         """Return a route of a table."""
-        routes = self.tables.get(table, {}).get("Routes", ())
-        return next((route for route in routes if route.get("DestinationCidrBlock") == destination), None)
+        routes = self.tables[table]["Routes"] if table in self.tables else ()
+        return next((route for route in routes if destination_of(route) == destination), None)
+
+
+def destination_of(route: Response) -> str:
+    """Return the destination of a route: an IPv4 network, an IPv6 network or a prefix list."""
+    if (destination := next(filter(None, map(route.get, _DESTINATIONS)), None)) is None:
+        raise route.missing(*_DESTINATIONS)
+    return str(destination)
+
+
+def _associated(tables: Mapping[str, Response], subnet: str) -> str | None:
+    """Return the table that is explicitly associated with a subnet."""
+    links = ((link, key) for key, table in tables.items() for link in table.get("Associations", ()))
+    return next((key for link, key in links if link.get("SubnetId") == subnet), None)
 
 
 def instance_of(interface: Object) -> str:
@@ -105,7 +128,7 @@ def marks(objects: Mapping[str, Object], prefix: str) -> Iterator[tuple[str, str
                 yield identifier, key.removeprefix(prefix), value
 
 
-def by_id(objects: Iterable[Object], kind: str) -> dict[str, Object]:
+def by_id(objects: Iterable[Response], kind: str) -> dict[str, Response]:
     """Return objects by their IDs."""
     return {each[f"{kind}Id"]: each for each in objects}
 
@@ -121,16 +144,18 @@ def read(aws: Aws, interfaces: Sequence[str], is_removed: bool = False) -> Vpc:
     if len(where["vpc-id"]) != 1:
         raise PlanError([f"expected all nodes in one VPC, they are in {' and '.join(sorted(where['vpc-id']))}"])
     (vpc,), account = aws.find("Vpcs", where), next(iter(own.values()))["OwnerId"]
-    instances = aws.instances({"instance-id": map(instance_of, own.values())})
+    instances = aws.instances({"instance-id": set(map(instance_of, own.values())) - {""}})
     types = {each["InstanceId"]: each["InstanceType"] for each in instances}
     described = aws.find("InstanceTypes", {"instance-type": types.values()})
     room = {each["InstanceType"]: each["NetworkInfo"]["Ipv4AddressesPerInterface"] for each in described}
     subnets = by_id(aws.find("Subnets", where), "Subnet")
-    zones = {"zone-name": [subnets[each["SubnetId"]]["AvailabilityZone"] for each in own.values()]}
-    reservations: list[Object] = []
+    used = {each["SubnetId"] for each in own.values()}
+    zones = {"zone-name": [subnets[key]["AvailabilityZone"] for key in used]}
+    reservations: list[Response] = []
     for key, subnet in subnets.items():
-        listing = partial(_reservations, aws, key)
-        is_used = any(each["SubnetId"] == key for each in own.values())
+        listing, is_used = partial(with_tags, partial(_reservations, aws, key), {}), key in used
+        if is_used:
+            subnet.require("CidrBlock")
         if is_used and subnet["OwnerId"] == account:
             reservations += listing()
         elif is_used or is_removed:
@@ -142,17 +167,44 @@ def read(aws: Aws, interfaces: Sequence[str], is_removed: bool = False) -> Vpc:
         [IPv4Network(each["CidrBlock"]) for each in vpc["CidrBlockAssociationSet"]],
         subnets,
         by_id(reservations, "SubnetCidrReservation"),
-        by_id(aws.find("NetworkInterfaces", where), "NetworkInterface"),
-        by_id(aws.find("RouteTables", where), "RouteTable"),
-        by_id(aws.find("Addresses", {"domain": ["vpc"]}), "Allocation"),
-        {key: room[types[instance_of(each)]] for key, each in own.items() if instance_of(each) in types},
+        _interfaces(aws, where, own),
+        _tables(aws, where, used),
+        by_id(with_tags(partial(aws.find, "Addresses"), {"domain": ["vpc"]}, keys=(OWN_TAGS, "Name")), "Allocation"),
+        {key: room[kind] for key, each in own.items() if (kind := types.get(instance_of(each))) in room},
         {z["ZoneName"]: z["NetworkBorderGroup"] for z in permitted(lambda: aws.find("AvailabilityZones", zones)) or ()},
     )
 
 
-def _reservations(aws: Aws, subnet: str) -> list[Object]:
+def _interfaces(aws: Aws, where: Filters, own: Collection[str]) -> dict[str, Response]:
+    """Return the interfaces of a VPC. Those of managed services may have no instance and no groups; a node's do."""
+    found = by_id(with_tags(partial(aws.find, "NetworkInterfaces"), where, "TagSet"), "NetworkInterface")
+    for key, each in found.items():
+        if key in own or any(tag.startswith("cloudvip-") for tag in tags_of(each)):
+            each.require("Groups")
+            if not instance_of(each) and each["Status"] != "available":
+                each["Attachment"].require("InstanceId")
+    return found
+
+
+def _tables(aws: Aws, where: Filters, subnets: Iterable[str]) -> dict[str, Response]:
+    """Return the route tables of a VPC, after checking that none has lost its association with one of the subnets."""
+    found = by_id(with_tags(partial(aws.find, "RouteTables"), where), "RouteTable")
+    # A subnet without an association uses the main table, so a lost one would move the cluster's routes there.
+    for subnet in (subnet for subnet in subnets if not _associated(found, subnet)):
+        for key, table in by_id(aws.find("RouteTables", {"association.subnet-id": [subnet]}), "RouteTable").items():
+            table.require("Associations")
+            if not _associated({key: table}, subnet):
+                raise table.missing("Associations.SubnetId")
+    return found
+
+
+def _reservations(aws: Aws, subnet: str, filters: Filters) -> list[Response]:
     """boto3 has no paginator for this call."""
-    pages = [aws.call("ec2:GetSubnetCidrReservations", {"SubnetId": subnet})]
+    asked = {"SubnetId": subnet, **({"Filters": as_filters(filters)} if filters else {})}
+    pages = [aws.call("ec2:GetSubnetCidrReservations", asked)]
     while token := pages[-1].get("NextToken"):
-        pages.append(aws.call("ec2:GetSubnetCidrReservations", {"SubnetId": subnet, "NextToken": token}))
+        pages.append(aws.call("ec2:GetSubnetCidrReservations", {**asked, "NextToken": token}))
+    # A missing list is taken for an empty one, unless the other list shows that EC2 does send empty lists.
+    for page in (page for page in pages if page.get("SubnetIpv6CidrReservations") == []):
+        page.require("SubnetIpv4CidrReservations")
     return [each for page in pages for each in page.get("SubnetIpv4CidrReservations", ())]

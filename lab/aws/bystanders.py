@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Other people's objects that every account lists, in shapes that lack the usual fields. No action changes them."""
+
+from __future__ import annotations
+
+from lab.aws.account import OWNER, VPC, arn, stable_id
+from lab.aws.wire import Object
+from lab.topology import REGION
+
+_SUBNET, _GROUP, _PREFIXES = (stable_id(kind, "bystander") for kind in ("subnet", "sg", "pl"))
+_OWNED = {"VpcId": VPC, "OwnerId": OWNER}
+
+
+def _interface(name: str, **fields: object) -> Object:
+    return {"NetworkInterfaceId": stable_id("eni", f"bystander/{name}"), "SubnetId": _SUBNET, **_OWNED, **fields}
+
+
+SUBNETS = [
+    {"SubnetId": _SUBNET, "SubnetArn": arn(_SUBNET), "AvailabilityZone": f"{REGION}a", "Ipv6Native": True, **_OWNED}
+]
+INTERFACES = [
+    _interface("ipv6", Status="available", Ipv6Address="2001:db8::10", PrivateIpAddresses=[], TagSet=[], Groups=[]),
+    _interface(
+        "efa",
+        InterfaceType="efa-only",
+        Status="in-use",
+        Attachment={"InstanceId": stable_id("i", "bystander")},
+        Groups=[{"GroupId": _GROUP}],
+        TagSet=[{"Key": "team", "Value": ""}],
+    ),
+    _interface(
+        "managed",
+        InterfaceType="network_load_balancer",
+        Status="in-use",
+        RequesterManaged=True,
+        Attachment={"InstanceOwnerId": "amazon-aws"},
+    ),
+]
+# Each route table has these.
+ROUTES = [
+    {"DestinationPrefixListId": _PREFIXES, "GatewayId": stable_id("vpce", "bystander")},
+    {"DestinationIpv6CidrBlock": "::/0", "EgressOnlyInternetGatewayId": stable_id("eigw", "bystander")},
+]
+GROUPS = [
+    {
+        "GroupId": _GROUP,
+        "GroupName": "bystander",
+        "IpPermissions": [{"IpProtocol": "icmpv6", "PrefixListIds": [{"PrefixListId": _PREFIXES}]}],
+        "IpPermissionsEgress": [],
+        **_OWNED,
+    }
+]
+# An address in a Wavelength Zone has no PublicIp.
+ELASTIC_IPS = [{"AllocationId": stable_id("eipalloc", "bystander"), "CarrierIp": "192.0.2.250", "Domain": "vpc"}]
+# An endpoint for a resource has no ServiceName.
+ENDPOINTS = [{"VpcEndpointId": stable_id("vpce", "resource"), "VpcEndpointType": "Resource", **_OWNED}]

@@ -1,0 +1,67 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This module util is PRIVATE to the collection.
+"""Turn boto3's exceptions into errors with a remedy."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from .._cloud_errors import CloudError
+
+LOG_IN = "Log in as for the AWS CLI: with AWS_PROFILE, `aws sso login`, or AWS_ACCESS_KEY_ID and its secret."
+_LOG_IN_AGAIN = (
+    "The controller's AWS login has expired. Renew it with `aws sso login` or `aws login`, or export new temporary "
+    "credentials, and run again."
+)
+_CLOCK = "If the login is fresh, check the controller's clock: AWS refuses a request that is some minutes off."
+_SLOW_DOWN = (
+    "AWS throttles this call, and all software in the account shares the limit. Run again later, or raise aws_timeout "
+    "to retry for longer."
+)
+_PERMISSIONS = "docs/aws.md lists what the controller must be allowed."
+
+_THROTTLED = ("RequestLimitExceeded", "EC2ThrottledException", "Throttling", "ThrottlingException")
+# The status does not tell these apart: IAM answers 403 for a bad login and for a missing permission alike.
+_REMEDIES = {
+    **dict.fromkeys(_THROTTLED, _SLOW_DOWN),
+    **dict.fromkeys(("ExpiredToken", "ExpiredTokenException", "TokenRefreshRequired"), _LOG_IN_AGAIN),
+    # EC2 has one code for expired credentials and for a wrong clock.
+    "RequestExpired": f"{_LOG_IN_AGAIN} {_CLOCK}",
+    **dict.fromkeys(("AuthFailure", "SignatureDoesNotMatch"), f"{LOG_IN} {_CLOCK}"),
+    **dict.fromkeys(("InvalidClientTokenId", "UnrecognizedClientException"), LOG_IN),
+}
+# By name, because older releases of botocore lack some of these exceptions.
+_EXPIRED = ("TokenRetrievalError", "UnauthorizedSSOTokenError", "SSOTokenLoadError", "LoginRefreshRequired")
+
+
+def classify(action: str, error: Exception) -> CloudError | None:
+    """Return the CloudError for an exception; None if neither AWS, the login nor the network has caused it."""
+    # Only a call of botocore can fail, so it is installed.
+    from botocore import exceptions
+
+    name = type(error).__name__
+    if isinstance(error, exceptions.ClientError):
+        return _answered(action, error)
+    if isinstance(error, (exceptions.ConnectionError, exceptions.HTTPClientError)):
+        is_untrusted = isinstance(error, exceptions.SSLError)
+        return CloudError(action, "refused" if is_untrusted else "retryable", 0, name, str(error))
+    # botocore raises a plain RuntimeError if the environment or a credential_process gives it expired credentials.
+    if name in _EXPIRED or (isinstance(error, RuntimeError) and "still expired" in str(error)):
+        return CloudError(action, "refused", 0, name, str(error), way_out=_LOG_IN_AGAIN)
+    if isinstance(error, exceptions.BotoCoreError):
+        return CloudError(action, "refused", 0, name, str(error), way_out=LOG_IN)
+    return None
+
+
+def _answered(action: str, error: Any) -> CloudError:
+    body, meta = error.response.get("Error", {}), error.response.get("ResponseMetadata", {})
+    status, code = meta.get("HTTPStatusCode", 0), body.get("Code") or ""
+    message = (body.get("Message") or "").partition(" Encoded authorization")[0]
+    is_busy = code in (*_THROTTLED, "ConcurrentModification") or status == 429 or status >= 500
+    way_out = _REMEDIES.get(code) or {401: LOG_IN, 403: _PERMISSIONS, 429: _SLOW_DOWN}.get(status, "")
+    if error.operation_name != action.partition(":")[2]:
+        # botocore has called STS or SSO to get credentials for the action.
+        action, way_out = f"The login's {error.operation_name}", _REMEDIES.get(code, LOG_IN)
+    kind: Any = "retryable" if is_busy else "refused"
+    return CloudError(action, kind, status, code, message, meta.get("RequestId"), way_out=way_out)
