@@ -178,7 +178,7 @@ def read(neutron: Neutron, request: Request, nodes: Sequence[NodePort]) -> Plan:
     # A group is for ports of its own project, and an administrator's is another one.
     project_id = next((port.project_id for port in ports.values()), neutron.project_id)
     found = neutron.security_groups(name=request.name, project_id=project_id)
-    members = [port for group in found for port in neutron.ports(security_group_ids=[group.id])]
+    members = [port for group in found for port in neutron.ports(security_groups=[group.id])]
     groups = Groups(neutron, project_id, found, [*ports.values(), *members])
     group = next(iter(groups.chosen(request)), None)
     is_made = bool(group and group.mark and group.mark.is_made)

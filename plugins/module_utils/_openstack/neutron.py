@@ -6,11 +6,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Sequence
-from functools import cached_property
 from typing import Any, TypeVar
+from urllib.parse import parse_qs, urlsplit
 
 from .._cloud_errors import CloudError
 from .._peers import SELF
+from .._response import Response
 from .._retry import Patience
 from .._security_rules import Rule
 from .errors import classify
@@ -28,10 +29,18 @@ _ROUTER_INTERFACES = [_DISTRIBUTED, "network:router_interface", "network:ha_rout
 
 # What the methods of the SDK call them.
 _KINDS = {Port: "port", FloatingIp: "ip", SecurityGroup: "security_group"}
+# The path of each kind, and its key in a response.
+_RESOURCES = {
+    Port: ("ports", "port"),
+    FloatingIp: ("floatingips", "floatingip"),
+    SecurityGroup: ("security-groups", "security_group"),
+}
 
 
 class Neutron:
-    """The virtual networks that a project can see. Every method raises CloudError.
+    """The virtual networks that a project can see. Every method raises CloudError or MissingFieldError.
+
+    Reads return Neutron's own JSON, because the SDK's objects show a missing field as an empty one.
 
     :param connection: the SDK's
     """
@@ -55,13 +64,43 @@ class Neutron:
 
         return self.patience.call(once, lambda error: again and error.kind == "retryable")
 
-    def _once(self, operation: str, key: Iterable[str], function: Callable[[Any], T]) -> T:
-        """Call for what no plan changes, unless an earlier plan has."""
-        question = (operation, *key)
+    def _request(self, operation: str, method: str, path: str, **options: Any) -> Response:
+        """Send a request through the SDK's session, and return the parsed response."""
+
+        def send(network: Any) -> Any:
+            # Only a module that has the SDK gets here.
+            from openstack.exceptions import raise_from_response
+
+            answer = network.request(f"/{path}", method, **options)
+            raise_from_response(answer)
+            return answer.json()
+
+        return Response.of(operation, self._call(operation, send), ["id"])
+
+    def _list(self, operation: str, path: str, **filters: Any) -> list[Response]:
+        """Return all pages of a collection."""
+        key, found = path.replace("-", "_"), []
+        while True:
+            page = self._request(operation, "GET", path, params=filters)
+            found += page[key]
+            following = [link["href"] for link in page.get(f"{key}_links") or () if link["rel"] == "next"]
+            if not following or not page[key]:
+                return found
+            # Behind a proxy, the link may have Neutron's internal host name, so only its query is used.
+            filters = parse_qs(urlsplit(following[0]).query)
+
+    def _once(self, key: Iterable[str], read: Callable[[], T]) -> T:
+        """Cache the result of a read that no plan changes."""
+        question = tuple(key)
         if question not in self._answers:
-            self._answers[question] = self._call(operation, function)
+            self._answers[question] = read()
         answer: T = self._answers[question]
         return answer
+
+    def _has(self, alias: str) -> bool:
+        """Tell whether Neutron has an extension."""
+        extensions = self._once(["extensions"], lambda: self._list("List extensions", "extensions"))
+        return any(each["alias"] == alias for each in extensions)
 
     @property
     def project_id(self) -> str:
@@ -74,7 +113,7 @@ class Neutron:
 
     def ports(self, **filters: Any) -> list[Port]:
         """Return the ports that fit all filters. One with a list fits any of its values."""
-        return self._call("List ports", lambda network: [Port.from_sdk(port) for port in network.ports(**filters)])
+        return [Port.read(each, self._has) for each in self._list("List ports", "ports", **filters)]
 
     def ports_at(self, network_ids: Iterable[str], addresses: Iterable[str]) -> list[Port]:
         """Return the ports that have one of the addresses in one of the networks."""
@@ -97,7 +136,8 @@ class Neutron:
         wanted = sorted(set(network_ids))
         if not wanted:
             return []
-        return self._once("List subnets", wanted, lambda n: [Subnet.from_sdk(s) for s in n.subnets(network_id=wanted)])
+        found = self._once(["subnets", *wanted], lambda: self._list("List subnets", "subnets", network_id=wanted))
+        return list(map(Subnet.read, found))
 
     def check_creation(self, subnet: Subnet) -> None:
         """Raise the CloudError that a new port with a chosen address would cause, for its policy or the quota."""
@@ -109,24 +149,22 @@ class Neutron:
             if error.status != 400:
                 raise
 
-    def create_port(self, subnet: Subnet, address: str, **attributes: Any) -> Port:
+    def create_port(self, subnet: Subnet, address: str, **attributes: Any) -> None:
         """Create a port that belongs to no device and carries no traffic."""
-        return self._call(
+        self._call(
             "Create a port",
-            lambda network: Port.from_sdk(
-                network.create_port(
-                    network_id=subnet.network_id,
-                    fixed_ips=[{"subnet_id": subnet.id, "ip_address": address}],
-                    is_admin_state_up=False,
-                    security_group_ids=[],
-                    **attributes,
-                )
+            lambda network: network.create_port(
+                network_id=subnet.network_id,
+                fixed_ips=[{"subnet_id": subnet.id, "ip_address": address}],
+                is_admin_state_up=False,
+                security_group_ids=[],
+                **attributes,
             ),
         )
 
     def fresh(self, port: Port) -> Port:
         """Read a port again: each step that changes it gives it a new revision."""
-        return self._call("Read a port", lambda network: Port.from_sdk(network.get_port(port.id)))
+        return Port.read(self._request("Read a port", "GET", f"ports/{port.id}")["port"], self._has)
 
     def update_port(self, port: Port, **attributes: Any) -> None:
         """Change a port, unless somebody else has changed it since it was read."""
@@ -139,7 +177,7 @@ class Neutron:
     def check_pairs(self, port: Port, pairs: Sequence[Pair]) -> None:
         """Raise the CloudError that `set_pairs` would cause, without a change. Tell nothing if that cannot be tried."""
         # Where Neutron does not compare revisions, it would carry the change out.
-        if port.revision is None or not self._compares_revisions:
+        if port.revision is None or not self._has("revision-if-match"):
             return
         attributes = _attributes(port, pairs)
         try:
@@ -151,19 +189,11 @@ class Neutron:
             if error.kind != "changed":
                 raise
 
-    @cached_property
-    def _compares_revisions(self) -> bool:
-        """Tell whether Neutron refuses to change an object that has another revision than the request says."""
-        return self._call("List extensions", lambda n: any(e.alias == "revision-if-match" for e in n.extensions()))
-
     def retag(self, found: Tagged, added: Collection[str], removed: Collection[str]) -> None:
         """Add and remove tags. The object keeps those that it has got since it was read."""
-
-        def retag(network: Any) -> None:
-            now = getattr(network, f"get_{_KINDS[type(found)]}")(found.id)
-            network.set_tags(now, sorted({*now.tags, *added} - {*removed}))
-
-        self._call("Set tags", retag)
+        path, key = _RESOURCES[type(found)]
+        now = self._request("Read tags", "GET", f"{path}/{found.id}")[key]["tags"]
+        self._request("Set tags", "PUT", f"{path}/{found.id}/tags", json={"tags": sorted({*now, *added} - {*removed})})
 
     def clear_description(self, found: Tagged) -> None:
         """Remove the description of an object."""
@@ -175,7 +205,7 @@ class Neutron:
 
     def floating_ips(self, **filters: Any) -> list[FloatingIp]:
         """Return the floating IPs that fit all filters."""
-        return self._call("List floating IPs", lambda n: [FloatingIp.from_sdk(ip) for ip in n.ips(**filters)])
+        return [FloatingIp.read(each, self._has) for each in self._list("List floating IPs", "floatingips", **filters)]
 
     def create_floating_ip(self, network_id: str, port_id: str, description: str, project_id: str) -> None:
         """Create a floating IP for a port."""
@@ -194,7 +224,8 @@ class Neutron:
 
     def external_networks(self) -> dict[str, str]:
         """Return the names of the networks that have floating IPs, by their IDs."""
-        return self._once("List networks", (), lambda n: {e.id: e.name for e in n.networks(is_router_external=True)})
+        found = self._once(["networks"], lambda: self._list("List networks", "networks", **{"router:external": True}))
+        return {each["id"]: each["name"] for each in found}
 
     def subnet_of(self, port_id: str | None) -> str | None:
         """Return the ID of the first subnet of a port."""
@@ -205,7 +236,8 @@ class Neutron:
         """Return, for each visible router of a subnet, the external network to which it leads, or None."""
         ports = self._router_ports([subnet_id], fixed_ips=f"subnet_id={subnet_id}", device_owner=_ROUTER_INTERFACES)
         routers = [self._router(router_id) for router_id in sorted({port.device_id for port in ports})]
-        return [(router.external_gateway_info or {}).get("network_id") for router in routers if router]
+        gateways = (router.nullable("external_gateway_info") for router in routers if router is not None)
+        return [None if gateway is None else gateway["network_id"] for gateway in gateways]
 
     def distributed_routers(self, network_ids: Iterable[str]) -> dict[Subnet, str]:
         """Return the subnets of networks that have a visible port of a distributed router, with the router's ID."""
@@ -215,34 +247,29 @@ class Neutron:
         return {s: routers[s.id] for s in self.subnets(port.network_id for port in ports) if s.id in routers}
 
     def _router_ports(self, key: Iterable[str], **filters: Any) -> list[Port]:
-        return self._once("List ports", key, lambda network: [Port.from_sdk(p) for p in network.ports(**filters)])
+        return self._once(["ports", *key], lambda: self.ports(**filters))
 
-    def _router(self, router_id: str) -> Any:
+    def _router(self, router_id: str) -> Response | None:
+        path = f"routers/{router_id}"
         try:
-            return self._once("Read a router", [router_id], lambda network: network.get_router(router_id))
+            router: Response = self._once([path], lambda: self._request("Read a router", "GET", path)["router"])
         except CloudError as error:
             # The port of an operator's router is visible in one's own network, but the router is not.
             if error.kind != "absent":
                 raise
             return None
+        return router
 
     def security_groups(self, **filters: Any) -> list[SecurityGroup]:
         """Return the security groups that fit all filters, with their rules."""
-        return self._call(
-            "List security groups", lambda n: [SecurityGroup.from_sdk(group) for group in n.security_groups(**filters)]
-        )
+        found = self._list("List security groups", "security-groups", **filters)
+        return [SecurityGroup.read(each, self._has) for each in found]
 
     def create_security_group(self, name: str, description: str, project_id: str) -> None:
-        """Create a security group without rules."""
-        owner = self.owner_attributes(project_id)
-
-        def create(network: Any) -> None:
-            # Neutron gives each new group rules that permit all outgoing packets.
-            for rule in network.create_security_group(name=name, description=description, **owner).security_group_rules:
-                network.delete_security_group_rule(rule["id"])
-
+        """Create a security group. Neutron gives it default rules."""
+        attributes = {"name": name, "description": description, **self.owner_attributes(project_id)}
         # If the answer is lost, a second call would create a second group.
-        self._call("Create a security group", create, again=False)
+        self._call("Create a security group", lambda n: n.create_security_group(**attributes), again=False)
 
     def add_rule(self, group_id: str, rule: Rule, project_id: str) -> None:
         """Add a rule to a security group."""

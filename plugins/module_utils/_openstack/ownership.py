@@ -15,12 +15,11 @@ from functools import partial
 from .._cloud.ownership import CLUSTER_TAG, Mark
 from .._cloud.steps import Step
 from .neutron import Neutron
-from .resources import Tagged
+from .resources import BROUGHT, Tagged
 
 _OURS = "cloudvip-"
 CLUSTER = f"{CLUSTER_TAG}="
 VIP = "cloudvip-vip="
-BROUGHT = "cloudvip-brought"
 # On a VIP's port or a group: the nodes' ports have tags that say what is the cluster's. Older versions set none.
 NODES_TAGGED = "cloudvip-nodes=tagged"
 # Before a mark that a brought object came with, and before a tag that it has from the inventory.

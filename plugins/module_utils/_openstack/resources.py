@@ -5,16 +5,30 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
 from ipaddress import ip_address, ip_network
 from typing import Any, NamedTuple
 
+from .._cloud.ownership import CLUSTER_TAG
 from .._peers import SELF
+from .._response import Response
 from .._security_rules import Rule, number
 
 # In such subnets, ports get addresses made from their MAC addresses, and no others.
 _AUTOMATIC = ("slaac", "dhcpv6-stateless")
+BROUGHT = "cloudvip-brought"
+# The fields that a Neutron sends only if it has an extension, with the extension's alias.
+_EXTENSIONS = {
+    "allowed_address_pairs": "allowed-address-pairs",
+    "description": "standard-attr-description",
+    "port_security_enabled": "port-security",
+    "security_groups": "security-group",
+    "tags": "standard-attr-tag",
+}
+
+# Tells whether Neutron has the extension with an alias.
+HasExtension = Callable[[str], bool]
 
 
 def canonical(address: str) -> str:
@@ -23,6 +37,27 @@ def canonical(address: str) -> str:
         return str(ip_address(address))
     except ValueError:
         raise ValueError("expected an IPv4 or IPv6 address without a prefix") from None
+
+
+def _extended(found: Response, key: str, has: HasExtension, default: Any) -> Any:
+    """Return the field of an extension, or `default` if Neutron lacks the extension. Raises MissingFieldError."""
+    return default if found.get(key) is None and not has(_EXTENSIONS[key]) else found[key]
+
+
+def _text(found: Response, key: str, tags: Collection[str]) -> str:
+    """Return a name or a description. Neutron allows null for both, but a cluster sets both on its own objects."""
+    is_own = BROUGHT not in tags and any(tag.startswith(f"{CLUSTER_TAG}=") for tag in tags)
+    return str(found[key] if is_own else found.nullable(key) or "")
+
+
+def _description(found: Response, has: HasExtension, tags: Collection[str]) -> str:
+    return _text(found, "description", tags) if "description" in found or has(_EXTENSIONS["description"]) else ""
+
+
+def _marks(found: Response, has: HasExtension) -> dict[str, Any]:
+    """Return the description and the tags of an object."""
+    tags = tuple(_extended(found, "tags", has, ()))
+    return {"description": _description(found, has, tags), "tags": tags}
 
 
 class Pair(NamedTuple):
@@ -43,10 +78,11 @@ class Subnet:
     automatic: bool
 
     @classmethod
-    def from_sdk(cls, found: Any) -> Subnet:
-        """Read the SDK's object."""
-        gateway = canonical(found.gateway_ip) if found.gateway_ip else None
-        return cls(found.id, found.network_id, found.cidr, gateway, found.ipv6_address_mode in _AUTOMATIC)
+    def read(cls, found: Response) -> Subnet:
+        """Read a subnet of a response. Raises MissingFieldError."""
+        gateway, cidr = found.nullable("gateway_ip"), found["cidr"]
+        automatic = ":" in cidr and found.nullable("ipv6_address_mode") in _AUTOMATIC
+        return cls(found["id"], found["network_id"], cidr, canonical(gateway) if gateway else None, automatic)
 
     def __contains__(self, address: str) -> bool:
         return ip_address(address) in ip_network(self.cidr)
@@ -76,24 +112,25 @@ class Port:
     revision: int | None = 0
 
     @classmethod
-    def from_sdk(cls, found: Any) -> Port:
-        """Read the SDK's object."""
+    def read(cls, found: Response, has: HasExtension) -> Port:
+        """Read a port of a response. Raises MissingFieldError."""
+        marks, pairs = _marks(found, has), _extended(found, "allowed_address_pairs", has, ())
         return cls(
-            id=found.id,
-            name=found.name or "",
-            network_id=found.network_id,
-            project_id=found.project_id,
-            mac_address=found.mac_address,
-            addresses={canonical(fixed["ip_address"]): fixed["subnet_id"] for fixed in found.fixed_ips},
-            device_id=found.device_id or "",
-            device_owner=found.device_owner or "",
-            description=found.description or "",
-            tags=tuple(found.tags or ()),
-            pairs=tuple(Pair(p["ip_address"], p["mac_address"]) for p in found.allowed_address_pairs or ()),
-            # Where it cannot be switched off, Neutron does not mention it.
-            port_security=found.is_port_security_enabled is not False,
-            security_group_ids=tuple(found.security_group_ids or ()),
-            revision=found.revision_number,
+            id=found["id"],
+            name=_text(found, "name", marks["tags"]),
+            network_id=found["network_id"],
+            # The older name of the field is tenant_id.
+            project_id=found.get("project_id") or found.get("tenant_id") or found["project_id"],
+            mac_address=found["mac_address"],
+            addresses={canonical(fixed["ip_address"]): fixed["subnet_id"] for fixed in found["fixed_ips"]},
+            device_id=found["device_id"],
+            device_owner=found["device_owner"],
+            pairs=tuple(Pair(pair["ip_address"], pair["mac_address"]) for pair in pairs),
+            # Without the extension, port security cannot be switched off.
+            port_security=_extended(found, "port_security_enabled", has, True),
+            security_group_ids=tuple(_extended(found, "security_groups", has, ())),
+            revision=found.get("revision_number"),
+            **marks,
         )
 
     def __str__(self) -> str:
@@ -115,16 +152,16 @@ class FloatingIp:
     tags: tuple[str, ...] = ()
 
     @classmethod
-    def from_sdk(cls, found: Any) -> FloatingIp:
-        """Read the SDK's object."""
+    def read(cls, found: Response, has: HasExtension) -> FloatingIp:
+        """Read a floating IP of a response. Raises MissingFieldError."""
+        is_assigned = found.nullable("port_id") or found.get("fixed_ip_address")
         return cls(
-            id=found.id,
-            address=found.floating_ip_address,
-            network_id=found.floating_network_id,
-            port_id=found.port_id or None,
-            vip_address=found.fixed_ip_address or None,
-            description=found.description or "",
-            tags=tuple(found.tags or ()),
+            id=found["id"],
+            address=found["floating_ip_address"],
+            network_id=found["floating_network_id"],
+            port_id=found["port_id"] if is_assigned else None,
+            vip_address=found["fixed_ip_address"] if is_assigned else None,
+            **_marks(found, has),
         )
 
 
@@ -139,23 +176,24 @@ class SecurityGroup:
     tags: tuple[str, ...] = ()
 
     @classmethod
-    def from_sdk(cls, found: Any) -> SecurityGroup:
-        """Read the SDK's object."""
-        rules = {rule["id"]: read_rule(rule) for rule in found.security_group_rules or ()}
-        return cls(found.id, found.name, rules, found.description or "", tuple(found.tags or ()))
+    def read(cls, found: Response, has: HasExtension) -> SecurityGroup:
+        """Read a security group of a response. Raises MissingFieldError."""
+        rules = {rule["id"]: read_rule(rule, has) for rule in found["security_group_rules"]}
+        return cls(found["id"], found["name"], rules, **_marks(found, has))
 
 
-def read_rule(found: Mapping[str, Any]) -> Rule:
-    """Read a rule of a group. The nodes of a cluster talk to each other over IPv4, so that goes without saying."""
-    is_ipv6, group = found["ethertype"] == "IPv6", found["remote_group_id"] or found.get("remote_address_group_id")
-    network = ip_network(found["remote_ip_prefix"] or ("::/0" if is_ipv6 else "0.0.0.0/0"), strict=False)
-    low, high = found["port_range_min"], found["port_range_max"]
+def read_rule(found: Response, has: HasExtension) -> Rule:
+    """Read a rule of a group, in which null means "any". A rule for a group is for IPv4 unless it says otherwise."""
+    is_ipv6 = found["ethertype"] == "IPv6"
+    group = found.nullable("remote_group_id") or found.get("remote_address_group_id")
+    network = ip_network(found.nullable("remote_ip_prefix") or ("::/0" if is_ipv6 else "0.0.0.0/0"), strict=False)
+    protocol, low, high = map(found.nullable, ("protocol", "port_range_min", "port_range_max"))
     return Rule(
         found["direction"],
-        "all" if found["protocol"] in (None, "any", "0") else number(str(found["protocol"])),
+        "all" if protocol in (None, "any", "0") else number(str(protocol)),
         SELF if group == found["security_group_id"] else group or str(network),
         None if low is None else (int(low), int(low if high is None else high)),
-        found["description"] or "",
+        _description(found, has, ()),
         (("ethertype", "IPv6"),) if group and is_ipv6 else (),
     )
 

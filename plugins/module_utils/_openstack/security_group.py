@@ -12,10 +12,11 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 
 from .._cloud.ownership import Mark
 from .._cloud.security_group import Group, Request, choose, members_mark, plan_group
-from .._cloud.steps import Plan
+from .._cloud.steps import Plan, Step
 from .._cloud_errors import CloudError
 from .._security_rules import Rule
 from .neutron import Neutron
@@ -61,10 +62,20 @@ class Groups:
                 f"{', '.join(others)}. If only this cluster uses it, tag it. It then counts as brought: "
                 f"openstack security group set --tag {tag} {others[0]}"
             )
+        for group in chosen if request.is_wanted else ():
+            plan.steps[:0] = self._without_defaults(request, group)
         for group in () if request.is_wanted else chosen:
             for port in self._ports.values():
                 plan.leftovers += tagging(self.neutron, f"the port {port.id}", port, {*port.tags} - {MEMBER + group.id})
         return plan
+
+    def _without_defaults(self, request: Request, group: Group) -> list[Step]:
+        """Return the step that removes Neutron's default rules from a new group: they permit all outgoing packets."""
+        is_new = group.mark and group.mark.is_made and not group.is_marked and not group.members
+        rules = {key: rule.shown() for key, rule in group.rules.items() if is_new and rule not in request.rules}
+        subject = f"the default rules of the security group {group.name}"
+        remove = partial(self.remove_rules, group, list(rules))
+        return [Step(subject, list(rules.values()), None, remove, serves=False)] if rules else []
 
     def _read(self, request: Request, found: SecurityGroup) -> Group:
         members = [port.id for port in self._ports.values() if found.id in port.security_group_ids]

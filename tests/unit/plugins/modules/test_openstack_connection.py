@@ -115,6 +115,18 @@ def test_a_service_that_stays_away_is_named(read: Read, proxy: Callable[[list[in
     assert f"({url}/ports) failed: 503: Service Unavailable." in read(network_endpoint_override=url)["msg"]
 
 
+def test_a_throttled_call_names_the_way_to_wait_longer(read: Read, proxy: Callable[[list[int]], str]) -> None:
+    assert "raise openstack_timeout" in read(network_endpoint_override=proxy([429]))["msg"]
+
+
+def test_a_token_that_keystone_no_longer_accepts_has_a_remedy(read: Read) -> None:
+    read.member["auth"] = {"auth_url": read.member["auth"]["auth_url"]}
+
+    answer = read(auth_type="v3token", auth={"token": SECRET})
+
+    assert "Put a new application credential, password or token into clouds.yaml" in answer["msg"]
+
+
 def test_a_wrong_secret_is_refused_and_not_shown(read: Read) -> None:
     answer = read(auth={"application_credential_secret": SECRET})
 

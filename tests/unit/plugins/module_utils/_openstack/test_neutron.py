@@ -3,27 +3,41 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils._fields import MissingFieldError
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.neutron import Neutron
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import Pair, Port
 from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
 from ansible_collections.cloudvip.ha.plugins.module_utils._security_rules import Rule
 
 MAC = "fa:16:3e:00:00:01"
+PORT = {
+    **dict.fromkeys(("name", "description", "device_id", "device_owner"), ""),
+    **{key: [] for key in ("fixed_ips", "tags", "allowed_address_pairs", "security_groups")},
+    "id": "p",
+    "network_id": "lan",
+    "project_id": "mine",
+    "mac_address": MAC,
+    "port_security_enabled": False,
+}
 
 
 class Network:
-    """Stands for the SDK's client, and notes the changes of ports."""
+    """Stands for the SDK's client. It returns `pages` for lists of ports, and notes the queries and the changes."""
 
-    def __init__(self, *extensions: str) -> None:
-        self.known = [SimpleNamespace(alias=alias) for alias in extensions]
+    def __init__(self, *extensions: str, pages: Iterable[dict[str, Any]] = ()) -> None:
+        self.known, self.pages = [{"alias": alias} for alias in extensions], list(pages)
+        self.queries: list[dict[str, Any]] = []
         self.changes: list[dict[str, Any]] = []
 
-    def extensions(self) -> list[Any]:
-        return self.known
+    def request(self, path: str, _method: str, params: dict[str, Any]) -> Any:
+        self.queries.append(params)
+        body = {"extensions": self.known} if path == "/extensions" else self.pages.pop(0)
+        return SimpleNamespace(status_code=200, json=lambda: body)
 
     def update_port(self, port_id: str, **attributes: Any) -> None:
         self.changes.append({"id": port_id, **attributes})
@@ -56,9 +70,8 @@ def test_a_change_is_only_tried_where_neutron_compares_revisions(
 def test_an_administrator_creates_objects_in_the_project_of_the_nodes(project_id: str, owner: dict[str, str]) -> None:
     made: list[dict[str, Any]] = []
 
-    def note(**attributes: Any) -> SimpleNamespace:
+    def note(**attributes: Any) -> None:
         made.append({key: value for key, value in attributes.items() if key == "project_id"})
-        return SimpleNamespace(security_group_rules=[])
 
     client = neutron(SimpleNamespace(create_ip=note, create_security_group=note, create_security_group_rule=note))
 
@@ -67,3 +80,39 @@ def test_an_administrator_creates_objects_in_the_project_of_the_nodes(project_id
     client.add_rule("g", Rule("ingress", "112", "self"), project_id)
 
     assert made == [owner] * 3
+
+
+@pytest.mark.parametrize(
+    ("field", "extension", "attribute", "default"),
+    [
+        ("port_security_enabled", "port-security", "port_security", True),
+        ("allowed_address_pairs", "allowed-address-pairs", "pairs", ()),
+        ("security_groups", "security-group", "security_group_ids", ()),
+        ("description", "standard-attr-description", "description", ""),
+        ("tags", "standard-attr-tag", "tags", ()),
+    ],
+)
+def test_the_field_of_an_extension_may_be_missing_only_if_neutron_lacks_the_extension(
+    field: str, extension: str, attribute: str, default: object
+) -> None:
+    pages = [{"ports": [{key: value for key, value in PORT.items() if key != field}]}]
+
+    (port,) = neutron(Network("router", pages=pages)).ports()
+    with pytest.raises(MissingFieldError, match=f"List ports has no ports.{field} for p,"):
+        neutron(Network(extension, pages=pages)).ports()
+
+    assert getattr(port, attribute) == default
+
+
+def test_a_port_of_somebody_else_may_have_neither_a_name_nor_a_description() -> None:
+    (port,) = neutron(Network(pages=[{"ports": [{**PORT, "name": None, "description": None}]}])).ports()
+
+    assert (port.name, port.description) == ("", "")
+
+
+def test_all_pages_are_read_although_the_link_names_an_internal_host() -> None:
+    links = [{"rel": "next", "href": "http://neutron.invalid/v2.0/ports?project_id=mine&limit=1&marker=p"}]
+    network = Network(pages=[{"ports": [PORT], "ports_links": links}, {"ports": [{**PORT, "id": "q"}]}])
+
+    assert [port.id for port in neutron(network).ports(project_id="mine")] == ["p", "q"]
+    assert network.queries[1] == {"project_id": ["mine"], "limit": ["1"], "marker": ["p"]}

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import openstack.network.v2.port as sdk
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.port import NodePort, NodePorts
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.resources import Port
@@ -47,10 +46,3 @@ def test_each_port_that_is_not_clear_or_not_there_is_reported_once() -> None:
     assert "there are port 01 (192.0.2.11, network lan); port 03 (192.0.2.11, network twin)" in unclear
     assert "the instance has port 02 (192.0.2.12, network lan); port 04 (192.0.2.12, network twin)" in another
     assert "the project demo has none" in missing
-
-
-@pytest.mark.parametrize(("enabled", "secured"), [(True, True), (False, False), (None, True)])
-def test_a_cloud_without_the_switch_has_port_security(enabled: bool | None, secured: bool) -> None:
-    found = sdk.Port(id="p", is_port_security_enabled=enabled, fixed_ips=[], allowed_address_pairs=[])
-
-    assert Port.from_sdk(found).port_security is secured
