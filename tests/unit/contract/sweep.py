@@ -92,6 +92,9 @@ class Subject(abc.ABC):
     forms: tuple[str, ...]
     # Matches the values that differ each time an object is created, such as IDs and public addresses.
     generated: re.Pattern
+    # The cases in which the response is one that the cloud also sends for an object that really has no such value.
+    # No reader can tell the two apart, so the result may differ from that of a clean run, but has to be harmless.
+    ambiguous: tuple[str, ...] = ()
 
     def __init__(self, site):
         self.site, self.cloud = site, site.cloud
@@ -106,6 +109,10 @@ class Subject(abc.ABC):
     @abc.abstractmethod
     def remember(self):
         """Return a function that restores the cloud's present state, as often as it is called."""
+
+    def forms_of(self, _path):
+        """Return the forms in which a field can be missing."""
+        return self.forms
 
     def play(self, stage):
         """Run the steps of a stage, and return their Outcome."""
@@ -129,7 +136,7 @@ def sweep(subject, stage, picks=None):
     if stage != "first run":
         subject.play("first run")
     trial = _Trial(subject, stage)
-    cases = [Omission(call, path, form) for call, path in sorted(trial.read) for form in subject.forms]
+    cases = [Omission(call, path, form) for call, path in sorted(trial.read) for form in subject.forms_of(path)]
     assert cases, "the tap has recorded no field"
     if pattern := os.environ.get("CLOUDVIP_SWEEP"):
         cases = [case for case in cases if re.search(pattern, str(case))]
@@ -174,13 +181,18 @@ class _Trial:
             changes = self._play(Tap(omission)).changes
         except RefusalError as refusal:
             after = self._harmless()
-            named = re.findall(rf"response to {re.escape(omission.call)} has no ([\w.:-]+)", str(refusal))
-            if not any(omission.path[-1] in field.split(".") for field in named):
+            if str(omission) in self.subject.ambiguous:
+                return True
+            named = re.findall(rf"response to {re.escape(omission.call)} has no ([\w.:-]+(?: or \w+)*)", str(refusal))
+            if not any(omission.path[-1] in re.split(r"\.| or ", field) for field in named):
                 raise _WrongError(f"the refusal does not name the call and the field: {refusal}") from None
             if after != self.before:
                 self._play(Tap())
                 self._expect_clean("after the refusal and a clean run")
             return True
+        if str(omission) in self.subject.ambiguous:
+            self._harmless()
+            return False
         self._expect_clean("after the run")
         if changes and not self.changes:
             raise _WrongError(f"reports changes: {changes}")
