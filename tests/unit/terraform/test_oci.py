@@ -1,12 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a second `apply` of terraform/oci changes, and what it refuses."""
 
+import json
 from ipaddress import IPv4Network
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._model import present_vips
 
 from lab.cloud.state import RouteRule
 from lab.topology import ocid
+from tests.collection import package
 
 pytestmark = [pytest.mark.thorough, pytest.mark.integration]
 
@@ -40,6 +43,19 @@ def test_the_state_of_the_released_version_loses_nothing(clone):
         assert clone.cloud.given[key]["instanceOptions"] == {"areLegacyImdsEndpointsDisabled": True}
     assert inventory.items() <= clone.inventory.items()
     assert "No changes." in clone.tofu("plan", pods=1)
+
+
+def test_lists_in_group_vars_add_to_the_generated_ones(clone):
+    clone.tofu("apply", pods=1)
+    own = {"cloudvip_vips": [{"name": "shop", "address": "10.20.0.51/24"}], "cloudvip_pods": []}
+    (folder := clone.hosts.parent / "group_vars").mkdir()
+    (folder / "first.yml").write_text(json.dumps(own))
+
+    read = package.run(clone.root, "ansible-inventory", "-i", "inventory/first", "--host", "first1")
+
+    vips = present_vips(json.loads(package.done(read)), "first", NODES)
+    assert [(vip.name, vip.public_ip) for vip in vips] == [("service", True), ("shop", None), ("pod1", None)]
+    assert read.stderr == ""
 
 
 def test_a_pod_stays_until_the_playbook_has_removed_it(clone):
