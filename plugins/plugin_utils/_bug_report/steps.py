@@ -84,6 +84,7 @@ def collect(task: Action) -> Result:
         task.enter("node")
         if (cloud := cloud_named(task.variable("node_cloud"))).role:
             result["ansible_facts"] = task.ask(*cloud.identity(task.variable))["ansible_facts"]
+            result["is_identified"] = True
     except Exception as error:
         result["unidentified"] = _reason(error)
     return result
@@ -105,7 +106,7 @@ def review(task: Action) -> Result:
             result["refusal"] = _reason(error)
         if not (role := cloud_named(task.variable("node_cloud")).role):
             return result
-        if unknown := [node for node in nodes if "ansible_facts" not in task.variable_of(node, "report_node", {})]:
+        if unknown := [node for node in nodes if "is_identified" not in task.variable_of(node, "report_node", {})]:
             return {**result, "problem": f"The interfaces of {', '.join(unknown)} are not known."}
         return {**result, "role": role, "model": steps.running().get("model") or steps.intended()}
     except Exception as error:

@@ -8,9 +8,11 @@ import stat
 
 import pytest
 
+from lab.cloud.testing import running
 from tests.unit.interpreter import ROOT, interpreter
 from tests.unit.playing import play
 from tests.unit.plugins.plugin_utils._reports.test_verdict import node
+from tests.unit.roles.oci.cluster import Cluster
 
 # Nobody listens there.
 DEAD = {"ansible_host": "127.0.0.1", "ansible_port": 1}
@@ -75,6 +77,16 @@ def running_node(root, holds):
     write(root / "etc/cloudvip/config.json", json.dumps({"address": VIP, "private_ip_id": OCID}))
     for path, content in ON_NODE.items():
         write(root / path, json.dumps(content))
+    return variables
+
+
+def instance(root, facts):
+    """Return a bare node whose interpreter answers for the module that would ask the metadata service."""
+    variables = bare_node(root)
+    (root / "python").rename(root / "real")
+    answer = shlex.quote(json.dumps({"ansible_facts": {"cloudvip_vnic": facts}}))
+    lines = [f"cat > {root}/module", f"grep -q modules.vnic_facts {root}/module || exec {root}/real < {root}/module"]
+    write(root / "python", "\n".join(["#!/bin/sh", *lines, f"echo {answer}"]))
     return variables
 
 
@@ -155,6 +167,28 @@ def test_dead_nodes_and_unreadable_variables_need_no_sudo_and_addresses_can_be_k
     assert re.match("site.yml would refuse it: .*'missing' is undefined", sections["Cluster web: inventory"])
     assert VIP in sections["Cluster web: inventory"]
     assert not (tmp_path / "sudo-ran").exists()
+
+
+def test_the_cloud_of_bare_nodes_is_examined_and_its_errors_cost_only_that_part(tmp_path, topology, keys):
+    with running(topology, keys, tls=True) as cloud:
+        nodes = {name: instance(tmp_path / name, Cluster(cloud, topology).facts(name)) for name in ("vr1", "vr2")}
+        variables = {
+            "cloudvip_cloud": "oci",
+            "cloudvip_vips": [{"name": "shop", "address": "10.0.0.9/28"}],
+            "cloudvip_checks": IN_INVENTORY["cloudvip_checks"],
+            "cloudvip_oci_metadata_url": "http://127.0.0.1:1",
+            "cloudvip_oci_config_file": str(cloud.sdk_config_file),
+            "cloudvip_oci_endpoint": cloud.url,
+            "cloudvip_oci_ca_bundle": str(cloud.pki.ca_file),
+        }
+        inventory = clusters(variables, web=nodes)
+
+        output, examined = report(tmp_path, inventory, "-vvv")
+        _, failed = report(tmp_path, inventory, oci_timeout="soon")
+
+    assert "in the cloud: a run would add the private IP" in examined["Cluster web: verdict"], examined["Not collected"]
+    assert "canary" not in output
+    assert re.match("the cloud of cluster web: .*soon", failed["Not collected"]), failed["Not collected"]
 
 
 @pytest.mark.parametrize("group", ["servers", "cloudvip"])
