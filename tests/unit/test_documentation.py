@@ -50,6 +50,7 @@ def ansible_doc(kind: str, names: list[str]) -> dict[str, Any]:
         check=False,
     )
     assert done.returncode == 0, done.stderr
+    assert "Building documentation" not in done.stderr
     found: dict[str, Any] = json.loads(done.stdout)
     return {name: found[f"cloudvip.ha.{name}"] for name in names}
 

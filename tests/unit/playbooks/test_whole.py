@@ -5,12 +5,15 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import yaml
+
 from tests.unit.interpreter import ROOT
 from tests.unit.playing import play
 
 WHOLE = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/whole.yml")}
 CLUSTERS = {"web": ["a", "b"], "mail": ["c", "d"], "shop": ["e", "f"]}
 ABSENT = "e"
+LINEAR = "ansible.builtin.linear"
 INVENTORY = {
     "all": {
         "children": {
@@ -51,3 +54,9 @@ def test_one_node_that_is_present_speaks_for_each_whole_cluster_and_the_others_a
 
     assert played.returncode == 2
     assert played.ok == {"a": 0, "b": 0, "c": 2, "d": 1, "e": 0, "f": 2}, played.output
+
+
+def test_every_play_takes_its_steps_on_all_nodes_together_whatever_ansible_cfg_says() -> None:
+    plays = [each for file in (ROOT / "playbooks").glob("*.yml") for each in yaml.safe_load(file.read_text())]
+
+    assert [each["name"] for each in plays if "hosts" in each and each.get("strategy") != LINEAR] == []
