@@ -11,7 +11,7 @@ from openstack.network.v2.port import Port
 
 from lab import paths
 from lab.openstack import clouds
-from tests.lab.conftest import Asker, Lab, wait_until
+from tests.lab.conftest import ENGINES, Asker, Lab, wait_until
 from tests.lab.inventories import extra
 from tests.lab.test_failover import check
 from tests.lab.test_l2 import Cluster, announce
@@ -145,3 +145,13 @@ def test_the_holder_fails_and_the_vips_are_on_the_other_node(cluster: Cluster, k
     report = cluster.lab.drill(kind)
     check(report)
     assert {v["holder_moved"] for v in report["vips"]}.isdisjoint({v["holder_before"] for v in report["vips"]})
+
+
+@pytest.mark.thorough
+def test_teardown_leaves_nothing(cluster: Cluster, project: Project) -> None:
+    options = (*ENGINES[cluster.engine], *cluster.options, *extra(cloudvip_teardown="tenancy"))
+    cluster.lab.converge(INVENTORY, *options, playbook="playbooks/teardown.yml")
+
+    ports = list(project.network.ports())
+    assert [port.name for port in ports if not port.device_id or port.allowed_address_pairs] == []
+    assert [group.name for group in project.network.security_groups() if group.name.startswith("cloudvip")] == []
