@@ -34,7 +34,7 @@ OCI = {
         ("read instances in compartment id COMPARTMENT",),
     ),
     "network compartment": Case(
-        "a subnet is in another compartment",
+        "a subnet is in another compartment, NETWORK",
         ("manage virtual-network-family in compartment id NETWORK", "manage policies in compartment id NETWORK"),
     ),
     "defined tags": Case("a VIP has `defined_tags`", ("use tag-namespaces in tenancy",)),
@@ -92,7 +92,7 @@ AWS = {
         ),
     ),
     "routes": Case(
-        "a VIP is routed or has `routes`",
+        "a VIP is routed or has `routes`, or the drill of assumptions tries a route",
         _actions("ec2", "CreateRoute ReplaceRoute DeleteRoute ModifyNetworkInterfaceAttribute"),
     ),
     "public ip": Case(
