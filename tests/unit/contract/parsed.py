@@ -6,15 +6,9 @@ import contextlib
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._response import Response
-from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
 
 from tests.unit.contract.replay import Replay
-from tests.unit.contract.sweep import Subject
-
-
-def instant_patience(timeout):
-    slept = []
-    return Patience(timeout, lambda: sum(slept), slept.append, lambda: 0)
+from tests.unit.contract.sweep import Subject, instant_patience
 
 
 class Parsed(Subject):

@@ -11,7 +11,6 @@ from urllib.parse import urlsplit
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci import session
-from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 from oci.base_client import BaseClient
 from oci.exceptions import ServiceError
@@ -27,7 +26,7 @@ from lab.cloud.records import now
 from lab.cloud.security import NetworkSecurityGroup, SecurityRule
 from lab.cloud.state import RouteRule
 from tests.unit.contract.oci import APP, STRANGER, STRANGER_IP, TABLE, THEIRS, Oci
-from tests.unit.contract.sweep import STAGES, Subject, Tap, sweep
+from tests.unit.contract.sweep import STAGES, Subject, Tap, instant_patience, sweep
 from tests.unit.contract.tenancy import Site
 
 pytestmark = pytest.mark.parametrize("cloud", ["oci"], indirect=True)
@@ -67,11 +66,6 @@ def answer(lab, operation, sent):
         return lab.do(operation.handler(call))
     except ApiError as error:
         raise ServiceError(error.status, error.code, {}, error.message) from error
-
-
-def instant_patience(timeout):
-    slept = []
-    return Patience(timeout, lambda: sum(slept), slept.append, lambda: 0)
 
 
 class Oracle(Subject):

@@ -67,6 +67,15 @@ def test_the_nodes_may_talk_to_each_other_and_keep_their_other_groups(group: Gro
     assert [sorted(group.groups_of(address)) for address in NODES] == [sorted([*others, made.id])] * 2
 
 
+def test_the_default_rules_go_also_if_the_run_that_created_the_group_ended_there(group: Group) -> None:
+    group.neutron.create_security_group(name=group.name, description=f"cloudvip-cluster={group.tenant.cluster}")
+
+    group(purge_rules=False)
+
+    (made,) = group.there
+    assert {rule["remote_group_id"] for rule in made.security_group_rules} == {made.id}
+
+
 def test_a_second_run_changes_nothing(group: Group) -> None:
     first = group()
 
