@@ -38,7 +38,8 @@ def holders(client: Client, vips: Sequence[Vip], seconds: float) -> Dict[str, Lo
         except CloudError as error:
             found.update((vip.address, unknown(error)) for vip in mine)
 
-    late = Location(Presence.UNKNOWN, at_once(look, list(places), deadline) or f"no answer within {seconds:.0f} s")
+    crashed = at_once(look, list(places), deadline)
+    late = Location(Presence.UNKNOWN, crashed or f"no answer within {seconds:.0f} s", remedy=crashed and crash.REMEDY)
     return {vip.address: found.get(vip.address, late) for vip in vips}
 
 
