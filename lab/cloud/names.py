@@ -13,7 +13,7 @@ FURTHER_COMPARTMENT_NAME = "network"
 FURTHER_COMPARTMENT_ID = ocid("compartment", FURTHER_COMPARTMENT_NAME)
 COMPARTMENTS = {COMPARTMENT_ID: COMPARTMENT_NAME, FURTHER_COMPARTMENT_ID: FURTHER_COMPARTMENT_NAME}
 """Those below the root. Everything is in the first one, but a subnet and what is in it may be in the further one."""
-USER_ID = ocid("user", "admin")
+USER_ID = ocid("user", "controller")
 """The controller, who has the permissions of lab.permissions."""
 ADMINISTRATOR_ID = ocid("user", "administrator")
 USER = "user"
