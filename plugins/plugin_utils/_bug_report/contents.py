@@ -130,6 +130,8 @@ def _failed_calls(cluster: Cluster) -> Iterator[str]:
         answer = f"{call['status'] or 'no answer:'} {call['code']}"
         yield f"controller: {call['operation']}: {answer} (request-id {call['request_id'] or 'unknown'})"
     for node in cluster.nodes:
+        if node.problem:
+            yield f"{node.name}: [not collected]"
         lines = [*node.text(CALLS).splitlines(), *node.text(DOCTOR).splitlines()]
         failed = [line for line in lines if _is_failed_call(line)]
         if len(failed) > _MOST_CALLS:

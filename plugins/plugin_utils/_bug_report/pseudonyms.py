@@ -42,6 +42,8 @@ _AWS_TYPES = "i|eni|eni-attach|subnet|vpc|vpce|sg|sgr|rtb|rtbassoc|eipalloc|eipa
 _PATTERNS = {
     "request": rf"(?:request[-_ ]?id['\"]?[ :=]+['\"]?|\brequests=)[\w/,-]+|{_START}req-[0-9a-f-]{{36}}",
     "version": rf"(?:\bversion[ :=]+|\bv){_QUAD}|{_QUAD}(?=\.el\d)",
+    # keepalived.conf has variables for the interfaces, whose names contain an address or a MAC address.
+    "variable": r"\$(?:address|mac)_[0-9a-fx_]+",
     "ocid": r"ocid1(?:\.[\w-]*){3,4}\.[\w-]+",
     "arn": r"arn:aws[\w-]*:[\w-]+:[\w-]*:\w*:[\w+=.@/*-]*[\w*]",
     "uuid": rf"{_START}(?:[0-9a-f]{{8}}(?:-[0-9a-f]{{4}}){{3}}-[0-9a-f]{{12}}|[0-9a-f]{{32}}){_END}",
@@ -78,6 +80,7 @@ class Pseudonyms:
             "account": lambda text: self._name("account", text),
             "mac": lambda text: text if text.lower().startswith(_WELL_KNOWN_MACS) else self._name("mac", text.lower()),
             "arn": self._arn,
+            "variable": self._variable,
             "hostname": self._hostname,
             "address": self._address,
         }
@@ -124,6 +127,11 @@ class Pseudonyms:
     def _hostname(self, text: str) -> str:
         prefix, _, address = text.partition("-")
         return f"{prefix}-{self._address(address.replace('-', '.')).replace('.', '-')}"
+
+    def _variable(self, text: str) -> str:
+        kind, _, value = text.partition("_")
+        usual = ":".join(re.findall("..", value)) if kind == "$mac" else value.replace("_", ".").replace("x", ":")
+        return f"{kind}_{self.replace(usual)}"
 
     def _address(self, text: str) -> str:
         written, slash, length = text.partition("/")

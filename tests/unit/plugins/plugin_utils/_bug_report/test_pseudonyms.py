@@ -27,6 +27,8 @@ UUID = "6f0f4c0e-4c1b-4d55-9c35-0b1c1b1f2a77"
             "arn:aws:sts::account1:assumed-role/name1/i-id1 in account1 on i-id1",
         ),
         (f"/servers/{UUID}/action {UUID.replace('-', '')}", "/servers/uuid1/action uuid1"),
+        ("$address_10_0_0_4=ens3 10.0.0.4 $address_fd00x1xx4", "$address_net1.4=ens3 net1.4 $address_net2::4"),
+        ("$mac_020017ab0001=ens3 02:00:17:ab:00:01", "$mac_mac1=ens3 mac1"),
         ("shop  10.100.200.4  n1", "shop  net1.4        n1"),
     ],
 )
