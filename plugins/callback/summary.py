@@ -81,16 +81,22 @@ class CallbackModule(Default):
         self._included = included
 
     def v2_on_file_diff(self, result: Any) -> None:
-        """Show a task's differences, unless they are the same as on another host."""
+        """Show a task's differences, except those that the task has already shown for another host."""
         host, task, outcome = _parts(result)
-        if task.loop or not outcome.get("changed") or not (text := self._get_diff(outcome.get("diff") or [])):
+        if task.loop or not outcome.get("changed"):
             super().v2_on_file_diff(result)
             return
-        if self._last_task_banner != _private(task, "uuid"):
+        diff = outcome.get("diff") or []
+        texts = list(filter(None, map(self._get_diff, diff if isinstance(diff, list) else [diff])))
+        if texts and self._last_task_banner != _private(task, "uuid"):
             self._print_task_banner(task)
         # The module `template` names its temporary file in the header.
-        first = self._diffs.setdefault(re.sub(r"/ansible-local-\S+/", "/", text), host)
-        self._display.display(text if first == host else f"[{host}]: the same differences as on {first}")
+        firsts = [self._diffs.setdefault(re.sub(r"/ansible-local-\S+/", "/", text), host) for text in texts]
+        if own := "".join(text for text, first in zip(texts, firsts, strict=True) if first == host):
+            self._display.display(own)
+        if others := [first for first in dict.fromkeys(firsts) if first != host]:
+            same = "otherwise the same" if own else "the same"
+            self._display.display(f"[{host}]: {same} differences as on {', '.join(others)}")
 
     def _print_task_banner(self, task: Any) -> None:
         self._diffs.clear()

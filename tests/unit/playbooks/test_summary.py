@@ -71,8 +71,10 @@ def test_changes_of_tags_do_not_crowd_out_the_other_changes_in_the_cloud(tmp_pat
 
 def test_a_difference_that_hosts_share_is_shown_once(tmp_path: Path) -> None:
     files = [{"path": f"{tmp_path}/file", "content": "{{ 'own' if inventory_hostname == 'c' else 'shared' }} line\n"}]
+    files.append({"path": f"{tmp_path}/second", "content": "common line\n"})
     plays = [{"hosts": "all", "gather_facts": False, "tasks": [{"cloudvip.ha.files": {"files": files}}]}]
 
     output = play(tmp_path, plays, "a,b,c", "--check", "--diff", "--connection=local").output
 
-    assert (output.count("+shared line"), output.count("+own line"), output.count("the same differences")) == (1, 1, 1)
+    assert [output.count(f"+{kind} line") for kind in ("shared", "own", "common")] == [1, 1, 1]
+    assert output.count("the same differences as on") == 2
