@@ -132,7 +132,7 @@ def _routes(client: Client, parts: Sequence[Part], deadline: Deadline) -> Owners
             if part.value in by_destination:
                 yield part, _target(by_destination[part.value], action)
             elif None in by_destination:
-                raise MissingFieldError(action, _DESTINATIONS[0])
+                raise MissingFieldError(action, " or ".join(_DESTINATIONS))
 
 
 def _first(element: "Element", fields: Sequence[str]) -> Optional[str]:
