@@ -10,7 +10,7 @@ from cloudvip.base.state import State
 from cloudvip.core.mover import Mover
 from cloudvip.engines.exchange import Exchange, Health, decode
 from cloudvip.engines.steering import MoveError
-from cloudvip.report import health
+from cloudvip.report import give_way, health
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -30,8 +30,8 @@ class Holder(Exchange):
         self.mover.state.write_claim(Claim("main", "r1", True, (), {}, {}))
         self.own, self.others, self.engine, self.move, self.cloud = lacking("a", "b"), {}, Mock(), Mock(), Mock()
         monkeypatch.setattr(health, "health_of", lambda *_: self.own)
-        monkeypatch.setattr(health, "move", self.move)
-        monkeypatch.setattr(health, "delivered_to", self.cloud)
+        monkeypatch.setattr(give_way, "move", self.move)
+        monkeypatch.setattr(give_way, "delivered_to", self.cloud)
         self._watcher = health.Watcher(self.mover, self.mover.config(), self.engine, self)
 
     def tell(self, _health, last_choice, seconds):
