@@ -16,7 +16,7 @@ from .._model.notify import parse_hooks
 from .._problems import Problems, RefusalError
 from .._types import Model
 from . import routing
-from .bindings import bound, configured_interfaces, neighbours, vip_interfaces
+from .bindings import bound, configured_interfaces, neighbours
 from .site import site
 
 
@@ -63,7 +63,8 @@ def agent_config(
         "groups": groups,
         **({"routing": routing.of_node(model, node, vnics)} if "routing" in model else {}),
         **({"routed_groups": model["routed_groups"]} if "routed_groups" in model else {}),
-        **({"watches_health": True} if _watches_health(model) else {}),
+        # An external elector can neither carry the nodes' health nor act on it.
+        **({"watches_health": True} if engine_of(model).control is not None else {}),
         **({"peer_traffic": traffic} if (traffic := _peer_traffic(model)) else {}),
         **({"engine_objects": objects} if (objects := engine_of(model).objects(model)) else {}),
         **({"services": services} if (services := _services(model)) else {}),
@@ -111,12 +112,6 @@ def _peer_traffic(model: Model) -> list[dict[str, Any]]:
         {"name": name, "protocol": protocol, "port": int(ports.partition("-")[0]) if ports else 0}
         for protocol, ports, name in traffic_of(model)
     ]
-
-
-def _watches_health(model: Model) -> bool:
-    """Tell whether a node can be unable to serve while its engine hears the others, and the engine could act on it."""
-    has_more = any(set(vip_interfaces(model, node)) - {first} for node, first in model.get("interfaces", {}).items())
-    return engine_of(model).control is not None and bool(model["router"] or has_more)
 
 
 def _services(model: Model) -> dict[str, list[dict[str, Any]]]:

@@ -398,3 +398,10 @@ def test_a_node_gets_the_units_of_each_group_in_their_order() -> None:
     }
     assert config["site"]["units"] == ["db", "nginx"]
     assert "services" not in agent_config(MODEL, "vr1", VNICS, PRIVATE_IPS, OCI)
+
+
+@pytest.mark.parametrize("engine", ["pacemaker", "keepalived"])
+def test_nodes_that_are_no_routers_exchange_their_health_too(engine):
+    model = {**MODEL, "engine": engine, "router": False}
+
+    assert parse(agent_config(model, "vr1", VNICS, PRIVATE_IPS, OCI), "config.json").watches_health
