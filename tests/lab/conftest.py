@@ -37,7 +37,9 @@ _ORDER = [
     "pair_failures", "services", "share", "fence_devices", "keepalived_pair", "external", "hosts", "ordinary_hosts",
     "life", "quorum_device", "update",
     "other_engines", "service_checks", "extending", "sabotage", "canary", "limits", "moves", "routers", "ipv6", "aws",
-    "sick_routers", "router_firewalls", "interruptions", "fenced_removal", "missing", "lived_in", "recipes",
+    "sick_routers", "router_firewalls",
+    "giving_way", "automatic_actions", "foreign_routes", "out_of_date", "unfit_targets", "maintenance", "lease",
+    "new_address", "interruptions", "fenced_removal", "missing", "lived_in", "recipes",
     "terraform", "tutorial",
 ]  # fmt: skip
 # What the playbook is told beyond the lab's inventories, which are for Pacemaker.
@@ -52,6 +54,11 @@ def _is_for_its_engine(item: pytest.Item) -> bool:
     marker = item.get_closest_marker("life")
     engine = marker.kwargs.get("engine") if marker else None
     return engine is None or item.callspec.params["life"] == engine
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    # That module imports this one, so its fixtures cannot be imported here.
+    config.pluginmanager.import_plugin("tests.lab.standing")
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
@@ -74,6 +81,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--splits", type=int, default=20, help="how many times two nodes with fencing lose each other")
     parser.addoption("--switchovers", type=int, default=4, help="how many times Patroni chooses another leader")
     parser.addoption("--seed", type=int, help="draw what is random from this seed (default: a new one each time)")
+    parser.addoption("--keep", action="store_true", help="leave the lab up, and reuse the routers of standing.py in it")
+    parser.addoption("--checkout", type=Path, default=ROOT, help="run this checkout's playbooks on those routers")
 
 
 @pytest.fixture
@@ -272,14 +281,15 @@ class Lab:
 
 
 @pytest.fixture(scope="session")
-def lab() -> Iterator[Lab]:
+def lab(request: pytest.FixtureRequest) -> Iterator[Lab]:
     """The lab, up with whatever topology the tests ask for, and gone afterwards."""
     # Elsewhere, the addresses of its nodes lead out of this machine.
     if paths.LAB and not network.stands_apart():
         pytest.exit(f"LAB={paths.LAB}: run `lab up`, and then the tests in its network: `lab run -- pytest …`", 2)
     lab = Lab()
     yield lab
-    lab.down()
+    if not request.config.getoption("--keep"):
+        lab.down()
 
 
 @pytest.fixture(scope="module")

@@ -31,7 +31,7 @@ OURS = (
 
 class Routers:
     def __init__(self, lab, directory, count, engine, checkout=ROOT):
-        self.lab, self.nodes = lab, ["vr1", "vr2", "vr3"][:count]
+        self.lab, self.nodes, self.checkout = lab, ["vr1", "vr2", "vr3"][:count], checkout
         self.inventory = shutil.copytree(checkout / "inventory/lab-customers", directory / "inventory")
         hosts = self.inventory / "hosts.yml"
         hosts.write_text("".join(line for line in hosts.read_text().splitlines(True) if count > 2 or "vr3" not in line))
@@ -44,11 +44,11 @@ class Routers:
     def save(self):
         self._file.write_text(yaml.safe_dump(self.settings))
 
-    def play(self, playbook, *arguments, checkout=ROOT):
+    def play(self, playbook, *arguments, checkout=None):
         self.save()
-        return self.lab.play(str(self.inventory), *arguments, playbook=playbook, checkout=checkout)
+        return self.lab.play(str(self.inventory), *arguments, playbook=playbook, checkout=checkout or self.checkout)
 
-    def run(self, playbook, *arguments, checkout=ROOT):
+    def run(self, playbook, *arguments, checkout=None):
         play = self.play(playbook, *arguments, checkout=checkout)
         assert play.returncode == 0, play.story
         return play

@@ -10,47 +10,14 @@ import pytest
 from tests.lab.conftest import wait_until
 from tests.lab.inventories import extra
 from tests.lab.leaks import watched
-from tests.lab.test_routers import Routers, with_the_vendor
+from tests.lab.standing import EVERYTHING, Cluster
 
 pytestmark = pytest.mark.thorough
 
-EVERYTHING = with_the_vendor("customer1", "customer2", "customer3")
 DROP = "nft 'add table ip docker; add chain ip docker forward { type filter hook forward priority 0; policy drop; }'"
 UNDROP = "nft delete table ip docker"
 DISK = {"name": "disk", "agent": "ocf:heartbeat:Dummy", "group": "files"}
 FENCE = "crm_resource --resource cloudvip-fence"
-
-
-class Cluster(Routers):
-    @property
-    def holder(self):
-        return self.lab.holders()["10.0.0.4"]
-
-    @property
-    def standby(self):
-        return next(node for node in self.nodes if node != self.holder)
-
-    def verdict(self):
-        return self.play("playbooks/status.yml").output.rpartition("PLAY RECAP")[2]
-
-    def wait_until_well(self):
-        self.wait_until_known(0)
-        for node in self.nodes:
-            wait_until(f"{node} to be well", lambda n=node: not self.status(n).get("defects"), 60)
-
-    @contextlib.contextmanager
-    def damaged(self, node, damage, repair):
-        self.lab.sh(node, damage)
-        try:
-            yield node
-        finally:
-            self.lab.sh(node, repair, check=False)
-
-    def stays(self, seconds):
-        """Whether the group stays where it is, for longer than a sick holder waits."""
-        holder, end = self.holder, time.monotonic() + seconds
-        wait_until("a move, or the end of the time", lambda: self.holder != holder or time.monotonic() > end, 120)
-        return self.holder == holder
 
 
 @pytest.fixture(scope="module")

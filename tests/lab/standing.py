@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Three routers that many test files share. Each test leaves the cluster well."""
+
+import contextlib
+import time
+
+import pytest
+
+from tests.lab.conftest import ENGINES, wait_until
+from tests.lab.test_routers import Routers, with_the_vendor
+
+EVERYTHING = with_the_vendor("customer1", "customer2", "customer3")
+
+
+class Cluster(Routers):
+    @property
+    def engine(self):
+        return self.settings["cloudvip_engine"]
+
+    @property
+    def holder(self):
+        return self.lab.holders()["10.0.0.4"]
+
+    @property
+    def standbys(self):
+        holder = self.holder
+        return [node for node in self.nodes if node != holder]
+
+    @property
+    def standby(self):
+        return self.standbys[0]
+
+    def verdict(self):
+        return self.play("playbooks/status.yml").output.rpartition("PLAY RECAP")[2]
+
+    def wait_until_well(self):
+        self.wait_until_known(0)
+        for node in self.nodes:
+            wait_until(f"{node} to be well", lambda n=node: not self.status(n).get("defects"), 60)
+
+    @contextlib.contextmanager
+    def damaged(self, node, damage, repair):
+        self.lab.sh(node, damage)
+        try:
+            yield node
+        finally:
+            self.lab.sh(node, repair, check=False)
+
+    def stays(self, seconds):
+        """Whether the group stays where it is, for longer than a sick holder waits."""
+        holder, end = self.holder, time.monotonic() + seconds
+        wait_until(
+            "a move, or the end of the time", lambda: self.holder != holder or time.monotonic() > end, seconds + 120
+        )
+        return self.holder == holder
+
+
+@pytest.fixture(scope="session", params=ENGINES)
+def standing(lab, request, tmp_path_factory):
+    """The cluster and its inventory, for each engine. With Pacemaker, the cloud fences."""
+    cluster = Cluster(
+        lab, tmp_path_factory.mktemp("standing"), 3, request.param, request.config.getoption("--checkout")
+    )
+    if request.param == "pacemaker":
+        cluster.settings["cloudvip_fencing"] = "oci"
+    return cluster
+
+
+@pytest.fixture
+def three(standing, request):
+    """The three routers, built unless they stand already, and well."""
+    lab, name = standing.lab, f"three routers with {standing.engine}"
+    if lab.standing != name:
+        if not request.config.getoption("--keep"):
+            lab.down()
+        lab.run("up", "--topology", "customers")
+        standing.run("site.yml")
+        lab.standing = name
+    standing.wait_until_well()
+    return standing
