@@ -161,6 +161,7 @@ def create_api(
     """
     tokens = _RetryTokens()
     cloud.iam.lag = faults.lag
+    cloud.iam.lists_rules = faults.lists_rules
     cloud.power.delay = faults.power_delay
     routes = [Route(FEDERATION_PATH, _federation(authenticator), methods=["POST"])]
     routes += [Route(o.path, _endpoint(o, cloud, authenticator, tokens), methods=[o.method]) for o in OPERATIONS]

@@ -38,6 +38,10 @@ is none either: the API says at once that a private IP has moved, but for so lon
     {"effect": "stale_reads", "delay_s": 300}
 
 is none either, and only for AWS: every read of EC2 describes the account as it was so long ago.
+
+    {"effect": "listed_rules"}
+
+makes ListDynamicGroups return each group's rule, as some tenancies do. Releases up to 0.3.0 work only in those.
 """
 
 from __future__ import annotations
@@ -59,8 +63,9 @@ from lab.cloud.http import CALLER, HANG_UP
 from lab.cloud.iam import MAX_LAG
 
 Effect = Literal[
-    "latency", "status", "drop", "hang", "apply_then_fail", "clock", "iam_lag", "slow_power", "slow_turn", "stale_reads"
-]
+    "latency", "status", "drop", "hang", "apply_then_fail", "clock", "iam_lag", "slow_power", "slow_turn",
+    "stale_reads", "listed_rules",
+]  # fmt: skip
 Service = Literal["api", "imds", "federation", "dns"]
 
 SHIFT = "lab.shift"
@@ -73,6 +78,7 @@ _LASTING = {
     "slow_power": ("delay_s", "node"),
     "slow_turn": ("delay_s",),
     "stale_reads": ("delay_s",),
+    "listed_rules": (),
 }
 _CODES = {
     400: "InvalidParameter",
@@ -140,11 +146,12 @@ class Fault:
             )
         given = {f.name for f in fields(cls) if getattr(fault, f.name) != f.default}
         own = _LASTING.get(fault.effect)
-        if own and not given <= {"effect", *own}:
-            raise ValueError(f"fault: the effect {fault.effect!r} takes only {' and '.join(own)}: {dict(data)}")
-        for effect, (key, *_) in _LASTING.items():
-            if not own and key in given:
-                raise ValueError(f"fault: {key} is for the effect {effect!r} alone: {dict(data)}")
+        if own is not None and not given <= {"effect", *own}:
+            takes = f"only {' and '.join(own)}" if own else "no other key"
+            raise ValueError(f"fault: the effect {fault.effect!r} takes {takes}: {dict(data)}")
+        for effect, keys in _LASTING.items():
+            if own is None and keys and keys[0] in given:
+                raise ValueError(f"fault: {keys[0]} is for the effect {effect!r} alone: {dict(data)}")
         return fault
 
     def to_json(self) -> dict[str, Any]:
@@ -201,6 +208,10 @@ class Faults:
     def lag(self) -> float:
         """By how many seconds the services are behind the changes of groups and policies."""
         return max((f.lag_s for f in self.items()), default=0.0)
+
+    def lists_rules(self) -> bool:
+        """Whether a listing of dynamic groups has their rules."""
+        return any(f.effect == "listed_rules" for f in self.items())
 
     def power_delay(self, instance: str) -> float:
         """For how many seconds a power action of this instance is only accepted."""

@@ -85,6 +85,7 @@ class Iam:
     def __init__(self) -> None:
         self.clock: Callable[[], float] = time.monotonic
         self.lag: Callable[[], float] = lambda: 0.0
+        self.lists_rules: Callable[[], bool] = lambda: False
         self.home_region = REGION
         self.granted = permissions.everything(permissions.OCI)
         self._state = _State()

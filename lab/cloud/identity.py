@@ -111,7 +111,8 @@ async def list_dynamic_groups(call: Call) -> Reply:
     call.require(TENANCY_ID, "DYNAMIC_GROUP_INSPECT")
     here = call.needed("compartmentId") == TENANCY_ID
     # Tenancies with identity domains are reported to give the rule only to GetDynamicGroup.
-    listed = [{**_dynamic_group(group), "matchingRule": None} for group in _classic(call).values()]
+    hidden = {} if call.cloud.iam.lists_rules() else {"matchingRule": None}
+    listed = [{**_dynamic_group(group), **hidden} for group in _classic(call).values()]
     return _named(call, listed if here else [])
 
 

@@ -221,6 +221,11 @@ class Lab:
             self.converge(inventory, *ENGINES[engine])
             self.standing = wanted
 
+    def suit_old_releases(self) -> None:
+        """Emulate the kind of tenancy in which the releases up to 0.3.0 work, until the faults are cleared."""
+        if not any(fault["effect"] == "listed_rules" for fault in self.control.faults()):
+            self.control.add_fault({"effect": "listed_rules"})
+
     def netns(self, node: str) -> Path:
         """The network namespace of a node, until its power goes: a way to look into it without asking it."""
         return podman.netns(inside.init(node))

@@ -90,6 +90,7 @@ def objects(lab: Lab) -> set[str]:
 
 def take_over(lab: Lab, inventory: str, in_cloud: bool = True, vips: int = 5) -> None:
     """Run today's version twice, and insist that no VIP moves or loses a packet. in_cloud: in that of Oracle."""
+    lab.control.clear_faults()
     holders, since = lab.holders(), time.monotonic_ns()
     before = objects(lab) if in_cloud else set()
     targets = plan_targets(lab.control.status())
@@ -194,6 +195,7 @@ def test_so_are_routers_with_customers_routes_and_a_public_ip(lab, tmp_path):
     unpack("00ddd675", tmp_path)
     routers = Routers(lab, tmp_path / "own", 2, "keepalived", tmp_path)
     routers.settings["cloudvip_vips"][0]["public_ip"] = True
+    routers.checkout = ROOT
     everybody = with_the_vendor("customer1", "customer2", "customer3")
 
     def routes():

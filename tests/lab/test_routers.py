@@ -46,7 +46,10 @@ class Routers:
 
     def play(self, playbook, *arguments, checkout=None):
         self.save()
-        return self.lab.play(str(self.inventory), *arguments, playbook=playbook, checkout=checkout or self.checkout)
+        checkout = checkout or self.checkout
+        if checkout != ROOT:
+            self.lab.suit_old_releases()
+        return self.lab.play(str(self.inventory), *arguments, playbook=playbook, checkout=checkout)
 
     def run(self, playbook, *arguments, checkout=None):
         play = self.play(playbook, *arguments, checkout=checkout)

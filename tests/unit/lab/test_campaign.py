@@ -101,7 +101,8 @@ def test_two_hundred_faults_leave_nothing_out() -> None:
     faults = [Fault.from_json(fault) for s in strikes for fault in s.faults]
     # Nothing in a campaign changes a policy or asks the API for a power action, which is all that these two hold up.
     # Only AWS has stale reads.
-    assert {f.effect for f in faults} == {*get_args(Effect)} - {"iam_lag", "slow_power", "slow_turn", "stale_reads"}
+    unused = {"iam_lag", "slow_power", "slow_turn", "stale_reads", "listed_rules"}
+    assert {f.effect for f in faults} == {*get_args(Effect)} - unused
     assert {f.service for f in faults} == {None, *get_args(Service)}
     assert {f.status for f in faults} >= {400, 401, 404, 429, 500, 503}
     assert any(s.kind and s.faults for s in strikes)
