@@ -46,6 +46,16 @@ class Cluster(Routers):
         finally:
             self.lab.sh(node, repair, check=False)
 
+    def forget_moves(self):
+        """Refill the budget of voluntary moves. The nodes would restore it from each other, so all stop first."""
+        for command in (
+            "systemctl stop cloudvip-health; rm -f /var/lib/cloudvip/moves.json",
+            "! command -v attrd_updater || attrd_updater --name cloudvip-health --private --delete",
+            "systemctl start cloudvip-health",
+        ):
+            for node in self.nodes:
+                self.lab.sh(node, command, check=False)
+
     def stays(self, seconds):
         """Whether the group stays where it is, for longer than a sick holder waits."""
         holder, end = self.holder, time.monotonic() + seconds
