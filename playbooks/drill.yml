@@ -19,6 +19,7 @@
 
     - name: Ask the nodes
       cloudvip.ha.node_status:
+        fresh: true
       register: drill_before
       become: true
 

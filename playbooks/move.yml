@@ -10,6 +10,7 @@
 
     - name: Ask the nodes
       cloudvip.ha.node_status:
+        fresh: true
       register: move_asked
       become: true
 
@@ -25,31 +26,6 @@
             target: "{{ move_to | default('') }}"
             force: "{{ move_force | default(false) }}"
           register: move_planned
-
-        # The status relies on what the cloud has answered in the last minutes.
-        - name: Try all that a takeover needs on the targets
-          ansible.builtin.command:
-            argv: [/usr/sbin/cloudvip, doctor, --json]
-          register: move_examined
-          changed_when: false
-          failed_when: move_examined.stdout | default('') | length == 0
-          check_mode: false
-          delegate_to: "{{ move_node }}"
-          become: true
-          loop: "{{ move_planned.targets }}"
-          loop_control:
-            loop_var: move_node
-
-        - name: Refuse a target that would not take over
-          ansible.builtin.fail:
-            msg: "{{ move_answer.move_node }} would not take over. Nothing was moved.\n{{ move_failures | cloudvip.ha.doctor_report }}"
-          vars:
-            move_failures: "{{ move_answer.stdout | from_json | selectattr('level', 'eq', 'failure') | list }}"
-          loop: "{{ move_examined.results | default([]) }}"
-          loop_control:
-            loop_var: move_answer
-            label: "{{ move_answer.move_node }}"
-          when: move_failures | length > 0
 
         - name: Say what moves
           ansible.builtin.debug:

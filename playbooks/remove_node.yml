@@ -31,6 +31,7 @@
     # A new node does not have the program, and the one to remove may be dead.
     - name: Ask which node serves what
       cloudvip.ha.node_status:
+        fresh: true
         # A node whose claim has just failed would take over again within a minute. After that, the plan says what is wrong with it.
         wait: "{{ 0 if inventory_hostname == cloudvip_removed_node else 70 }}"
       register: remove_asked

@@ -9,7 +9,8 @@ from typing import Any
 
 from ..plugin_utils._action import Action
 from ..plugin_utils._inventory.clusters import nodes_of
-from ..plugin_utils._reports.verdict import Cluster, judge, left_out, report
+from ..plugin_utils._reports.answers import Cluster
+from ..plugin_utils._reports.verdict import judge, left_out, report
 from ..plugin_utils._rounds import pause, rounds
 
 # Seconds between two rounds.

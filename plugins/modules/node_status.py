@@ -17,6 +17,12 @@ options:
     description: Whether to connect to the node. If not, the answer is empty.
     type: bool
     default: true
+  fresh:
+    description:
+      - Whether the answer decides about a planned move. The node then asks the cloud and its fence devices again.
+      - O(wait) then ends at once for a cause that does not go away by itself.
+    type: bool
+    default: false
   wait:
     description: For how many seconds to ask again while the node would not take over.
     type: int
@@ -52,6 +58,6 @@ answer:
   type: dict
 obstacle:
   description: Why the node would not take over. Empty if it would.
-  returned: if O(wait) is not 0
+  returned: if O(wait) is not 0 and the node is reachable
   type: str
 """

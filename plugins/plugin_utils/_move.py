@@ -10,11 +10,11 @@ from typing import Any
 
 from ._engines import engine_of
 from ._problems import RefusalError
-from ._reports.status import obstacle, status_of
+from ._reports.answers import Cluster
+from ._reports.takeover import Occasion, fit, is_electable, refusals
 
 Answers = Mapping[str, Mapping[str, Any]]
 PROGRAM = "/usr/sbin/cloudvip"
-_WOULD_NOT = "would not take over: "
 
 
 def can_move(status: Mapping[str, Any]) -> bool:
@@ -23,7 +23,7 @@ def can_move(status: Mapping[str, Any]) -> bool:
 
 
 def plan(answers: Answers, group: str, target: str, check_mode: bool = False, force: bool = False) -> dict[str, Any]:
-    """Return the `moves`, their `targets`, and a `summary`. Raises RefusalError.
+    """Return the `moves` and a `summary`. Raises RefusalError.
 
     :param answers: node -> the result of ``cloudvip status --json``, for all nodes of a cluster
     :param group: empty for the only group or, with a target, for all
@@ -32,8 +32,8 @@ def plan(answers: Answers, group: str, target: str, check_mode: bool = False, fo
     """
     if target and target not in answers:
         raise RefusalError(f"move_to = {target!r}: expected a node of the cluster: {', '.join(answers)}")
-    statuses = {node: status_of(node, answer) for node, answer in answers.items() if answer.get("rc") == 0}
-    names = sorted({name for status in statuses.values() for name in status["groups"]})
+    cluster = Cluster.of(answers)
+    names = sorted({name for status in cluster.statuses.values() for name in status["groups"]})
     if not names:
         raise RefusalError("No node says what it serves; see playbooks/status.yml")
     if not group and not target and len(names) > 1:
@@ -42,46 +42,46 @@ def plan(answers: Answers, group: str, target: str, check_mode: bool = False, fo
         raise RefusalError(f"move_group = {group!r}: expected a group of the cluster: {', '.join(names)}")
     moves, summary = [], []
     for name in [group] if group else names:
-        holder = _holder(statuses, name)
+        holder = _holder(cluster, name)
         if holder == target:
             summary.append(f"{name} is on {target} already")
         else:
-            moves.append(_move(statuses, name, holder, _target(answers, holder, target, force), force))
+            moves.append(_move(cluster, name, holder, _target(cluster, name, holder, target, force), force))
             summary.append(f"{name} {'would move' if check_mode else 'moves'} from {holder} to {moves[-1]['target']}")
-    return {"moves": moves, "targets": sorted({move["target"] for move in moves}), "summary": summary}
+    return {"moves": moves, "summary": summary}
 
 
-def _holder(statuses: Answers, group: str) -> str:
-    holders = [node for node, status in statuses.items() if status["groups"].get(group, {}).get("claimed")]
+def _holder(cluster: Cluster, group: str) -> str:
+    holders = cluster.holders(group)
     if len(holders) != 1:
         found = " and ".join(holders) or "no node that answers"
         raise RefusalError(f"Group {group} is held by {found}: expected one holder; see playbooks/status.yml")
     return holders[0]
 
 
-def _target(answers: Answers, holder: str, wanted: str, force: bool) -> str:
-    obstacles = {node: obstacle(answers[node]) for node in ([wanted] if wanted else answers) if node != holder}
-    ready = [node for node, why in obstacles.items() if not why]
-    able = [node for node in obstacles if not obstacle(answers[node], needs_connections=False)]
+def _target(cluster: Cluster, group: str, holder: str, wanted: str, force: bool) -> str:
+    nodes = [wanted] if wanted else [node for node in cluster.nodes if node != holder]
+    ready, able = fit(cluster, nodes, group), fit(cluster, nodes, group, Occasion.FAILOVER)
     if ready or (force and able):
         return (ready or able)[0]
-    reasons = (f"{node} {_WOULD_NOT}{why.replace(_WOULD_NOT, '')}" for node, why in obstacles.items())
-    raise RefusalError("; ".join(reasons) + (". To insist, add -e move_force=true" if able else ""))
+    reasons = ". ".join(refusals(cluster, nodes, group)) or f"The cluster has no other node than {holder}"
+    raise RefusalError(reasons + (". To insist, add -e move_force=true" if able else ""))
 
 
-def _move(statuses: Answers, group: str, holder: str, target: str, force: bool) -> dict[str, Any]:
+def _move(cluster: Cluster, group: str, holder: str, target: str, force: bool) -> dict[str, Any]:
     """Return one move, with its command and the nodes that have to stand aside."""
+    statuses = cluster.statuses
     control = engine_of(statuses[holder]).control
     if control is None:
         raise RefusalError("Another program decides where the VIPs are: have it choose another node")
     if old := [node for node, status in statuses.items() if not can_move(status)]:
         raise RefusalError(f"{', '.join(old)}: expected the program of this version; run site.yml first")
-    others = [node for node in statuses if node not in (holder, target) and statuses[node]["engine"]]
+    rivals = [node for node in statuses if group in statuses[node]["groups"] and is_electable(cluster, node)]
     return {
         "group": group,
         "holder": holder,
         "target": target,
-        "aside": [] if control.steers else others,
+        "aside": [] if control.steers else [node for node in rivals if node not in (holder, target)],
         "argv": [
             PROGRAM,
             "move",

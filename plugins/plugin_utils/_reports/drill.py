@@ -16,7 +16,9 @@ from .._engines import engine_of
 from .._engines.record import Control, filled
 from .._move import PROGRAM, can_move
 from . import page as pages
-from .status import problems_of
+from .answers import Cluster
+from .takeover import Occasion, fit, is_electable, is_excused, refusals
+from .verdict import of_node
 
 Answers = Mapping[str, Mapping[str, Any]]
 
@@ -57,9 +59,10 @@ def drill_plan(
     flows = flows.replace(",", " ").split() if isinstance(flows, str) else list(flows)
     problems += [f"drill_flows = {flow!r}: expected an IP address" for flow in flows if not _is_address(flow)]
     problems += _connection_problems(connections, server, flows, [*hosts, prober])
-    statuses = _statuses(hosts, hostvars, answers)
-    problems += [f"{host} does not answer; see playbooks/status.yml" for host in hosts if host not in statuses]
-    held = {name: node for node, said in statuses.items() for name, of in said["groups"].items() if of["claimed"]}
+    cluster = _cluster(hosts, hostvars, answers)
+    statuses = cluster.statuses
+    problems += refusals(cluster, cluster.silent)
+    held = {name: node for node in statuses for name in cluster.held_by(node)}
     if group and group not in held:
         problems.append(f"drill_group = {group!r}: expected a group that a node holds ({', '.join(held) or 'none'})")
     elif not held:
@@ -68,9 +71,8 @@ def drill_plan(
         return {"problems": problems}
     group = group or min(held)
     holder = held[group]
-    others = {node: said for node, said in statuses.items() if node != holder}
-    if not any(said["would_take_over"] and not said["failing_checks"] for said in others.values()):
-        return {"problems": [f"no node could take group {group} over from {holder}; see playbooks/status.yml"]}
+    if unfit := _unfit(cluster, kind, group, holder):
+        return {"problems": unfit}
     cloud = cloud_named(hostvars[holder].get("cloudvip_cloud"))
     if kind == "assumptions" and not (cloud.tries_assumptions and "instance_id" in statuses[holder]):
         titles = " or ".join(known.title for known in CLOUDS.values() if known.tries_assumptions)
@@ -96,6 +98,20 @@ def drill_plan(
     }
 
 
+def _unfit(cluster: Cluster, kind: str, group: str, holder: str) -> list[str]:
+    """Return why the drill might leave a group on no node, or on an unfit one."""
+    others = [node for node in cluster.nodes if node != holder]
+    # The other kinds of drill stop the engine, which moves all of the holder's groups.
+    moved, occasion = (group, Occasion.MOVE) if kind in _MOVES else ("", Occasion.DEPARTURE)
+    if not fit(cluster, others, moved, occasion):
+        heading = f"no node could take group {group} over from {holder}"
+        return [". ".join([heading, *refusals(cluster, others, moved, occasion)])]
+    if kind in _MOVES and can_move(cluster.statuses[holder]):
+        return []
+    # Only `cloudvip move` avoids an unfit node. Here the engine chooses.
+    return refusals(cluster, (node for node in others if is_electable(cluster, node)), moved, occasion)
+
+
 def _connection_problems(count: int, server: str, flows: Sequence[str], others: Sequence[str]) -> Iterator[str]:
     if not 0 <= count <= _MOST_CONNECTIONS:
         yield f"drill_connections = {count}: expected at most {_MOST_CONNECTIONS}"
@@ -117,10 +133,8 @@ def _is_address(text: str) -> bool:
     return True
 
 
-def _statuses(hosts: Sequence[str], hostvars: Answers, answers: str) -> dict[str, dict[str, Any]]:
-    """Return what ``cloudvip status --json`` says on each node that answers."""
-    found = {host: hostvars[host].get(answers) or {} for host in hosts}
-    return {host: json.loads(answer["stdout"]) for host, answer in found.items() if answer.get("rc") == 0}
+def _cluster(hosts: Sequence[str], hostvars: Answers, answers: str) -> Cluster:
+    return Cluster.of({host: hostvars[host].get(answers) or {} for host in hosts})
 
 
 def _command(kind: str, control: Control, group: str, has_move: bool) -> str:
@@ -176,9 +190,11 @@ def drill_result(
     ]
     ends = [*(at for at, _ in holders[1:]), end]
     held = tuple(pages.Held(host, start, until) for (start, host), until in zip(holders, ends, strict=True))
-    statuses = _statuses(hosts, hostvars, answers)
-    problems = [f"{host} does not answer" for host in hosts if host not in statuses]
-    problems += [f"{host}: {text}" for host, said in statuses.items() for text in problems_of(said)]
+    cluster = _cluster(hosts, hostvars, answers)
+    problems = [f"{host} does not answer" for host in cluster.silent]
+    for host in (host for host in cluster.statuses if not is_excused(cluster, host)):
+        texts = [*(problem.text for problem in of_node(cluster, host)), cluster.statuses[host].get("quorum_problem")]
+        problems += [f"{host}: {text}" for text in texts if text]
     if plan["kind"] in _MOVES and holders[-1][1] == plan["holder"]:
         problems.append(f"group {group} is on {plan['holder']}, where it was")
     counted = []

@@ -12,6 +12,7 @@ from typing import Any
 from .._engines import engine_named
 from .._types import Model
 from .update import least_serving_first
+from .verdict import split_groups
 
 
 def _vip_problems(
@@ -44,7 +45,7 @@ def _vip_problems(
 
 
 def vip_unsettled(status: Mapping[str, Any], model: Model, node: str) -> list[str]:
-    """Return what is wrong according to one node's ``cloudvip status --json``."""
+    """Return how one node's ``cloudvip status --json`` differs from the inventory."""
     known = {group["name"] for group in model["groups"]}
     problems = [
         f"{node}: {entry['interface']} has {entry['address']} of group {name}, which is no longer configured"
@@ -87,18 +88,8 @@ def vip_unsettled(status: Mapping[str, Any], model: Model, node: str) -> list[st
 
 def vip_disagreements(statuses: Mapping[str, Mapping[str, Any]], model: Model) -> list[str]:
     """Return what is wrong according to the ``cloudvip status --json`` of all nodes together."""
-    problems = [problem for node, status in statuses.items() for problem in vip_unsettled(status, model, node)]
-    for group in model["groups"]:
-        held: dict[str, list[str]] = {}
-        for node, status in statuses.items():
-            entries = status["groups"].get(group["name"], {"vips": []})["vips"]
-            here = [entry["address"] for entry in entries if entry["wanted"] and entry["cloud"] == "here"]
-            if here:
-                held[node] = here
-        if len(held) > 1:
-            parts = "; ".join(f"{node} has {', '.join(addresses)}" for node, addresses in sorted(held.items()))
-            problems.append(f"group {group['name']} is on more than one node: {parts}")
-    return problems
+    unsettled = (problem for node, status in statuses.items() for problem in vip_unsettled(status, model, node))
+    return [*unsettled, *split_groups(statuses)]
 
 
 def doctor_report(failures: Iterable[Mapping[str, Any]], missing: Iterable[str] | None = None) -> str:

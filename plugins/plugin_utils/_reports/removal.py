@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
@@ -15,6 +14,12 @@ from .._model import complete, present_vips
 from .._model.settings import MIN_NODES
 from .._problems import Problems
 from .._types import Model, ModelVip
+from . import takeover
+from .answers import Cluster
+from .takeover import Occasion
+
+# The run of site.yml that ends a removal updates such a node.
+_TOLERATED = (takeover.OUT_OF_DATE, takeover.OTHER_VIPS)
 
 
 def without_vips(model: Model, node: str = "") -> Model:
@@ -102,8 +107,8 @@ def removal_plan(
     problems = Problems()
     answers = {name: hostvars[name][register] for name in nodes}
     silent = [name for name in nodes if name not in present or answers[name].get("unreachable")]
-    said = {name: json.loads(answer["stdout"]) for name, answer in answers.items() if answer.get("rc") == 0}
-    others = [name for name in said if name != node]
+    cluster = Cluster.of(answers)
+    others = [name for name in cluster.statuses if name != node]
     if len(nodes) <= MIN_NODES:
         problems.add(
             "cloudvip_removed_node",
@@ -119,14 +124,22 @@ def removal_plan(
                 f"-e cloudvip_former_nodes={','.join(silent)}"
             )
         problems.say(f"{', '.join(lost)}: expected all other nodes of the cluster to answer. {advice}")
+    elif not others:
+        problems.say(f"{node}: expected another node that serves the cluster's VIPs without it")
     else:
-        for name in others:
-            if not said[name]["would_take_over"]:
-                why = "; ".join(said[name]["obstacles"]) or said[name]["engine_problem"]
-                problems.say(f"{name}: expected a node that would take over: {why}. See cloudvip doctor there")
-        if not others:
-            problems.say(f"{node}: expected another node that serves the cluster's VIPs without it")
-    serves = any(group["claimed"] for group in said.get(node, {"groups": {}})["groups"].values())
-    if serves and engine_of(said[node]).has_elector:
+        for refusal in _unfit(cluster, node, others):
+            problems.say(refusal)
+    serves = bool(cluster.held_by(node))
+    if serves and engine_of(cluster.statuses[node]).has_elector:
         problems.say(f"{node} serves VIPs: have whoever elects the leader choose another node first")
     return {"problems": problems.messages, "answers": node not in silent, "serves": serves, "others": others}
+
+
+def _unfit(cluster: Cluster, node: str, others: Sequence[str]) -> list[str]:
+    """Return why the remaining nodes cannot take the groups of `node`, or would fail the run of site.yml."""
+    for group in cluster.held_by(node):
+        if not takeover.fit(cluster, others, group):
+            return takeover.refusals(cluster, others, group)
+    in_service = (name for name in others if not takeover.is_excused(cluster, name))
+    broken = (name for name in in_service if takeover.kinds(cluster, name).difference(_TOLERATED))
+    return takeover.refusals(cluster, broken, occasion=Occasion.FAILOVER)

@@ -11,7 +11,8 @@ from typing import Any
 from .._engines import engine_of
 from .._handover import control_of
 from .._problems import RefusalError
-from .status import quorum_problem, status_of
+from .answers import Cluster
+from .takeover import Occasion, refusals
 
 
 def least_serving_first(statuses: Mapping[str, Mapping[str, Any]]) -> list[str]:
@@ -24,17 +25,19 @@ def plan(cluster: str, node: str, answers: Mapping[str, Mapping[str, Any]]) -> d
 
     :param answers: node -> the result of ``cloudvip status --json``, for all nodes of the cluster
     """
-    statuses = {name: status_of(name, answer) for name, answer in answers.items()}
-    for name, status in statuses.items():
+    asked = Cluster.of(answers)
+    statuses = asked.statuses
+    for status in statuses.values():
         if engine_of(status).has_elector:
             raise RefusalError(
                 f"Cluster '{cluster}' has the engine '{status['engine']}'. Move its leader with the program that "
                 "elects it, and update one node after the other by hand. Nothing was touched."
             )
-        if problem := quorum_problem(status):
-            raise RefusalError(
-                f"Cluster '{cluster}' cannot spare a node for an update: {problem}. Nothing was touched."
-            )
+    # Each node serves while another one is updated.
+    if unfit := refusals(asked, asked.nodes, occasion=Occasion.DEPARTURE):
+        heading = f"Cluster '{cluster}' cannot spare a node for an update. Nothing was touched."
+        raise RefusalError("\n- ".join([heading, *unfit]))
+    for name, status in statuses.items():
         control_of(name, status)
     order = least_serving_first(statuses)
     turn = order.index(node)

@@ -3,30 +3,25 @@
 # This plugin util is PRIVATE to the collection.
 """Judge clusters by what ``cloudvip status --json`` says on their nodes.
 
-Each node decides whether it would take over. This adds what no node knows alone: whether every VIP is served once,
-whether a second node is ready, and who does not hear whom. A node with an older program lacks some of the keys.
+A cluster is well if every VIP is served once, and `takeover.objections` finds nothing against any node.
 """
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from .._engines import engine_of
-from .._inventory.clusters import why_silent
-
-Status = Mapping[str, Any]
+from . import takeover
+from .answers import Cluster, Status
+from .takeover import Occasion, is_excused, kinds
 
 ALL_IS_WELL = "All is well: each node would take over."
 _NOBODY = "nobody"
 _RESET = "if it lasts, run site.yml, which puts back the settings of the engine"
-# The kinds of a node's reasons that a person has asked for, and the one of an elector that does not run yet.
-OUT_OF_SERVICE = ("standby", "maintenance")
-_NO_ELECTOR = "silent"
-_NO_MEMBER = "no member"
-_NOT_FORWARDING = "not forwarding"
+# Objections that the report states once for the whole cluster, and those whose text follows the node's name directly.
+_OF_CLUSTER = (takeover.UNHEARD, takeover.OTHER_VIPS)
+_OF_PRESENCE = (takeover.ABSENT, takeover.NOT_ASKED, takeover.NO_ANSWER, takeover.NO_ENGINE)
 _RUNNING = ("active", "reloading", "Started")
 # Seconds. A problem that does not fail the run is only given the time that a node or a service needs to start.
 _SETTLING = 15
@@ -44,39 +39,6 @@ class Problem(NamedTuple):
     text: str
     is_temporary: bool = True
     remedy: str = ""
-
-
-@dataclass
-class Cluster:
-    """What the nodes of a cluster have answered.
-
-    :param absent: the nodes that a person has listed as absent
-    :param silent: node -> why it has no status
-    :param broken: those of them that are up, and on which the command has failed
-    :param lacks: what the controller has found wrong in the cloud
-    :param unexamined: why it could not look there
-    """
-
-    name: str
-    nodes: list[str]
-    absent: Sequence[str] = ()
-    statuses: dict[str, Status] = field(default_factory=dict)
-    silent: dict[str, str] = field(default_factory=dict)
-    broken: set[str] = field(default_factory=set)
-    lacks: Sequence[str] = ()
-    unexamined: str = ""
-
-    def take(self, node: str, answer: Mapping[str, Any]) -> None:
-        """Store the result of the command on a node."""
-        if answer.get("rc") != 0:
-            self.silent[node] = why_silent(answer)
-            if "rc" in answer and not answer.get("unreachable"):
-                self.broken.add(node)
-        else:
-            try:
-                self.statuses[node] = json.loads(answer["stdout"])
-            except ValueError:
-                self.silent[node] = f"cloudvip status has printed no JSON: {answer['stdout'][:200]}"
 
 
 class Verdict(NamedTuple):
@@ -122,7 +84,7 @@ def judge(cluster: Cluster) -> Verdict:
         result = f"No node of cluster '{cluster.name}' has the VIPs yet. This is expected until a leader is elected."
         others = dict.fromkeys(p._replace(is_temporary=False) for p in (*_of_cloud(cluster), *_of_nodes(cluster)))
         return Verdict(cluster, [problem, *others], False, result)
-    serving = list(_of_serving(cluster))
+    serving = [*_of_serving(cluster), *map(Problem, split_groups(cluster.statuses))]
     problems = [*serving, *_of_cloud(cluster), *_of_revisions(cluster), *_of_hearing(cluster)]
     problems += [*_of_nodes(cluster), *_of_services(cluster), *_of_defects(cluster)]
     harm = ["does not have exactly one holder for each VIP"] if serving else []
@@ -132,12 +94,12 @@ def judge(cluster: Cluster) -> Verdict:
     elif cluster.lacks:
         harm.append("lacks something in the cloud that its clients or a failover need")
     holders = [node for node in cluster.nodes if any(node in nodes for nodes in _holders(cluster).values())]
-    if idle := [h for h in holders if any(r["kind"] == _NOT_FORWARDING for r in _reasons(cluster.statuses[h]))]:
+    if idle := [h for h in holders if takeover.NOT_FORWARDING in kinds(cluster, h)]:
         harm.append(f"does not route everything: {idle[0]} has the VIPs and does not forward")
     if deaf := [node for node, status in cluster.statuses.items() if not _shares_connections(cluster, node, status)]:
         harm.append(f"would lose its connections in a failover: they are not shared on {', '.join(deaf)}")
     alone = [holder for holder in holders if not _successors(cluster, holder)]
-    excused = [node for node in cluster.nodes if _is_excused(cluster, node)]
+    excused = [node for node in cluster.nodes if is_excused(cluster, node)]
     if stuck := [holder for holder in alone if set(cluster.nodes) - {holder, *excused}]:
         harm.append(f"cannot fail over: no other node would take over from {' or '.join(stuck)}")
     has_no_spare_vote = any(status.get("quorum_survives_loss") is False for status in cluster.statuses.values())
@@ -167,20 +129,9 @@ def _holders(cluster: Cluster) -> dict[str, list[str]]:
     return found
 
 
-def _reasons(status: Status) -> list[Mapping[str, Any]]:
-    """Return why a node would not take over."""
-    older = [{"text": text, "remedy": "", "temporary": True, "kind": ""} for text in status.get("obstacles", [])]
-    return list(status.get("reasons", older))
-
-
-def _is_excused(cluster: Cluster, node: str) -> bool:
-    """Tell whether a person has taken the node out of service."""
-    return node in cluster.absent or any(r["kind"] in OUT_OF_SERVICE for r in _reasons(cluster.statuses.get(node, {})))
-
-
 def _shares_connections(cluster: Cluster, node: str, status: Status) -> bool:
     """Tell whether conntrackd and its service answer on a node, if they have to."""
-    return bool(status.get("connections", {}).get("running", True)) or _is_excused(cluster, node)
+    return bool(status.get("connections", {}).get("running", True)) or is_excused(cluster, node)
 
 
 def _has_no_leader(cluster: Cluster) -> bool:
@@ -192,34 +143,27 @@ def _has_no_leader(cluster: Cluster) -> bool:
         and not cluster.silent
         and all(engine_of(status).has_elector for status in cluster.statuses.values())
         and not any(status.get("master_of") for status in cluster.statuses.values())
-        and all(reason["kind"] == _NO_ELECTOR for status in cluster.statuses.values() for reason in _reasons(status))
+        and all(kinds(cluster, node) <= {takeover.NO_ELECTOR} for node in cluster.statuses)
     )
-
-
-def _unheard(cluster: Cluster, node: str) -> list[str]:
-    """Return the nodes that a node does not hear, although their engine runs."""
-    own = cluster.statuses[node]
-    # Of two masters that hear each other, one gives way at once.
-    mastered = set(own.get("master_of", ())) if engine_of(own).has_virtual_routers else set()
-    return [
-        other
-        for other, status in cluster.statuses.items()
-        if other != node
-        and (other in own.get("unheard", ()) or mastered & set(status.get("master_of", ())))
-        and not any(reason["kind"] == _NO_MEMBER for reason in _reasons(status))
-    ]
 
 
 def _successors(cluster: Cluster, holder: str) -> list[str]:
     """Return the nodes that would take over from a holder."""
-    return [
-        node
-        for node, status in cluster.statuses.items()
-        if node != holder
-        and status.get("would_take_over", True)
-        and not (_reasons(status) or status.get("failing_checks"))
-        and holder not in _unheard(cluster, node)
-    ]
+    return takeover.fit(cluster, (node for node in cluster.nodes if node != holder), occasion=Occasion.FAILOVER)
+
+
+def split_groups(statuses: Mapping[str, Status]) -> Iterator[str]:
+    """Describe each group whose VIPs are served by more than one node."""
+    served: dict[str, dict[str, list[str]]] = {}
+    for node, status in sorted(statuses.items()):
+        for name, group in status["groups"].items():
+            for vip in group["vips"]:
+                if vip.get("wanted") and vip["claimed"] and vip["cloud"] == "here":
+                    served.setdefault(name, {}).setdefault(node, []).append(vip["address"])
+    for name, nodes in served.items():
+        if len(nodes) > 1:
+            parts = "; ".join(f"{node} has {', '.join(addresses)}" for node, addresses in nodes.items())
+            yield f"group {name} is on more than one node: {parts}"
 
 
 def _of_serving(cluster: Cluster) -> Iterator[Problem]:
@@ -249,7 +193,7 @@ def _outdated_holder(cluster: Cluster, address: str) -> str:
 
 def _remedy_for_nobody(cluster: Cluster) -> str:
     """Return what to do if the engine runs something nowhere. A node that would not take over has its own remedy."""
-    return "" if cluster.silent or any(map(_reasons, cluster.statuses.values())) else _RESET
+    return "" if cluster.silent or any(kinds(cluster, node) for node in cluster.statuses) else _RESET
 
 
 def _of_cloud(cluster: Cluster) -> Iterator[Problem]:
@@ -269,8 +213,7 @@ def _of_defects(cluster: Cluster) -> Iterator[Problem]:
 def _of_revisions(cluster: Cluster) -> Iterator[Problem]:
     alike: dict[frozenset[tuple[str, str]], list[str]] = {}
     for node, status in cluster.statuses.items():
-        revisions = {name: group["revision"] for name, group in status["groups"].items() if group.get("revision")}
-        alike.setdefault(frozenset(revisions.items()), []).append(node)
+        alike.setdefault(takeover.revisions(status), []).append(node)
     if len(alike) > 1:
         sides = " than on ".join(", ".join(names) for names in alike.values())
         text = f"cluster '{cluster.name}' has other VIPs on {sides}: a node has missed a change. Run site.yml."
@@ -279,42 +222,29 @@ def _of_revisions(cluster: Cluster) -> Iterator[Problem]:
 
 def _of_hearing(cluster: Cluster) -> Iterator[Problem]:
     for node, status in cluster.statuses.items():
-        if others := _unheard(cluster, node):
+        if others := takeover.unheard(cluster, node):
             text = f"{node} does not hear {' and '.join(others)}, although the engine runs there"
             yield Problem(text, True, status.get("hearing_remedy", ""))
 
 
 def _of_nodes(cluster: Cluster) -> Iterator[Problem]:
     for node in cluster.nodes:
-        if node in cluster.absent:
-            yield Problem(f"{node}: is listed in cloudvip_absent_nodes", False)
-        elif node in cluster.silent:
-            yield Problem(f"{node}: {cluster.silent[node]}", True, "run site.yml" if node in cluster.broken else "")
-        elif node not in cluster.statuses:
-            yield Problem(f"{node}: is not part of this run", False)
-        else:
-            may_heal = not _is_excused(cluster, node)
-            for text, is_temporary, remedy in of_node(cluster.statuses[node]):
-                yield Problem(f"{node}: {text}", is_temporary and may_heal, remedy)
+        may_heal = not is_excused(cluster, node)
+        for text, is_temporary, remedy in of_node(cluster, node):
+            yield Problem(f"{node}: {text}", is_temporary and may_heal, remedy)
     for node, status in cluster.statuses.items() if len(cluster.nodes) > 1 else ():
         if status.get("quorum_problem"):
             yield Problem(f"{node}: {status['quorum_problem']}", not cluster.absent)
 
 
-def of_node(status: Status) -> Iterator[Problem]:
-    """Return what one node finds wrong with itself."""
-    for reason in _reasons(status):
-        yield Problem(f"would not take over: {reason['text']}", reason["temporary"], reason["remedy"])
-    if "reasons" not in status:
-        # A newer program has these among its reasons.
-        checks = status.get("failing_checks", {})
-        yield from (Problem(f"check {name} fails: {reason}") for name, reason in checks.items())
-        yield from (Problem(status[key]) for key in ("interfaces_problem", "engine_problem") if status.get(key))
-    if status.get("engine") == "":
-        yield Problem("has no engine that would have it take over", False, "run site.yml")
-    for vip in _vips(status):
+def of_node(cluster: Cluster, node: str) -> Iterator[Problem]:
+    """Return why a node would not take over, and what is wrong with the VIPs on it."""
+    found = [o for o in takeover.objections(cluster, node, occasion=Occasion.FAILOVER) if o.kind not in _OF_CLUSTER]
+    for kind, text, remedy, is_temporary in found:
+        yield Problem(text if kind in _OF_PRESENCE else f"would not take over: {text}", is_temporary, remedy)
+    for vip in _vips(cluster.statuses[node]) if node in cluster.statuses else ():
         if vip["cloud"] == "unknown":
-            if not status.get("reasons"):
+            if not found:
                 yield Problem(f"who has {vip['address']} is unknown: {vip['detail']}")
         elif vip.get("missing"):
             # That is no matter of this node.

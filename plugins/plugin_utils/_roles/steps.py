@@ -19,8 +19,10 @@ from .._engines.pacemaker import devices
 from .._files import sources
 from .._model.devices import fence_devices
 from .._problems import RefusalError
-from .._reports.nodes import doctor_awaited, doctor_report, vip_disagreements, vip_unsettled
-from .._reports.status import STATUS
+from .._reports import takeover
+from .._reports.nodes import doctor_awaited, doctor_report, vip_unsettled
+from .._reports.status import DOCTOR, STATUS
+from .._reports.verdict import split_groups
 from .._types import Model
 from .pacemaker import Pacemaker
 
@@ -111,14 +113,10 @@ def examine(task: Action, *, cluster: bool, timeout: int) -> Result:
     failures: list[dict[str, Any]] = []
 
     def awaited() -> str:
-        answer = task.command([_PROGRAM, "doctor", "--json"])
+        answer = task.command(DOCTOR)
         if answer["rc"] not in (0, 1) or not answer["stdout"]:
             raise RefusalError(f"cloudvip doctor has ended with status {answer['rc']}: {answer['stderr']}")
-        failures[:] = [
-            finding
-            for finding in json.loads(answer["stdout"])
-            if finding["level"] == "failure" and (cluster or finding["subject"] != "cluster")
-        ]
+        failures[:] = takeover.failures(json.loads(answer["stdout"]), with_engine=cluster)
         return doctor_awaited({task.node: failures})
 
     if not task.check_mode:
@@ -156,11 +154,11 @@ def verify(task: Action, *, model: Model, node: str, vnic: dict[str, Any], timeo
 
 
 def compare_statuses(task: Action, *, model: Model, registered: str) -> Result:
-    """Fail on the first node if the nodes disagree about who has the VIPs."""
+    """Fail on the first node if a group is on several nodes. `verify` has compared each node with the model."""
     nodes = task.in_play(model["nodes"])
     if nodes[:1] == [task.node] and not task.check_mode:
         statuses = {node: json.loads(task.variable_of(node, registered)["stdout"]) for node in nodes}
-        if problems := vip_disagreements(statuses, model):
+        if problems := list(split_groups(statuses)):
             raise RefusalError("\n".join(problems))
     return {}
 

@@ -7,8 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from .._reports.nodes import vip_disagreements
-from .._reports.verdict import Cluster, judge
+from .._reports.answers import Cluster
+from .._reports.nodes import vip_unsettled
+from .._reports.verdict import judge
 from .._types import Model
 from .survey import PREPARING, Survey, roles_of
 
@@ -26,7 +27,8 @@ def _is_well(model: Model, surveys: Mapping[str, Survey]) -> bool:
     for node, survey in surveys.items():
         cluster.take(node, survey["answer"])
     has_warnings = any(status.get("warnings") for status in cluster.statuses.values())
-    return not (judge(cluster).fails(strict=True) or has_warnings or vip_disagreements(cluster.statuses, model))
+    differences = (vip_unsettled(status, model, node) for node, status in cluster.statuses.items())
+    return not (judge(cluster).fails(strict=True) or has_warnings or any(differences))
 
 
 def placement_warnings(cluster: str, facts: Mapping[str, Mapping[str, object]]) -> list[str]:

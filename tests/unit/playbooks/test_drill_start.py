@@ -61,5 +61,5 @@ def test_a_prober_that_cannot_ping_stops_the_drill_before_anything_else(tmp_path
 
     assert played.returncode != 0
     assert "net.ipv4.ping_group_range" in played.output, played.output
-    # Each node was only asked for its status.
-    assert (tmp_path / "calls").read_text() == "\n" * len(PAIR)
+    # Each node was only examined, and asked for its status.
+    assert (tmp_path / "calls").read_text() == "\n" * 2 * len(PAIR)

@@ -11,8 +11,8 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import trial
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.answers import Cluster
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.history import cluster_history
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.status import obstacle
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import steps
 from cloudvip import cli
 from cloudvip.base import crash, process
@@ -86,7 +86,7 @@ def test_the_controller_passes_the_report_on(monkeypatch):
     answer = crashed(monkeypatch, ["status", "--json"])
     task = SimpleNamespace(command=lambda _: answer, check_mode=False, wait=lambda awaited, *_: awaited(), node="n1")
 
-    assert REPORT.search(obstacle(answer))
+    assert REPORT.search(Cluster.of({"n1": answer}).silent["n1"])
     assert REPORT.search(trial.failures(answer)[0]["text"])
     assert REPORT.search(cluster_history(["n1"], {"n1": {"cloudvip_cluster": "c", "asked": answer}}, "asked")[-1])
     with pytest.raises(RefusalError, match=REPORT):

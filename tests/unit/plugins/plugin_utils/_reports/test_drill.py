@@ -101,7 +101,7 @@ def test_what_takes_the_addresses_off_goes_on_without_keepalived(kind: str) -> N
         (PAIR, {"group": "other"}, "drill_group = 'other': expected a group that a node holds (main, db)"),
         ({"a": node(), "b": node()}, {}, "no node holds a VIP"),
         ({"a": node(holds=("main",), engine="external"), "b": node()}, {}, "somebody else's election decides"),
-        ({**PAIR, "c": {"cloudvip_cluster": "web"}}, {}, "c does not answer"),
+        ({**PAIR, "c": {"cloudvip_cluster": "web"}}, {}, "c would not take over: it does not answer"),
         ({**PAIR, "b": node(obstacles=["it is in standby"])}, {}, "no node could take group main over from a"),
         ({**PAIR, "b": node(failing_checks={"web": "no"})}, {}, "no node could take group main over from a"),
     ],

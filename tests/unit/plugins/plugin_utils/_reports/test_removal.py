@@ -78,7 +78,7 @@ def test_a_node_may_leave_a_cluster_that_can_do_without_it(
         ({"a": says(), "b": DEAD, "c": says()}, "b: expected all other nodes of the cluster to answer. Bring it back"),
         ({"a": DEAD, "b": DEAD, "c": says()}, "If they are dead as a is, delete them all from hosts.yml"),
         ({"a": says(), "b": says(), "away": says()}, "away: expected all other nodes"),
-        ({"a": says(), "b": says(obstacle="no quorum"), "c": says()}, "b: expected a node that would take over: no q"),
+        ({"a": says(), "b": says(obstacle="no quorum"), "c": says()}, "b would not take over: no quorum"),
         ({"a": says(), "b": BLANK, "c": BLANK}, "expected another node that serves"),
         ({"a": says(True, engine="external"), "b": says(), "c": says()}, "have whoever elects the leader choose"),
     ],

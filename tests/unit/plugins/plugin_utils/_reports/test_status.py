@@ -54,7 +54,10 @@ def test_a_node_that_would_not_take_over_is_named() -> None:
 
     lines = cluster_status(["web1", "web2"], {"web1": HOLDER, "web2": standby}, "answer")
 
-    assert lines[2:] == ["web2: would not take over: this node is in standby", "web2: check web fails: refused"]
+    assert lines[2:] == [
+        "web2: would not take over: this node is in standby",
+        "web2: would not take over: check web fails: refused",
+    ]
 
 
 def test_a_node_that_has_missed_a_change_is_not_called_well() -> None:

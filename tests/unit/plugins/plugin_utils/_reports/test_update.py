@@ -5,7 +5,7 @@ import json
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.status import may_change, obstacle
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.status import may_change
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.update import plan, summary
 
 from tests.unit.plugins.plugin_utils._reports.test_verdict import node
@@ -26,22 +26,14 @@ def test_the_holder_comes_last():
     ("answer", "said"),
     [
         (says(engine="external"), "has the engine 'external'. Move its leader"),
-        (says(quorum_problem="no spare vote"), "cannot spare a node for an update: no spare vote"),
-        (says(engine=""), "b has no engine"),
-        ({"msg": "No route to host"}, "b does not say what it serves: No route to host"),
+        (says(quorum_problem="no spare vote"), "cannot spare a node for an update.*\n- b .*no spare vote"),
+        (says(engine=""), "b .*has no engine"),
+        ({"msg": "No route to host"}, "b .*does not answer: No route to host"),
     ],
 )
 def test_one_node_is_enough_to_refuse_the_others(answer, said):
     with pytest.raises(RefusalError, match=said):
         plan("web", "a", {"a": says(holds=True), "b": answer})
-
-
-def test_a_node_is_back_when_it_would_take_over_and_has_its_vote():
-    assert obstacle(says(), needs_quorum=True) == ""
-    assert obstacle(says(kind="standby")) == "would not take over: why"
-    assert obstacle(says(quorum_problem="no spare vote")) == ""
-    assert obstacle(says(quorum_problem="no spare vote"), needs_quorum=True) == "no spare vote"
-    assert obstacle({"rc": 1, "stderr": "broken"}) == "broken"
 
 
 def test_nobody_waits_for_a_dead_node_or_for_one_without_the_program():

@@ -1,0 +1,65 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The output of ``cloudvip status --json`` on all nodes of a cluster. Older versions omit some of its keys."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from .._inventory.clusters import why_silent
+
+Status = Mapping[str, Any]
+
+
+@dataclass
+class Cluster:
+    """What the nodes of a cluster have answered.
+
+    :param absent: the nodes that a person has listed as absent
+    :param silent: node -> why it has no status
+    :param broken: the silent nodes that are up, and on which the command has failed
+    :param lacks: what the controller has found wrong in the cloud
+    :param unexamined: why the controller could not examine the cloud
+    """
+
+    name: str
+    nodes: list[str]
+    absent: Sequence[str] = ()
+    statuses: dict[str, Status] = field(default_factory=dict)
+    silent: dict[str, str] = field(default_factory=dict)
+    broken: set[str] = field(default_factory=set)
+    lacks: Sequence[str] = ()
+    unexamined: str = ""
+
+    @classmethod
+    def of(cls, answers: Mapping[str, Mapping[str, Any]], name: str = "") -> Cluster:
+        """Build a cluster from each node's result of the command."""
+        cluster = cls(name, list(answers))
+        for node, answer in answers.items():
+            cluster.take(node, answer)
+        return cluster
+
+    def take(self, node: str, answer: Mapping[str, Any]) -> None:
+        """Store the result of the command on a node."""
+        if answer.get("rc") != 0:
+            self.silent[node] = why_silent(answer)
+            if "rc" in answer and not answer.get("unreachable"):
+                self.broken.add(node)
+        else:
+            try:
+                self.statuses[node] = json.loads(answer["stdout"])
+            except ValueError:
+                self.silent[node] = f"cloudvip status has printed no JSON: {answer['stdout'][:200]}"
+
+    def held_by(self, node: str) -> list[str]:
+        """Return the groups that a node has claimed."""
+        groups = self.statuses.get(node, {}).get("groups", {})
+        return [name for name, group in groups.items() if group.get("claimed")]
+
+    def holders(self, group: str = "") -> list[str]:
+        """Return the nodes that have claimed a group or, without one, any group."""
+        return [node for node in self.statuses if any(group in ("", name) for name in self.held_by(node))]

@@ -1,0 +1,168 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Decide whether a node can take a VIP group over. Every playbook asks `objections`.
+
+Each node judges itself, and reports the result in its status. This file adds only what a node cannot know alone. No
+other file of the controller reads a node's verdict, which tests/unit/test_walls.py checks.
+"""
+
+from __future__ import annotations
+
+import enum
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any, NamedTuple
+
+from .._engines import engine_of
+from .answers import Cluster, Status
+
+# Kinds of objections that the nodes report. A person has asked for those in OUT_OF_SERVICE.
+OUT_OF_SERVICE = ("standby", "maintenance")
+OUT_OF_DATE, NO_MEMBER, NO_ENGINE = "out of date", "no member", "no engine"
+NO_ELECTOR, NOT_FORWARDING = "silent", "not forwarding"
+# Kinds that the controller adds.
+ABSENT, NOT_ASKED, NO_ANSWER = "absent", "not asked", "no answer"
+UNHEARD, OTHER_VIPS, CONNECTIONS, QUORUM = "unheard", "other VIPs", "connections", "quorum"
+
+_SITE = "run site.yml"
+
+
+class Occasion(enum.IntEnum):
+    """Why a node would get a group. Each occasion requires all that the previous one does, and more."""
+
+    # The holder has failed, or a person accepts the loss of its connections.
+    FAILOVER = 1
+    # A planned move: the node must also have the holder's connections.
+    MOVE = 2
+    # The holder then stops its engine: the cluster must also keep its quorum without that vote.
+    DEPARTURE = 3
+
+
+class Objection(NamedTuple):
+    """One reason why a node cannot take a group over.
+
+    :param is_temporary: whether the cause may go away by itself
+    """
+
+    kind: str
+    text: str
+    remedy: str = ""
+    is_temporary: bool = False
+
+    def __str__(self) -> str:
+        """Return the cause and the remedy in one line."""
+        return f"{self.text} ({'; '.join(self.remedy.splitlines())})" if self.remedy else self.text
+
+
+def objections(cluster: Cluster, node: str, group: str = "", occasion: Occasion = Occasion.MOVE) -> list[Objection]:
+    """Return why a node cannot take over a group or, without one, every group. The list is empty if it can."""
+    if node in cluster.absent:
+        return [Objection(ABSENT, "is listed in cloudvip_absent_nodes")]
+    if node in cluster.silent:
+        return [Objection(NO_ANSWER, cluster.silent[node], _SITE if node in cluster.broken else "", True)]
+    if node not in cluster.statuses:
+        return [Objection(NOT_ASKED, "is not part of this run")]
+    status = cluster.statuses[node]
+    found = list(_own(status, group))
+    holders = [holder for holder in cluster.holders(group) if holder != node]
+    if deaf_to := [holder for holder in holders if holder in unheard(cluster, node)]:
+        text = f"it does not hear {' and '.join(deaf_to)}"
+        found.append(Objection(UNHEARD, text, status.get("hearing_remedy", ""), True))
+    # A node of an older version does not notice that it has missed a change, and revisions have no order.
+    current = [holder for holder in holders if not _reports(cluster.statuses[holder], OUT_OF_DATE)]
+    differing = [holder for holder in current if revisions(cluster.statuses[holder]) != revisions(status)]
+    if differing and not _reports(status, OUT_OF_DATE):
+        text = f"it has other VIPs than {differing[0]}, so one of them has missed a change"
+        found.append(Objection(OTHER_VIPS, text, _SITE))
+    shared = status.get("connections", {})
+    # `cloudvip move` waits for a node that is still catching up.
+    if occasion >= Occasion.MOVE and shared.get("problem") and shared.get("catching_up") is False:
+        text = f"it would lose the connections: {shared['problem']}"
+        found.append(Objection(CONNECTIONS, text, shared.get("remedy", ""), True))
+    if occasion >= Occasion.DEPARTURE and status.get("quorum_problem") and engine_of(status).has_quorum:
+        found.append(Objection(QUORUM, status["quorum_problem"], "see cloudvip doctor there", True))
+    return list(dict.fromkeys(found))
+
+
+def fit(cluster: Cluster, nodes: Iterable[str], group: str = "", occasion: Occasion = Occasion.MOVE) -> list[str]:
+    """Return those of the nodes against which there is no objection."""
+    return [node for node in nodes if not objections(cluster, node, group, occasion)]
+
+
+def refusals(cluster: Cluster, nodes: Iterable[str], group: str = "", occasion: Occasion = Occasion.MOVE) -> list[str]:
+    """Return a sentence for each unfit one of the nodes, with its name, the causes and the remedies."""
+    sentences = []
+    for node in nodes:
+        found = objections(cluster, node, group, occasion)
+        if node in cluster.silent:
+            remedy = found[0].remedy or "start it, or restore the controller's access to it"
+            found = [found[0]._replace(text=f"it does not answer: {found[0].text}", remedy=remedy)]
+        if found:
+            sentences.append(f"{node} would not take over: {'; '.join(map(str, found))}")
+    return sentences
+
+
+def kinds(cluster: Cluster, node: str) -> set[str]:
+    """Return the kinds of the objections to a failover to a node."""
+    return {objection.kind for objection in objections(cluster, node, occasion=Occasion.FAILOVER)}
+
+
+def is_excused(cluster: Cluster, node: str) -> bool:
+    """Tell whether a person has taken the node out of service."""
+    return not kinds(cluster, node).isdisjoint((ABSENT, *OUT_OF_SERVICE))
+
+
+def is_electable(cluster: Cluster, node: str) -> bool:
+    """Tell whether the engine might choose the node, fit or not."""
+    return kinds(cluster, node).isdisjoint((ABSENT, NOT_ASKED, NO_ANSWER, NO_ENGINE, NO_MEMBER, *OUT_OF_SERVICE))
+
+
+def unheard(cluster: Cluster, node: str) -> list[str]:
+    """Return the nodes that a node does not hear, although their engine runs."""
+    own = cluster.statuses[node]
+    # Of two masters that hear each other, one gives way at once.
+    mastered = set(own.get("master_of", ())) if engine_of(own).has_virtual_routers else set()
+    return [
+        other
+        for other, status in cluster.statuses.items()
+        if other != node
+        and (other in own.get("unheard", ()) or mastered & set(status.get("master_of", ())))
+        and not _reports(status, NO_MEMBER)
+    ]
+
+
+def revisions(status: Status) -> frozenset[tuple[str, str]]:
+    """Return the name and the revision of each group that is configured on a node."""
+    return frozenset((name, group["revision"]) for name, group in status["groups"].items() if group.get("revision"))
+
+
+def failures(findings: Iterable[Mapping[str, Any]], with_engine: bool) -> list[dict[str, Any]]:
+    """Return a node's objections in the form of ``cloudvip doctor --json``, which names the missing permissions.
+
+    :param with_engine: false while a run has yet to set up or start the engine
+    """
+    return [dict(f) for f in findings if f["level"] == "failure" and (with_engine or f["subject"] != "cluster")]
+
+
+def _reports(status: Status, kind: str) -> bool:
+    return any(objection.kind == kind for objection in _own(status, ""))
+
+
+def _own(status: Status, group: str) -> Iterator[Objection]:
+    """Return a node's verdict on itself, as far as it concerns the group."""
+    reported = status["reasons"] if "reasons" in status else list(_older_reasons(status))
+    for reason in reported:
+        if not group or group in (reason.get("groups") or [group]):
+            yield Objection(reason["kind"], reason["text"], reason["remedy"], reason["temporary"])
+    if status.get("engine") == "":
+        yield Objection(NO_ENGINE, "has no engine that would have it take over", _SITE)
+    elif not reported and not status.get("would_take_over", True):
+        yield Objection("", "its verdict is unknown", "see cloudvip doctor there", True)
+
+
+def _older_reasons(status: Status) -> Iterator[dict[str, Any]]:
+    """Convert the keys in which versions without `reasons` report their verdict."""
+    checks = [f"check {name} fails: {why}" for name, why in status.get("failing_checks", {}).items()]
+    for text in (*status.get("obstacles", ()), *checks, status.get("interfaces_problem"), status.get("engine_problem")):
+        if text:
+            yield {"kind": "", "text": text, "remedy": "", "temporary": True}

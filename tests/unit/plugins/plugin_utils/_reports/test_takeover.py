@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether a node can take a group over: its own verdict, and what only the controller sees."""
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports import takeover
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.takeover import Occasion, objections, refusals
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.verdict import judge
+
+from tests.unit.plugins.plugin_utils._reports.test_verdict import HOLDER, cluster, node
+
+
+def with_revision(status, revision):
+    return {**status, "groups": {"a": {**status["groups"]["a"], "revision": revision}}}
+
+
+def of_first_release(**values):
+    return {key: value for key, value in node(**values).items() if key not in ("reasons", "would_take_over")}
+
+
+@pytest.mark.parametrize(
+    ("target", "kind"),
+    [
+        (None, takeover.NO_ANSWER),
+        (node(kind="a cause of a later version"), "a cause of a later version"),
+        (node(engine="", would_take_over=None), takeover.NO_ENGINE),
+        (node(would_take_over=None), ""),
+        (node(unheard=["n1"]), takeover.UNHEARD),
+        (with_revision(node(), "r0"), takeover.OTHER_VIPS),
+        (of_first_release(failing_checks={"web": "no"}), ""),
+        (of_first_release(obstacles=["in standby"]), ""),
+    ],
+)
+def test_a_node_that_no_move_goes_to_is_no_failover_either(target, kind):
+    pair = cluster(HOLDER, target)
+
+    assert [objection.kind for objection in objections(pair, "n2", "a")] == [kind]
+    assert "would fail over" not in judge(pair).result
+    assert judge(pair).is_harmed
+
+
+@pytest.mark.parametrize(
+    ("values", "refused"),
+    [
+        ({}, []),
+        ({"connections": {"problem": "not yet", "catching_up": True}}, []),
+        ({"connections": {"problem": "none", "catching_up": False}}, [Occasion.MOVE, Occasion.DEPARTURE]),
+        ({"quorum_problem": "no spare vote"}, [Occasion.DEPARTURE]),
+    ],
+)
+def test_connections_count_for_a_planned_move_and_votes_when_the_holder_leaves(values, refused):
+    pair = cluster(HOLDER, node(**values))
+
+    assert [occasion for occasion in Occasion if objections(pair, "n2", occasion=occasion)] == refused
+
+
+def test_a_cause_that_concerns_one_group_leaves_the_others_free_to_move():
+    sick = node(kind="unserved")
+    sick["reasons"][0]["groups"] = ["b"]
+    pair = cluster(HOLDER, sick)
+
+    assert [bool(objections(pair, "n2", group)) for group in ("a", "b", "")] == [False, True, True]
+
+
+def test_a_group_may_leave_a_holder_that_is_out_of_date():
+    pair = cluster(with_revision(node(holds=True, kind=takeover.OUT_OF_DATE), "r0"), node())
+
+    assert objections(pair, "n2", "a") == []
+
+
+def test_a_refusal_has_the_node_the_cause_and_the_remedy():
+    three = cluster(HOLDER, node(kind=""), node())
+
+    assert refusals(three, ["n2", "n3"]) == ["n2 would not take over: why (how)"]
