@@ -30,6 +30,17 @@ class Cluster(Routers):
     def standby(self):
         return self.standbys[0]
 
+    def stand(self, keep):
+        """Build the cluster unless it stands already, and wait until it is well. `keep`: reuse a lab that is up."""
+        name = f"three routers with {self.engine}"
+        if self.lab.standing != name:
+            if not keep:
+                self.lab.down()
+            self.lab.run("up", "--topology", "customers")
+            self.run("site.yml")
+            self.lab.standing = name
+        self.wait_until_well()
+
     def verdict(self):
         return self.play("playbooks/status.yml").output.rpartition("PLAY RECAP")[2]
 
@@ -79,12 +90,5 @@ def standing(lab, request, tmp_path_factory):
 @pytest.fixture
 def three(standing, request):
     """The three routers, built unless they stand already, and well."""
-    lab, name = standing.lab, f"three routers with {standing.engine}"
-    if lab.standing != name:
-        if not request.config.getoption("--keep"):
-            lab.down()
-        lab.run("up", "--topology", "customers")
-        standing.run("site.yml")
-        lab.standing = name
-    standing.wait_until_well()
+    standing.stand(request.config.getoption("--keep"))
     return standing
