@@ -33,6 +33,12 @@ def engine(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture(autouse=True)
+def durable_directory(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    """Keep the movers out of this machine's /var/lib."""
+    monkeypatch.setattr("cloudvip.core.mover.DURABLE_DIRECTORY", str(tmp_path / "durable"))
+
+
+@pytest.fixture(autouse=True)
 def after_fencing(monkeypatch: pytest.MonkeyPatch) -> list[Callable[[], object]]:
     """What the fence agent leaves to a process of its own."""
     left: list[Callable[[], object]] = []

@@ -10,6 +10,7 @@ from typing import Any, Dict, List, Optional
 from cloudvip.base.model import Claim, Vip
 
 RUN_DIRECTORY = "/run/cloudvip"
+DURABLE_DIRECTORY = "/var/lib/cloudvip"
 # The file of a group that says how often in a row each check has failed.
 FAILURES = "checks-"
 # The file that says what was wrong with a group, until it is released.
@@ -42,10 +43,10 @@ class Lock:
 
 
 class State:
-    """The files of one runtime directory."""
+    """The files of one directory. durable: each file is flushed to the disk, so that it survives a power cut."""
 
-    def __init__(self, directory: str = RUN_DIRECTORY) -> None:
-        self._directory = directory
+    def __init__(self, directory: str = RUN_DIRECTORY, durable: bool = False) -> None:
+        self._directory, self._durable = directory, durable
 
     def path(self, name: str) -> str:
         """Where a file is."""
@@ -69,10 +70,19 @@ class State:
         try:
             with os.fdopen(descriptor, "w", encoding="ascii") as stream:
                 json.dump(data, stream)
+                if self._durable:
+                    stream.flush()
+                    os.fsync(descriptor)
             os.replace(temporary, self.path(name))
         except OSError:
             os.unlink(temporary)
             raise
+        if self._durable:
+            directory = os.open(self._directory, os.O_RDONLY)
+            try:
+                os.fsync(directory)
+            finally:
+                os.close(directory)
 
     def put(self, box: str, name: str, data: Any) -> None:
         """Write a file into a subdirectory, where a service waits for it. Raises OSError."""
@@ -99,11 +109,11 @@ class State:
         except FileNotFoundError:
             return
 
-    def lock(self, group: str) -> Lock:
-        """The group's lock, which also ends with the process. Raises BusyError while another one has it, or OSError."""
+    def lock(self, group: str, wait: bool = False) -> Lock:
+        """Take the group's lock, which also ends with the process. Raises OSError, and BusyError unless it waits."""
         descriptor = self._open_lock(group)
         try:
-            fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            fcntl.flock(descriptor, fcntl.LOCK_EX | (0 if wait else fcntl.LOCK_NB))
         except BlockingIOError:
             os.close(descriptor)
             raise BusyError(f"another cloudvip process is at work on group {group} on this node") from None

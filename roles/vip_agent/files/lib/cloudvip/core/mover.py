@@ -22,7 +22,7 @@ from cloudvip.base.model import (
     decide,
 )
 from cloudvip.base.netdev import Interface, Netdev, NetdevError, find, observe
-from cloudvip.base.state import FAILURES, TROUBLE, BusyError, Lock, State
+from cloudvip.base.state import DURABLE_DIRECTORY, FAILURES, TROUBLE, BusyError, Lock, State
 from cloudvip.clouds import connect
 from cloudvip.clouds.driver import Assigned, Driver
 from cloudvip.core import linger
@@ -88,6 +88,7 @@ class Mover:
         self.config_file = config_file
         self.checks_file = checks_file
         self.state = state or State()
+        self.durable = State(DURABLE_DIRECTORY, durable=True)
         self.netdev = netdev or Netdev()
         self.log = log or Log()
         self.clock = clock or Clock()
