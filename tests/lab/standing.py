@@ -60,7 +60,7 @@ class Cluster(Routers):
     def forget_moves(self):
         """Refill the budget of voluntary moves. The nodes would restore it from each other, so all stop first."""
         for command in (
-            "systemctl stop cloudvip-health; rm -f /var/lib/cloudvip/moves.json",
+            "systemctl stop cloudvip-health; rm -f /run/cloudvip/moves.json /var/lib/cloudvip/moves.json",
             "! command -v attrd_updater || attrd_updater --name cloudvip-health --private --delete",
             "systemctl start cloudvip-health",
         ):

@@ -25,27 +25,39 @@ def lacking(*vips):
 
 class Holder(Exchange):
     def __init__(self, directory, monkeypatch):
-        (directory / "config.json").write_text(json.dumps({"version": 1, "cloud": "none", "groups": {}}))
-        self.mover = Mover(str(directory / "config.json"), State(str(directory)), log=FakeLog(), clock=FakeClock())
+        self._file = directory / "config.json"
+        self.mover = Mover(str(self._file), State(str(directory)), log=FakeLog(), clock=FakeClock())
         self.mover.state.write_claim(Claim("main", "r1", True, (), {}, {}))
-        self.own, self.others, self.engine, self.move, self.cloud = lacking("a", "b"), {}, Mock(), Mock(), Mock()
+        self.own, self.others, self.engine, self.move, self.cloud = WELL, {}, Mock(), Mock(), Mock()
         monkeypatch.setattr(health, "health_of", lambda *_: self.own)
         monkeypatch.setattr(give_way, "move", self.move)
         monkeypatch.setattr(give_way, "delivered_to", self.cloud)
+        self.told, self.peers_confirm = WELL, True
+        self.configure()
+        self.run(2)
+        self.own = lacking("a", "b")
+
+    def configure(self, **keys):
+        groups = {"main": {"revision": "r1", "vips": []}}
+        self._file.write_text(json.dumps({"version": 1, "cloud": "none", "groups": groups, **keys}))
+        self.restart()
+
+    def restart(self):
         self._watcher = health.Watcher(self.mover, self.mover.config(), self.engine, self)
 
-    def tell(self, _health, last_choice, seconds):
-        self.last_choice = last_choice
+    def tell(self, health, last_choice, seconds):
+        self.told, self.last_choice = health, last_choice
         self.mover.clock.sleep(seconds)
 
     def ask(self):
-        return self.others
+        moves = self.told.moves if self.peers_confirm else ()
+        return {name: other._replace(moves=moves) for name, other in self.others.items()}
 
     def run(self, seconds, **others):
         """Return how many moves it has begun so far."""
         self.others = others
         for _ in range(seconds // 2):
-            self._watcher.step(has_changed=False)
+            self._watcher.step(has_changed=True)
         return self.move.call_count
 
 
@@ -83,7 +95,7 @@ def test_it_keeps_what_it_still_serves_while_the_cloud_does_not_answer(holder):
 
 
 def test_moves_that_do_not_help_become_rare(holder):
-    assert holder.run(3600, n2=WELL) == 8
+    assert holder.run(3600, n2=WELL) == 3
 
 
 def test_only_a_standby_is_the_last_choice(holder):

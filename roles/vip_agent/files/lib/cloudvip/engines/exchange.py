@@ -5,13 +5,18 @@ import json
 from typing import Collection, Dict, List, NamedTuple, Optional, Sequence, Set
 
 from cloudvip.base.config import Config
+from cloudvip.core.budget import VoluntaryMove, parse_moves
 from cloudvip.core.mover import Mover
 
 
 class Health(NamedTuple):
-    """revision: tells nodes with other VIPs apart. unserved: by group, one VIP of each interface that the node cannot
-    serve. why: the first reason. connections: why it lacks those of the holder; empty if it has them.
+    """One node's message to its peers. Earlier versions do not send the fields after `ineligible`.
+
+    revision: equal on nodes that have the same VIPs, routing and program. unserved: by group, one VIP of each interface
+    that the node cannot serve. why: the first reason. connections: why it lacks the holder's; empty if it has them.
     ineligible: the groups for which the engine would not choose it, where only the node itself knows that.
+    unknown: a probe gave no answer, so `unserved` may be incomplete. in_run: a playbook is at work on the node.
+    moves: its copy of the budget of voluntary moves.
     """
 
     revision: str
@@ -19,6 +24,13 @@ class Health(NamedTuple):
     why: str
     connections: str
     ineligible: Sequence[str] = ()
+    unknown: bool = False
+    in_run: bool = False
+    moves: Sequence[VoluntaryMove] = ()
+
+    def serves(self, group: str) -> bool:
+        """Whether the node is known to be able to serve all of a group."""
+        return not self.unknown and group not in self.unserved
 
     def lacks(self, group: str) -> Set[str]:
         """What the node cannot serve of a group."""
@@ -35,9 +47,16 @@ def decode(message: bytes) -> Optional[Health]:
         said = json.loads(message.decode("ascii"))
         unserved = {group: list(map(str, vips)) for group, vips in said["unserved"].items()}
         return Health(
-            str(said["revision"]), unserved, str(said["why"]), str(said["connections"]), tuple(said["ineligible"])
+            str(said["revision"]),
+            unserved,
+            str(said["why"]),
+            str(said["connections"]),
+            tuple(said["ineligible"]),
+            unknown=bool(said.get("unknown")),
+            in_run=bool(said.get("in_run")),
+            moves=parse_moves(said.get("moves", ())),
         )
-    except (ValueError, KeyError, TypeError, AttributeError, RecursionError):
+    except (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError):
         return None
 
 
@@ -58,6 +77,10 @@ class Exchange:
     def ask(self) -> Dict[str, Health]:
         """The health of the other nodes, as far as they tell it."""
         return {}
+
+    def heard(self) -> Dict[str, Health]:
+        """Like ask(), for a caller that calls tell() in a loop: it waits for no peer, and may be some seconds old."""
+        return self.ask()
 
     def close(self) -> None:
         """Stop telling."""

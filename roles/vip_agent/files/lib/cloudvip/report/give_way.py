@@ -1,29 +1,43 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decide whether a holder that cannot serve all of a group gives way to a healthier node, and make that move."""
+"""Decide whether a holder that cannot serve all of a group gives way to a healthier node, and make that move.
 
-from typing import Dict, List, Sequence
+A move takes two steps. The holder first records it in the budget, and moves only when a healthier node has stored that
+record too and is still healthier. So the move is counted even if the holder dies or its later messages are lost.
+"""
+
+import contextlib
+import hashlib
+import json
+from typing import Dict, Iterator, List, Sequence, Set, Tuple
 
 from cloudvip.base.config import Config
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
+from cloudvip.core.budget import LONG_HEALTH, Budget, VoluntaryMove
 from cloudvip.core.mover import GIVING_WAY, MOVING, Mover
 from cloudvip.engines.engine import Engine
-from cloudvip.engines.exchange import Exchange, Health
+from cloudvip.engines.exchange import Health
 from cloudvip.engines.move import delivered_to, move, steering_to
-from cloudvip.engines.steering import MoveError
+from cloudvip.engines.steering import MoveError, Steering
+from cloudvip.report.doctor import staying
 
-# Seconds for which another node has to be healthier. That outlasts a reload, and a change that reaches the nodes one
-# by one.
+# Seconds for which another node has to be healthier. That outlasts the reload of a firewall or a network manager.
 _PATIENCE = 10.0
-_MOST_PATIENCE = 3600.0
+# Seconds within which a peer has to confirm a recorded move.
+_CONFIRMATION = 30.0
+# For each group, the configuration with which this node has last served all of it or was a standby.
+_PROVEN = "proven"
 
 
 def better(own: Health, others: Dict[str, Health], group: str) -> List[str]:
-    """The nodes that would serve all that this one serves of a group, and more. The best one comes first."""
+    """The nodes that are known to serve all that this one serves of a group, and more. The best one comes first."""
     able = {
         name: health
         for name, health in others.items()
-        if health.revision == own.revision and group not in health.ineligible and health.lacks(group) < own.lacks(group)
+        if health.revision == own.revision
+        and not health.unknown
+        and group not in health.ineligible
+        and health.lacks(group) < own.lacks(group)
     }
     return sorted(able, key=lambda name: (len(able[name].lacks(group)), bool(able[name].connections), name))
 
@@ -31,40 +45,115 @@ def better(own: Health, others: Dict[str, Health], group: str) -> List[str]:
 class GiveWay:
     """The decision for the groups that this node holds."""
 
-    def __init__(self, mover: Mover, config: Config, engine: Engine, exchange: Exchange) -> None:
-        self._mover, self._config, self._engine, self._exchange = mover, config, engine, exchange
-        # By group: since when another node is healthier, and for how long it has to be.
+    def __init__(self, mover: Mover, config: Config, engine: Engine) -> None:
+        self._mover, self._config, self._engine = mover, config, engine
+        self._budget = Budget(mover)
+        self._digest = hashlib.sha256(json.dumps(config.file.values(), sort_keys=True).encode("ascii")).hexdigest()
+        self._proven = mover.durable.read(_PROVEN) or {}
+        # By group: since when this holder is healthy, since when another node is healthier, and the move that waits
+        # for a confirmation, with its deadline.
+        self._healthy: Dict[str, float] = {}
         self._outdone: Dict[str, float] = {}
-        self._patience: Dict[str, float] = {}
+        self._recorded: Dict[str, Tuple[VoluntaryMove, float]] = {}
 
     @property
     def is_pending(self) -> bool:
         """Whether a move is being considered, so that step() needs a fresh examination in every round."""
-        return bool(self._outdone)
+        return bool(self._outdone or self._recorded)
 
-    def step(self, own: Health) -> None:
+    def step(self, own: Health, others: Dict[str, Health]) -> None:
         """Compare this node's health with that of its peers, and move the groups that are due. Raises OSError."""
-        held = set(self._mover.state.claimed_groups())
-        sick = held.intersection(own.unserved)
-        others, now = self._exchange.ask() if sick else {}, self._mover.clock.monotonic()
-        self._outdone = {group: self._outdone.get(group, now) for group in sick if better(own, others, group)}
-        self._patience = {group: seconds for group, seconds in self._patience.items() if group not in held - sick}
-        for group, since in list(self._outdone.items()):
-            if now - since >= self._patience.get(group, _PATIENCE):
-                del self._outdone[group]
-                self._move(group, better(own, others, group), own.why)
+        held, now = set(self._mover.state.claimed_groups()), self._mover.clock.monotonic()
+        self._update_budget(others, held.difference(own.unserved), now)
+        self._prove({name for name in self._config.groups if name not in held or own.serves(name)})
+        is_in_run = own.in_run or any(health.in_run for health in others.values())
+        for group in self._config.groups:
+            if group in held and group in own.unserved and not is_in_run:
+                self._consider(group, own, {name: others[name] for name in better(own, others, group)}, now)
+                continue
+            self._outdone.pop(group, None)
+            self._recorded.pop(group, None)
+            if group not in held or own.serves(group):
+                staying.forget(self._mover, group)
+
+    def _update_budget(self, others: Dict[str, Health], healthy: Set[str], now: float) -> None:
+        self._budget.merge(each for health in others.values() for each in health.moves)
+        self._healthy = {group: self._healthy.get(group, now) for group in healthy}
+        for group, since in self._healthy.items():
+            if now - since >= LONG_HEALTH:
+                self._budget.reset(group)
+
+    def _prove(self, groups: Set[str]) -> None:
+        if any(self._proven.get(group) != self._digest for group in groups):
+            self._proven.update(dict.fromkeys(groups, self._digest))
+            # A full disk must not stop the service.
+            with contextlib.suppress(OSError):
+                self._mover.durable.write(_PROVEN, self._proven)
+
+    def _consider(self, group: str, own: Health, healthier: Dict[str, Health], now: float) -> None:
+        if group in self._recorded:
+            recorded, deadline = self._recorded[group]
+            confirmed = [name for name, peer in healthier.items() if recorded.key in (m.key for m in peer.moves)]
+            if now > deadline:
+                del self._recorded[group]
+                self._mover.log.warning(f"health: {group} stays on this node: no healthier node has confirmed the move")
+            elif confirmed:
+                del self._recorded[group]
+                self._move(group, confirmed, own.why)
+            return
+        cause = self._cause_to_stay(group)
+        if cause != staying.cause(self._mover, group):
+            staying.forget(self._mover, group)
+        if not healthier or staying.cause(self._mover, group):
+            self._outdone.pop(group, None)
+        elif now - self._outdone.setdefault(group, now) >= _PATIENCE and (cause or not self._budget.wait(group)):
+            del self._outdone[group]
+            if cause:
+                self._stay(group, cause, own.why)
+            else:
+                self._record(group, list(healthier))
+
+    def _cause_to_stay(self, group: str) -> str:
+        if self._config.site.get("give_way") is False:
+            return staying.OFF
+        # A run reaches the nodes one by one, and may break off. Until the holder has once served the new configuration,
+        # a standby that does better has merely been reached first.
+        if self._proven.get(group) != self._digest:
+            return staying.RUN
+        return staying.LIMIT if self._budget.is_exhausted(group) else ""
+
+    def _stay(self, group: str, cause: str, why: str) -> None:
+        mover = self._mover
+        staying.note(mover, group, cause)
+        text, remedy = staying.explanation(mover, group, cause)
+        reason = f"{why}; {text}; {remedy}"
+        mover.log.warning(f"health: {group} stays on this node: {reason}")
+
+    def _record(self, group: str, nodes: Sequence[str]) -> None:
+        with self._attempt(group), self._mover.state.lock(MOVING + group):
+            self._steering(group, nodes)
+            recorded = self._budget.spend(group, self._config.node)
+            self._recorded[group] = recorded, self._mover.clock.monotonic() + _CONFIRMATION
 
     def _move(self, group: str, nodes: Sequence[str], why: str) -> None:
-        mover, config = self._mover, self._config
+        mover = self._mover
+        with self._attempt(group), mover.state.lock(MOVING + group):
+            steering = self._steering(group, nodes)
+            mover.state.write(GIVING_WAY + group, {"reason": why})
+            move(mover, self._config, {group: steering}, lambda ended: mover.log.warning("health: " + ended.result))
+
+    def _steering(self, group: str, nodes: Sequence[str]) -> Steering:
+        """Return how to move a group to one of these nodes. Raises MoveError and ProcessError if it cannot move."""
+        steering = steering_to(self._engine, self._mover, self._config, group, nodes)
+        # Without the cloud, no node could claim what this one still serves.
+        delivered_to(self._mover, self._config, group)
+        return steering
+
+    @contextlib.contextmanager
+    def _attempt(self, group: str) -> Iterator[None]:
         try:
-            with mover.state.lock(MOVING + group):
-                steering = steering_to(self._engine, mover, config, group, nodes)
-                # Without the cloud, no node could claim what this one still serves.
-                delivered_to(mover, config, group)
-                self._patience[group] = min(2 * self._patience.get(group, _PATIENCE), _MOST_PATIENCE)
-                mover.state.write(GIVING_WAY + group, {"reason": why})
-                move(mover, config, {group: steering}, lambda ended: mover.log.warning("health: " + ended.result))
+            yield
         except (BusyError, MoveError, ProcessError) as error:
-            mover.log.warning(f"health: {group} stays on this node: {error}")
+            self._mover.log.warning(f"health: {group} stays on this node: {error}")
         finally:
-            mover.state.remove(GIVING_WAY + group)
+            self._mover.state.remove(GIVING_WAY + group)

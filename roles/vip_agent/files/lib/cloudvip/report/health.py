@@ -15,7 +15,10 @@ from typing import NoReturn, Optional
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.netlink import Changes
+from cloudvip.core.budget import Budget
 from cloudvip.core.mover import Mover
+from cloudvip.core.router.settings import routing_of
+from cloudvip.core.run_lease import is_in_run
 from cloudvip.engines.engine import Engine
 from cloudvip.engines.exchange import Exchange, Health
 from cloudvip.engines.registry import deciding
@@ -24,26 +27,44 @@ from cloudvip.report.connections import connections
 from cloudvip.report.doctor import SERVING
 from cloudvip.report.doctor.node import Node
 from cloudvip.report.give_way import GiveWay
-from cloudvip.report.verdict import Verdict
+from cloudvip.report.verdict import UNKNOWN, Verdict
 
 # Seconds: between two rounds, and between two examinations while the kernel tells of no change.
 _ROUND, _LONGEST = 2.0, 30.0
 
 
+def revision_of(config: Config) -> str:
+    """A digest of the work that the nodes have to do. Only nodes with the same one can compare their health."""
+    routing = routing_of(config)
+    work = [
+        sorted((name, group.revision) for name, group in config.groups.items()),
+        sorted(config.routed),
+        [(s.vip.address, s.snat, s.isolated, [n.destination for n in s.networks]) for s in routing.subnets],
+        [(alias.vip.address, alias.inside) for alias in routing.aliases],
+        routing.sync and routing.sync.group,
+        config.site.get("program"),
+    ]
+    return hashlib.sha256(repr(work).encode("utf-8")).hexdigest()[:12]
+
+
 def health_of(mover: Mover, config: Config) -> Health:
     """Examine this node, except for its connections. Raises ConfigError."""
     node = Node(mover, config, Deadline(mover.clock, math.inf))
-    reasons = Verdict([finding for step in SERVING for finding in step(node)]).reasons()
+    findings = [finding for step in SERVING for finding in step(node)]
+    if not node.interfaces:
+        # They could not be read, and the other steps have taken them for missing.
+        return Health(revision_of(config), {}, "", "", unknown=True)
+    reasons = [reason["text"] for reason in Verdict(findings).reasons() if reason["kind"] != UNKNOWN]
     unserved = {
         name: sorted({vip.interface: vip.address for vip in group.vips if vip.address in node.unserved}.values())
         for name, group in config.groups.items()
     }
-    revisions = sorted((name, group.revision) for name, group in config.groups.items())
     return Health(
-        hashlib.sha256(repr(revisions).encode("utf-8")).hexdigest()[:12],
+        revision_of(config),
         {name: addresses for name, addresses in unserved.items() if addresses},
-        reasons[0]["text"][:300] if reasons else "",
+        reasons[0][:300] if reasons else "",
         "",
+        unknown=any(finding.kind == UNKNOWN for finding in findings),
     )
 
 
@@ -54,19 +75,27 @@ class Watcher:
         self._mover, self._config, self._exchange = mover, config, exchange
         self._health = Health("", {}, "", "")
         self._due = 0.0
-        self._give_way = GiveWay(mover, config, engine, exchange)
+        self._give_way = GiveWay(mover, config, engine)
+        self._peers_trouble: object = None
 
     def step(self, has_changed: bool) -> None:
         """Do one round. has_changed: the kernel has told of a change. Raises ConfigError and OSError."""
         mover, config = self._mover, self._config
-        if has_changed or self._give_way.is_pending or mover.clock.monotonic() >= self._due:
+        others = self._exchange.heard()
+        # A peer's defect may be this node's too, and the kernel does not report every change. So look again before
+        # the peer relies on this node's health, and before confirming its move.
+        trouble = {name: (h.unserved, [m.key for m in h.moves]) for name, h in others.items() if h.unserved}
+        is_news, self._peers_trouble = trouble != self._peers_trouble, trouble
+        if has_changed or is_news or self._give_way.is_pending or mover.clock.monotonic() >= self._due:
             self._examine()
-        self._give_way.step(self._health)
+        own = self._health._replace(in_run=is_in_run(mover.clock))
+        self._give_way.step(own, others)
         shared = connections(mover, config) or {"problem": "", "running": True}
         behind = [] if shared["running"] else config.routed
         # A holder is never marked: the engine might then move its group to a node whose health is unknown.
         last_choice = {*self._health.unserved, *behind}.difference(mover.state.claimed_groups())
-        self._exchange.tell(self._health._replace(connections=shared["problem"]), last_choice, _ROUND)
+        own = own._replace(connections=shared["problem"], moves=Budget(mover).moves())
+        self._exchange.tell(own, last_choice, _ROUND)
 
     def _examine(self) -> None:
         before, self._health = self._health, health_of(self._mover, self._config)
@@ -75,7 +104,7 @@ class Watcher:
             self._mover.log.warning(
                 f"health: cannot serve all of {', '.join(self._health.unserved)}: {self._health.why}"
             )
-        elif before.unserved and not self._health.unserved:
+        elif before.unserved and not self._health.unserved and not self._health.unknown:
             self._mover.log.info("health: can serve all groups again")
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The nodes' health with keepalived, whose backups are silent: a node asks them before it gives a group away.
+"""The nodes' health with keepalived, whose backups are silent: each node sends it in every round, and when asked.
 
 The messages are VRRP packets for the virtual router 0, which cannot exist. So they pass wherever adverts do, and
 keepalived ignores them.
@@ -8,7 +8,7 @@ keepalived ignores them.
 import contextlib
 import select
 import socket
-from typing import Collection, Dict, Iterator, Optional, Set, Tuple
+from typing import Collection, Dict, Iterable, Iterator, Optional, Set, Tuple
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
@@ -23,6 +23,15 @@ _QUESTION, _ANSWER = b"\x30\x00cloudvip?", b"\x30\x00cloudvip!"
 _WEIGHT, _LAST_CHOICE = "unhealthy-", -201
 # Seconds. A node may be busy examining itself.
 _PATIENCE = 2.0
+# Seconds after which a peer that has sent nothing is unknown.
+_SILENCE = 7.0
+
+
+def _send(channels: Iterable[socket.socket], message: bytes) -> None:
+    for channel in channels:
+        # A peer may be unreachable, and must not hold up the others.
+        with contextlib.suppress(OSError):
+            channel.send(message, socket.MSG_DONTWAIT)
 
 
 class Messages(Exchange):
@@ -32,9 +41,10 @@ class Messages(Exchange):
         super().__init__(mover, config)
         self._channels: Dict[socket.socket, str] = {}
         self._last_choice: Optional[Set[str]] = None
+        self._heard: Dict[str, Tuple[float, Health]] = {}
 
     def tell(self, health: Health, last_choice: Collection[str], seconds: float) -> None:
-        """Answer questions, as long as keepalived runs."""
+        """Send the health and answer questions, as long as keepalived runs."""
         state = self._mover.state
         if self._last_choice != set(last_choice):
             for group in self._config.vrrp:
@@ -44,26 +54,34 @@ class Messages(Exchange):
             self._open()
         else:
             self.close()
+        faults = [group for group in self._config.vrrp if last_state(state, group) == "FAULT"]
+        answer = _ANSWER + health._replace(ineligible=[*health.ineligible, *faults]).encode()
+        _send(self._channels, answer)
         for channel, message in self._receive(seconds):
             if message == _QUESTION:
-                faults = [group for group in self._config.vrrp if last_state(state, group) == "FAULT"]
-                with contextlib.suppress(OSError):
-                    channel.send(_ANSWER + health._replace(ineligible=faults).encode())
+                _send([channel], answer)
+            self._store(channel, message)
 
     def ask(self) -> Dict[str, Health]:
         """Ask all at once."""
         self._open()
-        for channel in self._channels:
-            with contextlib.suppress(OSError):
-                channel.send(_QUESTION)
-        found = {}
+        self._heard.clear()
+        _send(self._channels, _QUESTION)
         for channel, message in self._receive(_PATIENCE):
-            health = decode(message[len(_ANSWER) :]) if message.startswith(_ANSWER) else None
-            if health:
-                found[self._channels[channel]] = health
-            if len(found) == len(self._channels):
+            self._store(channel, message)
+            if len(self._heard) == len(self._channels):
                 break
-        return found
+        return self.heard()
+
+    def heard(self) -> Dict[str, Health]:
+        """The latest message of each peer that has not fallen silent."""
+        now = self._mover.clock.monotonic()
+        return {name: health for name, (at, health) in self._heard.items() if now - at < _SILENCE}
+
+    def _store(self, channel: socket.socket, message: bytes) -> None:
+        health = decode(message[len(_ANSWER) :]) if message.startswith(_ANSWER) else None
+        if health:
+            self._heard[self._channels[channel]] = self._mover.clock.monotonic(), health
 
     def close(self) -> None:
         """Close the sockets. By them, the other nodes would think that keepalived still runs."""
