@@ -56,6 +56,11 @@ track_file cloudvip.health.{{}} {
     weight 1
     init_file 0
 }
+track_file cloudvip.address.{{}} {
+    file /run/cloudvip/address-{{}}.json
+    weight 1
+    init_file 0
+}
 vrrp_instance {{}} {
     state BACKUP
     interface {{}}
@@ -78,6 +83,7 @@ vrrp_instance {{}} {
     track_file {
         cloudvip_{{}}
         cloudvip.health.{{}}
+        cloudvip.address.{{}}
     }
     virtual_ipaddress {
         {{}} dev lo scope host no_track

@@ -4,19 +4,21 @@
 import contextlib
 import select
 import socket
-from typing import List
+from typing import List, Mapping
 
 NETLINK_NETFILTER = 12
 # The news of links, of IPv4's addresses, routes, rules and settings, and those of nftables.
 _GROUPS = {socket.NETLINK_ROUTE: 0x1 | 0x10 | 0x40 | 0x80 | 0x800000, NETLINK_NETFILTER: 0x40}
+# Only the events of IPv4 addresses.
+ADDRESSES: Mapping[int, int] = {socket.NETLINK_ROUTE: 0x10}
 
 
 class Changes:
     """The changes since this was made, or since the last wait()."""
 
-    def __init__(self) -> None:
+    def __init__(self, subscribed: Mapping[int, int] = _GROUPS) -> None:
         self._channels: List[socket.socket] = []
-        for protocol, groups in _GROUPS.items():
+        for protocol, groups in subscribed.items():
             # A kernel without nftables has no table to lose.
             with contextlib.suppress(OSError):
                 channel = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, protocol)

@@ -6,11 +6,13 @@ from typing import Dict, List, Optional
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
-from cloudvip.base.errors import CloudError
+from cloudvip.base.errors import CloudError, ErrorKind
+from cloudvip.base.netdev import NetdevError
 from cloudvip.base.process import detach
 from cloudvip.clouds import CLOUDS
 from cloudvip.clouds.devices import DeviceFenceDriver
 from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver, TieBreaker
+from cloudvip.core.address import lost_address
 from cloudvip.core.mover import HAS_FENCED, LET_GO, Mover
 
 # Seconds for one action. Less than the timeout in the cluster's configuration, so that the reason is reported.
@@ -48,6 +50,18 @@ class Fencing:
         """Whether the instance is known to be off. Any state in which it may still run counts as on."""
         power = self._power
         return power.known(power.state(instance_id, self.within(ANSWER_SECONDS))) in power.off.done
+
+    def refuse_without_address(self) -> None:
+        """Refuse to fence if this node has lost its peers by losing its own address.
+
+        A holder whose address is only missing may fence, as in any split: the address is usually back within seconds.
+        """
+        try:
+            lost = lost_address(self._config, self.mover.netdev.read()) if self._config else None
+        except NetdevError:
+            return
+        if lost and (lost.new or not self.mover.state.claimed_groups()):
+            raise CloudError(ErrorKind.FATAL, f"{lost}, so it switches off no other node")
 
     def switch_on(self, instance_id: str) -> None:
         """Start an instance, and return when it runs."""

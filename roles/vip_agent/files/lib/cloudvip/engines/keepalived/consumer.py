@@ -15,10 +15,12 @@ import signal
 import stat
 from typing import Callable, Dict, List, NamedTuple, NoReturn, Optional, Tuple
 
-from cloudvip.base import systemd
+from cloudvip.base import crash, systemd
 from cloudvip.base.model import HOLD_DOWN
 from cloudvip.base.netdev import LOOPBACK
+from cloudvip.base.process import leave
 from cloudvip.core.mover import Mover
+from cloudvip.engines.keepalived.address import AddressGuard
 from cloudvip.engines.keepalived.config import KEEPALIVED, election_seconds
 from cloudvip.engines.keepalived.repair import repair
 from cloudvip.engines.keepalived.worker import NEUTRAL, WEIGHT, VrrpWorker, has_stepped_down, held_until
@@ -93,6 +95,7 @@ class Consumer:
     def run(self) -> NoReturn:
         """Go on until the process ends. Raises OSError, NetdevError and ConfigError."""
         self.open()
+        crash.start_thread(AddressGuard(self._mover).run, lambda _: leave(1))
         # A new version of the program takes over in mid-work: what was begun is begun again.
         signal.signal(signal.SIGHUP, lambda *_: os.execv(PROGRAM, [PROGRAM, "vrrp"]))
         systemd.notify("READY=1")

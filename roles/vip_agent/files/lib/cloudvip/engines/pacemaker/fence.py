@@ -75,6 +75,8 @@ def _act(options: Dict[str, str], output: TextIO, errors: TextIO, connect: Calla
         fencing = connect()
         if action in ("off", "reboot"):
             _refuse_in_maintenance(name, by_cluster="nodename" in options)
+            if "nodename" in options:
+                fencing.refuse_without_address()
         return _run(fencing, action, plug, name, output)
     except (CloudError, ConfigError, OSError) as error:
         errors.write(f"fence_cloudvip: {action} {name}: {error}\n")

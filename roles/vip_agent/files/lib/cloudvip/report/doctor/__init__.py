@@ -27,6 +27,7 @@ from cloudvip.report.doctor import (
     forwarding,
     hooks,
     links,
+    own_address,
     ports,
     prerequisites,
     router,
@@ -115,6 +116,9 @@ def _configuration(node: Node) -> Iterator[Finding]:
 def _engine(node: Node) -> Iterator[Finding]:
     """Whether the cluster would have this node take over."""
     found = node.engine_status = engine_status(node.mover, node.config)
+    if own_address.changed(node):
+        # The engine's obstacles follow from the new address, and their remedies would not help.
+        return
     if not found.name:
         text = "there is none yet that would have this node take over"
         yield Finding(Level.WARNING, ENGINE, text, PLAYBOOK, kind=NO_ENGINE)

@@ -8,6 +8,7 @@ from cloudvip.base.interfaces import vip_interfaces
 from cloudvip.base.model import Vip
 from cloudvip.base.netdev import NetdevError, find, sysctl
 from cloudvip.engines.engine import is_active
+from cloudvip.report.doctor import own_address
 from cloudvip.report.doctor.node import Node
 
 
@@ -18,7 +19,11 @@ def examine(node: Node) -> Iterator[Finding]:
     except NetdevError as error:
         yield failure("interfaces", str(error), "install iproute2")
         return
+    yield from own_address.examine(node)
+    changed = own_address.changed(node)
     for vip in node.by_interface.values():
+        if changed and changed.old == _own_address(node, vip):
+            continue
         problems = list(_interface(node, vip))
         yield from problems
         if not problems:
@@ -55,9 +60,9 @@ def _own_address(node: Node, vip: Vip) -> str:
     return vip.primary or next((vnic["private_ip"] for vnic in vnics if vnic["mac"].lower() == vip.mac), "")
 
 
-def _configure(node: Node, name: str, address: str) -> str:
+def _configure(node: Node, name: str, own: str) -> str:
     """The command of whatever gives an interface its address."""
-    if any(each.mtu and each.address == address for each in vip_interfaces(node.config.file)):
+    if any(each.mtu and each.address == own for each in vip_interfaces(node.config.file)):
         return "cloudvip interfaces apply"
     if is_active("NetworkManager.service"):
         return f"nmcli device connect {name}"

@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Detect that this node no longer has the address at which the other nodes know it.
+
+Such a node hears no peer, so its engine concludes that all peers are dead. The engine's decisions cannot be trusted
+until the address is back or the playbook has configured the new one.
+"""
+
+from typing import NamedTuple, Optional, Sequence
+
+from cloudvip.base.clock import Clock, Deadline
+from cloudvip.base.config import Config
+from cloudvip.base.model import Presence, Vip
+from cloudvip.base.netdev import Interface
+from cloudvip.clouds.driver import Driver
+
+# The kind of the doctor's finding.
+ADDRESS = "address"
+_LINK_LOCAL = "169.254."
+# An address with a longer prefix is somebody's virtual address, unless the node's own address had such a prefix too.
+_LONGEST_PREFIX = 30
+# One lost ARP packet must not make a holder look dead.
+_PROBES = 2
+_SECONDS = 10.0
+
+
+class LostAddress(NamedTuple):
+    """The node's configured address, which no interface has.
+
+    new: the address that has replaced it. Empty while there is none, as during a restart of the network manager.
+    """
+
+    old: str
+    new: str
+    interface: str
+
+    def __str__(self) -> str:
+        if self.new:
+            return f"this node's address has changed from {self.old} to {self.new}"
+        return f"this node has lost its address {self.old}"
+
+
+def lost_address(config: Config, interfaces: Sequence[Interface]) -> Optional[LostAddress]:
+    """Return None if the node has its address, or if an external elector decides, which does not depend on it."""
+    site = config.site
+    old = (site.get("addresses") or {}).get(config.node)
+    if not old or config.elector is not None or any(old in each.addresses for each in interfaces):
+        return None
+    vnics = (site.get("members") or {}).get(config.node, {}).get("vnics", ())
+    own = next((vnic for vnic in vnics if vnic["private_ip"] == old), None)
+    if own is None:
+        return LostAddress(old, "", "")
+    known = {vip.address for group in config.groups.values() for vip in group.vips}
+    for vnic in vnics:
+        known.update(each.partition("/")[0] for each in (vnic["private_ip"], *vnic.get("other_addresses", ())))
+    longest = max(_LONGEST_PREFIX, int(own["subnet_cidr"].partition("/")[2]))
+    # A VLAN has the MAC address of its parent, so the name decides if an interface still has it.
+    named = [each for each in interfaces if each.name == own["interface"]]
+    for interface in named or [each for each in interfaces if each.mac == own["mac"].lower()]:
+        for address, prefixes in interface.addresses.items():
+            is_ordinary = ":" not in address and not address.startswith(_LINK_LOCAL) and min(prefixes) <= longest
+            if is_ordinary and address not in known:
+                return LostAddress(old, address, interface.name)
+    return LostAddress(old, "", own["interface"])
+
+
+def is_abandoned(driver: Driver, vips: Sequence[Vip], clock: Clock) -> bool:
+    """Return whether a node without its address may serve these VIPs, because nobody else answers for them.
+
+    Only a plain network can prove that. A cloud filters the requests of an address that it has not assigned.
+    """
+    if not all(vip.primary for vip in vips):
+        return False
+    places = (place for _ in range(_PROBES) for place in driver.locate(vips, Deadline(clock, _SECONDS)).values())
+    return all(place.presence is Presence.HERE and not place.contested and not place.rival for place in places)
+
+
+def is_taken_over(driver: Driver, vips: Sequence[Vip], clock: Clock) -> bool:
+    """Return whether another node answers for one of these VIPs, whether or not this node does too."""
+    places = driver.locate(vips, Deadline(clock, _SECONDS)).values()
+    return any(place.presence is Presence.ELSEWHERE or place.contested for place in places)
