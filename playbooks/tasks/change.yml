@@ -1,7 +1,18 @@
 ---
 # What site.yml does on the nodes of a cluster that has work.
 
-# First, because such a node is about to get the program and the open ports with which it could claim VIPs.
+# Its engine hears no peer, and would claim the VIPs as soon as the node's configuration had the new address.
+- name: Stop the engine on nodes that have a new address
+  ansible.builtin.systemd_service:
+    name: "{{ stopping_unit.name }}"
+    enabled: "{{ stopping_unit.enabled | default(omit) }}"
+    state: stopped
+  loop: "{{ run_refusals.stopping }}"
+  loop_control:
+    loop_var: stopping_unit
+    label: "{{ stopping_unit.name }}"
+
+# Early, because such a node is about to get the program and the open ports with which it could claim VIPs.
 - name: Stop the old cluster on nodes that were removed and come back
   ansible.builtin.import_role:
     name: cloudvip.ha.pacemaker

@@ -8,6 +8,7 @@ from typing import Any
 
 from ..plugin_utils._action import Action
 from ..plugin_utils._inventory.inputs import facts_of
+from ..plugin_utils._run.new_address import units_to_stop
 from ..plugin_utils._run.refusals import QUESTIONS, entry_points
 
 
@@ -15,11 +16,11 @@ class ActionModule(Action):
     """Refuses a model that cannot work on a node."""
 
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
-        """Return the entry points that may refuse more. Raises RefusalError."""
+        """Return the entry points that may refuse more, and the units to stop. Raises RefusalError."""
         model = arguments["model"]
         self.enter("vip_agent")
         for subject in arguments["of"]:
             QUESTIONS[subject](self, model)
         first = next(iter(self.in_play(model["nodes"])), self.node)
         site = facts_of([first], self.hostvars, {})[first].get("site", {})
-        return {"entry_points": entry_points(model, site.get("addresses", {}))}
+        return {"entry_points": entry_points(model, site.get("addresses", {})), "stopping": units_to_stop(self, model)}

@@ -36,4 +36,9 @@ entry_points:
   returned: success
   type: list
   elements: dict
+stopping:
+  description: The engine's units that have to stop first, because the node has a new address.
+  returned: success
+  type: list
+  elements: dict
 """

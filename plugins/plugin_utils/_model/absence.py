@@ -146,7 +146,14 @@ def former(present: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], kn
         if engine_of(fact.get("site", {})).has_virtual_routers
         for node, address in fact["site"]["addresses"].items()
         if node not in known and address not in current
+        if not (node in present and is_same_machine(node, _fact(hostvars[node]), fact["site"]))
     }
+
+
+def is_same_machine(node: str, fact: Mapping[str, Any], site: Mapping[str, Any]) -> bool:
+    """Tell whether a fact is from the machine that a node's `site` remembers under this name."""
+    remembered = site.get("members", {}).get(node, {}).get("instance_id")
+    return bool(remembered) and remembered == fact.get("instance_id")
 
 
 def check_former(cluster: str, nodes: Mapping[str, str], running: Sequence[str]) -> None:

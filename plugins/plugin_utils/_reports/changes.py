@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from .._agent.site import agents, behind
+from .._run.new_address import old_address
 from .._types import Model
 
 Data = Mapping[str, Any]
@@ -34,6 +35,11 @@ def changes(model: Model, nodes: Mapping[str, Data], program: str) -> list[str]:
     else:
         lines = [f"node {name} added" for name in nodes if name not in built]
         lines += [f"node {old} renamed to {name}" for old, name in renamed.items()]
+        lines += [
+            f"address of node {name} changed from {old} to {model['addresses'][name]}"
+            for name, facts in built.items()
+            if (old := old_address(name, facts, model))
+        ]
         staying = {*model["nodes"], *renamed}
         for facts in built.values():
             site = facts.get("site") or {}

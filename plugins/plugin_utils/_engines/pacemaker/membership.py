@@ -42,7 +42,7 @@ def pacemaker_membership(looks: Mapping[str, Look], model: Model, mark: str, lea
         *_different_keys(keyed),
         *_of_somebody_else(looks, mark),
         *_new_names(members, model, mark),
-        *_new_addresses(looks, members, model["addresses"]),
+        *_new_addresses(members, model["addresses"]),
         *_forgotten(members, model["addresses"], leaving),
         *_lost_references(members, model),
     ]
@@ -161,25 +161,28 @@ def _new_names(current: Mapping[str, Look], model: Model, mark: str) -> Iterator
             )
 
 
-def _new_addresses(
-    looks: Mapping[str, Look], current: Mapping[str, Look], addresses: Mapping[str, str]
-) -> Iterator[str]:
-    """Return members that have moved, and machines that are to replace a member that still runs."""
+def _new_addresses(current: Mapping[str, Look], addresses: Mapping[str, str]) -> Iterator[str]:
+    """Return new addresses that a reload of corosync could not apply.
+
+    corosync cannot change the address of a node id. A node with a new address is outdated, and joins with a new id
+    like a machine that replaces a dead one. That needs a member which has kept its address.
+    """
     running = {node.name: node for look in current.values() for node in corosync.in_force(look["running"])}
     online = {number for look in current.values() for number in corosync.online(look["running"])}
     for node, address in addresses.items():
+        own = corosync.in_force(current[node]["running"]) if node in current else []
         member = running.get(node)
-        if member is None or member.address == address:
-            continue
-        if node in looks and looks[node]["key"]:
+        if old := next((each.address for each in own if each.name == node and each.address != address), ""):
             yield (
-                f"node '{node}' at {address}: expected {member.address}, its address in the running cluster, as "
-                "corosync cannot change the address of a member. Give it a new name"
+                f"node '{node}' at {address}: expected {old}, as corosync runs with that address and no member with "
+                f"an unchanged address is left. Run 'systemctl stop pacemaker corosync' on {node}, and this "
+                "playbook again"
             )
-        elif member.number in online:
+        elif member and member.address != address and member.number in online:
             yield (
                 f"node '{node}' at {address}: expected a machine that replaces one which is down, but the one at "
-                f"{member.address} still runs. Switch it off, or give the new one a name of its own"
+                f"{member.address} still runs. Switch it off, or give the new one a name of its own. If both are the "
+                f"same machine, run 'systemctl stop pacemaker corosync' there"
             )
 
 

@@ -136,7 +136,8 @@ def test_a_new_name_of_the_cluster_is_refused() -> None:
     [
         pytest.param("left", fresh(), "", id="it is dead"),
         pytest.param("joined", fresh(), "but the one at 192.0.2.99 still runs", id="it runs"),
-        pytest.param("left", look("n1", "n2", "n3"), "corosync cannot change the address of a member", id="it moved"),
+        pytest.param("left", look("n1", "n2@192.0.2.99", "n3"), "", id="it has a new address"),
+        pytest.param("left", {**fresh(), "key": "k"}, "", id="it has got the key in an interrupted run"),
     ],
 )
 def test_a_new_machine_may_have_the_name_of_a_dead_one(old: str, new: Look, problem: str) -> None:
@@ -147,6 +148,33 @@ def test_a_new_machine_may_have_the_name_of_a_dead_one(old: str, new: Look, prob
 
     assert len(found) == bool(problem)
     assert all(problem in said and said.startswith("node 'n2' at 192.0.2.12: expected ") for said in found)
+
+
+def test_a_member_with_a_new_address_joins_under_a_new_id_and_the_others_keep_theirs() -> None:
+    member = look("n1", "n2@192.0.2.19", "n3")
+    model = {"engine": "pacemaker", "cluster": "web", "nodes": ["n1", "n2", "n3"], "groups": [{"name": "main"}]}
+
+    cluster = Cluster({**model, "addresses": ADDRESSES}, dict.fromkeys(model["nodes"], member), MARK)
+
+    assert (cluster.problems, cluster.place_of("n2")["outdated"]) == ([], ["n2"])
+    assert cluster.node_ids() == {"n1": 1, "n2": 10, "n3": 3}
+
+
+def test_a_member_that_has_missed_the_new_address_of_another_one_is_no_obstacle() -> None:
+    informed = look("n1", "n2", "n3")
+
+    found = judge({"n1": informed, "n2": informed, "n3": look("n1", "n2@192.0.2.99", "n3")})
+
+    assert (found["outdated"], found["problems"]) == ([], [])
+
+
+@pytest.mark.parametrize("running", [True, False])
+def test_if_all_addresses_are_new_corosync_has_to_stop_first(running: bool) -> None:
+    member = look("n1@192.0.2.98", "n2@192.0.2.99", running=running)
+
+    found = judge({"n1": member, "n2": member})["problems"]
+
+    assert ["systemctl stop pacemaker corosync" in problem for problem in found] == [True, True] * running
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Plan the run for a node that has kept its name and has a new address.
+
+The node's engine stops before anything else changes, and later joins like the engine of a new node. Until then the
+engine would take the silent peers for dead.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from .._action import Action
+from .._engines import engine_of
+from .._model.absence import is_same_machine
+from .._problems import RefusalError
+from .._reports.status import STATUS, status_of
+from .._types import Model
+
+_PROCEDURE = "See docs/operations.md, 'Change the address of a node'. Nothing was touched."
+
+
+def old_address(node: str, fact: Mapping[str, Any], model: Model) -> str:
+    """Return the address for which the node is configured, if the node has another one now. Otherwise empty."""
+    site = fact.get("site") or {}
+    known, address = site.get("addresses", {}), model["addresses"][node]
+    if known.get(node, address) == address:
+        return ""
+    # Another member's machine at that member's address has a new name instead.
+    return known[node] if address not in known.values() or is_same_machine(node, fact, site) else ""
+
+
+def units_to_stop(task: Action, model: Model) -> list[dict[str, Any]]:
+    """Return the engine's units if the node has a new address, in the order in which they stop.
+
+    :raises RefusalError: if the stop would interrupt a VIP, or the peers would take the node for another one
+    """
+    node, fact = task.node, task.variables["ansible_facts"]["cloudvip_vnic"]
+    old, new = old_address(node, fact, model), model["addresses"][node]
+    engine = engine_of(fact.get("site") or {})
+    if not old or not engine.traffic:
+        return []
+    for other, address in fact["site"]["addresses"].items():
+        if address == new:
+            raise RefusalError(
+                f"node '{node}' at {new}: expected {old} or an address that no node has had, but the cluster knows "
+                f"{other} at {new}. Finish the change of {other} first. {_PROCEDURE}"
+            )
+    units = engine.units[::-1]
+    if task.command(["systemctl", "is-active", "--quiet", units[0]])["rc"] == 0:
+        groups = status_of(node, task.command(STATUS))["groups"]
+        if held := [name for name, group in groups.items() if group["claimed"]]:
+            raise RefusalError(
+                f"node '{node}' at {new}: expected {old}, as it holds the VIP group {', '.join(held)}, which a change "
+                f"of its address would interrupt. Give it {old} back and put it into maintenance first. Or accept a "
+                f"failover: run 'systemctl stop {' '.join(units)}' on {node}, and this playbook again. {_PROCEDURE}"
+            )
+    # The engine's role enables the first unit again. Until then, a reboot must not start it.
+    return [{"name": unit, **({"enabled": False} if unit == units[0] else {})} for unit in units]
