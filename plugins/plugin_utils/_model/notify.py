@@ -15,7 +15,20 @@ from .._clouds import cloud_named
 from .._problems import Problems, given_values, read_entries, suggest
 from .._values import one_of, structure
 
-EVENTS = ("moved", "released", "let_go", "taken", "missing", "restored", "lost", "left", "fenced", "returned")
+EVENTS = (
+    "moved",
+    "released",
+    "let_go",
+    "taken",
+    "missing",
+    "restored",
+    "lost",
+    "left",
+    "fenced",
+    "returned",
+    "maintenance_on",
+    "maintenance_off",
+)
 DEFAULT = ["moved", "taken", "missing", "restored", "lost", "left", "fenced", "returned"]
 TOPIC = re.compile(r"ocid1\.onstopic\.\S+")
 _EXPECTED = {

@@ -18,6 +18,7 @@ SHOWN = 100
 TOGETHER = 10.0
 WORDS = {"moved": "moved to", "released": "released by", "let_go": "let go by"}
 OF_VIPS = {"taken": "taken by somebody from", "missing": "cannot be served in full by", "restored": "is back on"}
+OF_NODE = {"maintenance_on": "has entered maintenance", "maintenance_off": "has left maintenance"}
 CLAIM = "CLAIM is the time in which a node took the addresses. Clients also waited for failure detection and services."
 
 
@@ -96,6 +97,8 @@ def _peer(event: Mapping[str, Any]) -> str:
 def _what(event: Mapping[str, Any]) -> str:
     if _peer(event):
         return f"{_peer(event)} {event['event']}"
+    if event["event"] in OF_NODE:
+        return f"{event['node']} {OF_NODE[event['event']]}"
     if event["event"] in OF_VIPS:
         return f"{event['addresses']} of {event['group']} {OF_VIPS[event['event']]} {event['node']}"
     return f"{event['group']} {WORDS[event['event']]} {event['node']}"

@@ -77,6 +77,9 @@ class State:
         except OSError:
             os.unlink(temporary)
             raise
+        self._sync()
+
+    def _sync(self) -> None:
         if self._durable:
             directory = os.open(self._directory, os.O_RDONLY)
             try:
@@ -108,6 +111,7 @@ class State:
             os.unlink(self.path(name))
         except FileNotFoundError:
             return
+        self._sync()
 
     def lock(self, group: str, wait: bool = False) -> Lock:
         """Take the group's lock, which also ends with the process. Raises OSError, and BusyError unless it waits."""

@@ -20,6 +20,8 @@ TAKEN, MISSING, RESTORED = "taken", "missing", "restored"
 # What Pacemaker reports of other nodes, and what a person sends to try the hooks.
 LOST, LEFT, FENCED, RETURNED = "lost", "left", "fenced", "returned"
 TEST = "test"
+# Of this node itself.
+MAINTENANCE_ON, MAINTENANCE_OFF = "maintenance_on", "maintenance_off"
 
 
 def note(
@@ -49,6 +51,13 @@ def note(
         event["addresses"] = ", ".join(addresses)
     with contextlib.suppress(OSError):
         state.put(BOX, f"{now * 1000:.0f}-{kind}-{group}", event)
+
+
+def note_node(state: State, clock: Clock, kind: str, reason: str) -> None:
+    """Record an event of this node, which concerns no single group."""
+    now = clock.now()
+    with contextlib.suppress(OSError):
+        state.put(BOX, f"{now * 1000:.0f}-{kind}", {"event": kind, "at": round(now, 3), "reason": reason})
 
 
 def note_loss(state: State, clock: Clock, kind: str, group: str, reasons: Mapping[str, str]) -> None:

@@ -28,6 +28,7 @@ from cloudvip.clouds.driver import Assigned, Driver
 from cloudvip.core import linger
 from cloudvip.core.config_file import load
 from cloudvip.core.events import MISSING, MOVED, RELEASED, note, note_loss, note_served, record_failure
+from cloudvip.core.maintenance import LEAVE, Maintenance
 
 # The state file that says when this node has last switched another one off.
 HAS_FENCED = "has-fenced"
@@ -93,6 +94,7 @@ class Mover:
         self.log = log or Log()
         self.clock = clock or Clock()
         self.lingering = linger.Lingering(self.state, self.clock, self.netdev)
+        self.maintenance = Maintenance(self.state, self.durable)
         self._connect = connect
         # Seconds for which this node may freeze and still go on: see StallGuard.
         self.stall_limit = 1.0
@@ -123,6 +125,11 @@ class Mover:
         superseded: says why nothing more is to be sent, if so. is_told: see Config.startable().
         """
         began = self.clock.monotonic()
+        period = self.maintenance.in_force()
+        # A node that is still handing the group over keeps it, and takes it back if the move fails.
+        if period and not (self.state.has_claim(name) or self.state.is_locked(MOVING + name)):
+            refusal = f"this node is {period}, and takes no group before: {LEAVE}"
+            return self.finish(Operation.CLAIM, name, Result(Outcome.FAILED, refusal), began, {})
         if self.state.read(LET_GO + name):
             reason = self._hold_down(name, split)
             if reason:

@@ -9,13 +9,15 @@ from typing import Any, Callable, Dict, List, Optional, Sequence
 
 from cloudvip.base import process
 from cloudvip.base.config import Config, ConfigError, read
-from cloudvip.base.state import BusyError, State
+from cloudvip.base.state import DURABLE_DIRECTORY, BusyError, State
 from cloudvip.core.events import (
     BOX,
     FENCED,
     LEFT,
     LET_GO,
     LOST,
+    MAINTENANCE_OFF,
+    MAINTENANCE_ON,
     MISSING,
     MOVED,
     RELEASED,
@@ -30,7 +32,6 @@ from cloudvip.engines.keepalived.worker import last_state
 from cloudvip.engines.pacemaker import alerts
 from cloudvip.engines.pacemaker.alerts import Members
 
-DIRECTORY = "/var/lib/cloudvip"
 NOTIFY_FILE = "/etc/cloudvip/notify.json"
 # Notifications wait here for a service without privileges, which owns the directory.
 SPOOL = "/var/lib/cloudvip-notify"
@@ -39,6 +40,7 @@ _FILE = "history"
 _KEPT = 1000
 _WORDS = {MOVED: "moved to", RELEASED: "released by", LET_GO: "let go by"}
 _OF_VIPS = {TAKEN: "taken by somebody from", MISSING: "cannot be served in full by", RESTORED: "is back on"}
+_OF_NODE = {MAINTENANCE_ON: "has entered maintenance", MAINTENANCE_OFF: "has left maintenance"}
 _OF_PEER = {LOST: "is lost", LEFT: "has left the cluster", FENCED: "was fenced", RETURNED: "is back"}
 
 
@@ -52,7 +54,7 @@ class HistoryWriter:
     def __init__(
         self,
         mover: Mover,
-        directory: str = DIRECTORY,
+        directory: str = DURABLE_DIRECTORY,
         notify_file: str = NOTIFY_FILE,
         spool: str = SPOOL,
         user: str = USER,
@@ -89,6 +91,7 @@ class HistoryWriter:
         node = (config and config.node) or os.uname().nodename
         known_events = [event for event in noted.values() if event and event.get("event") in (*_WORDS, *_OF_VIPS)]
         events = [self._explained(event, members, config) for event in known_events]
+        events += [event for event in noted.values() if event and event.get("event") in _OF_NODE]
         before = stored(self._history)
         events += alerts.events(alerted, before, self._ask)
         for event in events:
@@ -177,6 +180,8 @@ def sentence(event: Dict[str, Any]) -> str:
         return f"Test from {event['node']}: this hook works; nothing has moved"
     if event["event"] in _OF_PEER:
         text = f"{alerts.about(event)} {_OF_PEER[event['event']]}"
+    elif event["event"] in _OF_NODE:
+        text = f"{event['node']} {_OF_NODE[event['event']]}"
     elif event["event"] in _OF_VIPS:
         text = f"{event['addresses']} of {event['group']} {_OF_VIPS[event['event']]} {event['node']}"
     else:
@@ -196,6 +201,6 @@ def table(events: Sequence[Dict[str, Any]]) -> str:
     return "".join(lines) or "nothing has moved since this node keeps a history\n"
 
 
-def history(directory: str = DIRECTORY) -> List[Dict[str, Any]]:
+def history(directory: str = DURABLE_DIRECTORY) -> List[Dict[str, Any]]:
     """What this node has kept."""
     return stored(State(directory))
