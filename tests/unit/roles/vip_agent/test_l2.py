@@ -198,3 +198,35 @@ def test_a_standby_sees_who_has_each_of_a_thousand_vips(net: Network) -> None:
     net.silence()
 
     assert net.cloudvip("n2", "status").stdout.count("held by n1") == 1000
+
+
+def readdress(net: Network, node: str, new: str) -> None:
+    """Replace the address at which the other node knows this one."""
+    file, old = net.directory / node / "config.json", f"10.0.0.{node[1:]}"
+    vnic = {"private_ip": old, "subnet_cidr": "10.0.0.0/24", "interface": "eth0", "mac": mac(node)}
+    site = {"addresses": {node: old}, "members": {node: {"vnics": [vnic]}}}
+    file.write_text(json.dumps({**json.loads(file.read_text()), "node": node, "site": site}))
+    net.run(node, "ip", "address", "delete", f"{old}/24", "dev", "eth0")
+    if new:
+        net.run(node, "ip", "address", "add", new, "dev", "eth0")
+
+
+@pytest.mark.parametrize("new", ["10.0.0.21/24", ""])
+def test_a_standby_without_its_address_claims_only_a_group_that_nobody_serves(net: Network, new: str) -> None:
+    assert net.agent("n2", "start") == RUNNING
+    readdress(net, "n1", new)
+
+    assert (net.agent("n1", "start"), net.has("n1")) == (FAILED, False)
+
+    net.agent("n2", "stop")
+    assert (net.agent("n1", "start"), net.has("n1")) == (RUNNING, True)
+
+
+def test_a_holder_with_another_address_serves_until_another_node_does_although_its_name_wins(net: Network) -> None:
+    assert net.agent("n1", "start") == RUNNING
+    readdress(net, "n1", "10.0.0.21/24")
+    assert net.agent("n1", "monitor") == RUNNING
+
+    assert net.agent("n2", "start") == RUNNING
+
+    assert (net.agent("n1", "monitor"), net.has("n1"), net.audit("n2")) == (STOPPED, False, RUNNING)

@@ -86,6 +86,17 @@ def test_the_doctor_names_both_addresses_and_no_command_that_would_keep_the_new_
     assert "Change the address of a node" in reason["remedy"]
 
 
+@pytest.mark.parametrize("new", [(), (NEW,)])
+def test_in_a_cloud_a_standby_claims_nothing_until_its_address_is_back(bench, new):
+    readdress(bench.ip, *new)
+
+    refused = bench.mover.claim("main", 10)
+
+    assert (refused.outcome, OLD in refused.reason, bench.has(POD1["address"])) == (Outcome.FAILED, True, False)
+    readdress(bench.ip, OLD)
+    assert bench.mover.claim("main", 10).outcome is Outcome.SUCCESS
+
+
 def weights(bench, guard, rounds):
     found = []
     for _ in range(rounds):

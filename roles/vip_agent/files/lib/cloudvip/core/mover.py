@@ -26,6 +26,7 @@ from cloudvip.base.state import DURABLE_DIRECTORY, FAILURES, TROUBLE, BusyError,
 from cloudvip.clouds import connect
 from cloudvip.clouds.driver import Assigned, Driver
 from cloudvip.core import linger
+from cloudvip.core.address import is_abandoned, is_taken_over, lost_address
 from cloudvip.core.config_file import load
 from cloudvip.core.events import MISSING, MOVED, RELEASED, note, note_loss, note_served, record_failure
 from cloudvip.core.maintenance import LEAVE, Maintenance
@@ -258,6 +259,11 @@ class Mover:
         """
         began = self.clock.monotonic()
         claim, interfaces = self.state.claim(name), self.interfaces()
+        reason = self._why_to_yield(claim, interfaces) if repair and claim and interfaces else ""
+        if reason:
+            record_failure(self.state, name, reason)
+            released = self.release(name)
+            return Result(Outcome.NOT_RUNNING, reason) if released.outcome is Outcome.SUCCESS else released
         decision = self._decide_monitor(name, claim, interfaces, repair)
         result = Result(decision.outcome, decision.reason)
         if repair and claim and interfaces and decision == Decision(Outcome.SUCCESS):
@@ -390,6 +396,9 @@ class Mover:
         decision = decide(Operation.CLAIM, observations(group, before, interfaces))
         if decision.outcome is not Outcome.SUCCESS:
             return Result(decision.outcome, decision.reason)
+        lost = None if held else lost_address(config, interfaces)
+        if lost and not is_abandoned(self.cloud(config), group.vips, self.clock):
+            return Result(Outcome.FAILED, f"{lost}, so it does not hear the other nodes, which may serve the group")
         if held is None:
             # Written first: whatever happens from here on, a release knows what to take off. A claim that stands stays
             # as it is, because a monitor may look at it, and a release finds what is new in the configuration.
@@ -523,6 +532,18 @@ class Mover:
         return Unmoved(
             problems, {r.vip.address: r.missing for r in moved if r.missing and r.vip.address not in problems}
         )
+
+    def _why_to_yield(self, claim: Claim, interfaces: Sequence[Interface]) -> str:
+        """Return a reason if this node's address has changed in a plain network, and another node has taken over.
+
+        The engine cannot end this split brain, and an audit would decide it by the nodes' names.
+        """
+        own = {address for interface in interfaces for address in interface.addresses}
+        config = self._non_exclusive_config() if any(v.primary and v.primary not in own for v in claim.vips) else None
+        lost = lost_address(config, interfaces) if config else None
+        if config and lost and lost.new and is_taken_over(self.cloud(config), claim.vips, self.clock):
+            return f"{lost}, and another node has taken the group over"
+        return ""
 
     def _announce_new_macs(self, claim: Claim, interfaces: Sequence[Interface]) -> None:
         """Tell the neighbours when a bond or a bridge has another MAC address. They would use the old one for long."""
