@@ -10,13 +10,15 @@ import json
 import os
 import re
 import subprocess
-from typing import Any, Callable, Dict, FrozenSet, Mapping, NamedTuple, Optional, Sequence
+from typing import Any, Callable, Dict, FrozenSet, List, Mapping, NamedTuple, Optional, Sequence
 
 CONFIG_FILE = "/etc/cloudvip/config.json"
 
 # The directory in which NetworkManager keeps profiles that a reboot deletes.
 PROFILES = "/run/NetworkManager/system-connections"
 CHECKS_FILE = "/etc/cloudvip/checks.json"
+# The newest generation that the node has heard of from its peers.
+_HEARD_FILE = "/var/lib/cloudvip/generation.json"
 _ROUTER_UNIT = "/etc/systemd/system/cloudvip-router.service"
 
 # The protocol and priority of the rules that the mover makes. No other program uses both.
@@ -199,9 +201,22 @@ def _site(config: Mapping[str, Any]) -> Dict[str, Any]:
         for name, left in config.get("former_groups", {}).items():
             groups.setdefault(name, []).extend(left)
         site["groups"] = groups
+        site["generations"] = _generations(config)
         if os.path.exists(_ROUTER_UNIT):
             site["routing"] = True
     return site
+
+
+def _generations(config: Mapping[str, Any]) -> List[Dict[str, Any]]:
+    """Return the generation of the configuration, and the one that the node has heard of.
+
+    A run has to reach that one too, even if the peer that had it is gone. Otherwise the node would stay out of date.
+    """
+    return [
+        {"number": each["number"], "digest": each["digest"]}
+        for each in (config.get("generation", {}), _json_object(_HEARD_FILE))
+        if isinstance(each.get("number"), int) and isinstance(each.get("digest"), str)
+    ]
 
 
 def automatic_profiles(run: Run, folder: str = PROFILES) -> FrozenSet[str]:
@@ -237,6 +252,10 @@ def way_out(text: str) -> Optional[str]:
 
 def health_checks(path: str = CHECKS_FILE) -> Dict[str, Any]:
     """Return the present health checks, as the playbook has written them. Empty if they cannot be read."""
+    return _json_object(path)
+
+
+def _json_object(path: str) -> Dict[str, Any]:
     try:
         with open(path, encoding="utf-8") as file:
             found = json.load(file)

@@ -17,6 +17,7 @@ from .._problems import Problems, RefusalError
 from .._types import Model
 from . import routing
 from .bindings import bound, configured_interfaces, neighbours
+from .generation import Generation, next_generation
 from .site import site
 
 
@@ -42,8 +43,13 @@ def agent_config(
     private_ips: Mapping[str, Mapping[str, Any]] | None = None,
     oci: Mapping[str, Any] | None = None,
     predicted: bool = False,
+    *,
+    known: Sequence[Generation] = (),
 ) -> dict[str, Any]:
-    """Return the content of a node's ``/etc/cloudvip/config.json``."""
+    """Return the content of a node's ``/etc/cloudvip/config.json``.
+
+    :param known: the generations that the cluster's nodes have, or have heard of
+    """
     if node not in model["nodes"]:
         raise RefusalError(f"node {node!r}: expected one of the model's nodes, {model['nodes']}")
     model = _completed(model, private_ips, predicted)
@@ -56,6 +62,7 @@ def agent_config(
         "version": 1,
         "cluster": model.get("cluster"),
         "node": node,
+        "generation": next_generation(model, known),
         "cloud": cloud,
         # The settings that the node needs to reach the cloud, if there is one.
         **({cloud: settings} if (settings := {**(oci or {}), **_fencing(model)}) else {}),

@@ -27,7 +27,7 @@ _NOT_OF_SITE = (
     "interfaces",
 )
 # What `site` notes beside the settings.
-_NOTED = ("program", "units", "behind", "agents")
+_NOTED = ("program", "units", "behind", "agents", "generations")
 
 
 def _of_site(values: Mapping[str, Any]) -> dict[str, Any]:

@@ -11,7 +11,9 @@ from typing import Any
 from .. import _router
 from .._agent import network, plan
 from .._agent.config import agent_config
+from .._agent.generation import known_generations
 from .._clouds import cloud_of
+from .._inventory.inputs import facts_of
 from .role import Role
 
 
@@ -24,7 +26,11 @@ class Agent(Role):
         """Return the node's configuration, and what its network managers and services need."""
         task, model, node, vnic = self.task, self.model, self.input("node"), self.input("vnic")
         settings = cloud_of(model).node_settings(task.variable, vnic)
-        config = agent_config(model, node, vnic["vnics"], self.input("private_ips") or None, settings, task.check_mode)
+        # With the role used alone, the model may name nodes that are no hosts of the inventory.
+        peers = [name for name in model["nodes"] if name != node and name in task.variables["groups"]["all"]]
+        known = known_generations([vnic, *facts_of(peers, task.hostvars, {}).values()])
+        private_ips = self.input("private_ips") or None
+        config = agent_config(model, node, vnic["vnics"], private_ips, settings, task.check_mode, known=known)
         # Check mode shows the files as the end of the run would leave them.
         is_released = bool(self.purpose) or task.check_mode
         if not is_released:

@@ -17,6 +17,7 @@ from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, EngineStatus
 from cloudvip.engines.registry import ENGINES, quorum
 from cloudvip.report.connections import connections, table_usage
 from cloudvip.report.doctor import cached_node, examine
+from cloudvip.report.doctor.generation import missed_change
 
 FILE = "cloudvip.prom"
 
@@ -87,6 +88,8 @@ def collect(mover: Mover, config: Config) -> Iterator[Family]:
     yield Family("cloudvip_takeover_ready", "gauge", text, [Sample(int(ready))])
     text = "How many things on this node are not well, although they do not prevent a takeover."
     yield Family("cloudvip_defects", "gauge", text, [Sample(len(verdict.defects))])
+    text = "Whether this node has missed a change of the configuration."
+    yield Family("cloudvip_out_of_date", "gauge", text, [Sample(int(bool(missed_change(mover, config))))])
     yield from _membership(engine, config)
     results = [Sample(int(check.name not in failing), {"check": check.name}) for check in known]
     yield Family("cloudvip_check_success", "gauge", "Whether a health check passes on this node.", results)

@@ -6,6 +6,7 @@ from typing import Any, Dict, Optional, Tuple
 from cloudvip import VERSION
 from cloudvip.base.config import Config
 from cloudvip.base.findings import DEFECT, Level
+from cloudvip.base.generation import generation_of
 from cloudvip.base.model import Claim, Group, Observation, Presence
 from cloudvip.base.netdev import NetdevError
 from cloudvip.clouds.driver import Location
@@ -36,8 +37,10 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], Verdict]:
     engine, votes = node.engine_status, quorum(config)
     warnings = [f for f in verdict.findings if f.level is Level.WARNING and not f.subject.startswith(_SAID)]
     shared = connections(mover, config)
+    generation = generation_of(config)
     data = {
         "program_version": VERSION,
+        "generation": {"number": generation.number, "digest": generation.digest},
         **mover.cloud(config).facts(),
         **({"fencing": config.fence_agents} if config.fence_agents else {}),
         "failing_checks": node.failing,

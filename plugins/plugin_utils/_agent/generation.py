@@ -1,0 +1,67 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Number the configurations of a cluster, so that a node can tell that it has missed a change.
+
+The order comes from the nodes alone: it needs no clock, and no state on the controller.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Iterable, Mapping
+from typing import Any, TypedDict
+
+from .._clouds import cloud_of
+from .._types import Model
+from .bindings import bound
+
+# The keys of the model, beside the groups, without whose latest value a node would take over or serve wrongly.
+_SERVING = (
+    *("engine", "nodes", "addresses", "quorum_device", "fencing", "fence_agents", "instances"),
+    *("services", "checks", "router", "routed_groups", "routing"),
+)
+
+
+class Generation(TypedDict):
+    """One version of a cluster's configuration.
+
+    :param number: rises with each change of the digest
+    :param digest: a fingerprint of all that matters for serving, which is the same for every node
+    """
+
+    number: int
+    digest: str
+
+
+def next_generation(model: Model, known: Iterable[Generation]) -> Generation:
+    """Return the generation of a complete model.
+
+    :param known: the generations that the nodes have, or have heard of
+    """
+    digest, known = _digest(model), list(known)
+    highest = max((each["number"] for each in known), default=0)
+    # Two parts of a cluster that were changed separately can have the same number with different digests.
+    is_unchanged = {each["digest"] for each in known if each["number"] == highest} == {digest}
+    return Generation(number=highest if is_unchanged else highest + 1, digest=digest)
+
+
+def known_generations(facts: Iterable[Mapping[str, Any]]) -> list[Generation]:
+    """Return the generations in the nodes' ``cloudvip_vnic`` facts."""
+    return [each for fact in facts for each in (fact.get("site") or {}).get("generations", ())]
+
+
+def _digest(model: Model) -> str:
+    on_node = cloud_of(model).on_node or (lambda _vip, _binding: {})
+    groups = {
+        group["name"]: {
+            "revision": group["revision"],
+            "virtual_router_id": group["virtual_router_id"],
+            # All nodes move the same objects of the cloud, so one node's view is enough.
+            "vips": {vip["address"]: [vip["prefix"], on_node(vip, at)] for vip, at in bound(group, model["nodes"][0])},
+        }
+        for group in model["groups"]
+    }
+    serving = {key: value for key, value in model.items() if key in _SERVING and value}
+    return hashlib.sha256(json.dumps([groups, serving], sort_keys=True).encode()).hexdigest()[:12]

@@ -1,0 +1,41 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Find the nodes that have missed a change, by what ``cloudvip status --json`` says on all nodes.
+
+A node usually learns this from its peers. It cannot while its engine is stopped, or if its program is too old.
+The rule is the same as `Generation.lacks` in the nodes' program.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+Status = Mapping[str, Any]
+
+
+def outdated_nodes(statuses: Mapping[str, Status]) -> dict[str, str]:
+    """Return the reason for each node that is out of date."""
+    found = {}
+    for node, status in statuses.items():
+        if newer := [other for other in statuses if _lacks(status, statuses[other])]:
+            found[node] = f"out of date: it has missed a change that is in force on {' and '.join(newer)}"
+    return found
+
+
+def _lacks(own: Status, other: Status) -> bool:
+    (number, digest), (other_number, other_digest) = _generation(own), _generation(other)
+    if number:
+        return other_number >= number and other_digest != digest
+    # An upgrade gives an unchanged cluster the number 1. Among nodes without numbers, either may be the newer one.
+    return other_number > 1 or _revisions(own) != _revisions(other)
+
+
+def _generation(status: Status) -> tuple[int, str]:
+    generation = status.get("generation", {})
+    return generation.get("number", 0), generation.get("digest", "")
+
+
+def _revisions(status: Status) -> dict[str, str]:
+    return {name: group["revision"] for name, group in status["groups"].items() if group.get("revision")}
