@@ -144,3 +144,19 @@ def test_the_filters_that_are_kept_for_compatibility_say_so_and_are_not_used():
 
     assert kept & used == set()
     assert marked == kept
+
+
+def test_only_one_file_reads_whether_a_node_would_take_over():
+    """Whoever else reads these keys of a status forms a second opinion, instead of calling takeover.objections."""
+    keys = {"would_take_over", "reasons", "obstacles", "failing_checks", "engine_problem", "catching_up"}
+    in_python = {
+        str(path)
+        for path, tree in SOURCES.items()
+        for node in ast.walk(tree)
+        if isinstance(node, ast.Constant) and node.value in keys
+    }
+    in_jinja = {str(path) for path, text in TEXTS.items() if re.search(rf"[.'\"]({'|'.join(keys)})\b", text)}
+    # The `reasons` of the survey and of Pacemaker's plan say why a role has work.
+    readers = {path for path in in_python | in_jinja if not re.search("pacemaker|survey", path)}
+
+    assert readers == {"plugin_utils/_reports/takeover.py"}

@@ -25,6 +25,7 @@ class Finding(NamedTuple):
 
     remedy: what to do about it; empty if all is well. temporary: it may go away by itself. operation: the call that
     was refused. permissions: at least one of these it lacks. kind: for programs that treat some findings apart.
+    groups: the VIP groups that a failure concerns; empty for all.
     """
 
     level: Level
@@ -35,6 +36,7 @@ class Finding(NamedTuple):
     operation: str = ""
     permissions: Tuple[str, ...] = ()
     kind: str = ""
+    groups: Tuple[str, ...] = ()
 
 
 def ok(subject: str, text: str) -> Finding:

@@ -4,12 +4,15 @@
 from typing import Any, Dict, List, NamedTuple, Optional
 
 from cloudvip.base.findings import DEFECT, MISSING, Finding, Level
+from cloudvip.engines.reply import Reason
 
 # The subject of what the engine says. During a run it may not be there yet, or the run may be about to start it.
 ENGINE = "cluster"
 WOULD_NOT = "this node would not take over: "
 # Kinds of findings, beside those of the engine's obstacles.
 NO_ENGINE, UNKNOWN, CHECK, NOT_FORWARDING = "no engine", "unknown", "check", "not forwarding"
+# The node could claim some VIPs, but not serve their clients. NOT_FORWARDING is a special case of this.
+UNSERVED = "unserved"
 
 
 class Verdict(NamedTuple):
@@ -58,12 +61,13 @@ class Verdict(NamedTuple):
             return "whether this node would take over is unknown"
         return "a claim would work on this node, but it has no engine yet that would have it take over"
 
+    def objections(self) -> List[Reason]:
+        """The failures, each with a text that can stand alone."""
+        return [Reason(_text(f), f.remedy, f.temporary, f.kind, f.groups) for f in self.failures]
+
     def reasons(self) -> List[Dict[str, Any]]:
-        """The failures as JSON-ready data, each with a text that can stand alone."""
-        return [
-            {"text": _text(finding), "remedy": finding.remedy, "temporary": finding.temporary, "kind": finding.kind}
-            for finding in self.failures
-        ]
+        """objections() as JSON-ready data."""
+        return [dict(reason._asdict(), groups=list(reason.groups)) for reason in self.objections()]
 
 
 def _text(finding: Finding) -> str:
