@@ -22,6 +22,7 @@ BROKEN = LARGEST + 1
 """The number of a cluster whose first node dies in mid-run."""
 _ANSWERS_BEFORE_DEATH = 4
 _FIRST_NETWORK = 20
+_LOCK = "/run/cloudvip-run.lock"
 # What Ansible waits for before it sends a module; 32 letters follow, other ones for each command.
 _READY = b"BECOME-SUCCESS-"
 _LETTERS = 32
@@ -136,6 +137,10 @@ def main() -> int:
     host, command = sys.argv[-2:]
     folder, replay = os.environ[FOLDER], os.environ[MODE] == "replay"
     cluster = int(host.split(".")[1]) - _FIRST_NETWORK + 1
+    if _LOCK in command:
+        # A run renews its lock by the clock, so these commands have no number. All get the same answer.
+        answer = f"{folder}/lock"
+        return _replay(answer, cluster, command) if replay else _record(answer)
     count = _count(f"{folder}/{host}.count")
     if cluster == BROKEN and host.endswith(".131") and count >= _ANSWERS_BEFORE_DEATH:
         sys.stderr.write(f"ssh: connect to host {host} port 22: No route to host\n")

@@ -17,6 +17,13 @@
     - name: Check the inventory as a whole
       ansible.builtin.import_tasks: tasks/inventory.yml
 
+    - name: Lock the cluster
+      ansible.builtin.import_tasks: tasks/lock.yml
+      vars:
+        lock_state: taken
+        lock_despite_dead_nodes: true
+      any_errors_fatal: true
+
     - name: Ask the nodes
       cloudvip.ha.node_status:
         fresh: true
@@ -230,6 +237,11 @@
       failed_when: false
       ignore_unreachable: true
       become: true
+
+    - name: Unlock the cluster
+      ansible.builtin.import_tasks: tasks/lock.yml
+      vars:
+        lock_state: released
 
     - name: Judge the drill
       cloudvip.ha.operation:

@@ -8,6 +8,13 @@
     - name: Check the inventory as a whole
       ansible.builtin.import_tasks: tasks/inventory.yml
 
+    - name: Lock the cluster
+      ansible.builtin.import_tasks: tasks/lock.yml
+      vars:
+        lock_state: taken
+        lock_despite_dead_nodes: true
+      any_errors_fatal: true
+
     - name: Ask the nodes
       cloudvip.ha.node_status:
         fresh: true
@@ -37,6 +44,11 @@
           loop_control:
             loop_var: move_one
           when: not ansible_check_mode
+
+    - name: Unlock the cluster
+      ansible.builtin.import_tasks: tasks/lock.yml
+      vars:
+        lock_state: released
 
     - name: Say where the VIPs are, and whether the cluster would fail over again
       ansible.builtin.import_tasks: tasks/verdict.yml

@@ -28,6 +28,12 @@
       ansible.builtin.meta: end_host
       when: cloudvip_removed_node not in cloudvip_nodes
 
+    - name: Lock the cluster
+      ansible.builtin.import_tasks: tasks/lock.yml
+      vars:
+        lock_state: taken
+        lock_despite_dead_nodes: true
+
     # A new node does not have the program, and the one to remove may be dead.
     - name: Ask which node serves what
       cloudvip.ha.node_status:
@@ -51,6 +57,8 @@
     - name: Take the node off the list of the cluster's nodes
       ansible.builtin.set_fact:
         cloudvip_nodes: "{{ remove_plan.remaining }}"
+        # site.yml releases the lock, also on the removed node.
+        lock_nodes: "{{ cloudvip_nodes }}"
         # The last play must not see the verdict of an earlier playbook of the same command.
         verdict_asked: {}
 

@@ -82,10 +82,10 @@
         - update_planned.previous | length > 0
         - hostvars[update_planned.previous].update_done is undefined
 
-    - name: Renew the lock of the cluster
-      cloudvip.ha.run_lock:
-        state: renewed
-      delegate_to: "{{ cloudvip_present_nodes | min }}"
+    - name: Stop if the run has lost the cluster's lock
+      ansible.builtin.import_tasks: tasks/lock.yml
+      vars:
+        lock_state: renewed
 
     - name: Find out whether there is anything to do
       ansible.builtin.import_tasks: tasks/update_needed.yml

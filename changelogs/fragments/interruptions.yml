@@ -5,4 +5,3 @@ bugfixes:
   - pacemaker role - the entry point ``forget`` refuses a node whose corosync still runs.
   - pacemaker role - the members learn of a new node only when it has its packages. A pair could not fail over while a third node installed them.
   - The interface of a removed POD stays configured until the engine has let go of it. After an interrupted run and a reboot, keepalived stayed in FAULT.
-  - The playbook ``update`` locks the cluster again right after a reboot. Another run could start while the node went back into service.

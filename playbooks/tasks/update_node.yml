@@ -31,11 +31,10 @@
         boot_time_command: cat /proc/sys/kernel/random/boot_id; cut -d' ' -f22 /proc/1/stat
       when: update_reboot.stdout | default('') | length > 0
 
-    # The lock is a file in /run of one node, whose reboot deletes it.
-    - name: Renew the lock of the cluster
-      cloudvip.ha.run_lock:
-        state: renewed
-      when: inventory_hostname == cloudvip_present_nodes | min
+    - name: Stop if the run has lost the cluster's lock
+      ansible.builtin.import_tasks: lock.yml
+      vars:
+        lock_state: renewed
 
     - name: Put the node back into service
       when: not ansible_check_mode

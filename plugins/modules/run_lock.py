@@ -9,20 +9,37 @@ version_added: "0.3.0"
 author: The cloudvip authors
 description:
   - Internal to the collection. It may change in any release.
-  - Run it as root, always on the same node of a cluster. Check mode needs no lock.
+  - Run it as root, in a loop that delegates it to each node of a cluster in the order of their names. Check mode needs
+    no lock.
+  - For each node, a process on the controller renews the lease until it is released or the run ends.
 extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
   state:
-    description: What becomes of the lock.
+    description: What becomes of the lock. V(renewed) fails if the run has lost it.
     type: str
     choices: [taken, renewed, released]
     required: true
+  cluster:
+    description: The name of the cluster.
+    type: str
+    required: true
+  optional:
+    description: Whether to take the lock without this node if it does not answer.
+    type: bool
+    default: false
+  breaking:
+    description: The run whose lock may be taken although it is alive, as the refusal names it.
+    type: str
+    default: ""
 """
 
 EXAMPLES = r"""
 - name: Let one run at a time change a cluster
   cloudvip.ha.run_lock:
     state: taken
+    cluster: web
+  delegate_to: "{{ item }}"
+  loop: [web1, web2]
 """
 
 RETURN = r"""

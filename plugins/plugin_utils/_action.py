@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import importlib
 import inspect
+import re
 import shlex
 import sys
 import time
@@ -41,6 +42,8 @@ _AS_TEMPLATE = {} if _TRUSTS_ALL else {"trusted_as_template": True}
 _AS_TEXT = {"convert_data": False} if _TRUSTS_ALL else {}
 # A command's output begins after this line. Before it, a banner, a login script or sudo may have said something.
 _BEGIN = "cloudvip-output"
+# A terminal receives the line twice, once from each output.
+_PREAMBLE = re.compile(rf"\A.*?(?:{_BEGIN}\r?\n)+", re.DOTALL)
 _OWN_PYTHON = "{{ ansible_playbook_python }}"
 # A task that waits says so this often, in seconds.
 _PROGRESS_INTERVAL = 10
@@ -80,6 +83,11 @@ def with_own_python(task: Any, variables: dict[str, Any]) -> dict[str, Any]:
         return variables
     delegated = {**variables["ansible_delegated_vars"]["localhost"], name: sys.executable}
     return {**variables, "ansible_delegated_vars": {"localhost": delegated}}
+
+
+def _outputs(result: Mapping[str, Any]) -> dict[str, Any]:
+    stdout, stderr = (_PREAMBLE.sub("", result.get(name, "")).rstrip() for name in ("stdout", "stderr"))
+    return {"rc": result.get("rc", 1), "stdout": stdout, "stderr": stderr or ("" if stdout else result.get("msg", ""))}
 
 
 class _Values(Mapping[str, Any]):
@@ -240,18 +248,23 @@ class Action(ActionBase):
 
     def command(self, argv: Sequence[str]) -> dict[str, Any]:
         """Run a command on the node, and return `rc`, `stdout` and `stderr`. It also runs in check mode."""
-        if self._connection.transport == "ssh" and self._is_pipelining_enabled("new"):
+        if self._pipes():
             # SSH then uses no terminal, which would mix the two outputs. So the node need not start Python.
-            line = f"echo {_BEGIN}; echo {_BEGIN} >&2; {self._compute_environment_string()} {shlex.join(argv)}"
-            result = self._low_level_execute_command(line, in_data=b"\n")
-        else:
-            result = self.module("ansible.builtin.command", {"argv": list(argv)}, check_mode=False)
-        stdout, stderr = (result.get(name, "").split(f"{_BEGIN}\n", 1)[-1].rstrip() for name in ("stdout", "stderr"))
-        return {
-            "rc": result.get("rc", 1),
-            "stdout": stdout,
-            "stderr": stderr or ("" if stdout else result.get("msg", "")),
-        }
+            return self.raw_command(argv)
+        return _outputs(self.module("ansible.builtin.command", {"argv": list(argv)}, check_mode=False))
+
+    def raw_command(self, argv: Sequence[str]) -> dict[str, Any]:
+        """Run a command as `command` does, but never as a module. Without pipelining, `stdout` may include errors."""
+        line = f"echo {_BEGIN}; echo {_BEGIN} >&2; {self._compute_environment_string()} {shlex.join(argv)}"
+        return _outputs(self._low_level_execute_command(line, in_data=b"\n" if self._pipes() else None))
+
+    def _pipes(self) -> bool:
+        return bool(self._connection.transport == "ssh" and self._is_pipelining_enabled("new"))
+
+    def mute(self) -> None:
+        """Keep a process that outlives its task from sending output to the run, whose queue it could block."""
+        self._display.verbosity = 0
+        self._display.set_queue(None)
 
     def progress(self, line: str) -> None:
         """Tell the user what a task that takes long is waiting for."""

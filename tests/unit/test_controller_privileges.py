@@ -11,8 +11,8 @@ FILES = sorted([*ROOT.glob("playbooks/**/*.yml"), *ROOT.glob("roles/*/tasks/*.ym
 CHOSEN = {"drill_prober", "tcp_host", "drill_end.host"}
 # The other delegates: nodes, and the host of the quorum device.
 NODES = {
-    "__pacemaker_quorum_device", "absent_node", "cloud_node", "cloudvip_present_nodes | min", "drill_planned.holder",
-    "handover_node", "move_node", "move_one.holder", "move_one.target",
+    "__pacemaker_quorum_device", "absent_node", "cloud_node", "drill_planned.holder", "handover_node",
+    "lock_node", "move_node", "move_one.holder", "move_one.target",
 }  # fmt: skip
 
 

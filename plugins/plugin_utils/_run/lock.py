@@ -3,9 +3,11 @@
 # This plugin util is PRIVATE to the collection.
 """Let one run at a time change a cluster.
 
-The lock is a file on one node, which names the run and the process of its SSH connection. A run that fails or is killed
-cannot remove it, so it counts only while the run lives. Its own controller knows that; others go by the connection,
-which ends with `ControlPersist`. A run that renews the lock stops if another one has taken it.
+The lock is a lease: a file on every node, which names the run and expires by the node's uptime unless the run renews
+it. Runs take the nodes in the same order, so one of two simultaneous runs gets them all.
+
+The file is lost in a reboot. The run restores it if its lease is still valid on some node, because no other run can
+have got the cluster meanwhile. A file that is missing for any other reason means that the run has lost the lock.
 """
 
 from __future__ import annotations
@@ -14,31 +16,45 @@ import getpass
 import hashlib
 import os
 import socket
+import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from .._problems import RefusalError
+from .background import is_running
 
 FILE = "/run/cloudvip-run.lock"
-# Seconds for which a lock counts without being renewed. A connection may persist for ever, and a pid be used again.
-_LONGEST = 1800
-# Arguments: the file, the run that may have it, and the run that gets it; none to remove it. If another run has it, the
-# script prints its age, whether its connection is open, and that run.
+# Seconds for which a lease is valid after a renewal.
+TERM = 60
+# Compare and swap. The arguments are the file, the expected holder, the new holder (none removes the file), the term,
+# and optionally a boot ID: in any other boot, the holder is not compared.
+#
+# Line 2 of the file is the uptime at which the lease expires. Older controllers read and write only line 1: a lock is
+# valid for 1800 s after its date, while the process of its SSH session exists. So a lease names process 1, and is
+# backdated to expire for them at the same time.
 _SCRIPT = r"""
 exec 9< "${1%/*}" && flock 9 || exit
-if grep -Eqs '^[0-9]+ [0-9]+ [^ ]+ [0-9]+ .' "$1" && read -r session since run < "$1" && test "$run" != "$2"; then
-    echo "$(($(date +%s) - since)) $(test -d "/proc/$session" && echo open || echo closed) $run"
-elif test -n "$3"; then
-    session=$$
-    until test "$session" -le 1 || grep -q ^sshd "/proc/$session/comm"; do
-        session=$(sed -n 's/^PPid:\s*//p' "/proc/$session/status")
-    done
-    test "$session" -gt 1 || session=0
-    printf '%s %s %s\n' "$session" "$(date +%s)" "$3" > "$1"
+read -r uptime _ < /proc/uptime
+read -r boot < /proc/sys/kernel/random/boot_id
+# A container has the boot ID of its host, so add the start time of its init process.
+boot=$boot-$(cut -d' ' -f22 /proc/1/stat) uptime=${uptime%.*} now=$(date +%s) holder=
+if grep -Eqs '^[0-9]+ [0-9]+ [^ ]+ [0-9]+ .' "$1"; then
+    { read -r session date holder; read -r expiry; } < "$1"
+fi
+if test "$holder" = "$2" || test "${5:-$boot}" != "$boot"; then
+    if test -n "$3"; then
+        printf '1 %s %s\n%s\n' "$((now - 1800 + $4))" "$3" "$((uptime + $4))" > "$1.new" && mv "$1.new" "$1"
+    else
+        rm -f "$1"
+    fi && echo "swapped $boot"
+elif test -z "$holder"; then
+    echo free
+elif test "$expiry" -ge 0 2> /dev/null; then
+    echo "held $((expiry - uptime)) open $holder"
 else
-    rm -f "$1"
+    echo "held $((date + 1800 - now)) $(test -d "/proc/$session" && echo open || echo closed) $holder"
 fi
 """
 
@@ -67,41 +83,88 @@ class Run(NamedTuple):
             user = getpass.getuser()
         return cls(hashlib.sha256((host + namespace).encode()).hexdigest()[:16], str(pid), f"{user}@{host}")
 
-
-def _is_running(pid: int) -> bool:
-    try:
-        os.kill(pid, 0)
-    except OSError as error:
-        return isinstance(error, PermissionError)
-    return True
+    @property
+    def label(self) -> str:
+        """The value of `cloudvip_break_lock` that breaks the lock of this run, and of no later one."""
+        return f"{self.pid}@{self.controller[:6]}"
 
 
-def _swap(command: Command, old: Run, new: Run | None) -> str:
-    answer = command(["sh", "-c", _SCRIPT, "sh", FILE, " ".join(old), " ".join(new or ())])
-    if answer["rc"] != 0:
-        raise RefusalError(f"{FILE} cannot be used: {answer['stderr']}")
-    return str(answer["stdout"])
+class _Answer(NamedTuple):
+    """The result of a swap: the node's boot ID if it has succeeded, otherwise the holder, if there is one."""
+
+    boot: str = ""
+    holder: Run | None = None
+    is_expired: bool = False
+    is_connected: bool = False
 
 
-def take(command: Command, own: Run, may_replace: bool) -> None:
-    """Take or renew the lock. Raises RefusalError if another run has it.
+class Lease:
+    """The lease of a run on one node. Its methods raise RefusalError."""
 
-    :param may_replace: whether to take it from a run that has ended. Not in mid-run: that one may have changed anything
-    """
-    expected = own
-    while found := _swap(command, expected, own):
-        age, connection, *words = found.split(maxsplit=4)
-        expected = other = Run(*words)
-        is_near = other.controller == own.controller
-        lives = int(age) < _LONGEST and (_is_running(int(other.pid)) if is_near else connection == "open")
-        if lives or not may_replace:
-            end = "" if is_near else " If it has failed or was killed, it counts until its SSH connection has closed."
+    def __init__(self, command: Command, own: Run, receipt: Path) -> None:
+        """Use `command` to reach the node.
+
+        :param receipt: a file on the controller, which the processes of the run share. It exists while the run has
+            the lease, contains the node's boot ID, and has the time of the last renewal. Its directory is the cluster's
+        """
+        self._command, self._own, self._receipt = command, own, receipt
+
+    def is_taken(self) -> bool:
+        """Return whether the run has taken the lease and not released it."""
+        return self._receipt.exists()
+
+    def take(self, breaking: str = "") -> None:
+        """Take the lease, unless a live run has it whose label is not `breaking`."""
+        expected = None
+        while not (answer := self._swap(expected, self._own)).boot:
+            expected = other = answer.holder
+            if other and other != self._own and other.label != breaking and self._is_alive(other, answer):
+                raise RefusalError(
+                    f"Another run works on this cluster: process {other.pid} of {other.user}. Repeat this one when "
+                    f"that has ended; the lock of a failed or killed run expires within {TERM} s. If that run hangs, "
+                    f"add -e cloudvip_break_lock={other.label} to take its lock. Nothing was touched."
+                )
+        self._receipt.parent.mkdir(parents=True, exist_ok=True)
+        self._receipt.touch()
+        self._record(answer.boot)
+
+    def renew(self) -> None:
+        """Extend the lease, also an expired one that no other run has taken."""
+        is_valid = any(time.time() - each.stat().st_mtime < TERM for each in self._receipt.parent.iterdir())
+        answer = self._swap(self._own, self._own, self._receipt.read_text(encoding="utf-8") if is_valid else "")
+        if not answer.boot:
+            taker = f"process {answer.holder.pid} of {answer.holder.user}" if answer.holder else "another run"
             raise RefusalError(
-                f"Another run works on this cluster: process {other.pid} of {other.user}, last seen {age} s ago. "
-                f"Repeat this one when that has ended.{end}"
+                f"This run has lost the cluster's lock, which was broken or has expired, and {taker} may have changed "
+                "the cluster since. The run stops here. Repeat it."
             )
+        self._record(answer.boot)
 
+    def release(self) -> None:
+        """Remove the lease, unless another run has taken it."""
+        self._receipt.unlink()
+        self._swap(self._own, None)
 
-def release(command: Command, own: Run) -> None:
-    """Remove the lock if the run has it. Raises RefusalError."""
-    _swap(command, own, None)
+    def _is_alive(self, other: Run, answer: _Answer) -> bool:
+        is_local = other.controller == self._own.controller
+        return not answer.is_expired and (is_running(int(other.pid)) if is_local else answer.is_connected)
+
+    def _record(self, boot: str) -> None:
+        # "r+" does not create a receipt that another process of the run has just released.
+        with self._receipt.open("r+", encoding="utf-8") as file:
+            file.write(boot)
+            file.truncate()
+        os.utime(self._receipt, (time.time(),) * 2)
+
+    def _swap(self, old: Run | None, new: Run | None, boot: str = "") -> _Answer:
+        result = self._command(
+            ["sh", "-c", _SCRIPT, "sh", FILE, " ".join(old or ()), " ".join(new or ()), str(TERM), boot]
+        )
+        match result["stdout"].split(maxsplit=5):
+            case ["swapped", current_boot]:
+                return _Answer(current_boot)
+            case ["free"]:
+                return _Answer()
+            case ["held", left, connection, controller, pid, user]:
+                return _Answer("", Run(controller, pid, user), int(left) <= 0, connection == "open")
+        raise RefusalError(f"{FILE} cannot be used: {result['stderr'] or result['stdout']}")

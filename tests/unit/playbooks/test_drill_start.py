@@ -8,6 +8,7 @@ import sys
 import pytest
 
 from tests.unit.interpreter import ROOT
+from tests.unit.lock_nodes import Node
 from tests.unit.playing import play
 from tests.unit.plugins.plugin_utils._reports.test_drill import PAIR
 
@@ -32,6 +33,8 @@ def drill(folder, *arguments, confinement="", everywhere=None, **variables):
             esac""",
         )
     nodes = {name: {"ansible_connection": "local", "ansible_become": False} for name in PAIR}
+    for name, variables_of_node in nodes.items():
+        variables_of_node["ansible_shell_executable"] = str(Node(folder / "roots" / name).shell)
     shared = {
         "ansible_become_exe": script(folder / "sudo", "echo sudo was used >&2; exit 1"),
         # In place of ssh, it runs its last argument here.

@@ -48,6 +48,8 @@ def update(tmp_path, node=NODE):
         "a,b,c",
         "--connection=local",
         update_planned={"order": ["a", "b", "c"]},
+        cloudvip_cluster="web",
+        cloudvip_nodes=["a", "b", "c"],
         cloudvip_present_nodes=["a", "b", "c"],
         ansible_python_interpreter=interpreter,
     )

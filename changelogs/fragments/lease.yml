@@ -1,0 +1,7 @@
+---
+minor_changes:
+  - The playbooks ``move`` and ``drill`` lock the cluster too. ``-e cloudvip_break_lock`` takes the lock of a run that hangs.
+bugfixes:
+  - The lock of a cluster is a lease on all nodes, which the run renews. It lapsed during a long task on another node and in a reboot,
+    and with a long ``ControlPersist`` a failed run blocked other controllers for half an hour.
+  - A run that has lost the lock stops, also if the run that took it has ended.

@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Two controllers work on one cluster, and a run whose trial fails leaves the firewall open."""
+
+import contextlib
+import re
+import shutil
+import signal
+import subprocess
+import time
+
+import pytest
+import yaml
+
+from tests.lab.conftest import BIN, ENVIRONMENT, wait_until
+
+pytestmark = pytest.mark.thorough
+
+FILE, BUSY = "/run/cloudvip-run.lock", "/run/long-task"
+REFUSED = "Another run works on this cluster"
+# Longer than the term of the lease.
+LONG = 70
+
+
+@contextlib.contextmanager
+def colleague(cluster, folder):
+    """Run a long task on the last node from another controller, under the lock and with no persistent connection."""
+    playbooks = cluster.checkout / "playbooks"
+    shutil.copytree(playbooks / "group_vars", folder / "group_vars")
+    taken, renewed = (
+        {"import_tasks": str(playbooks / "tasks/lock.yml"), "vars": {"lock_state": state}}
+        for state in ("taken", "renewed")
+    )
+    task = {"raw": f"touch {BUSY}; while test -e {BUSY}; do sleep 0.2; done", "when": "inventory_hostname == 'vr3'"}
+    plays = [{"hosts": "cloudvip", "gather_facts": False, "become": True, "tasks": [taken, task, renewed]}]
+    (folder / "play.yml").write_text(yaml.safe_dump(plays))
+    cluster.save()
+    # A controller is identified by its host name, among other things.
+    elsewhere = ["unshare", "--uts", "sh", "-c", 'hostname laptop && exec "$@"', "sh"]
+    environment = {"ANSIBLE_CONFIG": str(cluster.checkout / "ansible.cfg"), "ANSIBLE_SSH_ARGS": "-o ControlPath=none"}
+    with subprocess.Popen(
+        [*elsewhere, BIN / "ansible-playbook", folder / "play.yml", "-i", cluster.inventory],
+        env=ENVIRONMENT | environment,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+    ) as run:
+        try:
+            wait_until("the long task", lambda: cluster.lab.sh("vr3", f"ls {BUSY}", check=False), 90)
+            yield run
+        finally:
+            cluster.lab.sh("vr3", f"rm -f {BUSY}")
+
+
+def test_the_lock_outlasts_a_long_task_and_a_reboot_until_it_is_broken(three, tmp_path):
+    with colleague(three, tmp_path) as run:
+        began = time.monotonic()
+        assert REFUSED in three.play("playbooks/vips.yml").output
+        three.lab.sh("vr1", "touch /run/before-the-reboot; systemctl --no-block reboot", check=False)
+        restored = f"test ! -e /run/before-the-reboot && ls {FILE}"
+        wait_until("the lock after the reboot", lambda: three.lab.sh("vr1", restored, check=False), 120)
+        time.sleep(max(0, began + LONG - time.monotonic()))
+        three.wait_until_well()
+
+        refused = three.play("playbooks/move.yml")
+        assert REFUSED in refused.output, refused.story
+        three.run("playbooks/vips.yml", "-e", re.search(r"cloudvip_break_lock=\S+", refused.output)[0])
+        three.lab.sh("vr3", f"rm {BUSY}")
+
+        assert "This run has lost the cluster's lock" in run.communicate(timeout=90)[0]
+    assert [node for node in three.nodes if three.lab.sh(node, f"ls {FILE}*", check=False)] == []
+
+
+def test_the_lock_of_a_killed_run_expires(three, tmp_path):
+    with colleague(three, tmp_path) as run:
+        run.send_signal(signal.SIGKILL)
+    assert REFUSED in three.play("playbooks/vips.yml").output
+    expired = f'test "$(tail -1 {FILE})" -le "$(cut -d. -f1 /proc/uptime)" && echo expired'
+
+    wait_until("the expiry", lambda: all(three.lab.sh(node, expired, check=False) for node in three.nodes), LONG)
+
+    three.run("playbooks/vips.yml")
