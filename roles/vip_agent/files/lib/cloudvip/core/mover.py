@@ -30,6 +30,7 @@ from cloudvip.core.address import is_abandoned, is_taken_over, lost_address
 from cloudvip.core.config_file import load
 from cloudvip.core.events import MISSING, MOVED, RELEASED, note, note_loss, note_served, record_failure
 from cloudvip.core.maintenance import LEAVE, Maintenance
+from cloudvip.core.withheld import Withheld
 
 # The state file that says when this node has last switched another one off.
 HAS_FENCED = "has-fenced"
@@ -96,6 +97,7 @@ class Mover:
         self.clock = clock or Clock()
         self.lingering = linger.Lingering(self.state, self.clock, self.netdev)
         self.maintenance = Maintenance(self.state, self.durable)
+        self.withheld = Withheld(self.state, self.clock)
         self._connect = connect
         # Seconds for which this node may freeze and still go on: see StallGuard.
         self.stall_limit = 1.0
@@ -388,7 +390,7 @@ class Mover:
     ) -> Result:
         began = self.clock.monotonic()
         config = self.config()
-        group = config.startable(name, is_told)
+        group = self.withheld.rest_of(config.startable(name, is_told))
         fields["vips"] = len(group.vips)
         before = self.state.claim(name)
         held = before if before and before.complete else None
@@ -443,7 +445,7 @@ class Mover:
             return Result(Outcome.NOT_RUNNING, f"group {name} is not claimed on this node: nothing to reload")
         try:
             config = self.config()
-            group = config.group(name)
+            group = self.withheld.rest_of(config.group(name))
             interfaces = self.netdev.read()
         except (ConfigError, NetdevError) as error:
             return Result(Outcome.SUCCESS, f"nothing is changed: {error}")

@@ -2,9 +2,10 @@
 """What the nodes tell each other of their health. Each engine carries it on the way that is open for it anyway."""
 
 import json
-from typing import Collection, Dict, List, NamedTuple, Optional, Sequence, Set
+from typing import Any, Collection, Dict, List, NamedTuple, Optional, Sequence, Set
 
 from cloudvip.base.config import Config
+from cloudvip.base.generation import Generation, decode_generation
 from cloudvip.core.budget import VoluntaryMove, parse_moves
 from cloudvip.core.mover import Mover
 
@@ -16,7 +17,8 @@ class Health(NamedTuple):
     that the node cannot serve. why: the first reason. connections: why it lacks the holder's; empty if it has them.
     ineligible: the groups for which the engine would not choose it, where only the node itself knows that.
     unknown: a probe gave no answer, so `unserved` may be incomplete. in_run: a playbook is at work on the node.
-    moves: its copy of the budget of voluntary moves.
+    moves: its copy of the budget of voluntary moves. generation: of its configuration. groups: the addresses of each
+    group in that configuration; None if left out. held: the groups that it has claimed.
     """
 
     revision: str
@@ -27,6 +29,9 @@ class Health(NamedTuple):
     unknown: bool = False
     in_run: bool = False
     moves: Sequence[VoluntaryMove] = ()
+    generation: Generation = Generation()
+    groups: Optional[Dict[str, List[str]]] = None
+    held: Sequence[str] = ()
 
     def serves(self, group: str) -> bool:
         """Whether the node is known to be able to serve all of a group."""
@@ -38,26 +43,35 @@ class Health(NamedTuple):
 
     def encode(self) -> bytes:
         """For the other nodes."""
-        return json.dumps(self._asdict(), sort_keys=True).encode("ascii")
+        fields = dict(self._asdict(), generation=self.generation._asdict())
+        return json.dumps(fields, sort_keys=True).encode("ascii")
 
 
 def decode(message: bytes) -> Optional[Health]:
     """What Health.encode() has made; None for anything else."""
     try:
         said = json.loads(message.decode("ascii"))
-        unserved = {group: list(map(str, vips)) for group, vips in said["unserved"].items()}
+        # The revision of a version without generations is the fingerprint of its groups.
+        generation = said.get("generation") or Generation(vips=said["revision"])._asdict()
         return Health(
             str(said["revision"]),
-            unserved,
+            _by_group(said["unserved"]),
             str(said["why"]),
             str(said["connections"]),
             tuple(said["ineligible"]),
             unknown=bool(said.get("unknown")),
             in_run=bool(said.get("in_run")),
             moves=parse_moves(said.get("moves", ())),
+            generation=decode_generation(generation),
+            groups=None if said.get("groups") is None else _by_group(said["groups"]),
+            held=tuple(map(str, said.get("held", ()))),
         )
     except (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError):
         return None
+
+
+def _by_group(addresses: Any) -> Dict[str, List[str]]:
+    return {group: list(map(str, vips)) for group, vips in addresses.items()}
 
 
 class Exchange:

@@ -35,6 +35,7 @@ def better(own: Health, others: Dict[str, Health], group: str) -> List[str]:
         name: health
         for name, health in others.items()
         if health.revision == own.revision
+        and not health.generation.lacks(own.generation)
         and not health.unknown
         and group not in health.ineligible
         and health.lacks(group) < own.lacks(group)

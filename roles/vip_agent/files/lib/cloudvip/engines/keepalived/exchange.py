@@ -6,6 +6,7 @@ keepalived ignores them.
 """
 
 import contextlib
+import errno
 import select
 import socket
 from typing import Collection, Dict, Iterable, Iterator, Optional, Set, Tuple
@@ -25,6 +26,8 @@ _WEIGHT, _LAST_CHOICE = "unhealthy-", -201
 _PATIENCE = 2.0
 # Seconds after which a peer that has sent nothing is unknown.
 _SILENCE = 7.0
+# Bytes. A longer message may be fragmented, and then does not fit into the buffer of the peer's keepalived.
+_ONE_PACKET = 1200
 
 
 def _send(channels: Iterable[socket.socket], message: bytes) -> None:
@@ -55,8 +58,12 @@ class Messages(Exchange):
         else:
             self.close()
         faults = [group for group in self._config.vrrp if last_state(state, group) == "FAULT"]
-        answer = _ANSWER + health._replace(ineligible=[*health.ineligible, *faults]).encode()
-        _send(self._channels, answer)
+        health = health._replace(ineligible=[*health.ineligible, *faults])
+        answer = _ANSWER + health.encode()
+        # Only a peer that has missed a change reads the addresses of the groups.
+        is_needed = any(peer.generation.lacks(health.generation) for peer in self.heard().values())
+        is_whole = is_needed or len(answer) <= _ONE_PACKET
+        _send(self._channels, answer if is_whole else _ANSWER + health._replace(groups=None).encode())
         for channel, message in self._receive(seconds):
             if message == _QUESTION:
                 _send([channel], answer)
@@ -67,9 +74,12 @@ class Messages(Exchange):
         self._open()
         self._heard.clear()
         _send(self._channels, _QUESTION)
+        refused = set()
         for channel, message in self._receive(_PATIENCE):
             self._store(channel, message)
-            if len(self._heard) == len(self._channels):
+            if not message:
+                refused.add(self._channels[channel])
+            if len(refused.union(self._heard)) == len(self._channels):
                 break
         return self.heard()
 
@@ -104,7 +114,11 @@ class Messages(Exchange):
         deadline = Deadline(self._mover.clock, seconds)
         while deadline.remaining() > 0:
             for channel in select.select(list(self._channels), [], [], max(0.0, deadline.remaining()))[0]:
-                # A node without keepalived answers with an error.
-                with contextlib.suppress(OSError):
+                try:
                     packet = channel.recv(65535, socket.MSG_DONTWAIT)
+                except OSError as error:
+                    # A node without keepalived answers with this error, which is yielded as an empty message.
+                    if error.errno == errno.ENOPROTOOPT:
+                        yield channel, b""
+                else:
                     yield channel, packet[(packet[0] & 0x0F) * 4 :]

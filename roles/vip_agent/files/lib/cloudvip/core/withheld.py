@@ -1,0 +1,47 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The VIPs that an out-of-date node must not claim, because an up-to-date node serves or has dropped them.
+
+The health service writes the list. It expires, so that the node serves all that it knows once it is alone.
+"""
+
+from typing import Dict, List
+
+from cloudvip.base.clock import Clock
+from cloudvip.base.config import ConfigError
+from cloudvip.base.model import Group
+from cloudvip.base.state import State
+
+_FILE = "withheld"
+# Seconds. That outlasts a restart of the health service on either node.
+_LIFETIME = 10.0
+
+Addresses = Dict[str, List[str]]
+
+
+class Withheld:
+    """The list on one node."""
+
+    def __init__(self, state: State, clock: Clock) -> None:
+        self._state, self._clock = state, clock
+
+    def read(self) -> Addresses:
+        """The addresses that are withheld now, by group."""
+        stored = self._state.read(_FILE)
+        return stored["groups"] if stored and self._clock.uptime() < stored["until"] else {}
+
+    def renew(self, addresses: Addresses) -> None:
+        """Replace the list. Raises OSError."""
+        if any(addresses.values()):
+            self._state.write(_FILE, {"until": self._clock.uptime() + _LIFETIME, "groups": addresses})
+        else:
+            self._state.remove(_FILE)
+
+    def rest_of(self, group: Group) -> Group:
+        """The group without its withheld VIPs. Raises ConfigError if no VIP is left."""
+        addresses = self.read().get(group.name, ())
+        vips = tuple(vip for vip in group.vips if vip.address not in addresses)
+        if addresses and not vips:
+            raise ConfigError(
+                f"this node is out of date: group {group.name} has none of its VIPs any more; run site.yml"
+            )
+        return group._replace(vips=vips)
