@@ -14,6 +14,7 @@ from cloudvip.base.model import Claim, Presence
 from cloudvip.core import checks
 from cloudvip.core.mover import AUDITED, CLAIMS, Mover, observations
 from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, EngineStatus
+from cloudvip.engines.peers import peers
 from cloudvip.engines.registry import ENGINES, quorum
 from cloudvip.report.connections import connections, table_usage
 from cloudvip.report.doctor import cached_node, examine
@@ -90,12 +91,21 @@ def collect(mover: Mover, config: Config) -> Iterator[Family]:
     yield Family("cloudvip_defects", "gauge", text, [Sample(len(verdict.defects))])
     text = "Whether this node has missed a change of the configuration."
     yield Family("cloudvip_out_of_date", "gauge", text, [Sample(int(bool(missed_change(mover, config))))])
+    yield from _maintenance(mover, config)
     yield from _membership(engine, config)
     results = [Sample(int(check.name not in failing), {"check": check.name}) for check in known]
     yield Family("cloudvip_check_success", "gauge", "Whether a health check passes on this node.", results)
     yield from _groups(mover, config)
     yield from _connections(mover, config)
     yield from _token(mover, config)
+
+
+def _maintenance(mover: Mover, config: Config) -> Iterator[Family]:
+    period = mover.maintenance.read()
+    yield Family("cloudvip_maintenance", "gauge", "Whether this node is in maintenance.", [Sample(int(bool(period)))])
+    since = [Sample(period.since, {"reason": period.reason})] if period else []
+    yield Family("cloudvip_maintenance_since_timestamp_seconds", "gauge", "When its maintenance began, and why.", since)
+    yield Family("cloudvip_cluster_nodes", "gauge", "How many nodes the cluster has.", [Sample(1 + len(peers(config)))])
 
 
 def _membership(engine: EngineStatus, config: Config) -> Iterator[Family]:

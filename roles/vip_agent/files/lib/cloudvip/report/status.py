@@ -36,7 +36,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], Verdict]:
     verdict = examine(node)
     engine, votes = node.engine_status, quorum(config)
     warnings = [f for f in verdict.findings if f.level is Level.WARNING and not f.subject.startswith(_SAID)]
-    shared = connections(mover, config)
+    shared, period = connections(mover, config), mover.maintenance.read()
     generation = generation_of(config)
     data = {
         "program_version": VERSION,
@@ -45,6 +45,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], Verdict]:
         **({"fencing": config.fence_agents} if config.fence_agents else {}),
         "failing_checks": node.failing,
         "engine": engine.name,
+        "maintenance": period._asdict() if period else None,
         "would_take_over": verdict.would_take_over,
         # The keys beside it have the others.
         "obstacles": [reason["text"] for reason in verdict.reasons() if reason["kind"] not in (CHECK, UNKNOWN)],

@@ -33,6 +33,7 @@ from cloudvip.report.doctor import (
     router,
     routing,
 )
+from cloudvip.report.doctor.maintenance import with_maintenance
 from cloudvip.report.doctor.node import Node
 from cloudvip.report.verdict import CHECK, ENGINE, NO_ENGINE, UNKNOWN, WOULD_NOT, Verdict
 
@@ -95,7 +96,7 @@ def examine(node: Node) -> Verdict:
             findings.append(failure("configuration", str(error), PLAYBOOK))
         except Exception as error:
             findings.append(failure("program", crash.report(error), crash.REMEDY))
-    return Verdict(findings)
+    return Verdict(with_maintenance(node, findings))
 
 
 def cached_node(mover: Mover, config: Config, held: Optional[Dict[str, Location]] = None) -> Node:

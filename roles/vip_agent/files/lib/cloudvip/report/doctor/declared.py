@@ -35,7 +35,8 @@ def examine(node: Node) -> Iterator[Finding]:
 
 
 def _differences(node: Node, record: Dict[str, Any]) -> Iterator[Finding]:
-    is_standby = any(obstacle.kind == STANDBY for obstacle in node.engine_status.obstacles)
+    kinds = {obstacle.kind for obstacle in node.engine_status.obstacles}
+    is_standby = STANDBY in kinds or node.mover.maintenance.in_force()
     units: List[str] = []
     for role, entry in record.get("converged", {}).items():
         # A former engine stays in the record until a teardown.

@@ -1,0 +1,31 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How maintenance shows in a node's findings."""
+
+from typing import List
+
+from cloudvip.base.findings import Finding, Level, defect
+from cloudvip.core.maintenance import LEAVE
+from cloudvip.engines.engine import MAINTENANCE, NO_MEMBER, STANDBY
+from cloudvip.report.doctor.node import Node
+from cloudvip.report.verdict import ENGINE, WOULD_NOT
+
+SUBJECT = "maintenance"
+
+
+def with_maintenance(node: Node, findings: List[Finding]) -> List[Finding]:
+    """On a node in maintenance, name that as the cause in place of the engine's standby, with the one way back."""
+    period = node.mover.maintenance.in_force()
+    if not period:
+        return findings
+    found = [Finding(Level.FAILURE, ENGINE, f"{WOULD_NOT}this node is {period}", LEAVE, kind=MAINTENANCE)]
+    engine, held = node.engine_status, node.mover.state.claimed_groups()
+    is_withdrawn = any(obstacle.kind in (STANDBY, NO_MEMBER) for obstacle in engine.obstacles)
+    if held or not (is_withdrawn or engine.unknown):
+        text = f"this node still holds {', '.join(held)}" if held else f"{engine.name} has this node in service"
+        found.append(defect(SUBJECT, "is incomplete: " + text, f"cloudvip maintenance on; or {LEAVE}"))
+    for finding in findings:
+        if finding.kind == NO_MEMBER:
+            found.append(finding._replace(remedy=LEAVE, temporary=False))
+        elif not (finding.kind in (STANDBY, MAINTENANCE) and LEAVE in finding.remedy):
+            found.append(finding)
+    return found
