@@ -1,6 +1,12 @@
 ---
 # What site.yml does on the nodes of a cluster that has work.
 
+- name: Note that a run disables the engine, which its role must not take for a person's decision
+  cloudvip.ha.record:
+    role: "{{ cloudvip_model.engine }}"
+    writing: ["/etc/systemd/system/multi-user.target.wants/{{ run_refusals.stopping[0].name }}"]
+  when: run_refusals.stopping | length > 0
+
 # Its engine hears no peer, and would claim the VIPs as soon as the node's configuration had the new address.
 - name: Stop the engine on nodes that have a new address
   ansible.builtin.systemd_service:

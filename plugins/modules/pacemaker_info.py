@@ -54,6 +54,10 @@ services:
     corosync: {state: active, enabled: false, installed: true}
     corosync-qdevice: {state: inactive, enabled: false, installed: true}
     cloudvip-vrrp: {state: inactive, enabled: false, installed: false}
+maintenance:
+  description: Whether C(cloudvip maintenance on) has taken the node out of service.
+  returned: success
+  type: bool
 resources:
   description: The primitive resources of the configuration.
   returned: success
@@ -84,12 +88,14 @@ references:
 
 import contextlib
 import hashlib
+import os
 import re
 from typing import Any, Dict
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils import _cib
+from ..module_utils._maintenance import MAINTENANCE_FILE
 from ..module_utils._unexpected import run_module
 
 SERVICES = ("pacemaker", "corosync", "corosync-qdevice", "cloudvip-vrrp")
@@ -155,6 +161,7 @@ def main() -> None:
         "conf": without_keys(read(f"{module.params['corosync']}/corosync.conf").decode("utf-8", "replace")),
         "running": run("corosync-cmapctl", *IN_FORCE) if runs else "",
         "services": services,
+        "maintenance": os.path.exists(MAINTENANCE_FILE),
         "resources": [],
         "references": [],
     }

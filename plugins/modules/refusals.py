@@ -20,8 +20,8 @@ options:
     description: What to ask about, if the model has it.
     type: list
     elements: str
-    choices: [hooks, elector, networks, kernel, neighbours]
-    default: [hooks, elector, networks, kernel, neighbours]
+    choices: [hooks, elector, networks, kernel, maintenance, neighbours]
+    default: [hooks, elector, networks, kernel, maintenance, neighbours]
 """
 
 EXAMPLES = r"""

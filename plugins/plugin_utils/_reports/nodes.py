@@ -46,6 +46,10 @@ def _vip_problems(
 
 def vip_unsettled(status: Mapping[str, Any], model: Model, node: str) -> list[str]:
     """Return how one node's ``cloudvip status --json`` differs from the inventory."""
+    has_vips = any(vip["local"] == "here" for group in status["groups"].values() for vip in group["vips"])
+    if status.get("maintenance") and not has_vips:
+        # The work on the node may keep it from asking the cloud.
+        return []
     known = {group["name"] for group in model["groups"]}
     problems = [
         f"{node}: {entry['interface']} has {entry['address']} of group {name}, which is no longer configured"

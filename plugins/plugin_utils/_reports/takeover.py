@@ -24,7 +24,7 @@ NO_ELECTOR, NOT_FORWARDING = "silent", "not forwarding"
 ABSENT, NOT_ASKED, NO_ANSWER = "absent", "not asked", "no answer"
 UNHEARD, OTHER_VIPS, CONNECTIONS, QUORUM = "unheard", "other VIPs", "connections", "quorum"
 
-_SITE = "run site.yml"
+_SITE, _LEAVE = "run site.yml", "cloudvip maintenance off"
 
 
 class Occasion(enum.IntEnum):
@@ -142,6 +142,11 @@ def failures(findings: Iterable[Mapping[str, Any]], with_engine: bool) -> list[d
     :param with_engine: false while a run has yet to set up or start the engine
     """
     return [dict(f) for f in findings if f["level"] == "failure" and (with_engine or f["subject"] != "cluster")]
+
+
+def is_out_of_service(findings: Iterable[Mapping[str, Any]]) -> bool:
+    """Tell from ``cloudvip doctor --json`` whether the node is in maintenance."""
+    return any(finding.get("kind") in OUT_OF_SERVICE and _LEAVE in finding["remedy"] for finding in findings)
 
 
 def _reports(status: Status, kind: str) -> bool:

@@ -207,7 +207,8 @@ def _of_cloud(cluster: Cluster) -> Iterator[Problem]:
 
 def _of_defects(cluster: Cluster) -> Iterator[Problem]:
     for node, status in cluster.statuses.items():
-        yield from (Problem(f"{node}: {each['text']}", True, each["remedy"]) for each in status.get("defects", ()))
+        may_heal = not is_excused(cluster, node)
+        yield from (Problem(f"{node}: {each['text']}", may_heal, each["remedy"]) for each in status.get("defects", ()))
 
 
 def _of_revisions(cluster: Cluster) -> Iterator[Problem]:
@@ -234,7 +235,7 @@ def _of_nodes(cluster: Cluster) -> Iterator[Problem]:
             yield Problem(f"{node}: {text}", is_temporary and may_heal, remedy)
     for node, status in cluster.statuses.items() if len(cluster.nodes) > 1 else ():
         if status.get("quorum_problem"):
-            yield Problem(f"{node}: {status['quorum_problem']}", not cluster.absent)
+            yield Problem(f"{node}: {status['quorum_problem']}", not any(is_excused(cluster, n) for n in cluster.nodes))
 
 
 def of_node(cluster: Cluster, node: str) -> Iterator[Problem]:

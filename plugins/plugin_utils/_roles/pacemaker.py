@@ -66,11 +66,12 @@ class Pacemaker(Role):
         """Return the options of the module `pacemaker_cib`."""
         units = [self.task.variable_of(node, "__pacemaker_plan", {}).get("units", "") for node in self._nodes]
         planned = pacemaker_resources(self.model, self.input("revisions"), units)
+        serving = self.internal("plan")["serving"]
         return {
             **planned,
-            "nodes": self._nodes,
-            # Absent nodes stay members. Nodes that have left the inventory are deleted when all others are back.
-            "purge_nodes": len(self._nodes) == len(self.input("nodes")),
+            "nodes": serving,
+            # Absent and stopped nodes stay members. Those that have left the inventory are deleted when all are back.
+            "purge_nodes": len(serving) == len(self.input("nodes")),
             "resource_defaults": self.input("resource_defaults"),
             "properties": {**self.internal("properties"), **planned["properties"], **self.input("properties")},
             "protected_agent": AGENT,
@@ -82,7 +83,8 @@ class Pacemaker(Role):
     @cached_property
     def _prediction(self) -> dict[str, Any]:
         """What the role would do to the CIB. One member finds that out for all."""
-        if self.internal("plan")["members"][:1] != [self.task.node]:
+        planned = self.internal("plan")
+        if [node for node in planned["members"] if node in planned["serving"]][:1] != [self.task.node]:
             return {}
         return self.task.module("cloudvip.ha.pacemaker_cib", self.cib(), check_mode=True)
 

@@ -11,11 +11,14 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any, ClassVar, TypedDict
 
+from ...module_utils._maintenance import MAINTENANCE_FILE
 from ...module_utils._program import fingerprint
 from .._action import Action
 from .._drift import Files, differences, differing, has_old_lists, rendered, role_version
 from .._files import sources
 from .._types import Model
+
+_WANTS = "/etc/systemd/system/multi-user.target.wants/"
 
 
 @dataclass(frozen=True)
@@ -29,6 +32,8 @@ class Declaration:
     :param settings: those of the kernel, each as `NAME = VALUE`
     :param package_lists_age: how many seconds old the lists of apt may be
     :param reasons: differences that the role's plan has found by itself
+    :param leaves_units: whether the role's plan has found the node out of service; `units` may then be in any state
+    :param switch: an engine's unit. The node is out of service in maintenance, or if a person has disabled the unit
     """
 
     role: str
@@ -42,6 +47,8 @@ class Declaration:
     settings: Sequence[str] = ()
     package_lists_age: int | None = None
     reasons: Sequence[str] = ()
+    leaves_units: bool = False
+    switch: str = ""
 
 
 class Drift(TypedDict):
@@ -54,6 +61,7 @@ class Drift(TypedDict):
     :param unloaded: those that a run may have written without living to run their handlers
     :param writing: what the role is to note before it writes, so that the next run knows of these
     :param declared: what the role is to note in the node's record, with its `version`
+    :param leaves_units: whether the node is out of service, so that the role neither starts nor enables its units
     """
 
     found: bool
@@ -67,6 +75,7 @@ class Drift(TypedDict):
     version: str
     declared: dict[str, list[str]]
     declares_anew: bool
+    leaves_units: bool
 
 
 class Role:
@@ -120,7 +129,7 @@ def compare(task: Action, declarations: Sequence[Declaration]) -> list[Drift]:
         {
             "roles": [each.role for each in declarations],
             "package_manager": "auto" if any(each.packages for each in declarations) else None,
-            "checksums": [file["path"] for each in declarations for file in each.files.files],
+            "checksums": [MAINTENANCE_FILE, *(file["path"] for each in declarations for file in each.files.files)],
             "unwanted": [path for each in declarations for path in each.files.absent],
             "programs": {each.program["path"]: each.program["python"] for each in declarations if each.program},
             "units": sorted({unit for each in declarations for unit in (*each.units, *each.stopped_units)}),
@@ -139,7 +148,10 @@ def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> D
         files.append(program["path"])
         if found["programs"][program["path"]] != fingerprint(sources(program["sources"])):
             paths.append(program["path"])
-    others = list(differences(vars(wanted), found))
+    noted = found["converged"][wanted.role]
+    is_switching = _is_switching(wanted, found)
+    leaves_units = wanted.leaves_units or _is_switched_off(wanted.switch, found, is_switching)
+    others = list(differences({**vars(wanted), "units": () if leaves_units else wanted.units}, found))
     reasons = [*wanted.reasons, *(f"{path} differs" for path in paths), *others]
     declared = {"files": files, "units": list(wanted.units), "users": list(wanted.users)}
     noted = found["converged"][wanted.role]
@@ -149,6 +161,7 @@ def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> D
         reasons.append("this version of the role has not run here")
     if unloaded := noted.get("writing", []):
         reasons.append("a run has broken off")
+    links = [_WANTS + wanted.switch] if is_switching else []
     return Drift(
         found=bool(reasons) or (found["has_apt"] and has_old_lists(found["lists_age"], wanted.package_lists_age)),
         reasons=reasons,
@@ -157,9 +170,25 @@ def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> D
         missing=[path for path in paths if found["checksums"].get(path, {}) is None],
         unloaded=unloaded,
         # The agent reads its JSON files whenever it needs them.
-        writing=sorted({*unloaded, *(path for path in paths if not path.endswith(".json"))}),
+        writing=sorted({*unloaded, *links, *(path for path in paths if not path.endswith(".json"))}),
         has_package_lists=found["lists_age"] is not None,
         version=wanted.version,
         declared=declared,
         declares_anew=is_new,
+        leaves_units=leaves_units,
     )
+
+
+def _is_switching(wanted: Declaration, found: Mapping[str, Any]) -> bool:
+    """Tell whether the engine is disabled because a run has yet to enable it, or has disabled it itself.
+
+    Such a run notes the unit's link among the files that it is writing, until the role has converged.
+    """
+    noted = found["converged"][wanted.role]
+    is_set_up = noted.get("version") and all(found["file_states"].get(unit) for unit in wanted.units)
+    return bool(wanted.switch) and (not is_set_up or _WANTS + wanted.switch in noted.get("writing", ()))
+
+
+def _is_switched_off(unit: str, found: Mapping[str, Any], is_switching: bool) -> bool:
+    is_disabled = (found["states"].get(unit), found["file_states"].get(unit)) == ("inactive", "disabled")
+    return bool(unit) and ((is_disabled and not is_switching) or found["checksums"][MAINTENANCE_FILE] is not None)

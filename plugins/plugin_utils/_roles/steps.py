@@ -116,7 +116,10 @@ def examine(task: Action, *, cluster: bool, timeout: int) -> Result:
         answer = task.command(DOCTOR)
         if answer["rc"] not in (0, 1) or not answer["stdout"]:
             raise RefusalError(f"cloudvip doctor has ended with status {answer['rc']}: {answer['stderr']}")
-        failures[:] = takeover.failures(json.loads(answer["stdout"]), with_engine=cluster)
+        findings = json.loads(answer["stdout"])
+        # Such a node proves itself when it returns to service.
+        is_exempt = not cluster and takeover.is_out_of_service(findings)
+        failures[:] = [] if is_exempt else takeover.failures(findings, with_engine=cluster)
         return doctor_awaited({task.node: failures})
 
     if not task.check_mode:

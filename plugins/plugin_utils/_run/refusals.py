@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from typing import Any
 from urllib.parse import urlsplit
 
+from ...module_utils._maintenance import MAINTENANCE_FILE
 from .._action import Action
 from .._agent import hooks, kernel_modules
 from .._agent.routing import cut_off
@@ -54,6 +55,17 @@ def _kernel(task: Action, model: Model) -> None:
             raise RefusalError(problem)
 
 
+def _maintenance(task: Action, model: Model) -> None:
+    """Refuse to change the engine of a node in maintenance: the new engine would put it into service."""
+    site = task.variables["ansible_facts"].get("cloudvip_vnic", {}).get("site") or {}
+    engine = site.get("engine", model["engine"])
+    if engine != model["engine"] and task.command(["test", "-e", MAINTENANCE_FILE])["rc"] == 0:
+        raise RefusalError(
+            f"cloudvip_engine = '{model['engine']}': expected '{engine}' while {task.node} is in maintenance. Run "
+            "cloudvip maintenance off there first. Nothing was touched."
+        )
+
+
 def _neighbours(task: Action, model: Model) -> None:
     """Refuse addresses for which another device answers. One node asks for all."""
     if model["exclusive"] or task.in_play(model["nodes"])[:1] != [task.node]:
@@ -73,7 +85,14 @@ def _neighbours(task: Action, model: Model) -> None:
         raise RefusalError("\n".join(refusals))
 
 
-QUESTIONS = {"hooks": _hooks, "elector": _elector, "networks": _networks, "kernel": _kernel, "neighbours": _neighbours}
+QUESTIONS = {
+    "hooks": _hooks,
+    "elector": _elector,
+    "networks": _networks,
+    "kernel": _kernel,
+    "maintenance": _maintenance,
+    "neighbours": _neighbours,
+}
 
 
 def entry_points(model: Model, known: Mapping[str, str]) -> list[dict[str, Any]]:

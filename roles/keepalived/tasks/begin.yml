@@ -24,7 +24,7 @@
   ansible.builtin.import_tasks: plan.yml
 
 - name: Begin | Start keepalived where a group needs its first master
-  when: __keepalived_plan.first_instances | length > 0
+  when: __keepalived_plan.first_instances | length > 0 and not __keepalived_plan.drift.leaves_units
   vars:
     __keepalived_instances: "{{ __keepalived_plan.first_instances }}"
   block:

@@ -11,9 +11,11 @@
   ansible.builtin.systemd_service:
     name: "{{ __keepalived_consumer }}"
     state: started
-  when: not (ansible_check_mode and __keepalived_installed | default({}) is changed)
+  when:
+    - not __keepalived_plan.drift.leaves_units
+    - not (ansible_check_mode and __keepalived_installed | default({}) is changed)
 
-- name: Start | Start keepalived
+- name: Start | Start keepalived, unless the node is out of service
   ansible.builtin.systemd_service:
     name: "{{ __keepalived_unit }}"
     enabled: true
@@ -21,4 +23,6 @@
   loop: "{{ __keepalived_units }}"
   loop_control:
     loop_var: __keepalived_unit
-  when: not (ansible_check_mode and __keepalived_installed | default({}) is changed)
+  when:
+    - not __keepalived_plan.drift.leaves_units
+    - not (ansible_check_mode and __keepalived_installed | default({}) is changed)

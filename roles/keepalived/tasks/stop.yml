@@ -18,6 +18,11 @@
   register: __keepalived_owner
   become: true
 
+- name: Stop | Note that a run disables keepalived, which the next run must not take for a person's decision
+  cloudvip.ha.record:
+    role: keepalived
+    writing: [/etc/systemd/system/multi-user.target.wants/keepalived.service]
+
 - name: Stop | Stop keepalived and keep it from starting
   ansible.builtin.systemd_service:
     name: keepalived.service

@@ -46,5 +46,6 @@ __keepalived_declared:
   files: "{{ [__keepalived_conf] + __keepalived_files }}"
   users: ["{{ __keepalived_user }}"]
   units: "{{ [__keepalived_consumer] + __keepalived_units }}"
+  switch: keepalived.service
   # The role stops them if they are ours.
   stopped_units: [pacemaker.service, corosync.service]

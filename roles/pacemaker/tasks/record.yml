@@ -11,7 +11,7 @@
       - /var/lib/corosync
       - /var/lib/pacemaker/cib
       - /var/lib/pacemaker/pengine
-    units: "{{ __pacemaker_units + ['corosync.service', 'corosync-qdevice.service', 'pcsd.service'] }}"
+    units: "{{ __pacemaker_units + ['corosync-qdevice.service', 'pcsd.service'] }}"
     watched:
       /var/lib/pacemaker/outdated: the configuration and the key that the node had when the others removed it
   become: true

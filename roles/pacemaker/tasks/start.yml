@@ -16,7 +16,7 @@
     creates: /var/lib/pacemaker/cib/cib.xml
   when: __pacemaker_plan.members | length == 0
 
-- name: Start | Start Pacemaker
+- name: Start | Start Pacemaker, unless the node is out of service
   ansible.builtin.systemd_service:
     name: "{{ __pacemaker_unit }}"
     enabled: true
@@ -24,8 +24,12 @@
   loop: "{{ __pacemaker_units }}"
   loop_control:
     loop_var: __pacemaker_unit
-  when: not (ansible_check_mode and __pacemaker_installed is changed)
+  when:
+    - not __pacemaker_plan.is_out_of_service
+    - not (ansible_check_mode and __pacemaker_installed is changed)
 
 - name: Start | Let the nodes of a new cluster ask the quorum device
   ansible.builtin.include_tasks: quorum_daemon.yml
-  when: __pacemaker_plan.asks_device and __pacemaker_state.services['corosync'].state != 'active'
+  when:
+    - not __pacemaker_plan.is_out_of_service
+    - __pacemaker_plan.asks_device and __pacemaker_state.services['corosync'].state != 'active'

@@ -21,7 +21,7 @@ __pacemaker_files:
   - {src: pacemaker.service.conf.j2, dest: /etc/systemd/system/pacemaker.service.d/cloudvip.conf}
 
 # systemd starts corosync first, because Pacemaker's unit requires it.
-__pacemaker_units: [pacemaker.service]
+__pacemaker_units: [pacemaker.service, corosync.service]
 
 # What else differs between platforms.
 
@@ -84,8 +84,8 @@ __pacemaker_mark: "managed-by: cloudvip.ha.pacemaker"
 # Short names for inputs and results.
 
 __pacemaker_present_nodes: "{{ pacemaker_model.nodes | reject('in', pacemaker_absent_nodes) | list }}"
-# The node that makes the changes that concern the whole cluster.
-__pacemaker_first_node: "{{ __pacemaker_present_nodes | first }}"
+# The node that makes the changes that concern the whole cluster. A node that is out of service may have Pacemaker stopped.
+__pacemaker_first_node: "{{ __pacemaker_plan.serving | default(__pacemaker_present_nodes) | first }}"
 __pacemaker_ids: "{{ __pacemaker_plan.ids }}"
 # Empty if the cluster has none.
 __pacemaker_quorum_device: "{{ pacemaker_model.quorum_device | default('') }}"
@@ -100,5 +100,6 @@ __pacemaker_pcs_password: "{{ pacemaker_pcs_password | default('', true) | strin
 __pacemaker_declared:
   packages: "{{ __pacemaker_packages }}"
   files: "{{ [__pacemaker_corosync_conf] + __pacemaker_files }}"
-  units: "{{ __pacemaker_units }}"
+  units: "{{ __pacemaker_units + (['corosync-qdevice.service'] if __pacemaker_quorum_device else []) }}"
+  leaves_units: "{{ __pacemaker_plan.is_out_of_service }}"
   reasons: "{{ __pacemaker_plan.reasons }}"

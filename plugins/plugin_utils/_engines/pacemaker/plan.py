@@ -11,7 +11,7 @@ from typing import Any
 
 from ..._problems import RefusalError
 from ..._types import Model
-from . import corosync
+from . import corosync, out_of_service
 from .membership import Look, pacemaker_membership
 from .node_ids import corosync_ids
 
@@ -35,6 +35,11 @@ class Cluster:
         self._model, self._states, self._leaving = model, states, leaving
         self._membership = pacemaker_membership(states, model, mark, leaving)
         self.problems: list[str] = self._membership["problems"]
+        members = {node: states[node] for node in self._membership["members"]}
+        self._out_of_service = out_of_service.out_of_service(members)
+        self._stopped = [node for node in self._out_of_service if not out_of_service.runs(states[node])]
+        if model["engine"] == "pacemaker":
+            self.problems += out_of_service.problems(members, self._stopped, model)
 
     def place_of(self, node: str) -> dict[str, Any]:
         """Return whose cluster a node has, and what it needs to be a member."""
@@ -46,6 +51,8 @@ class Cluster:
             "outdated": self._membership["outdated"],
             "members": members,
             "is_running_member": node in members and self._states[node]["running"] != "",
+            "is_out_of_service": node in self._out_of_service,
+            "serving": [name for name in self._states if name not in self._stopped] or list(self._states),
             "needs_key": not set(self._states) <= set(members),
             "key_source": [*members, *self._states][0],
             "uses_device": any("quorum.device." in state["running"] for state in self._states.values()),

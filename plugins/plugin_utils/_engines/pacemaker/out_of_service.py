@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Find the members that a person has taken out of service. A run neither starts their daemons nor waits for them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ..._types import Model
+from . import corosync
+from .resources import AGENT
+
+Look = Mapping[str, Any]
+
+
+def runs(look: Look) -> bool:
+    """Tell whether Pacemaker runs on a node."""
+    return bool(look["services"]["pacemaker"]["state"] == "active")
+
+
+def out_of_service(members: Mapping[str, Look]) -> list[str]:
+    """Return the members that are in maintenance, or whose Pacemaker a person has stopped and disabled.
+
+    :param members: node -> the result of ``pacemaker_info``
+    """
+    # A change of the engine disables Pacemaker on all nodes.
+    is_in_charge = any(map(runs, members.values()))
+    return [node for node, look in members.items() if look.get("maintenance") or (is_in_charge and _is_disabled(look))]
+
+
+def _is_disabled(look: Look) -> bool:
+    services = look["services"]
+    # A new node's unit may be disabled too, but its CIB has no VIP group yet.
+    has_served = any(resource["agent"] == AGENT for resource in look["resources"])
+    is_off = services["pacemaker"]["state"] == "inactive" and not services["pacemaker"]["enabled"]
+    return has_served and is_off and not services["cloudvip-vrrp"]["installed"]
+
+
+def problems(members: Mapping[str, Look], stopped: Sequence[str], model: Model) -> Iterator[str]:
+    """Refuse to add votes while a member is stopped: the running ones could lose their quorum."""
+    running = next((look["running"] for look in members.values() if runs(look)), "")
+    if stopped and running:
+        adds_nodes = len(model["nodes"]) > len(corosync.in_force(running))
+        if adds_nodes or bool(model.get("quorum_device")) != ("quorum.device." in running):
+            yield (
+                f"{', '.join(stopped)}: expected Pacemaker to run there, as this run adds a node or changes the quorum "
+                "device, and the others could lose their quorum meanwhile. Run cloudvip maintenance off there first. "
+                "Nothing was touched."
+            )
