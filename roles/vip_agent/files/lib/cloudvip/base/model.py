@@ -12,7 +12,7 @@ HOLD_DOWN = 600.0
 # ten on a node that has just booted. Meanwhile, programs on the old holder that call a VIP reach their own node.
 LINGER = 30
 # How often an address of a held group that the cloud delivers elsewhere is taken back.
-_RECLAIMS = 3
+RECLAIMS = 3
 
 
 class Presence(enum.Enum):
@@ -155,7 +155,8 @@ class Observation(NamedTuple):
     """One VIP: what should be, and where the cloud and the interface (`local`) each have it.
 
     doubtful: that the cloud has it elsewhere does not show that another node has taken it over. gone: the cloud has
-    nothing that a node could claim. free: it is elsewhere, and no node has claimed it there.
+    nothing that a node could claim. free: it is elsewhere, and no node has claimed it there. foreign: it is with a
+    machine outside of the cluster.
     """
 
     vip: Vip
@@ -167,6 +168,7 @@ class Observation(NamedTuple):
     doubtful: bool = False
     gone: bool = False
     free: bool = False
+    foreign: bool = False
 
 
 class Decision(NamedTuple):
@@ -229,7 +231,7 @@ def may_take_back(count: int, last: float, now: float) -> bool:
 
     At once, and then so rarely that it cannot flap between two nodes that both have a claim.
     """
-    return count == 0 or (count < _RECLAIMS and now - last >= HOLD_DOWN)
+    return count == 0 or (count < RECLAIMS and now - last >= HOLD_DOWN)
 
 
 def _monitor(observations: Sequence[Observation], interrupted: bool, repair: bool, exclusive: bool) -> Decision:
@@ -271,7 +273,8 @@ def _audit(
         return local
     doubt = ", or its answer is out of date" if any(s.doubtful for s in lost) else ""
     reason = f"{'the cloud delivers elsewhere' + doubt if exclusive else 'another node has'}: {_names(lost)}"
-    is_unrivalled = any(s.cloud is Presence.HERE or s.doubtful for s in existing) or all(s.free for s in existing)
+    has_no_peer = all(s.free or s.foreign for s in existing)
+    is_unrivalled = has_no_peer or any(s.cloud is Presence.HERE or s.doubtful for s in existing)
     if len(lost) == len(existing) and not is_unrivalled:
         # Another node has taken the group over (a split cluster, or this node was frozen), or a person has. Taking it
         # back would make it flap, so this node lets go and the cluster decides. Pacemaker treats "not running" and
@@ -281,8 +284,8 @@ def _audit(
         reason = f"the whole group was moved away; {reason} (cloudvip status shows where)"
         return Decision(Outcome.NOT_RUNNING, reason, remove=tuple(s.vip for s in claimed) if repair else ())
     # A part elsewhere was moved by mistake or by a lost change, and a restart would interrupt the rest. It is
-    # taken back only while the cloud still delivers something here, or nothing to anybody: that is what tells it from
-    # a takeover.
+    # taken back only while the cloud still delivers something here, or nothing to another node: that is what tells it
+    # from a takeover.
     # Where the cloud is not exclusive, nobody can take it from the other node.
     held = repair and exclusive and is_unrivalled
     assign = tuple(s.vip for s in lost if held and s.vip.address not in not_again)

@@ -58,6 +58,14 @@ class Answer(NamedTuple):
         # A configuration written by an earlier version names no nodes.
         return not self.exclusive or not self.config.nodes or place.owner in self.config.nodes
 
+    def foreign(self) -> Set[str]:
+        """The VIPs that the cloud delivers to a machine outside of the cluster."""
+        return {
+            address
+            for address, place in self.existing().items()
+            if place.presence is Presence.ELSEWHERE and not place.free and not self.is_with_peer(place)
+        }
+
     def is_doubtful_takeover(self, claim: Claim) -> bool:
         """Whether reads that may be out of date say that another node has all of the group."""
         places = self.existing()

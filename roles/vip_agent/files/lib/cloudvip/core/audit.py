@@ -7,7 +7,18 @@ from typing import Any, Callable, Dict, List, Optional, Sequence, Set, Tuple
 from cloudvip.base import crash
 from cloudvip.base.clock import Deadline, StallGuard
 from cloudvip.base.config import Config
-from cloudvip.base.model import HOLD_DOWN, Claim, Decision, Operation, Outcome, Presence, Vip, decide, may_take_back
+from cloudvip.base.model import (
+    HOLD_DOWN,
+    RECLAIMS,
+    Claim,
+    Decision,
+    Operation,
+    Outcome,
+    Presence,
+    Vip,
+    decide,
+    may_take_back,
+)
 from cloudvip.base.netdev import NetdevError
 from cloudvip.base.state import BusyError
 from cloudvip.clouds.driver import Location
@@ -24,6 +35,8 @@ _LONGEST = 10.0
 _CONTEST = 75.0
 # In what an audit stores: since when reads that may be out of date have said that another node has the group.
 _DOUBTED = "doubted"
+# Also there: which VIPs are no longer taken back, in words.
+_GIVEN_UP = "given_up"
 
 _Split = Callable[[], Dict[str, int]]
 
@@ -75,10 +88,14 @@ def audit(
 
 def _decide(mover: Mover, claim: Claim, answer: Answer, not_again: Optional[Set[str]]) -> Decision:
     """not_again: the addresses that are not to be taken back now; None if nothing is to be changed at all."""
-    free = answer.free(claim)
+    free, foreign = answer.free(claim), answer.foreign()
     seen = [
         s._replace(
-            cloud=place.presence, doubtful=place.doubtful or place.partly, gone=place.gone, free=s.vip.address in free
+            cloud=place.presence,
+            doubtful=place.doubtful or place.partly,
+            gone=place.gone,
+            free=s.vip.address in free,
+            foreign=s.vip.address in foreign,
         )
         for s in observations(None, claim, mover.interfaces())
         for place in [answer.places[s.vip.address]]
@@ -101,6 +118,7 @@ class _Repair:
         self._counts: Dict[str, Any] = self._before.get("reclaims", {})
         self._fields: Dict[str, Any] = {}
         self._is_new = False
+        self._given_up = ""
 
     def run(self, may_send: Callable[[], str]) -> Result:
         """Raises NetdevError and OSError."""
@@ -110,14 +128,16 @@ class _Repair:
         # A read that is out of date and a node that has taken over look the same. To claim again does no harm in the
         # first case, but would make the two halves of a split cluster take the group in turns. To wait suits both.
         is_waiting = answer.is_doubtful_takeover(claim) and (self._may_be_split or bool(self._unreachable()))
-        decision = _decide(mover, claim, answer, set(answer.places) if is_waiting else self._not_again(answer))
+        not_again = self._not_again(answer)
+        decision = _decide(mover, claim, answer, set(answer.places) if is_waiting else not_again)
+        self._given_up = self._describe_given_up(answer, not_again)
         events.note_loss(mover.state, mover.clock, events.TAKEN, name, self._taken(answer))
         if decision.remove:
             return self._let_go(answer, decision.reason)
         unmoved = Unmoved({}, {})
         if config and decision.assign:
             unmoved = mover.move(decision._replace(add=()), [], config, self._deadline, may_send, self._fields)
-            if answer.existing().keys() <= answer.free(claim) & unmoved.failed.keys():
+            if answer.existing().keys() <= (answer.free(claim) | answer.foreign()) & unmoved.failed.keys():
                 # Nobody serves anything, and another node may do better.
                 return self._let_go(answer, "; ".join(unmoved.failed.values()))
         places = self._after(answer, decision.assign, unmoved)
@@ -143,11 +163,25 @@ class _Repair:
     def _not_again(self, answer: Answer) -> Set[str]:
         """The addresses that are not to be taken back now."""
         found = {address for address, (n, last) in self._counts.items() if not may_take_back(n, last, self._now)}
-        # To claim what is here already does no harm, and nothing else would bring back what is not.
-        found -= {address for address, place in answer.places.items() if place.doubtful or place.partly}
+        # To claim what is here already does no harm, and nothing else would bring back what a peer has kept. But a
+        # route that leads out of the cluster is somebody's decision.
+        found -= {
+            address
+            for address, place in answer.places.items()
+            if place.doubtful or (place.partly and answer.is_with_peer(place))
+        }
         found -= answer.free(self._claim)
         # A VIP that changes groups is the other one's, whose holder may hear of it before this node does.
         return found | answer.of_other_groups(self._name)
+
+    def _describe_given_up(self, answer: Answer, not_again: Set[str]) -> str:
+        """Name the VIPs that are elsewhere and have reached the limit of attempts; empty if there are none."""
+        addresses = [
+            address
+            for address, (count, _) in sorted(self._counts.items())
+            if count >= RECLAIMS and address in not_again and address in self._taken(answer)
+        ]
+        return f"gave up taking back {', '.join(addresses)} after {RECLAIMS} attempts" if addresses else ""
 
     def _taken(self, answer: Answer) -> Dict[str, str]:
         """Who has the VIPs that somebody has moved away, in words, by address."""
@@ -205,14 +239,17 @@ class _Repair:
         mover, name, before = self._mover, self._name, self._before
         result = Result(decision.outcome, decision.reason)
         cloud = {address: place.presence.value for address, place in places.items()}
-        problem = "; ".join(filter(None, [decision.reason, *problems, *rivals]))
+        problem = "; ".join(filter(None, [decision.reason, self._given_up, *problems, *rivals]))
         is_new = _log_key(cloud, rivals) != _log_key(before.get("cloud", {}), before.get("rivals", []))
+        is_new = is_new or self._given_up != before.get(_GIVEN_UP, "")
         if decision.assign or "problem" in self._fields or is_new or self._is_new:
             fields = dict(self._fields, vips=len(self._claim.vips), problem=problem)
             mover.finish(Operation.AUDIT, name, result, self._began, fields)
         seen = {"at": self._now, "cloud": cloud, "problem": problem, "reclaims": self._counts}
         if rivals:
             seen["rivals"] = rivals
+        if self._given_up:
+            seen[_GIVEN_UP] = self._given_up
         if is_waiting:
             seen[_DOUBTED] = before.get(_DOUBTED, self._now)
         try:
@@ -225,6 +262,11 @@ class _Repair:
 def is_in_doubt(mover: Mover, name: str) -> bool:
     """Whether the last audit has read that another node has the group, and has neither believed it nor claimed."""
     return _DOUBTED in (mover.state.read(AUDITED + name) or {})
+
+
+def given_up(mover: Mover, name: str) -> str:
+    """Which VIPs of a held group the audit no longer takes back, in words; empty if there are none."""
+    return str((mover.state.read(AUDITED + name) or {}).get(_GIVEN_UP, ""))
 
 
 def _has_pending_work(mover: Mover, claim: Claim, config: Config) -> bool:
