@@ -12,6 +12,7 @@ from lab.probe import Probe, plan_targets
 from tests.lab.canary import traces
 from tests.lab.conftest import example, other, wait_until
 from tests.lab.inventories import extra
+from tests.lab.scene import FORGET_FAILURES
 from tests.lab.test_share import remove_disk, smb
 
 pytestmark = pytest.mark.thorough
@@ -61,6 +62,7 @@ def split(lab):
     """Cut the nodes off from each other, and insist that only the standby is switched off. Returns the holder."""
     wait_for_standby(lab)
     serving, since = holder(lab), time.monotonic_ns()
+    lab.sh(serving, FORGET_FAILURES)
     process = lab.sh(serving, "systemctl show --property=MainPID smbd")
     targets = plan_targets(lab.control.status())
     with Probe(targets) as probe:

@@ -10,6 +10,8 @@ from cloudvip.base.model import Group
 
 CONFIG_FILE = "/etc/cloudvip/config.json"
 CHECKS_FILE = "/etc/cloudvip/checks.json"
+# While this file exists, all checks pass for keepalived. Its user cannot read /run/cloudvip.
+CHECKS_MUTED = "/run/cloudvip-health/checks-muted"
 _GROUP_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.-]*\Z")
 _MAC = re.compile(r"[0-9a-f]{2}(:[0-9a-f]{2}){5}\Z")
 

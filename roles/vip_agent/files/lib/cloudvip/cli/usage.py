@@ -26,7 +26,7 @@ def check_options() -> argparse.ArgumentParser:
     """What `cloudvip check` can be told."""
     options = argparse.ArgumentParser(add_help=False)
     options.add_argument("name", metavar="NAME", nargs="?")
-    text = "pass if there is no such check: whoever asks may not know yet that it was taken away"
+    text = "for keepalived: also pass if there is no such check any more, or while flap damping keeps the groups here"
     options.add_argument("--optional", action="store_true", help=text)
     text = "try the checks of this file, in the form of checks.json, instead of those in effect"
     options.add_argument("--file", default=CHECKS_FILE, help=text)

@@ -127,6 +127,13 @@ class Engine(abc.ABC):
         del node, before
         return iter(())
 
+    def apply_damping(self, mover: Mover, config: Config) -> None:
+        """Keep the engine from acting on the failures that core/damping.py suppresses. Raises OSError.
+
+        The health service calls this in every round.
+        """
+        del mover, config
+
     def exchange(self, mover: Mover, config: Config) -> Exchange:
         """How the nodes tell each other of their health; not at all with an engine that could not act on it."""
         return Exchange(mover, config)

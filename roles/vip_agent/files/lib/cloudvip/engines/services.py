@@ -11,6 +11,7 @@ from cloudvip.base import crash
 from cloudvip.base.config import ConfigError
 from cloudvip.base.process import ProcessError
 from cloudvip.base.systemd import RUNNING, Systemctl, Unit, systemctl
+from cloudvip.core.damping import SERVICE, GroupDamping
 from cloudvip.core.mover import Mover
 from cloudvip.core.service_check import CHECK_PAUSE, Health, ServiceHealth
 from cloudvip.core.services import Service, configured
@@ -62,7 +63,11 @@ class ServiceRunner:
         before = state.read(_FAILED_OVER + self._group) if failed else None
         if not failed or (before and now < before.get("at", 0.0) + _HOLD_DOWN):
             return ""
+        damping = GroupDamping(self._mover, self._group, SERVICE)
+        if damping.until():
+            return ""
         state.write(_FAILED_OVER + self._group, {"at": now})
+        damping.record()
         return failed
 
     def _services(self) -> List[Service]:

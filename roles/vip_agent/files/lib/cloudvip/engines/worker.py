@@ -133,7 +133,7 @@ class GroupWorker:
             if self._held():
                 # The audits retry a pending VIP. Claiming all VIPs again and again would use up the rate limit.
                 return self._presences() == {Presence.HERE}
-            self._step_down()
+            self._step_down_for_claim()
             return False
         if task is Task.CHECK:
             if not mover.exclusive():
@@ -180,6 +180,9 @@ class GroupWorker:
 
     def _step_down(self) -> None:
         """Have another node elected, because this one cannot serve the group. By default, this one tries again."""
+
+    def _step_down_for_claim(self) -> None:
+        """The same, because the claim has failed."""
 
     def _step_down_for_service(self) -> None:
         """The same, because an essential service has failed."""

@@ -16,6 +16,7 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.netlink import Changes
 from cloudvip.core.budget import Budget
+from cloudvip.core.damping import damped_groups
 from cloudvip.core.mover import Mover
 from cloudvip.core.router.settings import routing_of
 from cloudvip.core.run_lease import is_in_run
@@ -72,7 +73,7 @@ class Watcher:
     """What one node does while its configuration and its engine stay the same."""
 
     def __init__(self, mover: Mover, config: Config, engine: Engine, exchange: Exchange) -> None:
-        self._mover, self._config, self._exchange = mover, config, exchange
+        self._mover, self._config, self._engine, self._exchange = mover, config, engine, exchange
         self._health = Health("", {}, "", "")
         self._due = 0.0
         self._give_way = GiveWay(mover, config, engine)
@@ -81,6 +82,7 @@ class Watcher:
     def step(self, has_changed: bool) -> None:
         """Do one round. has_changed: the kernel has told of a change. Raises ConfigError and OSError."""
         mover, config = self._mover, self._config
+        self._engine.apply_damping(mover, config)
         others = self._exchange.heard()
         # A peer's defect may be this node's too, and the kernel does not report every change. So look again before
         # the peer relies on this node's health, and before confirming its move.
@@ -93,7 +95,8 @@ class Watcher:
         shared = connections(mover, config) or {"problem": "", "running": True}
         behind = [] if shared["running"] else config.routed
         # A holder is never marked: the engine might then move its group to a node whose health is unknown.
-        last_choice = {*self._health.unserved, *behind}.difference(mover.state.claimed_groups())
+        unfit = {*self._health.unserved, *behind, *damped_groups(mover, config)}
+        last_choice = unfit.difference(mover.state.claimed_groups())
         own = own._replace(connections=shared["problem"], moves=Budget(mover).moves())
         self._exchange.tell(own, last_choice, _ROUND)
 

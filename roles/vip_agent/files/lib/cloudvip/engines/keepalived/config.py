@@ -47,6 +47,12 @@ def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = IN
     return True
 
 
+def preempts() -> bool:
+    """Whether keepalived takes a group back from a master of lower priority. Raises OSError."""
+    with open(KEEPALIVED, encoding="utf-8", errors="replace") as stream:
+        return "preempt_delay " in stream.read()
+
+
 def election_seconds(path: str = KEEPALIVED) -> float:
     """Within how many seconds after its start keepalived is master if it hears nobody. Raises OSError."""
     with open(path, encoding="utf-8", errors="replace") as stream:

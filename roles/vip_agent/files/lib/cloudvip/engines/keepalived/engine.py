@@ -21,6 +21,7 @@ from cloudvip.engines.engine import (
 from cloudvip.engines.exchange import Exchange
 from cloudvip.engines.keepalived.adverts import Adverts, has_socket, listen
 from cloudvip.engines.keepalived.config import KEEPALIVED
+from cloudvip.engines.keepalived.damping import mute_checks
 from cloudvip.engines.keepalived.exchange import Messages
 from cloudvip.engines.keepalived.steering import VrrpSteering, stand_aside
 from cloudvip.engines.keepalived.worker import has_stepped_down, last_state
@@ -68,6 +69,11 @@ class Keepalived(Engine):
     def stand_aside(self, mover: Mover, config: Config, group: str, ready: Callable[[], None]) -> None:
         """In the same way."""
         stand_aside(mover, config, group, ready)
+
+    def apply_damping(self, mover: Mover, config: Config) -> None:
+        """Only for health checks: the consumer damps the services itself."""
+        del config
+        mute_checks(mover)
 
     def exchange(self, mover: Mover, config: Config) -> Exchange:
         """By messages beside the adverts."""

@@ -8,6 +8,7 @@ from cloudvip.base.model import Group, Presence
 from cloudvip.base.state import State
 from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived import adverts
+from cloudvip.engines.keepalived.damping import count_failed_claim, count_fault
 from cloudvip.engines.peers import peers
 from cloudvip.engines.worker import GroupWorker
 
@@ -30,6 +31,13 @@ _HANDOVER = "handover"
 
 class VrrpWorker(GroupWorker):
     """Steps down by putting the group's VRRP instance into FAULT."""
+
+    def demote(self, spare: float = 0.0, planned: bool = False) -> None:
+        """Release first, and then count an unplanned loss of the group for the flap damping."""
+        claim = self._mover.state.claim(self._name) if self.schedule.master and not planned else None
+        super().demote(spare, planned)
+        if claim:
+            count_fault(self._mover, claim)
 
     def _is_told(self, _old: Group, new: Group) -> bool:
         return last_state(self._mover.state, new.name) not in ("", "DELETED")
@@ -80,6 +88,10 @@ class VrrpWorker(GroupWorker):
         while not state.has_claim(self._name) and self._presences() <= {Presence.UNKNOWN}:
             clock.sleep(_FAULT_SECONDS)
         state.write(WEIGHT + self._name, NEUTRAL)
+
+    def _step_down_for_claim(self) -> None:
+        count_failed_claim(self._mover, self._name)
+        self._step_down()
 
     def _step_down_for_service(self) -> None:
         if self._mover.exclusive():

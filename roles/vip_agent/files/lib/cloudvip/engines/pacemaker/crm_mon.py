@@ -11,6 +11,8 @@ from cloudvip.engines.engine import MAINTENANCE, NO_MEMBER, NO_QUORUM, SETUP, ST
 
 _AGENT, _UNIT_AGENT = "ocf:cloudvip:vips", "ocf:cloudvip:unit"
 SERVICE = "cloudvip.service."
+# Prefix of the resource group that has the essential services of a VIP group.
+SERVICES = "cloudvip.services."
 DEVICE = "cloudvip-fence"
 _SECONDS = 5.0
 
@@ -62,7 +64,7 @@ def read(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
             yield Obstacle(text, f"repair it, and then: crm_resource --resource {name} --cleanup")
         if name.startswith(SERVICE) and name in bans:
             yield _ban(name, bans[name])
-    yield from (_ban(name, ban) for name, ban in bans.items() if name.startswith("cloudvip.services."))
+    yield from (_ban(name, ban) for name, ban in bans.items() if name.startswith(SERVICES))
     for resource in vip_resources(seen):
         name = resource.get("id", "")
         change = f"crm_resource --resource {name}"
@@ -105,6 +107,13 @@ def agents(seen: ElementTree.Element) -> Iterator[Agent]:
         if name.startswith(SERVICE) and _agent_of(resource) != _UNIT_AGENT:
             state = "FAILED" if resource.get("failed") == "true" else resource.get("role", "")
             yield Agent(name[len(SERVICE) :], _agent_of(resource), _attributes(resource, "node").get("name", ""), state)
+
+
+def service_failures(seen: ElementTree.Element, group: str, node: str) -> List[str]:
+    """The essential services of a VIP group that Pacemaker no longer starts on a node, each with its last failure."""
+    members = {member.get("id") for member in seen.findall(f"resources/group[@id='{SERVICES}{group}']/resource")}
+    history = seen.findall(f"node_history/node[@name='{node}']/resource_history")
+    return [f"{e.get('id')} {e.get('last-failure')}" for e in history if e.get("id") in members and _has_failed(e)]
 
 
 def _has_failed(entry: ElementTree.Element) -> bool:

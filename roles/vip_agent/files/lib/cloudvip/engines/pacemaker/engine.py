@@ -95,6 +95,12 @@ class Pacemaker(Engine):
         """Those of corosync."""
         return quorum(config)
 
+    def apply_damping(self, mover: Mover, config: Config) -> None:
+        """Only for services: the resource agent damps the health checks itself."""
+        from cloudvip.engines.pacemaker.damping import damp_services
+
+        damp_services(mover, config)
+
     def exchange(self, mover: Mover, config: Config) -> Exchange:
         """By node attributes."""
         return Attributes(mover, config)

@@ -10,7 +10,7 @@ from cloudvip.base import crash, process
 from cloudvip.base.clock import StallGuard
 from cloudvip.base.config import ConfigError, is_group_name
 from cloudvip.base.model import Operation, Outcome
-from cloudvip.base.state import FAILURES, State
+from cloudvip.base.state import FAILURES, TROUBLE, State
 from cloudvip.core.events import record_failure
 from cloudvip.core.mover import Mover, Result
 
@@ -124,6 +124,7 @@ def _monitor(mover: Mover, group: str, environment: Mapping[str, str]) -> Result
 def _watch(mover: Mover, group: str, seconds: float) -> Result:
     """Run the checks of a node that serves the group, to see whether one has failed too often in a row."""
     from cloudvip.core.checks import failing, load
+    from cloudvip.core.damping import CHECK, GroupDamping
 
     try:
         checks = load(mover.checks_file)
@@ -134,12 +135,21 @@ def _watch(mover: Mover, group: str, seconds: float) -> Result:
         mover.log.warning(f"monitor {group}: the checks are not known to pass: {error}")
         return Result(Outcome.SUCCESS)
     fallen = any(counts.get(check.name, 0) >= check.fall for check in checks)
-    outcome = Outcome.FAILED if fallen else Outcome.SUCCESS
     problem = _words({f"{name}, failure {counts[name]} in a row": reason for name, reason in reasons.items()})
+    damping = GroupDamping(mover, group, CHECK)
+    # The monitor may run again before Pacemaker stops the group, and must then neither count again nor pass.
+    is_new = fallen and mover.state.read(TROUBLE + group) is None
+    if is_new and damping.until():
+        if any(counts.get(check.name, 0) == check.fall for check in checks):
+            mover.log.decision(Operation.MONITOR.value, group, "success", problem=f"{problem}; {damping.reason()}")
+        return Result(Outcome.SUCCESS, problem)
+    outcome = Outcome.FAILED if fallen else Outcome.SUCCESS
     if problem:
         mover.log.decision(Operation.MONITOR.value, group, outcome.name.lower(), problem=problem)
     if fallen:
         record_failure(mover.state, group, problem)
+    if is_new:
+        damping.record()
     return Result(outcome, problem)
 
 

@@ -5,19 +5,13 @@ import time
 from typing import Dict, List, Set, Tuple
 from xml.etree import ElementTree
 
-from cloudvip.base import process
 from cloudvip.base.process import ProcessError
-from cloudvip.engines.pacemaker import crm_mon
+from cloudvip.engines.pacemaker import constraints, crm_mon
 from cloudvip.engines.steering import MoveError, Progress, Steering
 
-_SECONDS = 10.0
 # Seconds after which Pacemaker ignores the constraint, in case this node dies in the middle.
 _LIFETIME = 600
 _ALWAYS = ("INFINITY", "+INFINITY", "1000000")
-
-
-def _cibadmin(*arguments: str) -> bytes:
-    return process.run(["cibadmin", *arguments, "--scope", "constraints"], timeout=_SECONDS)
 
 
 class PacemakerSteering(Steering):
@@ -37,7 +31,8 @@ class PacemakerSteering(Steering):
 
     def _choose(self, seen: ElementTree.Element, wanted: str) -> str:
         """The node that is wanted, or else the best one. Raises MoveError unless the cluster would start it there."""
-        locations = ElementTree.fromstring(_cibadmin("--query")).findall(f"rsc_location[@rsc='{self._resource}']")
+        section = ElementTree.fromstring(constraints.cibadmin("--query"))
+        locations = section.findall(f"rsc_location[@rsc='{self._resource}']")
         preferred = {c.get("node") for c in locations if c.get("id") == self._resource + "-prefers"}
         others = [name for name in (n.get("name", "") for n in seen.findall("nodes/node")) if name != self.source]
         reasons: List[str] = []
@@ -57,14 +52,7 @@ class PacemakerSteering(Steering):
 
     def begin(self) -> None:
         """Unlike `crm_resource --move` and `--clear`, this touches no constraint that a person has made."""
-        name, end = self._constraint, time.strftime("%Y-%m-%d %H:%M:%SZ", time.gmtime(time.time() + _LIFETIME))
-        location = ElementTree.Element("rsc_location", id=name, rsc=self._resource)
-        rule = ElementTree.SubElement(location, "rule", id=name + ".rule", score="INFINITY")
-        ElementTree.SubElement(
-            rule, "expression", id=name + ".node", attribute="#uname", operation="eq", value=self.target
-        )
-        ElementTree.SubElement(rule, "date_expression", id=name + ".end", operation="lt", end=end)
-        _cibadmin("--modify", "--allow-create", "--xml-text", ElementTree.tostring(location, "unicode"))
+        constraints.put(self._constraint, self._resource, self.target, "INFINITY", time.time() + _LIFETIME)
 
     def progress(self) -> Progress:
         """By crm_mon."""
@@ -84,7 +72,7 @@ class PacemakerSteering(Steering):
 
     def end(self) -> None:
         """The stickiness keeps the group where it is then."""
-        _cibadmin("--delete", "--xml-text", f'<rsc_location id="{self._constraint}"/>')
+        constraints.delete(self._constraint)
 
 
 def _listed(texts: List[str]) -> str:
