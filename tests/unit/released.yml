@@ -1,7 +1,7 @@
 ---
-# What users can call in the released versions, commits d1d1889, 766c948 and 00ddd675. An input that is `required` there
-# may become optional, and not the reverse. NAME=VALUE is a value that an input may have. What is documented as internal
-# is not promised.
+# What users can call in the released versions, commits d1d1889, 766c948, 00ddd675 and 41aa3d85. An input that is
+# `required` there may become optional, and not the reverse. NAME=VALUE is a value that an input may have. What is
+# documented as internal is not promised.
 variables:
   [cloudvip_absent_nodes, cloudvip_aws_ca_bundle, cloudvip_aws_config_file, cloudvip_aws_iam,
    cloudvip_aws_metadata_url, cloudvip_aws_node_endpoint, cloudvip_aws_profile,
@@ -16,7 +16,8 @@ variables:
    cloudvip_openstack_config_file, cloudvip_openstack_metadata_url, cloudvip_openstack_region,
    cloudvip_openstack_security, cloudvip_pods, cloudvip_profile, cloudvip_quorum_device,
    cloudvip_secure_logging, cloudvip_services, cloudvip_sync_connections, cloudvip_vips,
-   cloudvip_virtual_router_ids]
+   cloudvip_virtual_router_ids, cloudvip_aws_disposable_instance_store, cloudvip_former_nodes,
+   cloudvip_forwarding, cloudvip_oci_iam]
 playbooks:
   [site.yml, playbooks/doctor.yml, playbooks/drill.yml, playbooks/fence_agent.yml,
    playbooks/history.yml, playbooks/move.yml, playbooks/remove_node.yml, playbooks/site.yml,
@@ -26,7 +27,7 @@ extra_variables:
   drill.yml:
     [drill_connections, drill_flows, drill_group, drill_kind, drill_port, drill_prober, drill_report,
      drill_server]
-  move.yml: [move_group, move_to]
+  move.yml: [move_force, move_group, move_to]
   remove_node.yml: [cloudvip_removed_node]
   teardown.yml: [cloudvip_teardown]
 plugins: [callback/summary.py, lookup/template.py]
@@ -35,23 +36,43 @@ roles:
     main:
       optional:
         [aws_model, aws_nodes, aws_absent_nodes, aws_profile, aws_config_file, aws_ca_bundle,
-         aws_timeout, aws_route_tables, aws_security, aws_iam]
+         aws_timeout, aws_route_tables, aws_security, aws_iam, aws_former_nodes,
+         aws_disposable_instance_store, aws_node_endpoint]
     references:
-      optional: [aws_nodes, aws_absent_nodes]
+      optional:
+        [aws_nodes, aws_absent_nodes, aws_model, aws_former_nodes, aws_profile, aws_config_file,
+         aws_ca_bundle, aws_timeout, aws_route_tables, aws_security, aws_iam,
+         aws_disposable_instance_store, aws_node_endpoint]
     absent:
       optional:
         [aws_model, aws_nodes, aws_absent_nodes, aws_profile, aws_config_file, aws_ca_bundle,
-         aws_timeout, aws_route_tables]
+         aws_timeout, aws_route_tables, aws_former_nodes, aws_security, aws_iam,
+         aws_disposable_instance_store, aws_node_endpoint]
     permissions:
       optional: [aws_iam]
     remove:
       optional:
         [aws_model, aws_nodes, aws_absent_nodes, aws_profile, aws_config_file, aws_ca_bundle,
-         aws_timeout, aws_security, aws_iam]
+         aws_timeout, aws_security, aws_iam, aws_former_nodes, aws_route_tables,
+         aws_disposable_instance_store, aws_node_endpoint]
     assumptions:
       required: [aws_free_address]
+      optional: [aws_nodes, aws_absent_nodes, aws_profile, aws_config_file, aws_ca_bundle, aws_timeout]
+    members:
       optional:
-        [aws_nodes, aws_absent_nodes, aws_profile, aws_config_file, aws_ca_bundle, aws_timeout]
+        [aws_model, aws_nodes, aws_absent_nodes, aws_former_nodes, aws_profile, aws_config_file,
+         aws_ca_bundle, aws_timeout, aws_route_tables, aws_security, aws_iam,
+         aws_disposable_instance_store, aws_node_endpoint]
+    removable:
+      optional:
+        [aws_model, aws_nodes, aws_absent_nodes, aws_former_nodes, aws_profile, aws_config_file,
+         aws_ca_bundle, aws_timeout, aws_route_tables, aws_security, aws_iam,
+         aws_disposable_instance_store, aws_node_endpoint]
+    examine:
+      optional:
+        [aws_model, aws_nodes, aws_absent_nodes, aws_former_nodes, aws_profile, aws_config_file,
+         aws_ca_bundle, aws_timeout, aws_route_tables, aws_security, aws_iam,
+         aws_disposable_instance_store, aws_node_endpoint]
   external:
     main:
       optional: [external_model]
@@ -92,13 +113,14 @@ roles:
          node_profile, node_fencing, node_fencing_cloud, node_fencing_tag, node_quorum_device,
          node_elector, node_checks, node_notify, node_services, node_virtual_router_ids,
          node_metadata_url, node_openstack_metadata_url, node_linger, node_sync_connections,
-         node_fence_device, node_elector_tls]
+         node_fence_device, node_elector_tls, node_forwarding]
     fit:
       optional:
         [node_cluster, node_nodes, node_absent_nodes, node_vips, node_pods, node_engine, node_cloud,
          node_profile, node_fencing, node_fencing_cloud, node_fencing_tag, node_quorum_device,
          node_elector, node_checks, node_notify, node_services, node_virtual_router_ids,
-         node_leaving_node, node_linger, node_sync_connections, node_fence_device, node_elector_tls]
+         node_leaving_node, node_linger, node_sync_connections, node_fence_device, node_elector_tls,
+         node_forwarding]
     only_vips:
       optional: [node_cluster, node_nodes, node_absent_nodes]
     model:
@@ -106,7 +128,7 @@ roles:
         [node_cluster, node_nodes, node_absent_nodes, node_vips, node_pods, node_engine, node_cloud,
          node_profile, node_fencing, node_fencing_cloud, node_fencing_tag, node_quorum_device,
          node_elector, node_checks, node_notify, node_services, node_virtual_router_ids, node_linger,
-         node_sync_connections, node_fence_device, node_elector_tls]
+         node_sync_connections, node_fence_device, node_elector_tls, node_forwarding]
     neighbours:
       optional: [node_nodes, node_absent_nodes, node_model]
     forwarding:
@@ -116,25 +138,36 @@ roles:
     without_vips:
       optional: [node_nodes, node_absent_nodes]
     remove: {}
+    running:
+      optional:
+        [node_engine, node_cloud, node_profile, node_linger, node_sync_connections, node_forwarding,
+         node_pods, node_fencing, node_fence_device, node_fencing_cloud, node_fencing_tag,
+         node_quorum_device, node_elector, node_elector_tls, node_checks, node_notify, node_services,
+         node_virtual_router_ids, node_cluster, node_nodes, node_absent_nodes, node_vips]
   oci:
     main:
       optional:
         [oci_model, oci_nodes, oci_absent_nodes, oci_config_file, oci_config_profile, oci_auth_type,
          oci_region, oci_endpoint, oci_identity_endpoint, oci_ca_bundle, oci_tenancy_id,
-         oci_compartment_id, oci_instance_ids, oci_cluster, oci_dynamic_group, oci_timeout,
-         oci_domain, oci_security, oci_network_security_group, oci_engine, oci_engine=pacemaker,
-         oci_engine=keepalived, oci_engine=external, oci_policy, oci_whole_verbs]
+         oci_compartment_id, oci_instance_ids, oci_cluster, oci_dynamic_group, oci_timeout, oci_domain,
+         oci_security, oci_network_security_group, oci_engine, oci_engine=pacemaker,
+         oci_engine=keepalived, oci_engine=external, oci_policy, oci_whole_verbs, oci_former_nodes,
+         oci_iam]
     references:
       optional:
         [oci_model, oci_nodes, oci_absent_nodes, oci_config_file, oci_config_profile, oci_auth_type,
          oci_region, oci_endpoint, oci_identity_endpoint, oci_ca_bundle, oci_timeout,
-         oci_compartment_id]
+         oci_compartment_id, oci_former_nodes, oci_tenancy_id, oci_instance_ids, oci_cluster,
+         oci_dynamic_group, oci_domain, oci_security, oci_network_security_group, oci_engine,
+         oci_engine=pacemaker, oci_engine=keepalived, oci_engine=external, oci_policy, oci_iam,
+         oci_whole_verbs]
     absent:
       optional:
         [oci_model, oci_nodes, oci_absent_nodes, oci_config_file, oci_config_profile, oci_auth_type,
          oci_region, oci_endpoint, oci_identity_endpoint, oci_ca_bundle, oci_timeout,
          oci_compartment_id, oci_network_security_group, oci_engine, oci_engine=pacemaker,
-         oci_engine=keepalived, oci_engine=external]
+         oci_engine=keepalived, oci_engine=external, oci_former_nodes, oci_tenancy_id, oci_instance_ids,
+         oci_cluster, oci_dynamic_group, oci_domain, oci_security, oci_policy, oci_iam, oci_whole_verbs]
     pods:
       optional:
         [oci_config_file, oci_config_profile, oci_auth_type, oci_region, oci_endpoint,
@@ -143,20 +176,43 @@ roles:
     permissions:
       optional:
         [oci_config_file, oci_config_profile, oci_auth_type, oci_region, oci_endpoint,
-         oci_identity_endpoint, oci_ca_bundle, oci_timeout, oci_nodes, oci_absent_nodes,
-         oci_tenancy_id, oci_compartment_id, oci_cluster, oci_dynamic_group, oci_domain]
+         oci_identity_endpoint, oci_ca_bundle, oci_timeout, oci_nodes, oci_absent_nodes, oci_tenancy_id,
+         oci_compartment_id, oci_cluster, oci_dynamic_group, oci_domain, oci_iam]
     assumptions:
       required: [oci_free_address]
       optional:
         [oci_config_file, oci_config_profile, oci_auth_type, oci_region, oci_endpoint,
          oci_identity_endpoint, oci_ca_bundle, oci_timeout, oci_nodes]
     removable:
-      optional: [oci_absent_nodes, oci_model, oci_nodes, oci_timeout]
+      optional:
+        [oci_absent_nodes, oci_model, oci_nodes, oci_timeout, oci_former_nodes, oci_config_file,
+         oci_config_profile, oci_auth_type, oci_region, oci_endpoint, oci_identity_endpoint,
+         oci_ca_bundle, oci_tenancy_id, oci_compartment_id, oci_instance_ids, oci_cluster,
+         oci_dynamic_group, oci_domain, oci_security, oci_network_security_group, oci_engine,
+         oci_engine=pacemaker, oci_engine=keepalived, oci_engine=external, oci_policy, oci_iam,
+         oci_whole_verbs]
     remove:
       optional:
         [oci_absent_nodes, oci_cluster, oci_compartment_id, oci_dynamic_group, oci_engine,
          oci_engine=pacemaker, oci_engine=keepalived, oci_engine=external, oci_model,
-         oci_network_security_group, oci_nodes, oci_policy, oci_tenancy_id, oci_timeout]
+         oci_network_security_group, oci_nodes, oci_policy, oci_tenancy_id, oci_timeout,
+         oci_former_nodes, oci_config_file, oci_config_profile, oci_auth_type, oci_region, oci_endpoint,
+         oci_identity_endpoint, oci_ca_bundle, oci_instance_ids, oci_domain, oci_security, oci_iam,
+         oci_whole_verbs]
+    members:
+      optional:
+        [oci_model, oci_nodes, oci_absent_nodes, oci_former_nodes, oci_config_file, oci_config_profile,
+         oci_auth_type, oci_region, oci_endpoint, oci_identity_endpoint, oci_ca_bundle, oci_tenancy_id,
+         oci_compartment_id, oci_instance_ids, oci_cluster, oci_dynamic_group, oci_timeout, oci_domain,
+         oci_security, oci_network_security_group, oci_engine, oci_engine=pacemaker,
+         oci_engine=keepalived, oci_engine=external, oci_policy, oci_iam, oci_whole_verbs]
+    examine:
+      optional:
+        [oci_model, oci_nodes, oci_absent_nodes, oci_former_nodes, oci_config_file, oci_config_profile,
+         oci_auth_type, oci_region, oci_endpoint, oci_identity_endpoint, oci_ca_bundle, oci_tenancy_id,
+         oci_compartment_id, oci_instance_ids, oci_cluster, oci_dynamic_group, oci_timeout, oci_domain,
+         oci_security, oci_network_security_group, oci_engine, oci_engine=pacemaker,
+         oci_engine=keepalived, oci_engine=external, oci_policy, oci_iam, oci_whole_verbs]
   oci_cli:
     main:
       optional:
@@ -169,15 +225,17 @@ roles:
         [openstack_model, openstack_nodes, openstack_absent_nodes, openstack_cluster, openstack_cloud,
          openstack_config_file, openstack_region, openstack_timeout, openstack_security,
          openstack_security_group, openstack_fencing_cloud, openstack_secure_logging,
-         openstack_external_network, openstack_access_rules]
+         openstack_external_network, openstack_access_rules, openstack_former_nodes]
     references:
       optional:
         [openstack_model, openstack_nodes, openstack_absent_nodes, openstack_cluster, openstack_cloud,
-         openstack_config_file, openstack_region, openstack_timeout, openstack_external_network]
+         openstack_config_file, openstack_region, openstack_timeout, openstack_external_network,
+         openstack_former_nodes, openstack_security, openstack_security_group]
     absent:
       optional:
         [openstack_model, openstack_nodes, openstack_absent_nodes, openstack_cluster, openstack_cloud,
-         openstack_config_file, openstack_region, openstack_timeout, openstack_security_group]
+         openstack_config_file, openstack_region, openstack_timeout, openstack_security_group,
+         openstack_former_nodes, openstack_security, openstack_external_network]
     permissions:
       optional:
         [openstack_nodes, openstack_absent_nodes, openstack_cluster, openstack_vips, openstack_engine,
@@ -186,7 +244,23 @@ roles:
     remove:
       optional:
         [openstack_absent_nodes, openstack_cluster, openstack_model, openstack_nodes,
-         openstack_security_group, openstack_timeout]
+         openstack_security_group, openstack_timeout, openstack_former_nodes, openstack_cloud,
+         openstack_config_file, openstack_region, openstack_security, openstack_external_network]
+    removable:
+      optional:
+        [openstack_model, openstack_nodes, openstack_absent_nodes, openstack_former_nodes,
+         openstack_cluster, openstack_cloud, openstack_config_file, openstack_region, openstack_timeout,
+         openstack_security, openstack_security_group, openstack_external_network]
+    members:
+      optional:
+        [openstack_model, openstack_nodes, openstack_absent_nodes, openstack_former_nodes,
+         openstack_cluster, openstack_cloud, openstack_config_file, openstack_region, openstack_timeout,
+         openstack_security, openstack_security_group, openstack_external_network]
+    examine:
+      optional:
+        [openstack_model, openstack_nodes, openstack_absent_nodes, openstack_former_nodes,
+         openstack_cluster, openstack_cloud, openstack_config_file, openstack_region, openstack_timeout,
+         openstack_security, openstack_security_group, openstack_external_network]
   pacemaker:
     preflight:
       optional:
@@ -223,10 +297,16 @@ roles:
       optional: [pacemaker_model, pacemaker_absent_nodes]
     leave:
       optional: [pacemaker_model]
+    forget:
+      optional:
+        [pacemaker_model, pacemaker_leaving_node, pacemaker_absent_nodes, pacemaker_nodes,
+         pacemaker_profile, pacemaker_profile=fast, pacemaker_profile=balanced,
+         pacemaker_profile=tolerant, pacemaker_token, pacemaker_consensus, pacemaker_quorum_address]
   router:
     main:
       optional: [router_model]
     remove: {}
+    close: {}
   vip_agent:
     main:
       optional:
@@ -311,7 +391,7 @@ modules:
   firewalld_policies:
     required: [policies]
     optional: [interfaces, unload]
-    returns: [commands, left]
+    returns: [commands, left, closed_zones]
   keepalived_features:
     required: [keywords]
     returns: [version, keywords]
@@ -320,15 +400,16 @@ modules:
     optional: [expected, seconds, interfaces]
     returns: [strangers]
   node_info:
-    optional: [package_manager, units, files, settings]
+    optional: [package_manager, units, files, settings, checksums, unwanted, programs, users, roles]
     returns:
-      [packages, lists_age, started, stopped, states, files, in_force, has_apt, file_states]
+      [packages, lists_age, started, stopped, states, files, in_force, has_apt, file_states, checksums,
+       leftovers, programs, missing_users, converged]
   oci_assumptions:
     required: [vnic_ids, address]
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
-       ca_bundle, timeout]
+       ca_bundle, timeout, auth_type=instance_obo_user]
     returns: [facts, move_ms]
   oci_dynamic_group:
     required: [name, member_tag.namespace, member_tag.key, member_tag.value]
@@ -336,7 +417,7 @@ modules:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
        ca_bundle, timeout, state, state=present, state=absent, instance_ids, member_compartment_id,
-       member_tag, matching_rule, description, compartment_id, domain]
+       member_tag, matching_rule, description, compartment_id, domain, auth_type=instance_obo_user]
     returns:
       [dynamic_group, dynamic_group.id, dynamic_group.name, dynamic_group.description,
        dynamic_group.matching_rule, dynamic_group.domain]
@@ -344,7 +425,7 @@ modules:
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
-       ca_bundle, timeout, name, compartment_id, domain]
+       ca_bundle, timeout, name, compartment_id, domain, auth_type=instance_obo_user]
     returns:
       [dynamic_groups, dynamic_groups.id, dynamic_groups.name, dynamic_groups.description,
        dynamic_groups.matching_rule, dynamic_groups.domain]
@@ -355,7 +436,7 @@ modules:
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
        ca_bundle, timeout, vcn_id, subnet_id, state, state=present, state=absent, rules,
        rules.direction=ingress, rules.direction=egress, rules.ports, rules.description, rules.state,
-       rules.state=present, rules.state=absent, purge_rules, vnic_ids]
+       rules.state=present, rules.state=absent, purge_rules, vnic_ids, auth_type=instance_obo_user]
     returns:
       [network_security_group, network_security_group.id, network_security_group.name,
        network_security_group.vcn_id, network_security_group.rules, network_security_group.vnic_ids]
@@ -364,24 +445,25 @@ modules:
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
-       ca_bundle, timeout, vcn_id, subnet_id, name]
+       ca_bundle, timeout, vcn_id, subnet_id, name, auth_type=instance_obo_user]
     returns:
       [network_security_groups, network_security_groups.id, network_security_groups.name,
-       network_security_groups.vcn_id, network_security_groups.rules,
-       network_security_groups.vnic_ids]
+       network_security_groups.vcn_id, network_security_groups.rules, network_security_groups.vnic_ids]
   oci_policy:
     required: [name, compartment_id]
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
-       ca_bundle, timeout, state, state=present, state=absent, statements, description]
+       ca_bundle, timeout, state, state=present, state=absent, statements, description,
+       auth_type=instance_obo_user]
     returns: [policy, policy.id, policy.name, policy.description, policy.statements]
   oci_policy_info:
     required: [compartment_id]
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
-       ca_bundle, timeout, name, needed_permissions, dynamic_group_id, dynamic_group_name]
+       ca_bundle, timeout, name, needed_permissions, dynamic_group_id, dynamic_group_name,
+       auth_type=instance_obo_user]
     returns:
       [policies, policies.id, policies.name, policies.description, policies.statements,
        missing_permissions]
@@ -390,7 +472,7 @@ modules:
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
-       ca_bundle, timeout]
+       ca_bundle, timeout, auth_type=instance_obo_user]
     returns: [previews]
   oci_private_ip:
     required: [private_ips, private_ips.address]
@@ -400,7 +482,7 @@ modules:
        ca_bundle, timeout, cluster, private_ips.vnic_ids, private_ips.subnet_id, private_ips.state,
        private_ips.state=present, private_ips.state=absent, private_ips.vnic_id,
        private_ips.allow_reassociation, private_ips.delete_in_use, private_ips.display_name,
-       private_ips.tags, private_ips.label]
+       private_ips.tags, private_ips.label, auth_type=instance_obo_user, private_ips.defined_tags]
     returns:
       [private_ips, private_ips.id, private_ips.subnet_id, private_ips.compartment_id,
        private_ips.vnic_id, private_ips.is_primary, private_ips.lifetime, private_ips.display_name,
@@ -409,44 +491,46 @@ modules:
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
-       ca_bundle, timeout, subnet_id, vnic_ids, unassigned, addresses, references]
+       ca_bundle, timeout, subnet_id, vnic_ids, unassigned, addresses, references,
+       auth_type=instance_obo_user]
     returns:
       [private_ips, private_ips.id, private_ips.subnet_id, private_ips.compartment_id,
        private_ips.vnic_id, private_ips.is_primary, private_ips.lifetime, private_ips.display_name,
-       private_ips.tags, private_ips.references, private_ips.references.id,
-       private_ips.references.name, private_ips.references.text]
+       private_ips.tags, private_ips.references, private_ips.references.id, private_ips.references.name,
+       private_ips.references.text]
   oci_public_ip:
     required: [compartment_id, public_ips, public_ips.display_name]
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
        ca_bundle, timeout, public_ips.private_ip_id, public_ips.state, public_ips.state=present,
-       public_ips.state=absent, public_ips.subnet_id, public_ips.tags, public_ips.label]
+       public_ips.state=absent, public_ips.subnet_id, public_ips.tags, public_ips.label,
+       auth_type=instance_obo_user]
     returns:
-      [public_ips, public_ips.id, public_ips.address, public_ips.private_ip_id,
-       public_ips.display_name, public_ips.tags]
+      [public_ips, public_ips.id, public_ips.address, public_ips.private_ip_id, public_ips.display_name,
+       public_ips.tags]
   oci_public_ip_info:
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
-       ca_bundle, timeout, compartment_id, private_ip_ids]
+       ca_bundle, timeout, compartment_id, private_ip_ids, auth_type=instance_obo_user]
     returns:
-      [public_ips, public_ips.id, public_ips.address, public_ips.private_ip_id,
-       public_ips.display_name, public_ips.tags]
+      [public_ips, public_ips.id, public_ips.address, public_ips.private_ip_id, public_ips.display_name,
+       public_ips.tags]
   oci_route_rule:
     required: [route_table_id, rules, rules.destination]
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
        ca_bundle, timeout, rules.private_ip_id, rules.description, rules.state, rules.state=present,
-       rules.state=absent]
+       rules.state=absent, auth_type=instance_obo_user]
     returns: [rules, rules.private_ip_id, rules.description]
   oci_route_rule_info:
     required: [route_table_id]
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
-       ca_bundle, timeout]
+       ca_bundle, timeout, auth_type=instance_obo_user]
     returns:
       [rules, rules.destination, rules.destination_type, rules.network_entity_id, rules.description,
        rules.route_type]
@@ -455,7 +539,7 @@ modules:
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
-       ca_bundle, timeout]
+       ca_bundle, timeout, auth_type=instance_obo_user]
     returns: [vnics, vnics.subnet_id, vnics.skip_source_dest_check]
   oci_vnic_attachment:
     required:
@@ -466,19 +550,20 @@ modules:
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
        ca_bundle, timeout, attachments.private_ip, attachments.nsg_ids,
        attachments.skip_source_dest_check, attachments.state, attachments.state=present,
-       attachments.state=absent, attachments.label, attachments.vip]
+       attachments.state=absent, attachments.label, attachments.vip, auth_type=instance_obo_user,
+       cluster]
     returns:
-      [vnics, vnics.instance_id, vnics.subnet_id, vnics.subnet_cidr, vnics.vnic_id,
-       vnics.display_name, vnics.mac_address, vnics.private_ip]
+      [vnics, vnics.instance_id, vnics.subnet_id, vnics.subnet_cidr, vnics.vnic_id, vnics.display_name,
+       vnics.mac_address, vnics.private_ip]
   oci_vnic_attachment_info:
     required: [compartment_id, instance_ids]
     optional:
       [config_file_location, config_profile_name, auth_type, auth_type=api_key,
        auth_type=instance_principal, auth_type=security_token, region, endpoint, identity_endpoint,
-       ca_bundle, timeout]
+       ca_bundle, timeout, auth_type=instance_obo_user]
     returns:
-      [vnics, vnics.subnet_id, vnics.subnet_cidr, vnics.vnic_id, vnics.display_name,
-       vnics.mac_address, vnics.private_ip, vnics.is_primary]
+      [vnics, vnics.subnet_id, vnics.subnet_cidr, vnics.vnic_id, vnics.display_name, vnics.mac_address,
+       vnics.private_ip, vnics.is_primary]
   openstack_address_pair:
     required: [pairs, pairs.address, pairs.ports, pairs.ports.address]
     optional:
@@ -534,19 +619,19 @@ modules:
        vips.project_id, vips.tags, vips.floating_ip]
   pacemaker_cib:
     required:
-      [resources.id, resources.operations.name, locations.id, groups.id, groups.members,
-       colocations.id, colocations.resource, colocations.with_resource, orders.id, orders.first,
-       orders.then, alerts.id, alerts.path, alerts.events]
+      [resources.id, resources.operations.name, locations.id, groups.id, groups.members, colocations.id,
+       colocations.resource, colocations.with_resource, orders.id, orders.first, orders.then, alerts.id,
+       alerts.path, alerts.events, last_choices.id, last_choices.resource, last_choices.attribute,
+       last_choices.score]
     optional:
       [properties, resource_defaults, resources, resources.state, resources.state=present,
-       resources.state=absent, resources.agent, resources.params, resources.meta,
-       resources.operations, resources.operations.interval, resources.operations.attributes,
-       resources.operations.params, locations, locations.state, locations.state=present,
-       locations.state=absent, locations.resource, locations.node, locations.score, groups,
-       colocations, orders, alerts, alerts.events=nodes, alerts.events=fencing,
-       alerts.events=resources, purge_prefix, purge_agent, nodes, purge_nodes, end_maintenance,
-       wait_timeout, patience, protected_agent]
-    returns: [awaited, departed, interrupted, patch]
+       resources.state=absent, resources.agent, resources.params, resources.meta, resources.operations,
+       resources.operations.interval, resources.operations.attributes, resources.operations.params,
+       locations, locations.state, locations.state=present, locations.state=absent, locations.resource,
+       locations.node, locations.score, groups, colocations, orders, alerts, alerts.events=nodes,
+       alerts.events=fencing, alerts.events=resources, purge_prefix, purge_agent, nodes, purge_nodes,
+       end_maintenance, wait_timeout, patience, protected_agent, last_choices]
+    returns: [awaited, departed, interrupted, patch, harmful]
   pacemaker_info:
     optional: [corosync, cib]
     returns:
@@ -557,8 +642,8 @@ modules:
     optional:
       [provider, provider=auto, provider=iptables, provider=nftables, peers, services,
        services.protocol=tcp, services.protocol=udp, services.protocol=vrrp, services.ports, forward,
-       state, state=present, state=absent, provider=ufw]
-    returns: [provider]
+       state, state=present, state=absent, provider=ufw, interfaces]
+    returns: [provider, has_ufw]
   probe:
     required: [addresses, token]
     optional: [file, listen]
@@ -580,9 +665,9 @@ modules:
        ansible_facts.cloudvip_vnic.vnics.interface, ansible_facts.cloudvip_vnic.vnics.addressed,
        ansible_facts.cloudvip_vnic.vnics.network_file, ansible_facts.cloudvip_vnic.vnics.permanent,
        ansible_facts.cloudvip_vnic.vnics.owned, ansible_facts.cloudvip_vnic.vnics.table,
-       ansible_facts.cloudvip_vnic.vnics.way_out,
-       ansible_facts.cloudvip_vnic.vnics.answers_for_others,
-       ansible_facts.cloudvip_vnic.vnics.other_addresses]
+       ansible_facts.cloudvip_vnic.vnics.way_out, ansible_facts.cloudvip_vnic.vnics.answers_for_others,
+       ansible_facts.cloudvip_vnic.vnics.other_addresses, ansible_facts.cloudvip_vnic.fault_domain,
+       ansible_facts.cloudvip_vnic.vnics.needs_ocid]
   vrrp_info:
     required: [addresses]
     returns: [running]
@@ -882,6 +967,9 @@ commands:
     - cloudvip router watch
     - cloudvip router sync
     - cloudvip trial /run/trial
+    - cloudvip move main --to n2 --force
+    - cloudvip health
+    - cloudvip router close
   lab:
     - lab up --topology pair --release bookworm
     - lab up --image debian:12
@@ -933,6 +1021,10 @@ commands:
     - lab api add --effect stale_reads
     - lab drill kill --connections 100
     - lab up --cloud aws --topology nat
+    - lab up --topology empty
+    - lab env
+    - lab ids
+    - lab sweep --play '-i inventory/lab' --only unit --count 6 --seed 1
 # The keys of what is printed with --json; [] stands for each entry of a list, * for each VIP group.
 # Those that need an engine or a router's kernel are compared on real nodes, by tests/lab/test_release.py.
 answers:
@@ -947,7 +1039,8 @@ answers:
      would_take_over, obstacles, quorum, quorum_problem, 'groups.*.services',
      'groups.*.vips[].cloud_node', 'groups.*.vips[].rival', agents, 'groups.*.lingering',
      hearing_remedy, master_of, program_version, quorum_survives_loss, reasons, 'reasons[].text',
-     'reasons[].remedy', 'reasons[].temporary', 'reasons[].kind', unheard, warnings, fencing]
+     'reasons[].remedy', 'reasons[].temporary', 'reasons[].kind', unheard, warnings, fencing, defects,
+     missing, 'groups.*.vips[].gone', 'groups.*.vips[].missing']
   cloudvip doctor --json:
     ['[].level', '[].subject', '[].text', '[].remedy', '[].temporary', '[].operation',
      '[].permissions', '[].kind']
@@ -960,9 +1053,21 @@ metrics:
    cloudvip_check_success, cloudvip_claim_duration_seconds,
    cloudvip_group_claimed_timestamp_seconds, cloudvip_group_held, cloudvip_quorum,
    cloudvip_quorum_device, cloudvip_standby, cloudvip_takeover_ready, cloudvip_vip_held,
-   cloudvip_connections_known, cloudvip_connections_synchronized, cloudvip_group_lingering]
+   cloudvip_connections_known, cloudvip_connections_synchronized, cloudvip_group_lingering,
+   cloudvip_connection_table_usage_ratio, cloudvip_defects, cloudvip_group_pending_vips]
 # Those of a cloud that asks for a token.
 token_metrics: [cloudvip_token_issued_timestamp_seconds, cloudvip_token_expiry_timestamp_seconds]
+# Users route and silence alerts by these names.
+alerts:
+  [CloudvipNoSecondNode, CloudvipStandby, CloudvipQuorumDeviceSilent, CloudvipVipPending,
+   CloudvipAuditTooOld, CloudvipTokenTooOld, CloudvipStandbyCheckFails, CloudvipNotAllIsWell,
+   CloudvipConnectionTableFull, CloudvipMetricsTooOld]
+# tests/unit/terraform opens the state of 41aa3d85.
+terraform:
+  variable:
+    [compartment_id, ssh_sources, ssh_public_key_file, pods, name, region, availability_domain, shape,
+     ocpus]
+  output: [next]
 # A cluster that uses every key there is.
 inventory:
   vips:
@@ -1004,7 +1109,7 @@ clusters:
   - {cloud: none, engine: keepalived, services: [{name: web, unit: nginx}]}
   - {cloud: none, engine: external, elector: "http://127.0.0.1:8008/primary"}
   - {cloud: oci, engine: external, elector: ""}
-# Clusters with what 00ddd675 has added: the variables of both nodes without `cloudvip_`, and those of each.
+# Clusters with what 00ddd675 and 41aa3d85 have added: the variables of both nodes without `cloudvip_`, and those of each.
 later_clusters:
   - cloud: aws
     fencing: aws
@@ -1040,6 +1145,13 @@ later_clusters:
     vips: [{name: db, address: 192.0.2.50/24}]
     elector: https://localhost:8008/primary
     elector_tls: {cafile: /etc/ca.pem, certfile: /etc/own.pem, keyfile: /etc/own.key, server_name: db}
+  - cloud: oci
+    forwarding: routed
+    vips: [{name: transit, address: 192.0.2.50/24, snat: true, defined_tags: {operations: {team: shop}}}]
+    notify: [{command: /usr/local/bin/after-drift, "on": [taken, missing, restored]}]
+  - cloud: none
+    forwarding: all
+    vips: [{name: transit, address: 192.0.2.50/24, snat: true}]
 # What a node of d1d1889 has, here one with Pacemaker that serves a VIP.
 files:
   /etc/cloudvip/config.json:

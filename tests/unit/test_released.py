@@ -238,6 +238,19 @@ def test_the_released_metrics_of_the_token_are_there(holder, monkeypatch):
     assert [name for name in RELEASED["token_metrics"] if f"# TYPE {name} " not in output] == []
 
 
+def test_the_released_alerts_are_there():
+    groups = yaml.safe_load((ROOT / "docs/monitoring/alerts.yml").read_text(encoding="utf-8"))["groups"]
+
+    assert set(RELEASED["alerts"]) - {rule.get("alert") for group in groups for rule in group["rules"]} == set()
+
+
+@pytest.mark.parametrize("block", RELEASED["terraform"])
+def test_terraform_has_the_released_variables_and_outputs(block):
+    source = "\n".join(file.read_text(encoding="utf-8") for file in ROOT.glob("terraform/oci/*.tf"))
+
+    assert set(RELEASED["terraform"][block]) - set(re.findall(rf'^{block} "(\w+)"', source, re.MULTILINE)) == set()
+
+
 def test_the_history_of_a_released_node_is_whole(tmp_path):
     (tmp_path / "history.json").write_text(json.dumps(RELEASED["history"]), encoding="utf-8")
 
