@@ -140,8 +140,9 @@ def test_so_are_those_in_a_plain_network_whose_claims_know_interfaces_by_their_m
 
 
 @pytest.mark.life
-def test_so_are_those_with_a_service_a_hook_fencing_and_a_history(lab: Lab, tmp_path: Path) -> None:
-    inventory = released("766c948", tmp_path)
+@pytest.mark.parametrize("commit", [pytest.param("766c948", marks=pytest.mark.thorough), "41aa3d85"])
+def test_so_are_those_with_a_service_a_hook_fencing_and_a_history(lab: Lab, tmp_path: Path, commit: str) -> None:
+    inventory = released(commit, tmp_path)
     for cluster, variables in LATER.items():
         services = [{**service, "group": "main"} for service in variables["cloudvip_services"]]
         (Path(inventory) / f"group_vars/{cluster}.yml").write_text(
@@ -151,6 +152,7 @@ def test_so_are_those_with_a_service_a_hook_fencing_and_a_history(lab: Lab, tmp_
     lab.up(TOPOLOGY)
     for node in NODES:
         install_service(lab, node)
+    lab.suit_old_releases()
     with listening() as hook:
         lab.converge(inventory, checkout=tmp_path)
         processes = {node: pid(lab, node) for node in NODES}
@@ -191,9 +193,12 @@ def leftovers(lab, nodes):
 
 
 @pytest.mark.thorough
-def test_so_are_routers_with_customers_routes_and_a_public_ip(lab, tmp_path):
-    unpack("00ddd675", tmp_path)
-    routers = Routers(lab, tmp_path / "own", 2, "keepalived", tmp_path)
+@pytest.mark.parametrize(
+    ("commit", "engine"), [("00ddd675", "keepalived"), ("41aa3d85", "keepalived"), ("41aa3d85", "pacemaker")]
+)
+def test_so_are_routers_with_customers_routes_and_a_public_ip(lab, tmp_path, commit, engine):
+    unpack(commit, tmp_path)
+    routers = Routers(lab, tmp_path / "own", 2, engine, tmp_path)
     routers.settings["cloudvip_vips"][0]["public_ip"] = True
     routers.checkout = ROOT
     everybody = with_the_vendor("customer1", "customer2", "customer3")
@@ -228,9 +233,10 @@ def test_so_are_routers_with_customers_routes_and_a_public_ip(lab, tmp_path):
 
     teardown = routers.run("playbooks/teardown.yml", *extra(cloudvip_teardown="vrouters"))
 
-    # Nothing proves that the release has made the public IP. So it stays, is free, and the user is told.
+    # Only 41aa3d85 tags the public IP that it creates. An untagged one stays, is free, and the user is told.
     left = public_ips()
-    assert [(address in teardown.output, assigned) for _, address, assigned in left] == [(True, None)]
+    expected = [] if commit == "41aa3d85" else [(True, None)]
+    assert [(address in teardown.output, assigned) for _, address, assigned in left] == expected
     assert objects(lab) == at_first | {COMPARTMENT_ID, *(ocid for ocid, _, _ in left)}
     assert (routes(), lab.holders(), leftovers(lab, routers.nodes)) == (set(), {}, "")
 
