@@ -46,6 +46,16 @@ groups:
           description: >-
             Usually somebody has deleted an address or a route. `cloudvip status` on the node says which, and the playbook creates it again.
 
+      - alert: CloudvipGroupStuck
+        expr: cloudvip_group_stuck == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} cannot serve all of group {{ $labels.group }}, and does not give way"
+          description: >-
+            `cloudvip doctor` on the node names the defect, and says why the group stays. `cloudvip move` on the node moves it anyway.
+
       # The time of the claim counts until the first audit.
       - alert: CloudvipAuditTooOld
         expr: time() - (cloudvip_audit_timestamp_seconds or cloudvip_group_claimed_timestamp_seconds) > 600

@@ -19,6 +19,7 @@ EVENTS = (
     "moved",
     "released",
     "let_go",
+    "stayed",
     "taken",
     "missing",
     "restored",
@@ -29,7 +30,7 @@ EVENTS = (
     "maintenance_on",
     "maintenance_off",
 )
-DEFAULT = ["moved", "taken", "missing", "restored", "lost", "left", "fenced", "returned"]
+DEFAULT = ["moved", "stayed", "taken", "missing", "restored", "lost", "left", "fenced", "returned"]
 TOPIC = re.compile(r"ocid1\.onstopic\.\S+")
 _EXPECTED = {
     "command": "the absolute path of a program, with its arguments in the same text",

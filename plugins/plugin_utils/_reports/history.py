@@ -16,7 +16,7 @@ SHOWN = 100
 # Seconds within which a release belongs to the move that follows it, or just went before it: with keepalived, the next
 # node may be quicker than the one that lets go, and clocks differ a little.
 TOGETHER = 10.0
-WORDS = {"moved": "moved to", "released": "released by", "let_go": "let go by"}
+WORDS = {"moved": "moved to", "released": "released by", "let_go": "let go by", "stayed": "stays on"}
 OF_VIPS = {"taken": "taken by somebody from", "missing": "cannot be served in full by", "restored": "is back on"}
 OF_NODE = {"maintenance_on": "has entered maintenance", "maintenance_off": "has left maintenance"}
 CLAIM = "CLAIM is the time in which a node took the addresses. Clients also waited for failure detection and services."

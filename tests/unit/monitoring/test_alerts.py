@@ -133,6 +133,10 @@ CAUSES: dict[str, tuple[dict[str, str | None], set[tuple[str, str]]]] = {
         {("CloudvipQuorumDeviceSilent", "n1")},
     ),
     "a defect": ({series("cloudvip_defects", "n2"): always(1)}, {("CloudvipNotAllIsWell", "n2")}),
+    "a holder that does not give way": (
+        {series("cloudvip_group_stuck", "n1", group="main"): always(1)},
+        {("CloudvipGroupStuck", "n1")},
+    ),
     "a full table": (
         {series("cloudvip_connection_table_usage_ratio", "n1"): always(1)},
         {("CloudvipConnectionTableFull", "n1")},

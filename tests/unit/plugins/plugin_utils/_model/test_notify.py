@@ -30,7 +30,7 @@ def test_each_kind_is_taken_with_the_events_that_it_wants() -> None:
             {
                 "kind": "url",
                 "target": "https://hooks.example/x",
-                "on": ["moved", "taken", "missing", "restored", "lost", "left", "fenced", "returned"],
+                "on": ["moved", "stayed", "taken", "missing", "restored", "lost", "left", "fenced", "returned"],
             },
             {"kind": "topic", "target": "ocid1.onstopic.oc1.iad.x", "on": ["lost"]},
             {"kind": "command", "target": "/usr/local/bin/after-move '/srv data'", "on": ["moved", "released"]},
@@ -56,7 +56,7 @@ def test_nobody_need_be_told(raw: object) -> None:
         ([{"url": "ftp://hooks.example/x"}], "begins with https:// or http://"),
         ([{"url": "https://me:secret@hooks.example/x"}], "without a user name"),
         ([{**URL, "on": ["move"]}], "did you mean 'moved'?"),
-        ([{**URL, "on": []}], "some of moved, released, let_go, taken"),
+        ([{**URL, "on": []}], "some of moved, released, let_go, stayed"),
         ([{**URL, "when": "moved"}], "there is no such key"),
         ([URL, {**URL, "on": "lost"}], "another entry has the same"),
     ],

@@ -15,6 +15,8 @@ from cloudvip.base.state import LOSSES, TROUBLE, State
 BOX = "events"
 
 MOVED, RELEASED, LET_GO = "moved", "released", "let_go"
+# The holder cannot serve all of a group and another node could, but it does not give way.
+STAYED = "stayed"
 # Of some VIPs of a held group: somebody has moved them away, the cloud lacks something of them, they are served again.
 TAKEN, MISSING, RESTORED = "taken", "missing", "restored"
 # What Pacemaker reports of other nodes, and what a person sends to try the hooks.

@@ -13,6 +13,7 @@ from typing import Dict, Iterator, List, Sequence, Set, Tuple
 from cloudvip.base.config import Config
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
+from cloudvip.core import events
 from cloudvip.core.budget import LONG_HEALTH, Budget, VoluntaryMove
 from cloudvip.core.mover import GIVING_WAY, MOVING, Mover
 from cloudvip.engines.engine import Engine
@@ -65,7 +66,7 @@ class GiveWay:
     def step(self, own: Health, others: Dict[str, Health]) -> None:
         """Compare this node's health with that of its peers, and move the groups that are due. Raises OSError."""
         held, now = set(self._mover.state.claimed_groups()), self._mover.clock.monotonic()
-        self._update_budget(others, held.difference(own.unserved), now)
+        self._update_budget(others, set(filter(own.serves, held)), now)
         self._prove({name for name in self._config.groups if name not in held or own.serves(name)})
         is_in_run = own.in_run or any(health.in_run for health in others.values())
         for group in self._config.groups:
@@ -129,6 +130,7 @@ class GiveWay:
         text, remedy = staying.explanation(mover, group, cause)
         reason = f"{why}; {text}; {remedy}"
         mover.log.warning(f"health: {group} stays on this node: {reason}")
+        events.note(mover.state, mover.clock, events.STAYED, group, len(self._config.groups[group].vips), reason)
 
     def _record(self, group: str, nodes: Sequence[str]) -> None:
         with self._attempt(group), self._mover.state.lock(MOVING + group):

@@ -23,6 +23,7 @@ from cloudvip.core.events import (
     RELEASED,
     RESTORED,
     RETURNED,
+    STAYED,
     TAKEN,
     TEST,
 )
@@ -38,7 +39,7 @@ SPOOL = "/var/lib/cloudvip-notify"
 USER = "cloudvip-notify"
 _FILE = "history"
 _KEPT = 1000
-_WORDS = {MOVED: "moved to", RELEASED: "released by", LET_GO: "let go by"}
+_WORDS = {MOVED: "moved to", RELEASED: "released by", LET_GO: "let go by", STAYED: "stays on"}
 _OF_VIPS = {TAKEN: "taken by somebody from", MISSING: "cannot be served in full by", RESTORED: "is back on"}
 _OF_NODE = {MAINTENANCE_ON: "has entered maintenance", MAINTENANCE_OFF: "has left maintenance"}
 _OF_PEER = {LOST: "is lost", LEFT: "has left the cluster", FENCED: "was fenced", RETURNED: "is back"}
