@@ -17,7 +17,7 @@ from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, EngineStatus
 from cloudvip.engines.peers import peers
 from cloudvip.engines.registry import ENGINES, quorum
 from cloudvip.report.connections import connections, table_usage
-from cloudvip.report.doctor import cached_node, examine
+from cloudvip.report.doctor import cached_node, examine, staying
 from cloudvip.report.doctor.generation import missed_change
 
 FILE = "cloudvip.prom"
@@ -131,6 +131,9 @@ def _groups(mover: Mover, config: Config) -> Iterator[Family]:
     text = "Whether this node has handed the VIP group over, and still answers what arrives here."
     lingering = [Sample(int(bool(mover.lingering.of(n))), {"group": n}) for n in names]
     yield Family("cloudvip_group_lingering", "gauge", text, lingering)
+    text = "Whether the VIP group stays on this node, although this node cannot serve it and another one could."
+    stuck = [Sample(int(bool(staying.cause(mover, n))), {"group": n}) for n in names]
+    yield Family("cloudvip_group_stuck", "gauge", text, stuck)
     text = "When this node claimed the newest VIP of a group that it holds."
     since = [Sample(max(c.held_since().values()), {"group": n}) for n, c in held.items() if c.since]
     yield Family("cloudvip_group_claimed_timestamp_seconds", "gauge", text, since)
