@@ -163,7 +163,8 @@ class GroupWorker:
         claim = self._mover.state.claim(self._name)
         try:
             config = self._mover.config()
-            vips = claim.vips if claim and claim.complete else config.startable(self._name).vips
+            rest_of = self._mover.withheld.rest_of
+            vips = claim.vips if claim and claim.complete else rest_of(config.startable(self._name)).vips
             located = self._mover.cloud(config).locate(vips, Deadline(self._mover.clock, _CHECK_SECONDS))
         except (ConfigError, OSError):
             return set()

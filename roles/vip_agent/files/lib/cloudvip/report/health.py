@@ -14,6 +14,7 @@ from typing import NoReturn, Optional
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
+from cloudvip.base.generation import generation_of
 from cloudvip.base.netlink import Changes
 from cloudvip.core.budget import Budget
 from cloudvip.core.damping import damped_groups
@@ -28,6 +29,7 @@ from cloudvip.report.connections import connections
 from cloudvip.report.doctor import SERVING
 from cloudvip.report.doctor.node import Node
 from cloudvip.report.give_way import GiveWay
+from cloudvip.report.outdated import Comparison, addresses_of
 from cloudvip.report.verdict import UNKNOWN, Verdict
 
 # Seconds: between two rounds, and between two examinations while the kernel tells of no change.
@@ -54,7 +56,7 @@ def health_of(mover: Mover, config: Config) -> Health:
     findings = [finding for step in SERVING for finding in step(node)]
     if not node.interfaces:
         # They could not be read, and the other steps have taken them for missing.
-        return Health(revision_of(config), {}, "", "", unknown=True)
+        return Health(revision_of(config), {}, "", "", unknown=True, generation=generation_of(config))
     reasons = [reason["text"] for reason in Verdict(findings).reasons() if reason["kind"] != UNKNOWN]
     unserved = {
         name: sorted({vip.interface: vip.address for vip in group.vips if vip.address in node.unserved}.values())
@@ -66,6 +68,7 @@ def health_of(mover: Mover, config: Config) -> Health:
         reasons[0][:300] if reasons else "",
         "",
         unknown=any(finding.kind == UNKNOWN for finding in findings),
+        generation=generation_of(config),
     )
 
 
@@ -76,6 +79,7 @@ class Watcher:
         self._mover, self._config, self._engine, self._exchange = mover, config, engine, exchange
         self._health = Health("", {}, "", "")
         self._due = 0.0
+        self._comparison = Comparison(mover, config)
         self._give_way = GiveWay(mover, config, engine)
         self._peers_trouble: object = None
 
@@ -84,6 +88,7 @@ class Watcher:
         mover, config = self._mover, self._config
         self._engine.apply_damping(mover, config)
         others = self._exchange.heard()
+        outdated = config.groups if self._comparison.step(others) else ()
         # A peer's defect may be this node's too, and the kernel does not report every change. So look again before
         # the peer relies on this node's health, and before confirming its move.
         trouble = {name: (h.unserved, [m.key for m in h.moves]) for name, h in others.items() if h.unserved}
@@ -95,9 +100,10 @@ class Watcher:
         shared = connections(mover, config) or {"problem": "", "running": True}
         behind = [] if shared["running"] else config.routed
         # A holder is never marked: the engine might then move its group to a node whose health is unknown.
-        unfit = {*self._health.unserved, *behind, *damped_groups(mover, config)}
+        unfit = {*self._health.unserved, *behind, *outdated, *damped_groups(mover, config)}
         last_choice = unfit.difference(mover.state.claimed_groups())
         own = own._replace(connections=shared["problem"], moves=Budget(mover).moves())
+        own = own._replace(groups=addresses_of(config), held=mover.state.claimed_groups())
         self._exchange.tell(own, last_choice, _ROUND)
 
     def _examine(self) -> None:
@@ -109,6 +115,20 @@ class Watcher:
             )
         elif before.unserved and not self._health.unserved and not self._health.unknown:
             self._mover.log.info("health: can serve all groups again")
+
+
+def compare_once(mover: Mover) -> None:
+    """Ask the peers whether this node is out of date, before its engine can win an election.
+
+    Raises ConfigError, MoveError, ProcessError and OSError.
+    """
+    # The start of the engine must not be delayed on a node that serves.
+    if mover.state.claimed_groups():
+        return
+    config = mover.config()
+    with contextlib.closing(deciding(config).exchange(mover, config)) as exchange:
+        if Comparison(mover, config).listen(exchange.ask()):
+            exchange.tell(health_of(mover, config), config.groups, 0.0)
 
 
 def watch(mover: Mover) -> NoReturn:

@@ -25,6 +25,7 @@ from cloudvip.report.doctor import (
     declared,
     devices,
     forwarding,
+    generation,
     hooks,
     links,
     own_address,
@@ -305,6 +306,7 @@ SERVING = (links.examine, router.examine, forwarding.examine)
 # A step may use what an earlier one has stored in the node.
 _STEPS: Tuple[Callable[[Node], Iterator[Finding]], ...] = (
     _configuration,
+    generation.examine,
     *SERVING,
     prerequisites.examine,
     routing.examine,

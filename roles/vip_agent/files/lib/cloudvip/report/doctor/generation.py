@@ -10,7 +10,8 @@ from cloudvip.core.mover import Mover
 from cloudvip.report.doctor.node import Node
 
 OUT_OF_DATE = "out of date"
-# The durable file with the newest generation that a peer has had. The playbook reads it too.
+# The durable file with the newest generation that a peer has had. The playbook reads it too. While the disk
+# is full, a runtime file of the same name stands in for it.
 HEARD = "generation"
 
 
@@ -23,7 +24,7 @@ class Heard(NamedTuple):
 
 def newest_heard(mover: Mover) -> Optional[Heard]:
     """What the file says; None without a usable one."""
-    stored = mover.durable.read(HEARD) or {}
+    stored = mover.state.read(HEARD) or mover.durable.read(HEARD) or {}
     try:
         return Heard(decode_generation(stored), str(stored["node"]))
     except (KeyError, TypeError, ValueError, OverflowError):

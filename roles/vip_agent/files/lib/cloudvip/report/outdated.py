@@ -1,0 +1,118 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The health service's part for a node that has missed a change: remember it, and keep off other groups' VIPs.
+
+Such a node never gives way. It could not tell a missed change from a run that is under way, and the playbook brings it
+up to date without a move.
+"""
+
+from typing import List, Mapping, Sequence, Set, Tuple
+
+from cloudvip.base.config import Config
+from cloudvip.base.generation import generation_of
+from cloudvip.core.mover import Mover
+from cloudvip.core.withheld import Addresses
+from cloudvip.engines.exchange import Health
+from cloudvip.report.doctor.generation import HEARD, missed_change, newest_heard
+
+_APPLY_SECONDS = 30.0
+
+
+def addresses_of(config: Config) -> Addresses:
+    """The addresses of each group. During a run, a VIP that changes groups is in both, see Config.startable()."""
+    found = {name: [vip.address for vip in group.vips] for name, group in config.groups.items()}
+    for name, left in (config.file.values().get("former_groups") or {}).items():
+        found[name] = [*found.get(name, ()), *left]
+    return found
+
+
+class Comparison:
+    """Compares one configuration of this node with the configurations of its peers."""
+
+    def __init__(self, mover: Mover, config: Config) -> None:
+        self._mover, self._config = mover, config
+        self._generation, self._addresses = generation_of(config), addresses_of(config)
+
+    def step(self, others: Mapping[str, Health]) -> bool:
+        """Act on the health of the peers that are alive, and return whether this node is out of date.
+
+        Raises OSError.
+        """
+        is_out_of_date = self.listen(others)
+        for name in self._mover.state.claimed_groups():
+            self._correct_claim(name)
+        return is_out_of_date
+
+    def listen(self, others: Mapping[str, Health]) -> bool:
+        """The same, without a change of what this node serves. Raises OSError."""
+        self._remember(others)
+        own = self._generation
+        newer = [each for each in others.values() if own.lacks(each.generation) and each.generation.number > own.number]
+        number = max((each.generation.number for each in newer), default=0)
+        newest = [(e.groups, e.held) for e in newer if e.generation.number == number and e.groups is not None]
+        gone = {name: self._gone(name, newest) for name in self._addresses} if newest else self._still_gone(others)
+        # A peer that is not heard for a moment is not dead yet, so without its word the list only expires.
+        if newest or any(gone.values()):
+            self._mover.withheld.renew(gone)
+        return bool(missed_change(self._mover, self._config))
+
+    def _remember(self, others: Mapping[str, Health]) -> None:
+        mover, own, heard = self._mover, self._generation, newest_heard(self._mover)
+        # A newer generation replaces the stored one even if this node lacks nothing: the change may have been reverted.
+        news = {
+            name: each.generation
+            for name, each in others.items()
+            if (each.generation.number > heard.generation.number if heard else own.lacks(each.generation))
+        }
+        if news:
+            name = max(news, key=lambda each: news[each].number)
+            mover.log.info(f"health: {name} has generation {news[name].number}, and this node has {own.number}")
+            stored = dict(news[name]._asdict(), node=name)
+            try:
+                mover.durable.write(HEARD, stored)
+                mover.state.remove(HEARD)
+            except OSError:
+                mover.state.write(HEARD, stored)
+        elif heard and not own.lacks(heard.generation):
+            mover.state.remove(HEARD)
+            mover.durable.remove(HEARD)
+
+    def _gone(self, name: str, newest: Sequence[Tuple[Addresses, Sequence[str]]]) -> List[str]:
+        """The addresses that have left a group. This node goes on serving a claimed one until a peer serves it.
+
+        newest: the groups of each peer with the newest generation, and the names of those that it holds.
+        """
+        staying = {address for groups, _ in newest for address in groups.get(name, ())}
+        served = {address for groups, held in newest for each in held for address in groups.get(each, ())}
+        kept = staying | (self._claimed(name) - served)
+        return [address for address in self._addresses[name] if address not in kept]
+
+    def _still_gone(self, others: Mapping[str, Health]) -> Addresses:
+        """The addresses that stay withheld after a run has updated this node, until the run has switched its engine."""
+        groups = self._config.groups
+        held = {name for each in others.values() for name in each.held if name in groups}
+        holders = {vip.address: name for name in held for vip in groups[name].vips}
+        return {
+            name: [
+                each for each in addresses if each in self._addresses.get(name, ()) and holders.get(each, name) != name
+            ]
+            for name, addresses in self._mover.withheld.read().items()
+        }
+
+    def _claimed(self, name: str) -> Set[str]:
+        claim = self._mover.state.claim(name)
+        return {vip.address for vip in claim.vips} if claim and claim.complete else set()
+
+    def _correct_claim(self, name: str) -> None:
+        """Release the claimed VIPs that are withheld now, and claim those that no longer are."""
+        mover, claim, group = self._mover, self._mover.state.claim(name), self._config.groups.get(name)
+        # Only the engine may apply a new revision: a run writes the configuration long before it switches.
+        if not (claim and claim.complete and group and group.revision == claim.revision):
+            return
+        withheld, claimed = set(mover.withheld.read().get(name, ())), self._claimed(name)
+        wanted = {vip.address for vip in group.vips} - withheld
+        if claimed & withheld:
+            mover.log.warning(f"health: an up-to-date node serves {', '.join(sorted(claimed & withheld))} of {name}")
+        if withheld and not wanted:
+            mover.release(name)
+        elif claimed & withheld or wanted - claimed - set(claim.pending):
+            mover.apply(name, _APPLY_SECONDS)

@@ -1,0 +1,189 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A node that has missed a change: what it learns from its peers, and what it then serves."""
+
+import json
+from unittest.mock import Mock
+
+import pytest
+from cloudvip.base.generation import Generation, generation_of
+from cloudvip.base.model import Outcome
+from cloudvip.engines.exchange import Exchange, Health, decode
+from cloudvip.report import health
+from cloudvip.report.doctor import doctor
+from cloudvip.report.metrics import metrics
+
+from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
+
+STAYING, LEAVING = TRANSIT["address"], POD1["address"]
+SPLIT = {"main": [STAYING], "apart": [LEAVING]}
+
+
+def peer(number=2, digest="new", groups=SPLIT, held=()):
+    sent = Health("", {}, "", "", generation=Generation(number, digest, "vips"), groups=groups, held=held)
+    return decode(sent.encode())
+
+
+class Node(Exchange):
+    """A node of generation 1, whose group `main` has both VIPs."""
+
+    def __init__(self, bench):
+        self.bench, self.mover, self.others = bench, bench.mover, {}
+        self.update(1, "old", TRANSIT, POD1)
+
+    def update(self, number, digest, *vips, former=None, **groups):
+        self.bench.configure(*vips, **groups)
+        config = json.loads(self.bench.config_file.read_text())
+        config |= {"generation": {"number": number, "digest": digest}, "former_groups": former}
+        self.bench.config_file.write_text(json.dumps(config))
+        self.restart()
+
+    def restart(self):
+        self._watcher = health.Watcher(self.mover, self.mover.config(), Mock(), self)
+
+    def ask(self):
+        return self.others
+
+    def tell(self, own, last_choice, seconds):
+        self.told, self.last_choice = own, set(last_choice)
+        self.bench.clock.frozen += seconds
+
+    def hear(self, seconds=2, **others):
+        self.others = others
+        for _ in range(seconds // 2):
+            self._watcher.step(has_changed=False)
+
+    def claim(self, group="main"):
+        return self.mover.claim(group, 30).outcome
+
+    @property
+    def served(self):
+        return {address for address in (STAYING, LEAVING) if self.bench.has(address)}
+
+    @property
+    def failures(self):
+        return [(f.level.value, f.remedy) for f in doctor(self.mover) if f.kind == "out of date"]
+
+
+@pytest.fixture
+def stale(bench):
+    return Node(bench)
+
+
+def test_it_fails_its_doctor_and_is_the_last_choice_until_it_is_updated_although_the_peer_dies(stale):
+    stale.hear(vr2=peer())
+    stale.restart()
+    stale.hear(60)
+
+    assert stale.failures == [("failure", "run site.yml")]
+    assert 'cloudvip_out_of_date{vip_cluster=""} 1' in metrics(stale.mover)
+    assert stale.last_choice == {"main"}
+
+    stale.update(2, "new", TRANSIT, apart=[POD1])
+    assert stale.failures == []
+    stale.hear()
+    assert stale.last_choice == set()
+
+
+def test_it_knows_it_with_a_full_disk(stale, monkeypatch):
+    monkeypatch.setattr(stale.mover.durable, "write", Mock(side_effect=OSError("No space left on device")))
+
+    stale.hear(vr2=peer())
+
+    assert stale.failures
+
+
+def test_it_forgets_a_change_that_was_reverted(stale):
+    stale.hear(vr2=peer())
+    stale.hear(vr2=peer(3, "old"))
+
+    assert stale.failures == []
+
+
+def test_a_peer_that_was_changed_separately_makes_it_unfit_and_takes_no_vip_from_it(stale):
+    stale.hear(vr2=peer(1, held=["apart"]))
+    stale.claim()
+
+    assert stale.failures
+    assert stale.served == {STAYING, LEAVING}
+
+
+def test_a_peer_without_generations_is_out_of_date_only_with_other_vips(stale):
+    own = generation_of(stale.mover.config())
+
+    def released(revision):
+        message = {"revision": revision, "unserved": {}, "why": "", "connections": "", "ineligible": []}
+        return decode(json.dumps(message).encode())
+
+    stale.hear(vr2=released("other"))
+
+    assert stale.failures == []
+    assert released("other").generation.lacks(own)
+    assert not released(own.vips).generation.lacks(own)
+
+
+@pytest.mark.parametrize("groups", [SPLIT, {"main": [STAYING]}], ids=["in another group", "removed"])
+def test_it_claims_a_vip_that_has_left_the_group_only_after_the_up_to_date_node_has_died(stale, groups):
+    stale.hear(60, vr2=peer(groups=groups))
+
+    assert stale.claim() is Outcome.SUCCESS
+    stale.hear(60, vr2=peer(groups=groups))
+    assert stale.served == {STAYING}
+    stale.hear(12)
+    assert stale.served == {STAYING, LEAVING}
+
+
+def test_it_releases_such_a_vip_only_when_an_up_to_date_node_serves_it(stale):
+    stale.claim()
+
+    stale.hear(60, vr2=peer())
+    assert stale.served == {STAYING, LEAVING}
+    stale.hear(vr2=peer(held=["apart"]))
+    assert stale.served == {STAYING}
+
+
+def test_it_releases_a_group_that_has_another_name_now_and_does_not_claim_it_again(stale):
+    stale.claim()
+    stale.hear(vr2=peer(groups={"renamed": [STAYING, LEAVING]}, held=["renamed"]))
+
+    assert stale.claim() is Outcome.FAILED
+    assert stale.served == set()
+
+
+def test_the_run_that_updates_it_does_not_let_its_old_group_take_the_vips(stale):
+    current = peer(groups={"renamed": [STAYING, LEAVING]}, held=["renamed"])
+    stale.hear(vr2=current)
+    stale.update(2, "new", renamed=[TRANSIT, POD1], former={"main": [STAYING, LEAVING]})
+    stale.hear(60, vr2=current)
+
+    assert stale.claim() is Outcome.FAILED
+    assert stale.claim("renamed") is Outcome.SUCCESS
+
+
+@pytest.mark.parametrize("holds", [True, False], ids=["holder", "standby"])
+def test_a_run_that_has_reached_only_the_peer_takes_nothing_from_it(stale, holds):
+    if holds:
+        stale.claim()
+
+    stale.hear(60, vr2=peer(groups={"main": [STAYING, LEAVING], "other": [LEAVING]}, held=["other"]))
+    if not holds:
+        stale.claim()
+
+    assert stale.served == {STAYING, LEAVING}
+
+
+def test_the_service_applies_no_new_configuration_before_the_engine_does(stale):
+    stale.claim()
+    stale.update(2, "new", TRANSIT, apart=[POD1], former={"main": [LEAVING]})
+    stale.hear(60, vr2=peer())
+
+    assert stale.served == {STAYING, LEAVING}
+
+
+def test_it_asks_before_its_engine_starts(stale, monkeypatch):
+    monkeypatch.setattr(health, "deciding", lambda _: Mock(exchange=lambda *_: stale))
+    stale.others = {"vr2": peer(groups={})}
+
+    health.compare_once(stale.mover)
+
+    assert stale.last_choice == {"main"}
+    assert stale.claim() is Outcome.FAILED
