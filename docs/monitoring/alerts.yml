@@ -3,9 +3,16 @@
 groups:
   - name: cloudvip
     rules:
-      # A node that is gone counts as little as one that is in standby: its metrics end when it does.
+      # A node that is gone counts as little as one that is in standby: its metrics end when it does. The alert is silent while all nodes are
+      # ready except those in maintenance, which may be switched off for up to four hours.
       - alert: CloudvipNoSecondNode
-        expr: sum by (vip_cluster) (cloudvip_takeover_ready) < 2
+        expr: >-
+          sum by (vip_cluster) (cloudvip_takeover_ready) < 2
+          unless (
+            sum by (vip_cluster) (cloudvip_takeover_ready) > 0
+          ) + (
+            sum by (vip_cluster) (last_over_time(cloudvip_maintenance[4h])) > 0
+          ) >= max by (vip_cluster) (cloudvip_cluster_nodes)
         for: 5m
         labels:
           severity: critical
@@ -15,19 +22,28 @@ groups:
             {{ $value }} of its nodes could serve the VIPs. If that one fails, nobody does. `cloudvip doctor` on the others says what is
             wrong and what to do.
 
+      - alert: CloudvipMaintenanceForgotten
+        expr: time() - cloudvip_maintenance_since_timestamp_seconds > 4 * 3600
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has been in maintenance for {{ $value | humanizeDuration }}"
+          description: >-
+            It takes no VIP over. Its reason is "{{ $labels.reason }}". If the work is done: `cloudvip maintenance off` on the node.
+
       - alert: CloudvipStandby
-        expr: cloudvip_standby == 1
+        expr: cloudvip_standby == 1 unless on (job, instance) cloudvip_maintenance == 1
         for: 1h
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has been in standby for an hour"
           description: >-
-            It takes no VIP over. If that was forgotten: `crm_standby --delete` on the node.
+            It takes no VIP over. If that was forgotten: `cloudvip maintenance off` on the node.
 
       # Nobody notices before a node is lost, and then the other one stops as well.
       - alert: CloudvipQuorumDeviceSilent
-        expr: cloudvip_quorum_device == 0
+        expr: cloudvip_quorum_device == 0 unless on (job, instance) cloudvip_maintenance == 1
         for: 5m
         labels:
           severity: critical
@@ -72,6 +88,7 @@ groups:
         expr: >-
           time() - cloudvip_token_issued_timestamp_seconds
           >= 0.75 * (cloudvip_token_expiry_timestamp_seconds - cloudvip_token_issued_timestamp_seconds)
+          unless on (job, instance) cloudvip_maintenance == 1
         for: 2m
         labels:
           severity: warning
@@ -85,6 +102,7 @@ groups:
         expr: >-
           cloudvip_check_success == 0
           and on (job, instance) max by (job, instance) (cloudvip_group_held) == 0
+          unless on (job, instance) cloudvip_maintenance == 1
         for: 5m
         labels:
           severity: warning
@@ -94,7 +112,7 @@ groups:
             `cloudvip check {{ $labels.check }}` on the node says why.
 
       - alert: CloudvipNotAllIsWell
-        expr: cloudvip_defects > 0
+        expr: cloudvip_defects > 0 unless on (job, instance) cloudvip_maintenance == 1
         for: 10m
         labels:
           severity: warning
@@ -115,7 +133,7 @@ groups:
 
       # All other alerts go by what the node wrote last.
       - alert: CloudvipMetricsTooOld
-        expr: time() - node_textfile_mtime_seconds{file=~"(.*/)?cloudvip\\.prom"} > 300
+        expr: time() - node_textfile_mtime_seconds{file=~"(.*/)?cloudvip\\.prom"} > 300 unless on (job, instance) cloudvip_maintenance == 1
         for: 1m
         labels:
           severity: warning

@@ -45,6 +45,8 @@ def recorded() -> dict[str, str]:
         found |= {
             series("cloudvip_takeover_ready", instance): always(1),
             series("cloudvip_standby", instance): always(0),
+            series("cloudvip_maintenance", instance): always(0),
+            series("cloudvip_cluster_nodes", instance): always(3),
             series("cloudvip_quorum_device", instance): always(1),
             series("cloudvip_check_success", instance, check="web"): always(1),
             series("cloudvip_group_held", instance, group="main"): always(held),
@@ -118,6 +120,16 @@ def gone(*instances: str) -> dict[str, str | None]:
     }
 
 
+def in_maintenance(instance: str, hours: int = 2) -> dict[str, str | None]:
+    return {
+        **failing(instance),
+        **in_standby(instance, 120),
+        series("cloudvip_defects", instance): always(1),
+        series("cloudvip_maintenance", instance): always(1),
+        series("cloudvip_maintenance_since_timestamp_seconds", instance): recent(hours * 3600),
+    }
+
+
 CAUSES: dict[str, tuple[dict[str, str | None], set[tuple[str, str]]]] = {
     "no node could take over but the holder": (unable("n2", "n3"), {("CloudvipNoSecondNode", "")}),
     "all nodes but the holder are gone": (gone("n2", "n3"), {("CloudvipNoSecondNode", "")}),
@@ -128,6 +140,16 @@ CAUSES: dict[str, tuple[dict[str, str | None], set[tuple[str, str]]]] = {
         {**gone("n3"), **in_standby("n2", 70)},
         {("CloudvipStandby", "n2"), ("CloudvipNoSecondNode", "")},
     ),
+    "all but the holder in maintenance": ({**in_maintenance("n2"), **in_maintenance("n3")}, set()),
+    "a node in maintenance that is switched off": (
+        {**in_maintenance("n2"), **gone("n3"), series("cloudvip_maintenance", "n3"): f"1x{MINUTES - 30} stale"},
+        set(),
+    ),
+    "one node in maintenance and another gone": (
+        {**in_maintenance("n2"), **gone("n3")},
+        {("CloudvipNoSecondNode", "")},
+    ),
+    "a forgotten maintenance": (in_maintenance("n2", 5), {("CloudvipMaintenanceForgotten", "n2")}),
     "a quorum device that does not answer": (
         {series("cloudvip_quorum_device", "n1"): always(0)},
         {("CloudvipQuorumDeviceSilent", "n1")},
