@@ -11,8 +11,8 @@ EXIT = """exit status:
      status and doctor: this node would not take over. `status --json` says that in would_take_over, and ends with 0
   2  wrong usage
   3  audit: the cloud could not be asked, so nothing is known to be wrong
-     move: it goes on in the background
-  4  move: it was refused, and nothing was moved
+     move and maintenance: it goes on in the background
+  4  move and maintenance: it was refused, and nothing was changed
 
 The cluster decides where a group is. `claim` and `release` are for a node whose cluster does not, or does not run.
 """

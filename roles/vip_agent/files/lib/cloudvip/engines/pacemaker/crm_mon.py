@@ -7,6 +7,7 @@ from xml.etree import ElementTree
 from cloudvip.base import process
 from cloudvip.base.findings import Finding, warning
 from cloudvip.base.process import ProcessError
+from cloudvip.core.maintenance import LEAVE
 from cloudvip.engines.engine import MAINTENANCE, NO_MEMBER, NO_QUORUM, SETUP, STANDBY, Agent, Obstacle
 
 _AGENT, _UNIT_AGENT = "ocf:cloudvip:vips", "ocf:cloudvip:unit"
@@ -14,6 +15,8 @@ SERVICE = "cloudvip.service."
 # Prefix of the resource group that has the essential services of a VIP group.
 SERVICES = "cloudvip.services."
 DEVICE = "cloudvip-fence"
+# The node attribute that `cloudvip maintenance on` sets.
+MAINTENANCE_ATTRIBUTE = "cloudvip-maintenance"
 _SECONDS = 5.0
 
 
@@ -48,8 +51,10 @@ def read(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
         return
     if _attributes(seen, "summary/current_dc").get("with_quorum") == "false":
         yield Obstacle("the cluster has no quorum", "bring the other nodes back; see corosync-quorumtool", NO_QUORUM)
+    if is_in_maintenance(seen, me):
+        yield Obstacle("this node is marked for maintenance", f"on {me}: {LEAVE}", MAINTENANCE)
     if node.get("standby") == "true":
-        yield Obstacle("this node is in standby", f"crm_standby --node {me} --delete", STANDBY)
+        yield Obstacle("this node is in standby", f"on {me}: {LEAVE}", STANDBY)
     if node.get("maintenance") == "true":
         yield Obstacle(
             "this node is in maintenance", f"crm_attribute --node {me} --name maintenance --delete", MAINTENANCE
@@ -76,6 +81,11 @@ def read(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
             yield _ban(name, bans[name])
         if name in failed:
             yield Obstacle(f"{name} has failed on this node", f"journalctl -t cloudvip; {change} --cleanup")
+
+
+def is_in_maintenance(seen: ElementTree.Element, node: str) -> bool:
+    """Whether `cloudvip maintenance on` has marked a node. Pacemaker's own maintenance mode is something else."""
+    return seen.find(f"node_attributes/node[@name='{node}']/attribute[@name='{MAINTENANCE_ATTRIBUTE}']") is not None
 
 
 def _ban(resource: str, constraint: str) -> Obstacle:

@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Maintenance with keepalived, which has no standby: it is stopped and disabled."""
+
+from typing import List, Sequence
+
+from cloudvip.base.config import Config
+from cloudvip.base.systemd import RUNNING, systemctl
+from cloudvip.core.mover import Mover
+from cloudvip.core.services import states
+from cloudvip.engines.engine import unit_property
+from cloudvip.engines.keepalived.adverts import listen
+from cloudvip.engines.steering import MoveError
+from cloudvip.engines.withdrawal import UNIT_SECONDS, Remaining, Withdrawal
+
+_UNIT = "keepalived.service"
+# Seconds within which a master sends an advert, with every profile.
+_LISTEN = 1.1
+
+
+class VrrpWithdrawal(Withdrawal):
+    """The consumer keeps running: it stops the services of the groups that have left."""
+
+    units = ("cloudvip-vrrp.service", _UNIT)
+    advice = "keepalived is stopped, and does not start before then."
+
+    def __init__(self, mover: Mover, config: Config) -> None:
+        self._mover, self._config = mover, config
+
+    def is_running(self) -> bool:
+        """Also while systemd restarts it."""
+        return unit_property("ActiveState", _UNIT) not in (["inactive"], ["failed"])
+
+    def is_withdrawn(self) -> bool:
+        """Only while it is stopped."""
+        return not self.is_running()
+
+    def electable(self, group: str, nodes: Sequence[str]) -> List[str]:
+        """A backup needs a master. A master learns from its move whether a backup is there."""
+        router = self._config.vrrp[group]
+        if not (self._mover.state.has_claim(group) or router in listen([router], _LISTEN).heard):
+            raise MoveError("this node hears no master")
+        return list(nodes)
+
+    def withdraw(self) -> None:
+        """Stop and disable it."""
+        systemctl(["disable", "--now", _UNIT], UNIT_SECONDS)
+
+    def remaining(self) -> Remaining:
+        """By the claims, and the units of the groups' services."""
+        for group in self._config.groups:
+            if self._mover.state.has_claim(group):
+                return Remaining(f"group {group} is still on this node")
+            for unit, state in states(self._config.file, group).items():
+                if state in (*RUNNING, "deactivating"):
+                    return Remaining(f"service {unit} still runs on this node", state == "deactivating")
+        return Remaining()

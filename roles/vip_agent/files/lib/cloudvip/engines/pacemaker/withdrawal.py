@@ -1,0 +1,130 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Maintenance with Pacemaker: the node is in standby, and keeps its vote. A node attribute tells the others why."""
+
+from typing import List, Sequence
+
+from cloudvip.base import process
+from cloudvip.base.clock import Deadline
+from cloudvip.base.config import Config
+from cloudvip.base.systemd import systemctl
+from cloudvip.core.mover import Mover
+from cloudvip.engines.engine import NO_MEMBER, NO_QUORUM, STANDBY, is_active
+from cloudvip.engines.pacemaker import crm_mon
+from cloudvip.engines.pacemaker.quorum import quorum
+from cloudvip.engines.steering import MoveError
+from cloudvip.engines.withdrawal import UNIT_SECONDS, Remaining, Withdrawal
+
+_UNIT = "pacemaker.service"
+# Seconds: for one command, for the node to join its cluster, and between two looks.
+_SECONDS, _JOINING, _PAUSE = 10.0, 120.0, 0.5
+
+
+class PacemakerWithdrawal(Withdrawal):
+    """Both attributes are permanent ones in the CIB, so a node that boots is in standby from the start."""
+
+    advice = (
+        "Pacemaker has it in standby. Before work that can stall the node, run systemctl stop pacemaker corosync: "
+        "a cluster with fencing powers a silent member off."
+    )
+
+    def __init__(self, mover: Mover, config: Config) -> None:
+        self._mover, self._config, self._node = mover, config, config.node
+        device = ["corosync-qdevice.service"] if config.site.get("quorum_device") else []
+        self.units = ("corosync.service", *device, _UNIT)
+
+    def is_running(self) -> bool:
+        """By the unit."""
+        return is_active(_UNIT)
+
+    def is_withdrawn(self) -> bool:
+        """By crm_mon."""
+        return not self.is_running() or any(o.kind == STANDBY for o in crm_mon.read(crm_mon.ask(), self._node))
+
+    def electable(self, group: str, nodes: Sequence[str]) -> List[str]:
+        """By crm_mon, which knows all nodes."""
+        del group
+        seen = crm_mon.ask()
+        found = {node: "; ".join(o.text.replace("this node", node) for o in crm_mon.read(seen, node)) for node in nodes}
+        if all(found.values()):
+            raise MoveError("; ".join(found.values()))
+        return [node for node in nodes if not found[node]]
+
+    def quorum_problem(self) -> str:
+        """Nodes in maintenance count as switched off, because their users may reboot them at any time."""
+        seen, votes = crm_mon.ask(), quorum(self._config)
+        if seen.find("summary/cluster_options[@no-quorum-policy='ignore']") is not None:
+            return ""
+        if votes.survives_loss is False:
+            return f"{votes.text} ({votes.remedy})"
+        online = {node.get("name", "") for node in seen.findall("nodes/node[@online='true']")} - {self._node}
+        resting = sorted(node for node in online if crm_mon.is_in_maintenance(seen, node))
+        expected = len(seen.findall("nodes/node")) + (votes.device is not None)
+        if resting and 2 * (len(online) - len(resting) + bool(votes.device)) <= expected:
+            return (
+                f"the cluster would lose its quorum if this node and {' and '.join(resting)} (in maintenance) were off"
+            )
+        return ""
+
+    def announce(self, is_entering: bool) -> None:
+        """The CIB orders all changes, so of two nodes that enter at once, at least one sees the other."""
+        if self.is_running() and crm_mon.is_in_maintenance(crm_mon.ask(), self._node) != is_entering:
+            self._set(crm_mon.MAINTENANCE_ATTRIBUTE, is_entering)
+
+    def withdraw(self) -> None:
+        """A stopped Pacemaker cannot store the standby, so it is disabled instead."""
+        if not self.is_running():
+            systemctl(["disable", *self.units], UNIT_SECONDS)
+        elif not self.is_withdrawn():
+            self._set("standby", True)
+
+    def remaining(self) -> Remaining:
+        """By crm_mon, so the user's own resources count too."""
+        if not self.is_running():
+            return Remaining()
+        seen = crm_mon.ask()
+        busy = [resource.get("id") for resource in seen.iter("resource") if resource.get("pending")]
+        if busy:
+            return Remaining(f"{busy[0]} is starting or stopping", True)
+        for resource in seen.iter("resource"):
+            if resource.find(f"node[@name='{self._node}']") is not None:
+                return Remaining(f"{resource.get('id')} still runs on this node")
+        idle = [each.get("id") for each in crm_mon.vip_resources(seen) if each.get("role") != "Started"]
+        return Remaining(f"no other node runs {idle[0]}" if idle else "")
+
+    def is_restored(self) -> bool:
+        """The attribute outlasts a machine that is replaced."""
+        return super().is_restored() and not crm_mon.is_in_maintenance(crm_mon.ask(), self._node)
+
+    def resume(self) -> None:
+        """Before a node has joined, it changes only its own copy of the CIB, which the cluster's then replaces."""
+        super().resume()
+        deadline = Deadline(self._mover.clock, _JOINING)
+        while True:
+            problem = self._not_joined()
+            if not problem:
+                break
+            if deadline.remaining() < 0:
+                raise MoveError(f"this node has not joined its cluster within {_JOINING:.0f} s: {problem}")
+            self._mover.clock.sleep(_PAUSE)
+        self.announce(False)
+        self._set("standby", False)
+        if self.is_withdrawn():
+            # crm_standby --lifetime reboot
+            self._set("standby", False, "reboot")
+
+    def _not_joined(self) -> str:
+        member = f"//node_state[@uname='{self._node}'][@join='member']"
+        try:
+            for obstacle in crm_mon.read(crm_mon.ask(), self._node):
+                if obstacle.kind in (NO_MEMBER, NO_QUORUM):
+                    return f"{obstacle.text} ({obstacle.remedy})"
+            process.run(["cibadmin", "--query", "--xpath", member], timeout=_SECONDS)
+        except process.ProcessError as error:
+            return str(error)
+        return ""
+
+    def _set(self, name: str, is_on: bool, lifetime: str = "forever") -> None:
+        change = ["--update", "on"] if is_on else ["--delete"]
+        process.run(
+            ["crm_attribute", "--node", self._node, "--lifetime", lifetime, "--name", name, *change], timeout=_SECONDS
+        )
