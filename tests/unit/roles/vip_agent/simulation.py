@@ -89,10 +89,10 @@ class Node(Exchange):
         return Health("r1", unserved, "a defect" if unserved else "", "", unknown=self.is_unknown)
 
     def tell(self, health, last_choice, _seconds):
-        cluster, message, self.last_choice = self._cluster, health.encode(), last_choice
+        cluster, received, self.last_choice = self._cluster, decode(health.encode()), last_choice
         for peer in cluster.nodes:
             if peer is not self and cluster.random.random() >= self.loss:
-                peer.inbox[self.name] = cluster.rounds, decode(message)
+                peer.inbox[self.name] = cluster.rounds, received
         news = health.unserved, [move.key for move in health.moves]
         if news != self._recorded:
             self._recorded = news
@@ -125,6 +125,9 @@ class Cluster:
 
     def _named(self, name):
         return next(node for node in self.nodes if node.name == name)
+
+    def apply_damping(self, _mover, _config):
+        """No claim fails here."""
 
     def steering(self, _mover, _config, _group, target):
         return target
