@@ -134,8 +134,8 @@ def test_a_move_to_a_node_that_is_out_of_service_loses_nothing_and_says_why(pair
 
     assert f"{standby} would not take over" in refused.output
     assert set(refused.changed.values()) == {0}
-    assert failed.returncode == {"pacemaker": 4, "keepalived": 1}[pair.engine]
-    assert {"pacemaker": "is in standby", "keepalived": "no other node has become master"}[pair.engine] in failed.stderr
+    assert failed.returncode == 4
+    assert {"pacemaker": "is in standby", "keepalived": "keepalived.service does not run"}[pair.engine] in failed.stderr
 
 
 @only_in_the_cloud
@@ -144,9 +144,10 @@ def test_a_move_whose_claim_is_refused_loses_nothing_and_says_why(pair):
 
     with slow_cloud(pair.lab), without_a_gap(pair.lab) as clients:
         pair.lab.control.add_fault({"effect": "status", "status": 404, "method": "PUT", "node": standby})
-        failed = pair.command(holder, "cloudvip move")
+        refused, failed = (pair.command(holder, command) for command in ("cloudvip move", "cloudvip move --force"))
         clients.wait_for(holder)
 
+    assert (refused.returncode, f"{standby} would not take over" in refused.stderr) == (4, True)
     assert failed.returncode == 1
     assert f"the move of main has failed, and {holder} serves it" in failed.stderr
     assert {"pacemaker": "404", "keepalived": f"{standby} has become master and given up"}[pair.engine] in failed.stderr

@@ -16,7 +16,7 @@ import yaml
 
 from ...module_utils._unexpected import describe
 from .._inventory.clusters import why_silent
-from .._reports import history, verdict
+from .._reports import answers, history, verdict
 from .document import Section
 from .sources import AGENT_VERSION, CALLS, DOCTOR, HISTORY, SOURCES, VERDICT, Source
 
@@ -115,7 +115,7 @@ def _versions(node: Node) -> dict[str, str]:
 
 def _verdict(cluster: Cluster) -> list[str]:
     lacks, unexamined = cluster.cloud.get("lacks", ()), cluster.cloud.get("unexamined", "")
-    asked = verdict.Cluster(cluster.name, [node.name for node in cluster.nodes], lacks=lacks, unexamined=unexamined)
+    asked = answers.Cluster(cluster.name, [node.name for node in cluster.nodes], lacks=lacks, unexamined=unexamined)
     for node in cluster.nodes:
         asked.take(node.name, node.answer(VERDICT))
     judged = verdict.judge(asked)

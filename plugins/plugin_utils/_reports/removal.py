@@ -18,9 +18,6 @@ from . import takeover
 from .answers import Cluster
 from .takeover import Occasion
 
-# The run of site.yml that ends a removal updates such a node.
-_TOLERATED = (takeover.OUT_OF_DATE, takeover.OTHER_VIPS)
-
 
 def without_vips(model: Model, node: str = "") -> Model:
     """Return the model of a cluster that is to be removed, in which every VIP is absent.
@@ -141,5 +138,6 @@ def _unfit(cluster: Cluster, node: str, others: Sequence[str]) -> list[str]:
         if not takeover.fit(cluster, others, group):
             return takeover.refusals(cluster, others, group)
     in_service = (name for name in others if not takeover.is_excused(cluster, name))
-    broken = (name for name in in_service if takeover.kinds(cluster, name).difference(_TOLERATED))
+    # That run brings a node up to date.
+    broken = (name for name in in_service if takeover.kinds(cluster, name) - {takeover.OUT_OF_DATE})
     return takeover.refusals(cluster, broken, occasion=Occasion.FAILOVER)

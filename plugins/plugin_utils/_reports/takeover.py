@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 
 from .._engines import engine_of
 from .answers import Cluster, Status
+from .generations import outdated_nodes
 
 # Kinds of objections that the nodes report. A person has asked for those in OUT_OF_SERVICE.
 OUT_OF_SERVICE = ("standby", "maintenance")
@@ -22,7 +23,7 @@ OUT_OF_DATE, NO_MEMBER, NO_ENGINE = "out of date", "no member", "no engine"
 NO_ELECTOR, NOT_FORWARDING = "silent", "not forwarding"
 # Kinds that the controller adds.
 ABSENT, NOT_ASKED, NO_ANSWER = "absent", "not asked", "no answer"
-UNHEARD, OTHER_VIPS, CONNECTIONS, QUORUM = "unheard", "other VIPs", "connections", "quorum"
+UNHEARD, CONNECTIONS, QUORUM = "unheard", "connections", "quorum"
 
 _SITE, _LEAVE = "run site.yml", "cloudvip maintenance off"
 
@@ -68,12 +69,9 @@ def objections(cluster: Cluster, node: str, group: str = "", occasion: Occasion 
     if deaf_to := [holder for holder in holders if holder in unheard(cluster, node)]:
         text = f"it does not hear {' and '.join(deaf_to)}"
         found.append(Objection(UNHEARD, text, status.get("hearing_remedy", ""), True))
-    # A node of an older version does not notice that it has missed a change, and revisions have no order.
-    current = [holder for holder in holders if not _reports(cluster.statuses[holder], OUT_OF_DATE)]
-    differing = [holder for holder in current if revisions(cluster.statuses[holder]) != revisions(status)]
-    if differing and not _reports(status, OUT_OF_DATE):
-        text = f"it has other VIPs than {differing[0]}, so one of them has missed a change"
-        found.append(Objection(OTHER_VIPS, text, _SITE))
+    # A node cannot learn this from its peers while its engine is stopped, or if it runs an older version.
+    if not _reports(status, OUT_OF_DATE) and (missed := _missed_change(cluster, node)):
+        found.append(Objection(OUT_OF_DATE, missed, _SITE))
     shared = status.get("connections", {})
     # `cloudvip move` waits for a node that is still catching up.
     if occasion >= Occasion.MOVE and shared.get("problem") and shared.get("catching_up") is False:
@@ -131,11 +129,6 @@ def unheard(cluster: Cluster, node: str) -> list[str]:
     ]
 
 
-def revisions(status: Status) -> frozenset[tuple[str, str]]:
-    """Return the name and the revision of each group that is configured on a node."""
-    return frozenset((name, group["revision"]) for name, group in status["groups"].items() if group.get("revision"))
-
-
 def failures(findings: Iterable[Mapping[str, Any]], with_engine: bool) -> list[dict[str, Any]]:
     """Return a node's objections in the form of ``cloudvip doctor --json``, which names the missing permissions.
 
@@ -147,6 +140,17 @@ def failures(findings: Iterable[Mapping[str, Any]], with_engine: bool) -> list[d
 def is_out_of_service(findings: Iterable[Mapping[str, Any]]) -> bool:
     """Tell from ``cloudvip doctor --json`` whether the node is in maintenance."""
     return any(finding.get("kind") in OUT_OF_SERVICE and _LEAVE in finding["remedy"] for finding in findings)
+
+
+def _missed_change(cluster: Cluster, node: str) -> str:
+    """Return which change a node has missed. Configurations without a generation have no order: the holder's counts."""
+    references = {node, *(cluster.holders() or cluster.statuses)}
+    compared = {
+        name: status
+        for name, status in cluster.statuses.items()
+        if name in references or status.get("generation", {}).get("number")
+    }
+    return outdated_nodes(compared).get(node, "")
 
 
 def _reports(status: Status, kind: str) -> bool:

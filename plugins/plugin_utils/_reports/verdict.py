@@ -19,8 +19,7 @@ from .takeover import Occasion, is_excused, kinds
 ALL_IS_WELL = "All is well: each node would take over."
 _NOBODY = "nobody"
 _RESET = "if it lasts, run site.yml, which puts back the settings of the engine"
-# Objections that the report states once for the whole cluster, and those whose text follows the node's name directly.
-_OF_CLUSTER = (takeover.UNHEARD, takeover.OTHER_VIPS)
+# The objections whose text follows the node's name directly.
 _OF_PRESENCE = (takeover.ABSENT, takeover.NOT_ASKED, takeover.NO_ANSWER, takeover.NO_ENGINE)
 _RUNNING = ("active", "reloading", "Started")
 # Seconds. A problem that does not fail the run is only given the time that a node or a service needs to start.
@@ -85,7 +84,7 @@ def judge(cluster: Cluster) -> Verdict:
         others = dict.fromkeys(p._replace(is_temporary=False) for p in (*_of_cloud(cluster), *_of_nodes(cluster)))
         return Verdict(cluster, [problem, *others], False, result)
     serving = [*_of_serving(cluster), *map(Problem, split_groups(cluster.statuses))]
-    problems = [*serving, *_of_cloud(cluster), *_of_revisions(cluster), *_of_hearing(cluster)]
+    problems = [*serving, *_of_cloud(cluster), *_of_hearing(cluster)]
     problems += [*_of_nodes(cluster), *_of_services(cluster), *_of_defects(cluster)]
     harm = ["does not have exactly one holder for each VIP"] if serving else []
     lacking = {vip["address"] for status in cluster.statuses.values() for vip in _vips(status) if vip.get("missing")}
@@ -211,16 +210,6 @@ def _of_defects(cluster: Cluster) -> Iterator[Problem]:
         yield from (Problem(f"{node}: {each['text']}", may_heal, each["remedy"]) for each in status.get("defects", ()))
 
 
-def _of_revisions(cluster: Cluster) -> Iterator[Problem]:
-    alike: dict[frozenset[tuple[str, str]], list[str]] = {}
-    for node, status in cluster.statuses.items():
-        alike.setdefault(takeover.revisions(status), []).append(node)
-    if len(alike) > 1:
-        sides = " than on ".join(", ".join(names) for names in alike.values())
-        text = f"cluster '{cluster.name}' has other VIPs on {sides}: a node has missed a change. Run site.yml."
-        yield Problem(text, False)
-
-
 def _of_hearing(cluster: Cluster) -> Iterator[Problem]:
     for node, status in cluster.statuses.items():
         if others := takeover.unheard(cluster, node):
@@ -240,7 +229,8 @@ def _of_nodes(cluster: Cluster) -> Iterator[Problem]:
 
 def of_node(cluster: Cluster, node: str) -> Iterator[Problem]:
     """Return why a node would not take over, and what is wrong with the VIPs on it."""
-    found = [o for o in takeover.objections(cluster, node, occasion=Occasion.FAILOVER) if o.kind not in _OF_CLUSTER]
+    # _of_hearing reports who does not hear whom.
+    found = [o for o in takeover.objections(cluster, node, occasion=Occasion.FAILOVER) if o.kind != takeover.UNHEARD]
     for kind, text, remedy, is_temporary in found:
         yield Problem(text if kind in _OF_PRESENCE else f"would not take over: {text}", is_temporary, remedy)
     for vip in _vips(cluster.statuses[node]) if node in cluster.statuses else ():

@@ -126,6 +126,9 @@ class Cluster:
     def _named(self, name):
         return next(node for node in self.nodes if node.name == name)
 
+    def exchange(self, _mover, config):
+        return self._named(config.node)
+
     def apply_damping(self, _mover, _config):
         """No claim fails here."""
 

@@ -62,7 +62,7 @@ def test_a_node_that_would_not_take_over_is_named() -> None:
 
 def test_a_node_that_has_missed_a_change_is_not_called_well() -> None:
     def having(revision: str, **values: Any) -> dict[str, Any]:
-        return node(groups={"main": {"revision": revision, "vips": [vip(**values)]}})
+        return node(groups={"main": {"claimed": bool(values), "revision": revision, "vips": [vip(**values)]}})
 
     nodes = {
         "web1": having("new", claimed=True, local="here", cloud="here"),
@@ -71,7 +71,8 @@ def test_a_node_that_has_missed_a_change_is_not_called_well() -> None:
     }
 
     assert cluster_status(nodes, nodes, "answer")[2:] == [
-        "cluster 'web' has other VIPs on web1, web3 than on web2: a node has missed a change. Run site.yml."
+        "web2: would not take over: out of date: it has missed a change that is in force on web1",
+        "  -> run site.yml",
     ]
     assert cluster_status(["web1", "web3"], nodes, "answer")[2:] == ["All is well: each node would take over."]
 

@@ -25,7 +25,7 @@ def of_first_release(**values):
         (node(engine="", would_take_over=None), takeover.NO_ENGINE),
         (node(would_take_over=None), ""),
         (node(unheard=["n1"]), takeover.UNHEARD),
-        (with_revision(node(), "r0"), takeover.OTHER_VIPS),
+        (with_revision(node(), "r0"), takeover.OUT_OF_DATE),
         (of_first_release(failing_checks={"web": "no"}), ""),
         (of_first_release(obstacles=["in standby"]), ""),
     ],
@@ -62,7 +62,8 @@ def test_a_cause_that_concerns_one_group_leaves_the_others_free_to_move():
 
 
 def test_a_group_may_leave_a_holder_that_is_out_of_date():
-    pair = cluster(with_revision(node(holds=True, kind=takeover.OUT_OF_DATE), "r0"), node())
+    older, newer = ({"number": number, "digest": str(number)} for number in (1, 2))
+    pair = cluster(with_revision(node(holds=True, generation=older), "r0"), node(generation=newer))
 
     assert objections(pair, "n2", "a") == []
 

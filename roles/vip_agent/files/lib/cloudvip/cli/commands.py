@@ -56,8 +56,13 @@ def _run_move(call: handlers.Call) -> int:
 
 def _run_health(call: handlers.Call) -> int:
     from cloudvip.report.health import watch
+    from cloudvip.report.responder import write_verdict
 
-    watch(call.mover)
+    if call.options.verdict:
+        write_verdict(call.mover, call.options.verdict)
+    else:
+        watch(call.mover)
+    return 0
 
 
 def _run_router(call: handlers.Call) -> int:
@@ -179,7 +184,16 @@ COMMANDS = (
             ("sync", "take the connections over together with the VIPs; a service does this", []),
         ],
     ),
-    Command("health", _run_health, "give groups that this node cannot serve to one that can; a service does this"),
+    Command(
+        "health",
+        _run_health,
+        "give groups that this node cannot serve to one that can; a service does this",
+        [
+            _argument(
+                "--verdict", nargs="+", metavar="TOKEN", help="only examine this node for the peers that have asked"
+            )
+        ],
+    ),
     Command("apply", handlers.run_apply, "apply a changed configuration to what this node holds", [_ANY_GROUP]),
     Command(
         "vrrp",

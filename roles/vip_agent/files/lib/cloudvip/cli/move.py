@@ -4,14 +4,13 @@
 import contextlib
 from typing import Dict, List, Sequence
 
-from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
 from cloudvip.base.systemd import is_shutting_down
 from cloudvip.cli import background
 from cloudvip.cli.handlers import Call
-from cloudvip.cli.targets import PATIENCE, to_ready_node
+from cloudvip.cli.targets import Targets
 from cloudvip.core.mover import MOVING, Mover
 from cloudvip.engines.move import Move, delivered_to, move, wait_for_packets
 from cloudvip.engines.peers import peers
@@ -65,9 +64,10 @@ def _plan(call: Call, config: Config, groups: Sequence[str]) -> Dict[str, Steeri
         raise MoveError(f"--to {target!r}: expected a node of the cluster: {', '.join(nodes)}")
     if not groups:
         call.output.write("this node holds no group\n")
-    steerings, deadline = {}, Deadline(mover.clock, PATIENCE)
+        return {}
+    steerings, targets = {}, Targets(deciding(config), mover, config)
     for group in groups:
-        steering = _steering(call, config, group, deadline)
+        steering = _steering(call, config, group, targets)
         if steering.source == target:
             call.output.write(f"{group} is on {target} already\n")
         else:
@@ -75,11 +75,11 @@ def _plan(call: Call, config: Config, groups: Sequence[str]) -> Dict[str, Steeri
     return steerings
 
 
-def _steering(call: Call, config: Config, group: str, deadline: Deadline) -> Steering:
+def _steering(call: Call, config: Config, group: str, targets: Targets) -> Steering:
     engine, options = deciding(config), call.options
     if not options.force:
         try:
-            return to_ready_node(engine, call.mover, config, group, options.to, deadline)
+            return targets.steering(group, options.to)
         except MoveError:
             # Any node is better than one that is off.
             if not options.at_shutdown:
@@ -91,11 +91,12 @@ def _examine(mover: Mover, config: Config, steerings: Dict[str, Steering]) -> No
     """Raise MoveError if a claim is known to fail. This asks the cloud, in threads."""
     for group in steerings:
         delivered_to(mover, config, group)
-    # Of another node, this one knows only what the engine says.
-    if any(steering.target == config.node for steering in steerings.values()):
-        reasons = Verdict(doctor(mover)).reasons()
+    # Targets has the verdicts of the other nodes only.
+    arriving = [group for group, steering in steerings.items() if steering.target == config.node]
+    if arriving:
+        reasons = [reason for reason in Verdict(doctor(mover)).objections() if any(map(reason.concerns, arriving))]
         if reasons:
-            raise MoveError("this node would not take over: " + "; ".join(reason["text"] for reason in reasons))
+            raise MoveError("this node would not take over: " + "; ".join(map(str, reasons)))
 
 
 def _move(call: Call, config: Config, steerings: Dict[str, Steering]) -> int:

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find a target for a planned move that serves what the holder serves, and has its connections."""
+"""Choose the target of a planned move by the nodes' own verdicts."""
 
 import contextlib
-from typing import Dict
+from typing import Dict, List, Sequence, Set
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
@@ -10,53 +10,89 @@ from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import Engine
 from cloudvip.engines.exchange import Health
 from cloudvip.engines.move import steering_to
+from cloudvip.engines.peers import peers
+from cloudvip.engines.reply import Reason
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.report.connections import connections
 from cloudvip.report.health import health_of
+from cloudvip.report.inquiry import SILENT, inquire, objections
 
-# Seconds. A standby needs some to get the connections of a new holder.
-PATIENCE = 20.0
+# Seconds to wait for a temporary cause to go away. A standby needs some to get the connections of a new holder.
+_PATIENCE = 20.0
 _PAUSE = 0.5
 
 
-def to_ready_node(
-    engine: Engine, mover: Mover, config: Config, group: str, wanted: str, deadline: Deadline
-) -> Steering:
-    """How to move a group to the node that is wanted, or to any. Raises MoveError and ProcessError.
+class Targets:
+    """The candidates of one command. Each is asked once for all groups. The methods raise ProcessError and OSError."""
 
-    A node that does not tell its health is not objected to.
-    """
-    while True:
-        steering = engine.steering(mover, config, group, wanted)
-        if steering.source == wanted or not config.watches_health:
+    def __init__(self, engine: Engine, mover: Mover, config: Config) -> None:
+        self._engine, self._mover, self._config = engine, mover, config
+        self._deadline = Deadline(mover.clock, _PATIENCE)
+        self._asked: Set[str] = set()
+        self._health: Dict[str, Health] = {}
+        self._verdicts: Dict[str, Sequence[Reason]] = {}
+
+    def steering(self, group: str, wanted: str) -> Steering:
+        """How to move a group to the wanted node, or to any fit one. Raises MoveError."""
+        engine, mover, config = self._engine, self._mover, self._config
+        others = sorted(peers(config).values())
+        try:
+            steering = engine.steering(mover, config, group, wanted)
+        except MoveError:
+            # The engine sees only the symptom, such as a standby. The node itself knows the cause and the remedy.
+            found = self.objections(group, config.node, [wanted] if wanted else others) if engine.steers else {}
+            if found and all(found.values()):
+                raise MoveError(_refusal(found)) from None
+            raise
+        nodes = [wanted] if wanted else [node for node in (*others, config.node) if node != steering.source]
+        if steering.source == wanted or not nodes:
             return steering
-        told = _ask(engine, mover, config)
-        source = told.pop(steering.source, Health("", {}, "", ""))
-        objections = {node: _objection(config, group, source, health) for node, health in told.items()}
-        ready = sorted(node for node, objection in objections.items() if not objection)
-        if not told or (steering.target and not objections.get(steering.target)):
+        try:
+            fit = self.fit(group, steering.source, nodes)
+        except MoveError as error:
+            raise MoveError(f"{error}. To insist: cloudvip move {group} --force") from None
+        if wanted or not engine.steers or steering.target in fit:
             return steering
-        if ready and not wanted:
-            with contextlib.suppress(MoveError):
-                return steering_to(engine, mover, config, group, ready)
-        if deadline.remaining() <= 0:
-            reasons = "; ".join(f"{node} {text}" for node, text in objections.items() if text and wanted in ("", node))
-            raise MoveError(f"{reasons}. Run cloudvip doctor there, or insist: cloudvip move {group} --force")
-        mover.clock.sleep(_PAUSE)
+        return steering_to(engine, mover, config, group, fit)
+
+    def fit(self, group: str, source: str, nodes: Sequence[str]) -> List[str]:
+        """Those of the nodes that can take a group from source. Raises MoveError if there is none."""
+        while True:
+            found = self.objections(group, source, nodes)
+            fit = [node for node in nodes if not found[node]]
+            if fit:
+                return sorted(fit, key=lambda node: node not in self._health)
+            may_heal = any(all(reason.temporary for reason in reasons) for reasons in found.values())
+            if not may_heal or self._deadline.remaining() <= 0:
+                raise MoveError(_refusal(found) or "the cluster has no other node")
+            self._mover.clock.sleep(_PAUSE)
+            self._asked.clear()
+
+    def objections(self, group: str, source: str, nodes: Sequence[str]) -> Dict[str, List[Reason]]:
+        """Why each of the nodes cannot take a group from source. The list of a fit node is empty."""
+        if not self._asked.issuperset(nodes):
+            self._ask(nodes)
+        health, verdicts = self._health, self._verdicts
+        found = {
+            node: objections(self._config, group, health.get(source), health.get(node), verdicts.get(node))
+            for node in nodes
+        }
+        # A node of which nothing is known runs an older version, or is down. In the second case, an engine that cannot
+        # be given a target would elect an unfit node.
+        is_electable = (found[node] and group not in health[node].ineligible for node in nodes if node in health)
+        if not self._engine.steers and any(is_electable):
+            found.update((node, [SILENT]) for node in nodes if node not in health and node not in verdicts)
+        return found
+
+    def _ask(self, nodes: Sequence[str]) -> None:
+        mover, config = self._mover, self._config
+        with contextlib.closing(self._engine.exchange(mover, config)) as exchange:
+            self._health = exchange.ask()
+        self._verdicts = inquire(self._engine, mover, config, [n for n in nodes if n != config.node], self._health)
+        shared = connections(mover, config)
+        self._health[config.node] = health_of(mover, config)._replace(connections=shared["problem"] if shared else "")
+        self._asked = set(nodes)
 
 
-def _ask(engine: Engine, mover: Mover, config: Config) -> Dict[str, Health]:
-    shared = connections(mover, config)
-    own = health_of(mover, config)._replace(connections=shared["problem"] if shared else "")
-    with contextlib.closing(engine.exchange(mover, config)) as exchange:
-        return {**exchange.ask(), config.node: own}
-
-
-def _objection(config: Config, group: str, source: Health, target: Health) -> str:
-    if target.lacks(group) - source.lacks(group):
-        return f"cannot serve all of {group}: {target.why}"
-    if group in target.ineligible:
-        return f"would not be elected for {group}"
-    if target.connections and group in config.routed:
-        return f"would lose the connections: {target.connections}"
-    return ""
+def _refusal(found: Dict[str, List[Reason]]) -> str:
+    return ". ".join(f"{node} would not take over: {'; '.join(map(str, reasons))}" for node, reasons in found.items())

@@ -24,11 +24,15 @@ NO_SPARE = "if one more node is lost, all VIPs stop"
 
 
 class Obstacle(NamedTuple):
-    """Why this node would not take over, and what to do about it. kind: for programs, of those that they ask for."""
+    """Why this node would not take over, and what to do about it.
+
+    kind: for programs that treat some obstacles apart. groups: the VIP groups that it concerns; empty for all.
+    """
 
     text: str
     remedy: str
     kind: str = ""
+    groups: Tuple[str, ...] = ()
 
 
 class Agent(NamedTuple):

@@ -8,6 +8,7 @@ from cloudvip.base.config import Config
 from cloudvip.base.generation import Generation, decode_generation
 from cloudvip.core.budget import VoluntaryMove, parse_moves
 from cloudvip.core.mover import Mover
+from cloudvip.engines.reply import VerdictChannel
 
 
 class Health(NamedTuple):
@@ -95,6 +96,10 @@ class Exchange:
     def heard(self) -> Dict[str, Health]:
         """Like ask(), for a caller that calls tell() in a loop: it waits for no peer, and may be some seconds old."""
         return self.ask()
+
+    def verdict_channel(self) -> VerdictChannel:
+        """How the nodes ask for each other's verdict before a planned move. The caller closes it."""
+        return VerdictChannel()
 
     def close(self) -> None:
         """Stop telling."""

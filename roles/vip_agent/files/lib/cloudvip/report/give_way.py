@@ -21,6 +21,7 @@ from cloudvip.engines.exchange import Health
 from cloudvip.engines.move import delivered_to, move, steering_to
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.report.doctor import staying
+from cloudvip.report.inquiry import fit_first
 
 # Seconds for which another node has to be healthier. That outlasts the reload of a firewall or a network manager.
 _PATIENCE = 10.0
@@ -101,7 +102,8 @@ class GiveWay:
                 self._mover.log.warning(f"health: {group} stays on this node: no healthier node has confirmed the move")
             elif confirmed:
                 del self._recorded[group]
-                self._move(group, confirmed, own.why)
+                # Among equally fit nodes, those that have confirmed the move come first.
+                self._move(group, own, {name: healthier[name] for name in (*confirmed, *healthier)})
             return
         cause = self._cause_to_stay(group)
         if cause != staying.cause(self._mover, group):
@@ -138,11 +140,12 @@ class GiveWay:
             recorded = self._budget.spend(group, self._config.node)
             self._recorded[group] = recorded, self._mover.clock.monotonic() + _CONFIRMATION
 
-    def _move(self, group: str, nodes: Sequence[str], why: str) -> None:
+    def _move(self, group: str, own: Health, healthier: Dict[str, Health]) -> None:
         mover = self._mover
         with self._attempt(group), mover.state.lock(MOVING + group):
+            nodes = fit_first(self._engine, mover, self._config, group, own, healthier)
             steering = self._steering(group, nodes)
-            mover.state.write(GIVING_WAY + group, {"reason": why})
+            mover.state.write(GIVING_WAY + group, {"reason": own.why})
             move(mover, self._config, {group: steering}, lambda ended: mover.log.warning("health: " + ended.result))
 
     def _steering(self, group: str, nodes: Sequence[str]) -> Steering:

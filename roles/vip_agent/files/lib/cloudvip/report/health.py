@@ -29,11 +29,15 @@ from cloudvip.report.connections import connections
 from cloudvip.report.doctor import SERVING
 from cloudvip.report.doctor.node import Node
 from cloudvip.report.give_way import GiveWay
+from cloudvip.report.inquiry import note_responders
 from cloudvip.report.outdated import Comparison, addresses_of
+from cloudvip.report.responder import Responder
 from cloudvip.report.verdict import UNKNOWN, Verdict
 
 # Seconds: between two rounds, and between two examinations while the kernel tells of no change.
 _ROUND, _LONGEST = 2.0, 30.0
+# Seconds between two rounds while a peer waits for this node's verdict.
+_SHORT_ROUND = 0.25
 
 
 def revision_of(config: Config) -> str:
@@ -82,12 +86,15 @@ class Watcher:
         self._comparison = Comparison(mover, config)
         self._give_way = GiveWay(mover, config, engine)
         self._peers_trouble: object = None
+        self._responder = Responder(mover, config, exchange.verdict_channel())
 
     def step(self, has_changed: bool) -> None:
         """Do one round. has_changed: the kernel has told of a change. Raises ConfigError and OSError."""
         mover, config = self._mover, self._config
         self._engine.apply_damping(mover, config)
         others = self._exchange.heard()
+        note_responders(mover, others)
+        self._responder.step()
         outdated = config.groups if self._comparison.step(others) else ()
         # A peer's defect may be this node's too, and the kernel does not report every change. So look again before
         # the peer relies on this node's health, and before confirming its move.
@@ -101,10 +108,17 @@ class Watcher:
         behind = [] if shared["running"] else config.routed
         # A holder is never marked: the engine might then move its group to a node whose health is unknown.
         unfit = {*self._health.unserved, *behind, *outdated, *damped_groups(mover, config)}
+        if not self._engine.steers:
+            unfit |= self._responder.last_choice(lacks_connections=bool(shared["problem"]))
         last_choice = unfit.difference(mover.state.claimed_groups())
         own = own._replace(connections=shared["problem"], moves=Budget(mover).moves())
         own = own._replace(groups=addresses_of(config), held=mover.state.claimed_groups())
-        self._exchange.tell(own, last_choice, _ROUND)
+        self._exchange.tell(own, last_choice, _SHORT_ROUND if self._responder.is_busy else _ROUND)
+        self._responder.publish()
+
+    def close(self) -> None:
+        """Stop answering requests for this node's verdict."""
+        self._responder.close()
 
     def _examine(self) -> None:
         before, self._health = self._health, health_of(self._mover, self._config)
@@ -142,8 +156,8 @@ def watch(mover: Mover) -> NoReturn:
         if engine is None:
             mover.clock.sleep(_ROUND)
             continue
-        with contextlib.closing(engine.exchange(mover, config)) as exchange:
-            watcher = Watcher(mover, config, engine, exchange)
+        exchange = engine.exchange(mover, config)
+        with contextlib.closing(exchange), contextlib.closing(Watcher(mover, config, engine, exchange)) as watcher:
             while os.stat(mover.config_file).st_mtime_ns == written and _engine(config) is engine:
                 watcher.step(changes.wait(0))
 

@@ -29,7 +29,7 @@ class Adverts(NamedTuple):
 def listen(routers: Collection[int], seconds: float) -> Adverts:
     """Listen until an advert of each virtual router has got through, at most for so long. Raises OSError."""
     found = Adverts({}, {})
-    with socket.socket(socket.AF_INET, socket.SOCK_RAW, VRRP) as inner, _wire() as outer:
+    with socket.socket(socket.AF_INET, socket.SOCK_RAW, VRRP) as inner, wire() as outer:
         for channels, limit in (([inner, outer], seconds), ([inner], _GRACE)):
             end = time.monotonic() + limit
             while not set(routers) <= set(found.heard) and time.monotonic() < end:
@@ -50,7 +50,20 @@ def has_socket(table: str = "/proc/net/raw") -> bool:
         return any(f":{VRRP:04X} 00000000:" in line for line in stream)
 
 
-def _wire() -> socket.socket:
+def connect(own: str, peer: str) -> socket.socket:
+    """Open a socket for VRRP packets between this node's address and a peer's. Raises OSError."""
+    channel = socket.socket(socket.AF_INET, socket.SOCK_RAW, VRRP)
+    try:
+        channel.bind((own, 0))
+        channel.connect((peer, 0))
+    except OSError:
+        channel.close()
+        raise
+    return channel
+
+
+def wire() -> socket.socket:
+    """Open a packet socket that receives the first 128 bytes of each VRRP packet. Raises OSError."""
     channel = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(_IPV4))
     program = array.array("B", b"".join(struct.pack("HBBI", *step) for step in _ONLY_VRRP))
     channel.setsockopt(

@@ -113,10 +113,11 @@ def _instance(mover: Mover, config: Config, group: str, vrrp_state: str, adverts
         return [Obstacle(text, remedy, SETUP)]
     fault, journal = f"keepalived is in FAULT for group {group}: ", "journalctl -u keepalived -u cloudvip-vrrp"
     if vrrp_state == "FAULT" and not has_stepped_down(mover, group):
-        return [Obstacle(fault + "a health check fails, or an interface is down", journal)]
+        return [Obstacle(fault + "a health check fails, or an interface is down", journal, groups=(group,))]
     if vrrp_state != "MASTER" and others and not heard:
         text = f"it does not hear {' or '.join(others.values())}: no VRRP advert of group {group} arrives at this node"
         return [Obstacle(text, f"if another node is master, {remedy}")]
     if vrrp_state == "FAULT":
-        return [Obstacle(fault + "this node has stepped back, because its claim or a service has failed", journal)]
+        text = fault + "this node has stepped back, because its claim or a service has failed"
+        return [Obstacle(text, journal, groups=(group,))]
     return []

@@ -15,9 +15,11 @@ from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
 from cloudvip.core.mover import Mover
 from cloudvip.engines.exchange import Exchange, Health, decode
-from cloudvip.engines.keepalived.adverts import VRRP, has_socket
+from cloudvip.engines.keepalived.adverts import connect, has_socket
+from cloudvip.engines.keepalived.verdicts import VerdictMessages
 from cloudvip.engines.keepalived.worker import NEUTRAL, last_state
 from cloudvip.engines.peers import peers
+from cloudvip.engines.reply import VerdictChannel
 
 _QUESTION, _ANSWER = b"\x30\x00cloudvip?", b"\x30\x00cloudvip!"
 # keepalived adds the number in this file to the priority of a group's instance. The playbook's are from 40 to 240.
@@ -88,6 +90,10 @@ class Messages(Exchange):
         now = self._mover.clock.monotonic()
         return {name: health for name, (at, health) in self._heard.items() if now - at < _SILENCE}
 
+    def verdict_channel(self) -> VerdictChannel:
+        """In messages of their own."""
+        return VerdictMessages(self._config)
+
     def _store(self, channel: socket.socket, message: bytes) -> None:
         health = decode(message[len(_ANSWER) :]) if message.startswith(_ANSWER) else None
         if health:
@@ -101,14 +107,9 @@ class Messages(Exchange):
     def _open(self) -> None:
         for address, name in peers(self._config).items():
             if name not in self._channels.values():
-                channel = socket.socket(socket.AF_INET, socket.SOCK_RAW, VRRP)
-                try:
-                    channel.bind((self._config.site["addresses"][self._config.node], 0))
-                    channel.connect((address, 0))
-                    self._channels[channel] = name
-                except OSError:
-                    # The node has no address yet.
-                    channel.close()
+                # This node may not have its address yet.
+                with contextlib.suppress(OSError):
+                    self._channels[connect(self._config.site["addresses"][self._config.node], address)] = name
 
     def _receive(self, seconds: float) -> Iterator[Tuple[socket.socket, bytes]]:
         deadline = Deadline(self._mover.clock, seconds)

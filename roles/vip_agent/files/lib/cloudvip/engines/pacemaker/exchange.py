@@ -9,6 +9,9 @@ from cloudvip.base import process
 from cloudvip.base.config import Config
 from cloudvip.core.mover import Mover
 from cloudvip.engines.exchange import Exchange, Health, decode
+from cloudvip.engines.pacemaker.attrd import attribute
+from cloudvip.engines.pacemaker.verdicts import VerdictAttributes
+from cloudvip.engines.reply import VerdictChannel
 
 # It is private, so a change of it does not start the scheduler.
 _HEALTH = "cloudvip-health"
@@ -19,10 +22,6 @@ _AGAIN, _OLDEST = 10.0, 60.0
 # Seconds between two queries while all nodes are healthy. Each query starts a process.
 _IDLE = 4.0
 _TOLD = re.compile(r'host="([^"]+)" value="(\d+)-((?:[0-9a-f]{2})+)"')
-
-
-def _attribute(name: str, *arguments: str) -> str:
-    return process.run(["attrd_updater", "--name", name, *arguments], timeout=5.0).decode("utf-8", "replace")
 
 
 class Attributes(Exchange):
@@ -43,8 +42,8 @@ class Attributes(Exchange):
             # Pacemaker may be stopped.
             with contextlib.suppress(process.ProcessError):
                 for group in {*last_choice, *(self._told[1] if self._told else self._config.groups)}:
-                    _attribute(_UNHEALTHY + group, "--update=1" if group in last_choice else "--delete")
-                _attribute(_HEALTH, "--private", f"--update={clock.now():.0f}-{health.encode().hex()}")
+                    attribute(_UNHEALTHY + group, "--update=1" if group in last_choice else "--delete")
+                attribute(_HEALTH, "--private", f"--update={clock.now():.0f}-{health.encode().hex()}")
                 self._told, self._due = (health, set(last_choice)), clock.monotonic() + _AGAIN
         clock.sleep(seconds)
 
@@ -53,7 +52,7 @@ class Attributes(Exchange):
         found = {}
         # The command fails if no node has the attribute.
         with contextlib.suppress(process.ProcessError):
-            for node, at, message in _TOLD.findall(_attribute(_HEALTH, "--query", "--all")):
+            for node, at, message in _TOLD.findall(attribute(_HEALTH, "--query", "--all")):
                 health = decode(bytes.fromhex(message))
                 if health and node != self._config.node and self._is_fresh(node, int(at)):
                     found[node] = health
@@ -66,6 +65,10 @@ class Attributes(Exchange):
         if now >= self._query_due or any(health.unserved for health in known):
             self._heard, self._query_due = self.ask(), now + _IDLE
         return self._heard
+
+    def verdict_channel(self) -> VerdictChannel:
+        """In two further attributes."""
+        return VerdictAttributes(self._config.node)
 
     def _is_fresh(self, node: str, stamp: int) -> bool:
         """Whether a peer still renews its attribute. Its clock may differ, so only a first look compares the clocks."""

@@ -130,8 +130,8 @@ def _engine(node: Node) -> Iterator[Finding]:
         is_full = bool(full) or os.strerror(errno.ENOSPC) in found.unknown
         remedy = f"the disk is full{' at ' + ', '.join(full) if full else ''}: free some space; see df -h and df -i"
         yield Finding(Level.FAILURE, ENGINE, text, remedy if is_full else _STARTING, not is_full, kind=UNKNOWN)
-    for text, remedy, kind in found.obstacles:
-        yield Finding(Level.FAILURE, ENGINE, WOULD_NOT + text, remedy, kind not in LASTING, kind=kind)
+    for text, remedy, kind, groups in found.obstacles:
+        yield Finding(Level.FAILURE, ENGINE, WOULD_NOT + text, remedy, kind not in LASTING, kind=kind, groups=groups)
     if found.name and not found.unknown and not found.obstacles:
         yield ok(ENGINE, f"{found.name} would have this node take over")
     yield from found.findings

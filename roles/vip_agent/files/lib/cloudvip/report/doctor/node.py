@@ -11,6 +11,7 @@ from cloudvip.base.netdev import name_of
 from cloudvip.clouds.driver import NodeView
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import EngineStatus
+from cloudvip.report.verdict import UNSERVED
 
 
 class Node(NodeView):
@@ -40,6 +41,8 @@ class Node(NodeView):
         return [vip for vip in vips if name_of(self.interfaces, vip) == interface]
 
     def cannot_serve(self, vips: Iterable[Vip], finding: Finding) -> Finding:
-        """Note which VIPs a failure concerns, and return it."""
-        self.unserved.update(vip.address for vip in vips)
-        return finding
+        """Note which VIPs a failure concerns, and return the failure with their groups."""
+        addresses = {vip.address for vip in vips}
+        self.unserved.update(addresses)
+        groups = (name for name, group in self.config.groups.items() if any(v.address in addresses for v in group.vips))
+        return finding._replace(kind=finding.kind or UNSERVED, groups=tuple(groups))

@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Requests for verdicts and their replies with keepalived, in the same kind of VRRP packets as the nodes' health."""
+
+import contextlib
+import json
+import socket
+from typing import Collection, Dict, Iterator, Optional, Set, Tuple
+
+from cloudvip.base.config import Config
+from cloudvip.engines.keepalived.adverts import connect, has_socket, wire
+from cloudvip.engines.peers import peers
+from cloudvip.engines.reply import TOKEN, Reply, VerdictChannel, decode_reply
+
+_REQUEST, _REPLY = b"\x30\x00cloudvip>", b"\x30\x00cloudvip<"
+# Upper limit of the packets that one call reads from a socket. The adverts of all groups arrive there too.
+_BACKLOG = 2000
+
+
+class VerdictMessages(VerdictChannel):
+    """A node whose keepalived is stopped, as in maintenance, replies too.
+
+    Its peers recognize that state by the ICMP error for VRRP, so it then receives on a packet socket, and opens a VRRP
+    socket only for the moment of a reply.
+    """
+
+    def __init__(self, config: Config) -> None:
+        self._config, self._peers = config, peers(config)
+        self._sockets: Dict[str, socket.socket] = {}
+        self._wire: Optional[socket.socket] = None
+        self._requesters: Set[str] = set()
+
+    def ask(self, token: str, nodes: Collection[str]) -> Dict[str, Reply]:
+        """Repeat the request, because a packet may be lost."""
+        self._open()
+        self._send(nodes, _REQUEST + token.encode("ascii"))
+        replies = ((node, decode_reply(payload)) for node, payload in self._receive(_REPLY))
+        return {node: reply for node, reply in replies if reply}
+
+    def requests(self) -> Set[str]:
+        """Those that have arrived since the last call."""
+        is_running = has_socket()
+        if is_running == bool(self._wire):
+            self.close()
+            self._wire = None if is_running else wire()
+        if is_running:
+            self._open()
+        found = {(node, payload.decode("ascii", "replace")) for node, payload in self._receive(_REQUEST)}
+        self._requesters = {node for node, _ in found}
+        return {token for _, token in found if TOKEN.fullmatch(token)}
+
+    def publish(self, reply: Reply) -> None:
+        """Send it to the nodes whose requests were read last."""
+        if self._requesters:
+            self._open()
+            self._send(self._requesters, _REPLY + json.dumps(reply).encode("ascii"))
+            if self._wire:
+                self._close_sockets()
+
+    def close(self) -> None:
+        """Close all sockets."""
+        self._close_sockets()
+        if self._wire:
+            self._wire.close()
+            self._wire = None
+
+    def _close_sockets(self) -> None:
+        while self._sockets:
+            self._sockets.popitem()[1].close()
+
+    def _open(self) -> None:
+        for address, node in self._peers.items():
+            if node not in self._sockets:
+                # This node may not have its address yet.
+                with contextlib.suppress(OSError):
+                    self._sockets[node] = connect(self._config.site["addresses"][self._config.node], address)
+
+    def _send(self, nodes: Collection[str], message: bytes) -> None:
+        for node in self._sockets.keys() & set(nodes):
+            with contextlib.suppress(OSError):
+                self._sockets[node].send(message, socket.MSG_DONTWAIT)
+
+    def _receive(self, prefix: bytes) -> Iterator[Tuple[str, bytes]]:
+        """The sender and the rest of each queued message that has the prefix."""
+        for channel in [self._wire] if self._wire else self._sockets.values():
+            for _ in range(_BACKLOG):
+                try:
+                    packet = channel.recv(65535, socket.MSG_DONTWAIT)
+                except BlockingIOError:
+                    break
+                except OSError:
+                    # An ICMP error for an earlier message.
+                    continue
+                node = self._peers.get(".".join(map(str, packet[12:16])))
+                payload = packet[(packet[0] & 0x0F) * 4 :]
+                if node and payload.startswith(prefix):
+                    yield node, payload[len(prefix) :]

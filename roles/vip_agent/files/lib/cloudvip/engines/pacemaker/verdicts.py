@@ -1,0 +1,55 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Requests for verdicts and their replies as private node attributes in Pacemaker."""
+
+import contextlib
+import json
+import re
+from typing import Collection, Dict, Set
+
+from cloudvip.base.process import ProcessError
+from cloudvip.engines.pacemaker.attrd import attribute
+from cloudvip.engines.reply import TOKEN, Reply, VerdictChannel, decode_reply
+
+_REQUEST, _REPLY = "cloudvip-request", "cloudvip-verdict"
+_VALUE = re.compile(r'host="([^"]+)" value="((?:[0-9a-f]{2})+)"')
+
+
+def _read(name: str) -> Dict[str, bytes]:
+    # The command fails if no node has the attribute, or if Pacemaker is stopped.
+    with contextlib.suppress(ProcessError):
+        return {node: bytes.fromhex(value) for node, value in _VALUE.findall(attribute(name, "--query", "--all"))}
+    return {}
+
+
+class VerdictAttributes(VerdictChannel):
+    """A request is the token and the names of the nodes that are asked."""
+
+    def __init__(self, node: str) -> None:
+        self._node = node
+        self._published = Reply()
+        self._has_asked = False
+
+    def ask(self, token: str, nodes: Collection[str]) -> Dict[str, Reply]:
+        """Repeat the request, because another command on this node may have replaced it."""
+        self._has_asked = True
+        attribute(_REQUEST, "--private", "--update=" + " ".join([token, *nodes]).encode("utf-8").hex())
+        replies = ((node, decode_reply(value)) for node, value in _read(_REPLY).items())
+        return {node: reply for node, reply in replies if reply}
+
+    def requests(self) -> Set[str]:
+        """Those that name this node."""
+        asked = (value.decode("utf-8", "replace").split(" ") for value in _read(_REQUEST).values())
+        return {token for token, *nodes in asked if self._node in nodes and TOKEN.fullmatch(token)}
+
+    def publish(self, reply: Reply) -> None:
+        """Set the attribute if the reply has changed."""
+        if reply != self._published:
+            with contextlib.suppress(ProcessError):
+                attribute(_REPLY, "--private", "--update=" + json.dumps(reply).encode("ascii").hex())
+                self._published = reply
+
+    def close(self) -> None:
+        """Withdraw the request."""
+        if self._has_asked:
+            with contextlib.suppress(ProcessError):
+                attribute(_REQUEST, "--private", "--delete")

@@ -1,0 +1,102 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Answer a peer that asks for this node's verdict before it moves a group. inquiry.py is the other side.
+
+The verdict is that of `cloudvip doctor`, made after the request. It runs in a transient unit: the health service has to
+go on answering meanwhile, and its sandbox would hide files from health checks and fence agents.
+"""
+
+from typing import Dict, Sequence, Set, Tuple
+
+from cloudvip.base import process
+from cloudvip.base.clock import Deadline
+from cloudvip.base.config import Config
+from cloudvip.core.checks import PROGRAM
+from cloudvip.core.mover import Mover
+from cloudvip.engines.reply import Reason, Reply, VerdictChannel, parse_reply
+from cloudvip.report.doctor import doctor
+from cloudvip.report.verdict import UNKNOWN, Verdict
+
+_FILE = "verdict"
+# Time limit of the examination, in seconds.
+EXAMINATION = 25
+# Seconds for which a verdict is published. That covers the peer's wait for the slowest node, and the election.
+_VALID = 45.0
+# Characters for the texts and remedies of all reasons. A reply has to fit into one packet.
+_ROOM = 900
+_REMEDY = "see cloudvip doctor there"
+
+
+def write_verdict(mover: Mover, tokens: Sequence[str]) -> None:
+    """Examine this node, and store the reply to these requests for the health service. Raises OSError."""
+    # One reason of each sort keeps the message short. The peer decides by the kind and the groups.
+    distinct: Dict[Tuple[str, Tuple[str, ...]], Reason] = {}
+    for reason in sorted(Verdict(doctor(mover)).objections(), key=lambda each: each.temporary):
+        distinct.setdefault((reason.kind, reason.groups), reason)
+    longest = _ROOM // (2 * len(distinct) or 1)
+    reasons = (each._replace(text=each.text[:longest], remedy=each.remedy[:longest]) for each in distinct.values())
+    mover.state.write(_FILE, {"reply": Reply(tuple(tokens), tuple(reasons))})
+
+
+class Responder:
+    """The health service's part. At most one examination runs at a time."""
+
+    def __init__(self, mover: Mover, config: Config, channel: VerdictChannel) -> None:
+        self._mover, self._config, self._channel = mover, config, channel
+        self._reply = Reply()
+        self._requests: Set[str] = set()
+        self._waiting: Set[str] = set()
+        self._examined: Tuple[str, ...] = ()
+        self._limit = self._expiry = Deadline(mover.clock, 0.0)
+        self._is_busy = False
+
+    @property
+    def is_busy(self) -> bool:
+        """Whether a peer is waiting for the next publish()."""
+        return self._is_busy
+
+    def step(self) -> None:
+        """Read the requests, collect a finished verdict, and start the next examination. Raises OSError."""
+        before, self._requests = self._requests, self._channel.requests()
+        self._waiting |= self._requests.difference(before, self._examined, self._reply.answered)
+        self._is_busy = bool(self._waiting or self._examined)
+        if self._examined:
+            self._collect()
+        elif self._expiry.remaining() <= 0:
+            self._reply = Reply()
+        if self._waiting and not self._examined:
+            self._start()
+
+    def publish(self) -> None:
+        """Reply. Call this once the engine knows of last_choice(), because the peer then starts its move."""
+        self._channel.publish(self._reply._replace(pending=(*self._examined, *sorted(self._waiting))))
+
+    def last_choice(self, lacks_connections: bool) -> Set[str]:
+        """The groups that another node should win in the election that follows a reply."""
+        groups = {group for group in self._config.groups if any(r.concerns(group) for r in self._reply.reasons)}
+        return groups.union(self._config.routed if lacks_connections and self._reply.answered else ())
+
+    def close(self) -> None:
+        """Close the channel."""
+        self._channel.close()
+
+    def _start(self) -> None:
+        self._examined, self._waiting = tuple(sorted(self._waiting)), set()
+        self._limit = Deadline(self._mover.clock, EXAMINATION)
+        unit = ["systemd-run", "--quiet", "--collect", f"--property=RuntimeMaxSec={EXAMINATION}"]
+        try:
+            process.run([*unit, PROGRAM, "health", "--verdict", *self._examined])
+        except process.ProcessError as error:
+            self._finish(Reason(f"it cannot examine itself: {error}"[:_ROOM], _REMEDY, kind=UNKNOWN))
+
+    def _collect(self) -> None:
+        stored = parse_reply((self._mover.state.read(_FILE) or {}).get("reply"))
+        if stored and stored.answered == self._examined:
+            self._finish(*stored.reasons)
+        elif self._limit.remaining() <= 0:
+            self._finish(Reason(f"its examination takes longer than {EXAMINATION} s", _REMEDY, kind=UNKNOWN))
+
+    def _finish(self, *reasons: Reason) -> None:
+        # A peer may not have fetched the previous reply yet, and the newer verdict answers its request too.
+        still_asked = self._requests.intersection(self._reply.answered)
+        self._reply = Reply((*sorted(still_asked), *self._examined), reasons)
+        self._examined, self._expiry = (), Deadline(self._mover.clock, _VALID)

@@ -1,0 +1,30 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each operation that moves a group, and each kind of target to which it must refuse to move one.
+
+tests/lab/test_unfit_targets.py runs the real playbooks against real damage. Its namesake among the agent's unit
+tests runs their planning code against the findings that the damage causes.
+"""
+
+import re
+from typing import NamedTuple
+
+OPERATIONS = ("move.yml", "drill.yml", "update.yml", "remove_node.yml", "cloudvip move")
+
+
+class Unfit(NamedTuple):
+    """The patterns of the cause and of the way out, which a refusal has after the node's name."""
+
+    cause: str
+    way_out: str
+
+    def is_named(self, node, refusal):
+        return bool(re.search(rf"{node}\b.*({self.cause}).*({self.way_out})", " ".join(refusal.split())))
+
+
+UNFIT = {
+    "out of date": Unfit("missed a change", r"run site\.yml"),
+    "in maintenance": Unfit("in maintenance", "cloudvip maintenance off"),
+    "sick": Unfit("forwarding", r"net\.ipv4\.ip_forward=1"),
+    "fencing broken": Unfit("InstanceAction", "INSTANCE_POWER_ACTIONS|polic"),
+    "dead": Unfit("not answer|to answer|not a member", "[Ss]tart it|Bring it back|cloudvip_absent_nodes|journalctl"),
+}

@@ -1,0 +1,123 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The table of tests/unfit_targets.py without a lab: each operation's planning code, given a node's findings."""
+
+import json
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils import _move
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports import update
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.drill import drill_plan
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.removal import removal_plan
+from cloudvip.base.findings import failure
+from cloudvip.engines.steering import MoveError
+from cloudvip.report.verdict import ENGINE, NOT_FORWARDING, Verdict
+
+from tests.unfit_targets import OPERATIONS, UNFIT
+from tests.unit.plugins.plugin_utils._reports.test_verdict import node
+from tests.unit.roles.vip_agent.asking import Cluster
+
+# What `cloudvip doctor` finds after each damage of the lab's test.
+FINDINGS = {
+    "well": [],
+    "out of date": [failure("configuration", "has missed a change", "run site.yml")._replace(kind="out of date")],
+    "in maintenance": [failure(ENGINE, "is in maintenance", "cloudvip maintenance off")._replace(kind="maintenance")],
+    "sick": [
+        failure("forwarding", "is off", "sysctl -w net.ipv4.ip_forward=1")._replace(
+            kind=NOT_FORWARDING, groups=("main",)
+        )
+    ],
+    "fencing broken": [failure("InstanceAction", "is refused", "the policy lacks INSTANCE_POWER_ACTIONS")],
+    "dead": None,
+}
+
+
+def answer(state, engine, holds=False):
+    if FINDINGS[state] is None:
+        return {"msg": "No route to host", "unreachable": True}
+    verdict = Verdict(FINDINGS[state])
+    said = node(holds, engine=engine, would_take_over=verdict.would_take_over, reasons=verdict.reasons())
+    groups = {"main": {**said["groups"]["a"], "lingering": None}}
+    return {"rc": 0, "stdout": json.dumps({**said, "groups": groups, "maintenance": None})}
+
+
+class Operations:
+    """n1 holds the group. Each method raises the refusal, if there is one."""
+
+    def __init__(self, directory, monkeypatch, engine, **states):
+        self.answers = {"n1": answer("well", engine, holds=True)}
+        self.answers.update((name, answer(state, engine)) for name, state in states.items())
+        self.variables = {name: {"cloudvip_cluster": "web", "answer": said} for name, said in self.answers.items()}
+        self.cluster = Cluster(directory, monkeypatch, list(states), steers=engine == "pacemaker")
+        self.cluster.run_health_service()
+        for name, state in states.items():
+            self.cluster.peers[name].findings = FINDINGS[state]
+            if state == "dead":
+                self.cluster.peers[name].die()
+
+    def refusal(self, operation):
+        try:
+            getattr(self, operation.removesuffix(".yml").replace(" ", "_"))()
+        except (RefusalError, MoveError) as error:
+            return str(error)
+        return ""
+
+    def move(self):
+        return _move.plan(self.answers, "", "")
+
+    def drill(self, kind="move"):
+        if problems := drill_plan(list(self.answers), self.variables, "answer", kind)["problems"]:
+            raise RefusalError(problems)
+
+    def update(self):
+        update.plan("web", "n1", self.answers)
+
+    def remove_node(self, name="n1"):
+        nodes = list(self.answers)
+        if problems := removal_plan(nodes, name, nodes, self.variables, "answer")["problems"]:
+            raise RefusalError(problems)
+
+    def cloudvip_move(self):
+        return self.cluster.targets().steering("main", "")
+
+
+@pytest.fixture(params=["pacemaker", "keepalived"])
+def having(request, tmp_path, monkeypatch):
+    return lambda **states: Operations(tmp_path, monkeypatch, request.param, **states)
+
+
+@pytest.mark.parametrize("state", UNFIT)
+@pytest.mark.parametrize("operation", OPERATIONS)
+def test_the_refusal_names_the_node_the_cause_and_the_way_out(having, operation, state):
+    refusal = having(n2="in maintenance", n3=state).refusal(operation)
+
+    assert UNFIT[state].is_named("n3", refusal), refusal
+
+
+@pytest.mark.parametrize("operation", OPERATIONS)
+def test_nothing_is_refused_in_a_healthy_cluster(having, operation):
+    assert having(n2="well", n3="well").refusal(operation) == ""
+
+
+@pytest.mark.parametrize("state", UNFIT)
+def test_a_group_moves_to_the_one_fit_node_of_three(having, state):
+    operations = having(n2=state, n3="well")
+
+    assert operations.move()["moves"][0]["target"] == "n3"
+    assert operations.cloudvip_move().target != "n2"
+
+
+@pytest.mark.parametrize("state", UNFIT)
+def test_an_unfit_node_can_be_removed(having, state):
+    having(n2=state, n3="well").remove_node("n2")
+
+
+def test_a_dead_node_can_be_removed_while_another_one_is_in_maintenance(having):
+    having(n2="dead", n3="in maintenance").remove_node("n2")
+
+
+def test_a_drill_that_leaves_the_choice_to_the_engine_needs_every_electable_node_fit(having):
+    having(n2="in maintenance", n3="well").drill("stop")
+
+    with pytest.raises(RefusalError, match="n2 would not take over"):
+        having(n2="fencing broken", n3="well").drill("stop")
