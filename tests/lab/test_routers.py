@@ -25,7 +25,8 @@ ADDRESSES = {
 }
 ALL = [(2, "keepalived"), (3, "pacemaker"), (2, "pacemaker"), (3, "keepalived")]
 OURS = (
-    "nft list tables | grep cloudvip; ip route | grep 'metric 7000'; pgrep -a conntrackd; pgrep -af 'cloudvi[p] router'"
+    "nft list tables | grep cloudvip; ip route | grep 'metric 7000'; ip xfrm policy; "
+    "pgrep -a conntrackd; pgrep -af 'cloudvi[p] router'"
 )
 
 

@@ -24,13 +24,13 @@ done
 
 
 def needed(routing: Routing) -> list[str]:
-    """Return the modules for the agent's nftables table (core/router/rules.py) and for conntrackd."""
+    """Return the modules for the agent's nftables table (core/router/rules.py), its gate and conntrackd."""
     subnets = routing.get("subnets", ())
     modules = ["nf_tables"]
     if any(subnet["isolated"] for subnet in subnets):
-        modules += ["nft_fib_inet"]
+        modules += ["xfrm_user"]
     if any(subnet["snat"] for subnet in subnets):
-        modules += ["nft_fib_inet", "nft_ct", "nft_nat", "nft_chain_nat"]
+        modules += ["xfrm_user", "nft_fib_inet", "nft_ct", "nft_nat", "nft_chain_nat"]
     if routing.get("aliases"):
         modules += ["nft_ct"]
     if routing.get("synced_group"):

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from cloudvip.base import packet_filter
 from cloudvip.base.packet_filter import Packet
 from cloudvip.report.doctor import forwarding
 
@@ -78,7 +79,7 @@ def passes_soon(host: Host) -> bool:
 
 def lost(host: Host) -> dict[Packet, forwarding.Filter]:
     with ns.enter(f"{host.name}-node"):
-        return forwarding.lost([Packet(*BOTH)])
+        return packet_filter.lost([Packet(*BOTH)])
 
 
 def mended(host: Host) -> bool:
@@ -175,4 +176,4 @@ def test_the_ports_that_are_closed_to_a_node_are_told_from_the_rules(tmp_path, p
     with Host(tmp_path, provider).make() as host:
         host.filter()
         with ns.enter(f"{host.name}-node"):
-            assert set(forwarding.lost(peer | stranger)) == stranger
+            assert set(packet_filter.lost(peer | stranger)) == stranger

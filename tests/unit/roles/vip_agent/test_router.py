@@ -160,7 +160,8 @@ def test_a_removed_pod_stays_isolated_until_its_vip_has_gone(router):
 
     router.sh(f"ip address delete {POD_VIP}/32 dev pod")
 
-    assert router.run() == ["nft delete table inet cloudvip"]
+    assert router.run()[-1] == "nft delete table inet cloudvip"
+    assert router.sh("ip xfrm policy") == ""
 
 
 def test_routes_that_cannot_be_set_are_reported_and_the_table_is_in_force_all_the_same(router):

@@ -42,19 +42,9 @@ def forwarding(router):
     return [each for each in findings if each["subject"] == "forwarding" and each["level"] != "ok"]
 
 
-def test_a_flush_takes_nothing_away_while_the_service_runs(router):
-    router.configure(snat=True)
-    with router.machines.service("n1", "router", "watch"):
-        soon(lambda: router.source_seen("n3", "172.16.1.1") == POD_VIP)
-        (service, *_) = sorted(router.machines.announcers("n1"))
-        router.sh(f"kill -STOP {service}; nft flush ruleset")
-
-        assert router.source_seen("n3", "172.16.1.1") == POD_VIP
-
-
 def test_without_the_service_nothing_passes_from_a_flush_until_the_table_is_back(router):
     router.sh("sysctl -w net.ipv4.conf.all.rp_filter=2")
-    before = router.sh("ip rule; ip -4 route show table all")
+    before = router.sh("ip xfrm policy; ip rule; ip -4 route show table all")
     router.configure(snat=True)
     router.run()
 
@@ -65,7 +55,7 @@ def test_without_the_service_nothing_passes_from_a_flush_until_the_table_is_back
     router.run()
     assert router.source_seen("n3", "172.16.1.1") == POD_VIP
     router.run("remove")
-    assert router.sh("ip rule; ip -4 route show table all") == before
+    assert router.sh("ip xfrm policy; ip rule; ip -4 route show table all") == before
 
 
 def test_nothing_passes_if_nft_fails(router):
@@ -136,7 +126,7 @@ def test_the_internet_does_not_reach_the_ports_of_a_nat_pair(router):
         ("sysctl -w net.ipv4.ip_forward=0", True),
         ("sysctl -w net.ipv4.conf.eth0.forwarding=0", True),
         (DROP.format(""), True),
-        ("ip rule add to 172.16.1.0/24 blackhole priority 9", False),
+        ("ip rule add iif eth0 blackhole priority 9", False),
     ],
 )
 def test_doctor_sees_what_keeps_the_kernel_from_forwarding(router, damage, is_mended):
@@ -145,16 +135,16 @@ def test_doctor_sees_what_keeps_the_kernel_from_forwarding(router, damage, is_me
     router.sh(damage)
     assert router.source_seen("n3", "172.16.1.1") == ""
 
-    (finding,) = forwarding(router)
+    finding, *_ = forwarding(router)
 
     assert (finding["level"], finding["kind"]) == ("failure", "not forwarding")
     router.machines.run("n1", "sh", "-c", finding["remedy"])
     assert bool(router.source_seen("n3", "172.16.1.1")) is is_mended
 
 
-def test_who_blocks_one_direction_or_one_host_may_want_it_so(router):
+def test_who_blocks_one_direction_may_want_it_so(router):
     router.configure(snat=True)
     router.run()
-    router.sh(DROP.format("iifname pod") + "; ip rule add to 172.16.1.1 blackhole priority 9")
+    router.sh(DROP.format("iifname pod"))
 
     assert forwarding(router) == []

@@ -5,7 +5,7 @@ import json
 
 import pytest
 from cloudvip.base.model import Claim
-from cloudvip.base.process import ProcessError
+from cloudvip.base.process import ProcessError, TimedOutError
 from cloudvip.base.state import State
 from cloudvip.core.mover import Mover
 from cloudvip.core.router import kernel, sync
@@ -39,7 +39,7 @@ class Node:
             str(directory / "config.json"), State(str(directory / "run")), log=FakeLog(), clock=FakeClock()
         )
         self.cached, self.dead, self.told, self.sent, self.purges = dict.fromkeys(PEERS, 0), set(), [], [], []
-        self.forgotten = dict.fromkeys(PEERS, 0)
+        self.forgotten, self.slow = dict.fromkeys(PEERS, 0), set()
         monkeypatch.setattr("cloudvip.core.router.conntrackd.process.run", self._conntrackd)
         monkeypatch.setattr(sync, "repair", lambda _: "")
         monkeypatch.setattr(sync, "purge", lambda *_: self.purges.append(self.mover.clock.monotonic()))
@@ -54,6 +54,8 @@ class Node:
         peer, command = argv[2][-len("a.conf")], " ".join(argv[3:])
         if peer in self.dead:
             raise ProcessError("can't connect")
+        if peer in self.slow:
+            raise TimedOutError("conntrackd did not finish within 30 s")
         if command != "-s":
             self.told.append((peer, command))
         if command == "-f external":
@@ -163,6 +165,25 @@ def test_a_daemon_that_is_dead_keeps_nothing_else_from_being_done(node):
 
     assert node.commands("-c", "-B") == [("b", "-c"), ("b", "-B")]
     assert node.status["problem"] == "conntrackd for a does not answer"
+
+
+def test_a_daemon_that_answers_too_late_is_unknown_and_not_stopped(node):
+    node.slow.add("a")
+    node.run(5)
+    assert (node.status["running"], node.status["unknown"]) == (True, True)
+
+    node.dead.add("b")
+    node.run(5)
+    assert (node.status["running"], node.status["unknown"]) == (False, False)
+
+
+def test_a_service_that_runs_and_is_late_with_its_report_is_unknown(node):
+    node.run(5)
+    node.mover.clock.sleep(40)
+    with node.mover.state.lock(sync.RUNNING):
+        assert (node.status["running"], node.status["unknown"]) == (True, True)
+
+    assert (node.status["running"], node.status["unknown"]) == (False, False)
 
 
 def test_a_restart_on_the_holder_commits_nothing_again(node):

@@ -9,7 +9,7 @@ import contextlib
 import json
 import re
 import shlex
-from ipaddress import ip_address, ip_network
+from ipaddress import IPv4Network, ip_address, ip_network
 from typing import Any, Dict, Iterable, Iterator, List, NamedTuple, Optional, Sequence, Set, Tuple
 
 from cloudvip.base import process
@@ -21,8 +21,13 @@ _NUMBERS = {"udp": "17", "vrrp": "112"}
 # What iptables and nft call the fields of a packet. The nodes send from the port that they send to.
 _OPTIONS = {"-s": "source", "-p": "protocol", "--dport": "port", "--sport": "port"}
 _KEYS = {"ip saddr": "source", "ip protocol": "protocol", "l4proto": "protocol", "udp dport": "port"}
+_ADDRESSES = {"-s": "source", "-d": "destination", "ip saddr": "source", "ip daddr": "destination"}
 # What it drops, the inventory has asked for.
 OWN_TABLE = "inet cloudvip"
+
+
+class NotUnderstoodError(process.ProcessError):
+    """The firewall has listed its rules, but this module cannot read one of them."""
 
 
 class Packet(NamedTuple):
@@ -60,11 +65,15 @@ class Packet(NamedTuple):
 
 
 class Rule(NamedTuple):
-    """matches: None if the interfaces do not tell. verdict: one of the three, or the name of a chain; else empty."""
+    """matches: None if the interfaces do not tell. verdict: one of the three, or the name of a chain; else empty.
+
+    only: the field and the networks on which alone the match depends, if there are such.
+    """
 
     matches: Optional[bool]
     verdict: str
     goto: bool = False
+    only: Tuple[Tuple[str, IPv4Network], ...] = ()
 
 
 class Filter(NamedTuple):
@@ -84,6 +93,15 @@ class Filter(NamedTuple):
         ends = self._ends(self.chain)
         return _ACCEPT not in ends and not (_RETURN in ends and self.policy == _ACCEPT)
 
+    def blocks(self, chain: str, field: str) -> Iterator[IPv4Network]:
+        """The networks in a field for which a rule of this chain, or of one that it leads to, drops every packet."""
+        for rule in self.chains[chain]:
+            leads_on = rule.verdict in self.chains
+            if rule.only and (rule.verdict == _DROP or (leads_on and self._ends(rule.verdict) == {_DROP})):
+                yield from (network for each, network in rule.only if each == field)
+            elif rule.matches and leads_on:
+                yield from self.blocks(rule.verdict, field)
+
     def _ends(self, chain: str) -> Set[str]:
         """What may become of it there."""
         ends: Set[str] = set()
@@ -101,29 +119,41 @@ class Filter(NamedTuple):
 
 def lost(packets: Iterable[Packet]) -> Dict[Packet, Filter]:
     """Which of these packets do not pass, and in which chain. Raises process.ProcessError."""
-    found = {}
+    return Ruleset().lost(packets)
+
+
+@contextlib.contextmanager
+def _parsing() -> Iterator[None]:
     try:
-        rules = _Rules()
-        for packet in packets:
-            chain = rules.dropping(packet)
-            if chain:
-                found[packet] = chain
+        yield
     except (ValueError, LookupError, TypeError, AttributeError, RecursionError) as error:
-        raise process.ProcessError(f"a rule is not understood: {error!r}") from error
-    return found
+        raise NotUnderstoodError(f"a rule is not understood: {error!r}") from error
 
 
-class _Rules:
-    """All rules of this node, as the programs print them."""
+class Ruleset:
+    """All rules of this node, as the programs print them. The constructor and the methods raise ProcessError."""
 
     def __init__(self) -> None:
         # Both kinds of iptables may be in use at the same time, and each shows its own only.
         self._iptables = {name: _ask(f"{name}-save") for name in ("iptables", "iptables-legacy")}
-        self._nft = _ruleset()
+        self._parsed: Dict[Packet, List[Filter]] = {}
+        with _parsing():
+            self._nft = _ruleset()
 
-    def dropping(self, packet: Packet) -> Optional[Filter]:
-        """The first chain in which it is lost."""
-        return next((chain for chain in self._filters(packet) if chain.drops()), None)
+    def lost(self, packets: Iterable[Packet]) -> Dict[Packet, Filter]:
+        """Which of these packets do not pass, and the first chain in which each is lost."""
+        with _parsing():
+            return {packet: chain for packet in packets for chain in reversed(self._of(packet)) if chain.drops()}
+
+    def blocks(self, packet: Packet, field: str) -> List[Tuple[IPv4Network, Filter]]:
+        """The networks that a rule drops as the "source" or the "destination" of such a packet, with their chains."""
+        with _parsing():
+            return [(network, each) for each in self._of(packet) for network in each.blocks(each.chain, field)]
+
+    def _of(self, packet: Packet) -> List[Filter]:
+        if packet not in self._parsed:
+            self._parsed[packet] = list(self._filters(packet))
+        return self._parsed[packet]
 
     def _filters(self, packet: Packet) -> Iterator[Filter]:
         seen = set()
@@ -148,7 +178,7 @@ def _ask(*argv: str) -> str:
 def _ruleset() -> List[Any]:
     """What `nft --json list ruleset` says, without our own tables.
 
-    Before version 1.1, nftables uses freed memory when it prints a table with one flag as JSON, and ours may have one.
+    Before version 1.1, nftables garbles the JSON of a table with one flag, such as the copy that version 0.3.0 holds.
     """
     try:
         nftables = Nftables(json=True)
@@ -172,6 +202,19 @@ def _all(matches: Sequence[Optional[bool]]) -> Optional[bool]:
     return False if False in matches else None if None in matches else True
 
 
+def _only(matches: Sequence[Optional[bool]], field: str, value: Any) -> Tuple[Tuple[str, IPv4Network], ...]:
+    """The networks that a rule names for a field, if nothing else keeps the rule from matching."""
+    if not field or False in matches or matches.count(None) != 1:
+        return ()
+    found = []
+    for each in value["set"] if isinstance(value, dict) and "set" in value else [value]:
+        # Ranges, and sets that cannot be looked up, are left out.
+        with contextlib.suppress(ValueError, KeyError):
+            text = "{addr}/{len}".format(**each["prefix"]) if isinstance(each, dict) else str(each)
+            found.append((field, IPv4Network(text, strict=False)))
+    return tuple(found)
+
+
 def _iptables(program: str, text: str, packet: Packet) -> Iterator[Filter]:
     for table in re.split(r"^\*", text, flags=re.MULTILINE)[1:]:
         chains: Dict[str, List[Rule]] = {}
@@ -190,12 +233,14 @@ def _iptables(program: str, text: str, packet: Packet) -> Iterator[Filter]:
 
 def _iptables_rule(words: Sequence[str], packet: Packet) -> Rule:
     matches: List[Optional[bool]] = []
-    place = 0
+    place, named = 0, ("", "")
     while place < len(words):
         word, value = words[place], "".join(words[place + 1 : place + 2])
         expected = words[place - 1] != "!" if place else True
         if word in ("-j", "-g"):
-            return Rule(_all(matches), _VERDICTS.get(value, value), word == "-g")
+            return Rule(_all(matches), _VERDICTS.get(value, value), word == "-g", _only(matches, *named))
+        if word in _ADDRESSES and expected:
+            named = _ADDRESSES[word], value
         if word in ("-i", "-o"):
             matches.append(_is(packet.incoming if word == "-i" else packet.outgoing, value) is expected)
         elif word in ("--ctstate", "--state"):
@@ -215,17 +260,22 @@ def _nftables(ruleset: Sequence[Any], packet: Packet) -> Iterator[Filter]:
     made = [entry["chain"] for entry in ruleset if "chain" in entry]
     for chain in made:
         tables.setdefault(f"{chain['family']} {chain['table']}", {})[chain["name"]] = []
+    sets: Dict[str, Dict[str, Any]] = {}
+    for each in (entry["set"] for entry in ruleset if "set" in entry):
+        sets.setdefault(f"{each['family']} {each['table']}", {})["@" + each["name"]] = {"set": each.get("elem", ())}
     for rule in (entry["rule"] for entry in ruleset if "rule" in entry):
-        tables[f"{rule['family']} {rule['table']}"][rule["chain"]] += _nftables_rules(rule["expr"], packet)
+        table = f"{rule['family']} {rule['table']}"
+        tables[table][rule["chain"]] += _nftables_rules(rule["expr"], packet, sets.get(table, {}))
     for chain in made:
         table = f"{chain['family']} {chain['table']}"
         if chain.get("hook") == packet.hook and chain["family"] in ("ip", "inet"):
             yield Filter("nft", table, chain["name"], chain.get("policy", _ACCEPT), tables[table])
 
 
-def _nftables_rules(expressions: Sequence[Any], packet: Packet) -> Iterator[Rule]:
-    """More than one for a map of verdicts."""
+def _nftables_rules(expressions: Sequence[Any], packet: Packet, sets: Dict[str, Any]) -> Iterator[Rule]:
+    """More than one for a map of verdicts. sets: the named sets of the rule's table."""
     matches: List[Optional[bool]] = []
+    named: Tuple[str, Any] = ("", "")
     for expression in expressions:
         ((kind, value),) = expression.items()
         if kind == "match" and _lacks_header(value["left"], packet):
@@ -233,6 +283,8 @@ def _nftables_rules(expressions: Sequence[Any], packet: Packet) -> Iterator[Rule
         if kind == "match":
             found = _matches(value["left"], value["right"], packet) if value["op"] in ("==", "!=", "in") else None
             matches.append(None if found is None else found is (value["op"] != "!="))
+            if _key(value["left"]) in _ADDRESSES and value["op"] == "==":
+                named = _ADDRESSES[_key(value["left"])], sets.get(str(value["right"]), value["right"])
         elif kind == "vmap":
             data = value["data"]
             for key, verdict in data["set"] if isinstance(data, dict) else ():
@@ -240,7 +292,7 @@ def _nftables_rules(expressions: Sequence[Any], packet: Packet) -> Iterator[Rule
             if not isinstance(data, dict):
                 yield Rule(None, _ACCEPT)
         elif _verdict(expression)[0]:
-            yield Rule(_all(matches), *_verdict(expression))
+            yield Rule(_all(matches), *_verdict(expression), _only(matches, *named))
         elif kind not in ("counter", "log"):
             matches.append(None)
 
@@ -258,9 +310,13 @@ def _lacks_header(left: Any, packet: Packet) -> bool:
     return header == "ip6" or (header in ("tcp", "udp", "icmp", "icmpv6") and packet.protocol not in ("", header))
 
 
-def _matches(left: Any, right: Any, packet: Packet) -> Optional[bool]:
+def _key(left: Any) -> str:
     named = (left.get("payload") or left.get("meta") or {}) if isinstance(left, dict) else {}
-    key = named.get("key") or f"{named.get('protocol')} {named.get('field')}"
+    return str(named.get("key") or f"{named.get('protocol')} {named.get('field')}")
+
+
+def _matches(left: Any, right: Any, packet: Packet) -> Optional[bool]:
+    key = _key(left)
     return packet.has(_KEYS[key], right) if key in _KEYS else _among(_known(left, packet), right)
 
 

@@ -21,6 +21,10 @@ class ProcessError(Exception):
     """A program could not be started, took too long or failed."""
 
 
+class TimedOutError(ProcessError):
+    """A program took too long, so its answer is unknown."""
+
+
 def run(
     argv: Sequence[str],
     data: bytes = b"",
@@ -43,7 +47,7 @@ def run(
     except OSError as error:
         raise ProcessError(f"{argv[0]} cannot be run: {error.strerror}") from error
     if status is None:
-        raise ProcessError(f"{argv[0]} did not finish within {timeout:g} s")
+        raise TimedOutError(f"{argv[0]} did not finish within {timeout:g} s")
     if status != 0:
         text = (errors or output).decode("ascii", "backslashreplace").strip()
         raise ProcessError(f"{argv[0]} failed with status {status}{text and ': ' + text}")
@@ -57,7 +61,7 @@ def attempt(argv: Sequence[str], data: bytes, timeout: float) -> Tuple[int, str]
     except OSError as error:
         raise ProcessError(f"{argv[0]} cannot be run: {error.strerror}") from error
     if status is None:
-        raise ProcessError(f"{argv[0]} did not finish within {timeout:.0f} s")
+        raise TimedOutError(f"{argv[0]} did not finish within {timeout:.0f} s")
     return status, (output + errors).decode("utf-8", "replace")
 
 

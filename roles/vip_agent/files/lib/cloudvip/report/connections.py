@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """How many of the holder's connections this node knows, as the service cloudvip-sync has noted it."""
 
+import contextlib
 from typing import Any, Dict, Optional
 
 from cloudvip.base.config import Config
 from cloudvip.base.netdev import sysctl
 from cloudvip.core.mover import Mover
 from cloudvip.core.router.settings import routing_of
-from cloudvip.core.router.sync import REPORT, differs
+from cloudvip.core.router.sync import REPORT, RUNNING, differs
 
 # Seconds. The service notes it every two, but not while it commits.
 _OLDEST = 30.0
@@ -25,7 +26,10 @@ def connections(mover: Mover, config: Config) -> Optional[Dict[str, Any]]:
     found = {key: noted.get(key) if is_fresh else None for key in ("holder", "known", "of_holder", "commit_seconds")}
     units = " ".join(["cloudvip-sync", *(f"cloudvip-conntrackd@{name}" for name, _ in sync.peers)])
     problem, remedy = "", f"systemctl restart {units}; journalctl -n 20 -u cloudvip-sync -u 'cloudvip-conntrackd@*'"
-    if not is_fresh:
+    unknown = _why_unknown(mover, noted, is_fresh)
+    if unknown:
+        problem = unknown
+    elif not is_fresh:
         problem = "the service cloudvip-sync does not run"
     elif noted.get("problems"):
         problem = f"conntrackd for {' and '.join(sorted(noted['problems']))} does not answer"
@@ -35,11 +39,23 @@ def connections(mover: Mover, config: Config) -> Optional[Dict[str, Any]]:
         problem = "the holder has not sent its connections"
     elif differs(found["known"] or 0, found["of_holder"] or 0):
         problem = "this node does not have the same connections as the holder"
-    running = is_fresh and not noted.get("problems")
-    if running:
+    running = bool(unknown) or (is_fresh and not noted.get("problems"))
+    if running and not unknown:
         remedy = f"cloudvip doctor on the holder; is UDP {sync.port}-{sync.last_port} open?"
-    catching_up = bool(problem) and running and noted.get("behind_seconds", 0.0) < _CATCHING_UP
-    return dict(found, problem=problem, remedy=problem and remedy, running=running, catching_up=catching_up)
+    catching_up = bool(problem) and running and not unknown and noted.get("behind_seconds", 0.0) < _CATCHING_UP
+    found.update(problem=problem, remedy=problem and remedy, running=running, catching_up=catching_up)
+    return dict(found, unknown=bool(unknown))
+
+
+def _why_unknown(mover: Mover, noted: Dict[str, Any], is_fresh: bool) -> str:
+    """Why the state of the connections is unknown although nothing is known to have failed; else empty."""
+    if is_fresh:
+        slow = () if noted.get("problems") else sorted(noted.get("unknown", ()))
+        return f"conntrackd for {' and '.join(slow)} has not answered in time" if slow else ""
+    with contextlib.suppress(OSError):
+        if mover.state.is_locked(RUNNING):
+            return f"the service cloudvip-sync runs, but has not reported within {_OLDEST:g} s"
+    return ""
 
 
 def table_usage() -> Optional[float]:

@@ -24,14 +24,14 @@ from cloudvip.base.state import State
 from cloudvip.core import checks
 from cloudvip.core.config_file import load
 from cloudvip.core.mover import Mover
-from cloudvip.core.router import rules
+from cloudvip.core.router import gate, rules
 from cloudvip.core.router.settings import routing_of
+from cloudvip.core.router.watch import PROGRAM
 from cloudvip.engines.registry import ENGINES
 from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.router import unanswered
 
 _SECONDS = 60.0
-# A new configuration comes without a program if that has not changed.
-_IN_FORCE = "/usr/lib/cloudvip/cloudvip.zip"
 _PYTHON = "set vip_agent_python to a Python that all users can run, such as the distribution's"
 
 
@@ -39,7 +39,8 @@ def trial(directory: str) -> List[Finding]:
     """The failures of the program and the configuration in a directory."""
     mover = Mover(f"{directory}/config.json", State(f"{directory}/run"), checks_file=f"{directory}/checks.json")
     archive = f"{directory}/cloudvip.zip"
-    broken = [*_modules(archive if os.path.exists(archive) else _IN_FORCE), *_agents(directory)]
+    # A new configuration comes without a program if that has not changed.
+    broken = [*_modules(archive if os.path.exists(archive) else PROGRAM), *_agents(directory)]
     return broken or configuration(mover)
 
 
@@ -103,18 +104,23 @@ def _interfaces(node: Node) -> Iterator[Finding]:
 
 
 def _nftables(node: Node) -> Iterator[Finding]:
-    """Have the kernel check a router's table without committing it."""
-    routing = routing_of(node.config)
+    """Have the kernel check a router's table without committing it, and see whether the kernel could set the gate."""
+    routing, subject = routing_of(node.config), "SNAT and isolation"
     chains = rules.chains_of(routing, node.interfaces, routing.isolated, is_waiting=True)
-    # A node that becomes a router gets nft only after the trial.
-    if not chains or not shutil.which("nft"):
-        return
-    table = rules.table(chains, routing.names(node.interfaces) if routing.isolated or routing.translated else ())
     try:
-        process.run(["nft", "--check", "--file", "-"], (rules.DELETE + table).encode("utf-8"))
-    except process.ProcessError as error:
-        remedy = f"install the netfilter modules of the running kernel {os.uname().release}, or boot one that has them"
-        yield failure("SNAT and isolation", " ".join(str(error).split())[:300], remedy)
+        if routing.is_gated:
+            chains.update(rules.gate_chains(routing.snat_addresses))
+            gate.listing(node.mover.netdev)
+        # The playbooks install nft before the trial. Who runs the role vip_agent alone may not have it yet.
+        if chains and shutil.which("nft"):
+            process.run(["nft", "--check", "--file", "-"], (rules.DELETE + rules.table(chains)).encode("utf-8"))
+    except (NetdevError, process.ProcessError) as error:
+        if isinstance(error.__cause__ or error, process.TimedOutError):
+            yield unanswered(subject, error)
+            return
+        modules = "the module xfrm_user" if isinstance(error, NetdevError) else "the netfilter modules"
+        remedy = f"install {modules} of the running kernel {os.uname().release}, or boot one that is complete"
+        yield failure(subject, " ".join(str(error).split())[:300], remedy)
 
 
 def _engines(node: Node, in_force: str) -> Iterator[Finding]:

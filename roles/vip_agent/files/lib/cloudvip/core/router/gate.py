@@ -1,45 +1,109 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Routing rules that stop what our table has not marked, so that a router without the table forwards nothing.
+"""The gate: XFRM policies that drop the packets which our nftables table has not marked.
 
-They are only set while no copy of the table is held: on old kernels, and while the service is stopped.
+`nft flush ruleset` deletes the table but not the policies, so a router without its table forwards nothing. The kernel
+checks the policies after routing: they depend on no routing rule, and change neither routes nor reverse-path checks.
 """
 
-import json
-from typing import Collection, Dict, List
+import os
+import re
+import socket
+import struct
+from ipaddress import IPv4Network
+from typing import Collection, List, NamedTuple, Set
 
 from cloudvip.base.netdev import Ip, NetdevError
 
-# A packet has it only while it is being routed, and only if it has no other mark.
+# The table sets this mark only on packets that have no other one, and hides it from the node's filter chains.
 MARK = "0x10000000"
-_TABLE = "6999"
-# systemd-networkd leaves alone what it believes to be the kernel's.
-_RULE = "iif {} fwmark 0/0xffffffff lookup " + _TABLE + " priority 1 protocol kernel"
-# The kernel checks reverse paths without the mark, and a blackhole would fail that check for marked packets too.
-_DEAD_END, _BLACKHOLE = "default dev lo", "blackhole default"
+_ANY, _UNMARKED = "0.0.0.0/0", "mark 0 mask 0xffffffff"
+# Together with the match on the mark, these priorities identify our policies. The lower number wins.
+_PRIORITIES = {"allow": 6999, "block": 7000}
+_TCP, _UDP, _SSH = "6", "17", "22"
+# From the kernel's netlink.h and xfrm.h.
+_NETLINK_XFRM, _DELETE_POLICY, _REQUEST_WITH_ACK, _MARK_ATTRIBUTE = 6, 0x14, 0x5, 21
+_DIRECTIONS = {"in": 0, "fwd": 2}
+_LISTED = re.compile(
+    r"^src 0\.0\.0\.0/0 dst (\S+) (?:proto (\w+) )?(?:dport (\d+) )?\\\s+dir (in|fwd) (?:action (\w+) )?"
+    r"priority (?:6999|7000) .*\smark 0/0xffffffff",
+    re.MULTILINE,
+)
 
 
-def gated(ip: Ip) -> List[str]:
-    """The interfaces that have such a rule. Raises NetdevError."""
+class Policy(NamedTuple):
+    """One XFRM policy for unmarked packets. An empty protocol or port matches all."""
+
+    action: str
+    direction: str
+    destination: str = _ANY
+    protocol: str = ""
+    port: str = ""
+
+    def __str__(self) -> str:
+        match = f"{self.protocol and ' proto ' + self.protocol}{self.port and ' dport ' + self.port}"
+        return f"src {_ANY} dst {self.destination}{match} dir {self.direction} {_UNMARKED}"
+
+
+def policies(translated: Collection[str]) -> Set[Policy]:
+    """The policies of a closed gate, given the addresses that are used for SNAT.
+
+    Without the table, the replies to translated connections would be delivered to this node, which would reset them.
+    """
+    found = {Policy("block", "fwd")}
+    for address in translated:
+        found |= {Policy("block", "in", address + "/32", protocol) for protocol in (_TCP, _UDP)}
+        found.add(Policy("allow", "in", address + "/32", _TCP, _SSH))
+    return found
+
+
+def listing(ip: Ip) -> str:
+    """All IPv4 policies, one a line. Raises NetdevError, also if the kernel lacks the module xfrm_user."""
+    return ip.ask("-oneline", "-4", "xfrm", "policy", "list")
+
+
+def read(ip: Ip) -> Set[Policy]:
+    """Our policies in the kernel. Raises NetdevError."""
     try:
-        return [rule["iif"] for rule in json.loads(ip.ask("-json", "-4", "rule", "show")) if _is_ours(rule)]
-    except (ValueError, KeyError, TypeError) as error:
-        raise NetdevError(f"the output of ip is not understood: {error!r}") from error
+        listed = listing(ip)
+    except NetdevError as error:
+        # A router without SNAT and isolation does not need the module.
+        if "Protocol not supported" in str(error):
+            return set()
+        raise
+    return {
+        Policy(action or "allow", direction, destination, {"tcp": _TCP, "udp": _UDP}.get(protocol, protocol), port)
+        for destination, protocol, port, direction, action in _LISTED.findall(listed)
+    }
 
 
-def _is_ours(rule: Dict[str, object]) -> bool:
-    return (rule["priority"], str(rule.get("table")), rule.get("fwmark")) in ((1, _TABLE, "0"), (1, _TABLE, "0x0"))
-
-
-def put(ip: Ip, interfaces: Collection[str], has_table: bool = True) -> None:
-    """Give these interfaces the rule, and no others. Raises NetdevError."""
-    present = gated(ip)
-    route = f"{_DEAD_END if has_table else _BLACKHOLE} table {_TABLE} protocol kernel"
-    # The kernel does not tell of a route that is replaced by an equal one.
-    lines = ["route replace " + route] if interfaces else []
-    lines += ["rule add " + _RULE.format(name) for name in interfaces if name not in present]
-    lines += ["rule delete " + _RULE.format(name) for name in present if name not in interfaces]
-    if present and not interfaces:
-        lines.append("route flush table " + _TABLE)
+def put(ip: Ip, wanted: Set[Policy]) -> List[str]:
+    """Set these policies and delete our other ones. Returns what was done. Raises NetdevError and OSError."""
+    present = read(ip)
+    # An exception is added before the policy that blocks, and deleted after it.
+    lines = [
+        f"xfrm policy update {each} action {each.action} priority {_PRIORITIES[each.action]}"
+        for each in sorted(wanted - present)
+    ]
     problem = ip.batch(lines) if lines else ""
     if problem:
-        raise NetdevError("the routing rules that guard SNAT and isolation cannot be set" + problem)
+        raise NetdevError("the XFRM policies that guard SNAT and isolation cannot be set" + problem)
+    for each in sorted(present - wanted, reverse=True):
+        _delete(each)
+        lines.append(f"xfrm policy delete {each}")
+    return ["ip " + line for line in lines]
+
+
+def _delete(policy: Policy) -> None:
+    """Delete one policy by netlink: `ip xfrm policy delete` omits a mark of 0, and `deleteall` may match others."""
+    network = IPv4Network(policy.destination)
+    ports = struct.pack("!HH4x", int(policy.port or 0), 0xFFFF if policy.port else 0)
+    lengths = struct.pack("=HBxB11x", socket.AF_INET, network.prefixlen, int(policy.protocol or 0))
+    # struct xfrm_userpolicy_id, and the attribute with the mark's value and mask.
+    body = network.network_address.packed.ljust(32, b"\0") + ports + lengths
+    body += struct.pack("=4xB3xHHII", _DIRECTIONS[policy.direction], 12, _MARK_ATTRIBUTE, 0, 0xFFFFFFFF)
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, _NETLINK_XFRM) as channel:
+        channel.settimeout(10)
+        channel.send(struct.pack("=IHHII", 16 + len(body), _DELETE_POLICY, _REQUEST_WITH_ACK, 0, 0) + body)
+        (error,) = struct.unpack_from("=i", channel.recv(4096), 16)
+    if error:
+        raise NetdevError(f"the XFRM policy {policy} cannot be deleted: {os.strerror(-error)}")

@@ -2,23 +2,24 @@
 """Compare the kernel's routes and rules with the configuration, and change what differs."""
 
 import contextlib
-from typing import Iterable, Iterator, List, Optional, Sequence
+import re
+from typing import Iterable, Iterator, List, Optional, Sequence, Set
 
 from cloudvip.base import process
 from cloudvip.base.model import Vip
 from cloudvip.base.netdev import Interface, NetdevError, dotted, sysctl
 from cloudvip.base.state import BusyError
 from cloudvip.core.mover import Mover
-from cloudvip.core.router import gate, routes, rules
-from cloudvip.core.router.copy import Copy, is_held
+from cloudvip.core.router import gate, legacy, routes, rules
 from cloudvip.core.router.settings import Routing, routing_of
 
-# The state file of the table: as it was given to nft, as nft listed it then, the VIPs that it isolates, and the rules
-# that it has on the holder and the standbys alike.
+# The state file of the table: as it was given to nft, as nft listed it then (None without an answer), the VIPs that
+# it isolates, and the rules that it has on the holder and the standbys alike.
 _LOADED = "router-table"
 # That of the claim whose connections are all in the kernel.
 SETTLED = "router-settled"
 _LOCK = "router."
+_NO_TABLE = re.compile("Error: (Could not process rule: )?No such file or directory")
 
 
 def claimed_at(mover: Mover, group: str) -> Optional[float]:
@@ -34,10 +35,13 @@ def is_settled(mover: Mover, group: str) -> bool:
 
 
 def has_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> bool:
-    """Whether the kernel translates and blocks as the configuration says."""
+    """Whether the kernel translates and blocks as the configuration says. Raises ProcessError if unknown."""
     loaded = mover.state.read(_LOADED) or {}
     lasting = rules.chains_of(routing, interfaces, _isolated(mover, routing, interfaces), False)
-    return not lasting or (lasting, _listed()) == (loaded.get("lasting"), loaded.get("listed"))
+    if not lasting:
+        return True
+    listed = _listed()
+    return bool(listed) and lasting == loaded.get("lasting") and loaded.get("listed") in (listed, None)
 
 
 def _isolated(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> List[Vip]:
@@ -49,15 +53,18 @@ def _isolated(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -
 
 
 def _listed() -> str:
-    """Our table in the kernel. nft fails if there is none, and a node that needs none may not have nft."""
+    """Our table in the kernel; empty if there is none. Raises ProcessError if nft gives no answer."""
     try:
         return process.run(["nft", "--stateless", "list", "table", *rules.TABLE.split()]).decode("utf-8", "replace")
-    except process.ProcessError:
-        return ""
+    except process.ProcessError as error:
+        # A node that needs no table may not have nft.
+        if isinstance(error.__cause__, FileNotFoundError) or _NO_TABLE.search(str(error)):
+            return ""
+        raise
 
 
-def apply(mover: Mover, copy: Optional[Copy] = None) -> List[str]:
-    """Make it so, and return what was done. copy: that of the caller, if it goes on running.
+def apply(mover: Mover) -> List[str]:
+    """Make it so, and return what was done.
 
     Raises ConfigError, OSError, and NetdevError or ProcessError for what could not be done.
     """
@@ -65,7 +72,7 @@ def apply(mover: Mover, copy: Optional[Copy] = None) -> List[str]:
         config, interfaces = mover.config(), mover.netdev.read()
         routing = routing_of(config)
         # The table first: a new customer is isolated before it has a route.
-        done = _put_table(mover, routing, interfaces, copy)
+        done = _put_table(mover, routing, interfaces)
         if config.router:
             done += _switch(["ip_forward", *_forwarding(routing.names(interfaces))], "1")
         return done + _put_routes(mover, routing, interfaces)
@@ -74,54 +81,70 @@ def apply(mover: Mover, copy: Optional[Copy] = None) -> List[str]:
 def remove(mover: Mover) -> List[str]:
     """Take it all away. Returns and raises the same."""
     with _alone(mover):
-        return _put_routes(mover, Routing(), []) + _put_table(mover, Routing(), [], None)
+        return _put_routes(mover, Routing(), []) + _put_table(mover, Routing(), [])
+
+
+def open_gate(mover: Mover) -> None:
+    """Remove the gate, and leave the table in force. Raises NetdevError and OSError."""
+    with _alone(mover):
+        gate.put(mover.netdev, set())
 
 
 def close(mover: Mover) -> List[str]:
     """Stop forwarding what the table would translate or block, before that goes for good. Raises the same."""
     routing, interfaces = routing_of(mover.config()), mover.netdev.read()
-    names = set(routing.names(interfaces)) if routing.translated or routing.isolated else set()
+    names = set(routing.names(interfaces)) if routing.is_gated else set()
     if routing.cluster and routing.other_networks(interfaces):
         # The answers for containers and VPNs arrive there.
         names.discard(routing.cluster.interface)
     return _switch(_forwarding(sorted(names)), "0")
 
 
-def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface], copy: Optional[Copy]) -> List[str]:
-    isolated = _isolated(mover, routing, interfaces)
+def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> List[str]:
+    """Load the table and set the gate.
+
+    A policy is set only while the table marks its packets, or cannot be loaded.
+    """
+    ip, isolated = mover.netdev, _isolated(mover, routing, interfaces)
     is_waiting = routing.sync is not None and not is_settled(mover, routing.sync.group)
     chains = rules.chains_of(routing, interfaces, isolated, is_waiting)
-    if copy:
-        copy.hold(chains)
-    gated = routing.names(interfaces) if (isolated or routing.translated) and not is_held(mover.state) else []
-    table, loaded = rules.table(chains, gated), mover.state.read(_LOADED) or {}
-    # An earlier version has not noted all that has_table() needs.
-    before = (loaded.get("table"), loaded.get("listed")) if table and "lasting" in loaded else ("", "")
-    if (table, _listed()) == before:
-        gate.put(mover.netdev, gated)
-        return []
-    # An interface has the gate only while the table marks its packets, or if the table cannot be loaded.
-    gate.put(mover.netdev, set(gated).intersection(gate.gated(mover.netdev)), bool(loaded))
+    wanted: Set[gate.Policy] = set()
+    if (isolated or routing.translated) and not legacy.is_service_running(mover.state):
+        chains.update(rules.gate_chains(routing.snat_addresses))
+        wanted = gate.policies(routing.snat_addresses)
+    table, loaded = rules.table(chains), mover.state.read(_LOADED) or {}
+    lasting, listed = rules.chains_of(routing, interfaces, isolated, False), ""
     try:
-        process.run(["nft", "--file", "-"], (rules.DELETE + table).encode("utf-8"))
-        loaded = {
-            "table": table,
-            "listed": _listed(),
-            "isolated": [vip.flat() for vip in isolated],
-            "lasting": rules.chains_of(routing, interfaces, isolated, False),
-        }
+        listed = _listed()
+    except process.ProcessError:
+        # A table that was loaded is presumably still there. Without one, the router has to load it or close.
+        if loaded:
+            raise
+    # An earlier version has not noted all that has_table() needs.
+    is_in_force = bool(listed) and (lasting, listed) == (loaded.get("lasting"), loaded.get("listed"))
+    done = []
+    if (table or listed) and not (is_in_force and table == loaded.get("table")):
+        if loaded and table != loaded.get("table"):
+            done += gate.put(ip, wanted & gate.read(ip))
+        try:
+            process.run(["nft", "--file", "-"], (rules.DELETE + table).encode("utf-8"))
+        except process.ProcessError:
+            if not is_in_force:
+                gate.put(ip, wanted)
+            raise
+        done.append(f"nft {'replace' if table else 'delete'} table {rules.TABLE}")
+        loaded = {"table": table, "listed": None, "isolated": [vip.flat() for vip in isolated], "lasting": lasting}
+        with contextlib.suppress(process.ProcessError):
+            loaded["listed"] = _listed()
         mover.state.write(_LOADED, loaded)
-    finally:
-        gate.put(mover.netdev, gated, bool(loaded))
-    return [f"nft {'replace' if table else 'delete'} table {rules.TABLE}"]
+    return done + gate.put(ip, wanted) + legacy.remove_rules(ip)
 
 
 def _put_routes(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> List[str]:
     wanted, present = routes.wanted(routing, interfaces), routes.read(mover.netdev)
     missing, stale = wanted - present, present - wanted
-    replaced = {route.destination for route in missing}
-    lines = routes.commands("replace", missing)
-    lines += routes.commands("delete", (route for route in stale if route.destination not in replaced))
+    # `replace` would overwrite somebody else's route that has our metric. An appended route comes after that one.
+    lines = routes.commands("append", missing) + routes.commands("delete", stale)
     problem = mover.netdev.batch(lines) if lines else ""
     if problem:
         raise NetdevError(f"not all routes can be set; are their interfaces up?{problem[:300]}")

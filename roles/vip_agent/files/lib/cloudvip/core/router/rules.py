@@ -18,6 +18,8 @@ _HOOKS = {
     "arriving": ("filter hook prerouting", -300),
     "marking": ("filter hook prerouting", 1000),
     "unmarking": ("filter hook forward", -1000),
+    "unmarking_input": ("filter hook input", -1000),
+    "marking_input": ("filter hook input", 1000),
     "input": ("filter hook input", -10),
     "forward": ("filter hook forward", -10),
     "postrouting": ("nat hook postrouting", 90),
@@ -32,7 +34,7 @@ _UNKNOWN = ("ct state new tcp flags & (syn | ack) != syn", "meta l4proto tcp ct 
 
 
 def chains_of(routing: Routing, interfaces: Sequence[Interface], isolated: Sequence[Vip], is_waiting: bool) -> Chains:
-    """The rules of each chain that has any. A packet may pass them twice, with the same result.
+    """The rules of each chain that has any.
 
     isolated: the VIPs whose interfaces are. is_waiting: the connections of the last holder may be yet to come.
     """
@@ -52,29 +54,25 @@ def chains_of(routing: Routing, interfaces: Sequence[Interface], isolated: Seque
     return {name: rules for name, rules in chains.items() if rules}
 
 
-def table(chains: Chains, gated: Sequence[str] = ()) -> str:
-    """The table as nft reads it; empty if no rule is needed. gated: the interfaces whose packets it marks."""
-    if gated:
-        names = _set(f'"{name}"' for name in gated)
-        chains = dict(
-            chains,
-            marking=[f"meta nfproto ipv4 iifname {names} meta mark 0 fib daddr type != local meta mark set {MARK}"],
-            unmarking=[f"meta mark {MARK} meta mark set 0"],
-        )
-    return f"table {TABLE} {{\n{_body(chains, 0)}}}\n" if chains else ""
+def gate_chains(snat_addresses: Sequence[str]) -> Chains:
+    """The chains that mark packets for the gate. The node's own filter chains do not see the mark."""
+    mark, unmark = f"meta mark 0 meta mark set {MARK}", f"meta mark {MARK} meta mark set 0"
+    chains = {"marking": [f"meta nfproto ipv4 {mark}"], "unmarking": [unmark], "unmarking_input": [unmark]}
+    if snat_addresses:
+        # The kernel matches the gate's policies against the destination that a packet had before NAT.
+        chains["marking_input"] = [f"ip daddr {_set(snat_addresses)} {mark}", f"ct status snat,dnat {mark}"]
+    return chains
 
 
-def owned_table(name: str, chains: Chains) -> str:
-    """A copy that only its owner can delete. Its chains come right after those of the table, which may be newer."""
-    return f"table {name} {{\n  flags owner\n{_body(chains, 1)}}}\n"
-
-
-def _body(chains: Chains, later: int) -> str:
+def table(chains: Chains) -> str:
+    """The table as nft reads it; empty if no rule is needed."""
     lines = []
-    for name, rules in chains.items():
+    # A flush disables the chains one by one, in this order. No packet may get its mark once another chain is gone.
+    for name, rules in sorted(chains.items(), key=lambda chain: chain[0] != "marking"):
         hook, priority = _HOOKS[name]
-        lines += [f"chain {name} {{", f"type {hook} priority {priority + later};", *rules, "}"]
-    return "".join(f"  {line}\n" for line in lines)
+        lines += [f"chain {name} {{", f"type {hook} priority {priority};", *rules, "}"]
+    body = "".join(f"  {line}\n" for line in lines)
+    return f"table {TABLE} {{\n{body}}}\n" if chains else ""
 
 
 def _translate(chains: Chains, routing: Routing, interfaces: Sequence[Interface], is_waiting: bool) -> None:

@@ -76,6 +76,17 @@ class Routing(NamedTuple):
         """The VIPs whose interfaces are isolated."""
         return [subnet.vip for subnet in self.subnets if subnet.isolated]
 
+    @property
+    def is_gated(self) -> bool:
+        """Whether the router has to stop forwarding while its table is missing."""
+        return bool(self.translated or self.isolated)
+
+    @property
+    def snat_addresses(self) -> List[str]:
+        """The addresses at which the replies to translated connections arrive."""
+        aliases = [alias.address for alias in self.aliases if alias.vip in self.translated]
+        return [vip.address for vip in self.translated] + aliases
+
     def names(self, interfaces: Sequence[Interface]) -> List[str]:
         """The interfaces of the VIPs. Routers forward only IPv4."""
         return sorted({name_of(interfaces, vip) for vip in self.vips if not vip.ipv6})

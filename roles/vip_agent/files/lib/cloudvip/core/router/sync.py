@@ -15,7 +15,7 @@ from typing import Any, Callable, Dict, List, NamedTuple, NoReturn, Optional
 
 from cloudvip.base.model import LINGER
 from cloudvip.base.netdev import NetdevError, sysctl
-from cloudvip.base.process import ProcessError
+from cloudvip.base.process import ProcessError, TimedOutError
 from cloudvip.core.mover import Mover
 from cloudvip.core.router import kernel
 from cloudvip.core.router.conntrackd import Conntrackd, Counts
@@ -25,6 +25,8 @@ from cloudvip.core.router.watch import repair
 
 # The state file that status, doctor and the metrics read.
 REPORT = "router-sync"
+# The service holds this lock while it runs.
+RUNNING = "router-sync."
 # Seconds between two rounds, and after which a holder that has not been heard is none.
 ROUND, SILENCE = 2.0, 5.0
 # The old holder accepts connections until the packets turn, which may be after the cloud has answered. So the new one
@@ -61,7 +63,9 @@ class Synchronizer:
         self._send = send
         self._daemons = {name: daemon(name) for name, _ in sync.peers}
         self._heard: Dict[str, Heard] = {}
+        # By peer: why its daemon has failed in this round, or why its state is unknown.
         self._problems: Dict[str, str] = {}
+        self._unknown: Dict[str, str] = {}
         # Of the takeover that is under way: what each cache was at its last commit, and when the next ones are due.
         self._committed: Optional[Dict[str, int]] = None
         self._due: Optional[List[float]] = None
@@ -136,6 +140,7 @@ class Synchronizer:
     def _round(self) -> None:
         mover, group = self._mover, self._sync.group
         self._problems.clear()
+        self._unknown.clear()
         counts, now = self._counts(), mover.clock.monotonic()
         holders = {name: heard for name, heard in self._heard.items() if now - heard.at < SILENCE}
         report: Dict[str, Any] = {"holder": None, "known": None, "of_holder": None}
@@ -167,7 +172,7 @@ class Synchronizer:
         is_new, self._holder = report["holder"] not in (None, self._holder), report["holder"] or self._holder
         if is_new or (settled and not differs(report["known"] or 0, report["of_holder"] or 0)):
             self._synchronized_at = now
-        report.update(settled=settled, behind_seconds=now - self._synchronized_at)
+        report.update(settled=settled, behind_seconds=now - self._synchronized_at, unknown=dict(self._unknown))
         report.update(at=mover.clock.monotonic(), problems=dict(self._problems), commit_seconds=self._commit_seconds)
         mover.state.write(REPORT, report)
 
@@ -225,6 +230,8 @@ class Synchronizer:
         for name, daemon in self._daemons.items():
             try:
                 counts[name] = daemon.counts()
+            except TimedOutError as error:
+                self._unknown[name] = str(error)
             except ProcessError as error:
                 self._problems[name] = str(error)
         return counts
@@ -251,6 +258,7 @@ def serve(mover: Mover, sync: Sync) -> NoReturn:
         with contextlib.suppress(OSError):
             channel.sendto(message, (address, sync.port))
 
+    mover.state.lock(RUNNING, wait=True)
     synchronizer = Synchronizer(mover, sync, send, Conntrackd)
     while True:
         ready = select.select([channel.fileno(), changes], [], [], synchronizer.step())[0]

@@ -1,8 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The service that puts back the routes which a network manager removes, and the table which `flush ruleset` does."""
 
+import contextlib
+import os
 import re
-from typing import NoReturn, Optional
+import signal
+import sys
+from typing import NoReturn
 
 from cloudvip.base import process, systemd
 from cloudvip.base.config import ConfigError
@@ -10,19 +14,19 @@ from cloudvip.base.netdev import NetdevError, name_of
 from cloudvip.base.netlink import Changes
 from cloudvip.core.mover import Mover
 from cloudvip.core.router import kernel, rules
-from cloudvip.core.router.copy import Copy
 from cloudvip.core.router.purge import purge_untranslated
 from cloudvip.core.router.settings import routing_of
 
 # Seconds. Changes come in bursts, and never end on a node with a routing daemon. It also looks without any news.
 _PAUSE, _LONGEST = 0.5, 5.0
+PROGRAM = "/usr/lib/cloudvip/cloudvip.zip"
 _ERRORS = (ConfigError, NetdevError, process.ProcessError, OSError)
 
 
-def repair(mover: Mover, copy: Optional[Copy] = None) -> str:
+def repair(mover: Mover) -> str:
     """Change what differs, and log it. Returns what went wrong."""
     try:
-        done = kernel.apply(mover, copy)
+        done = kernel.apply(mover)
     except _ERRORS as error:
         return str(error)
     if done:
@@ -31,9 +35,27 @@ def repair(mover: Mover, copy: Optional[Copy] = None) -> str:
 
 
 def watch(mover: Mover) -> NoReturn:
-    """Repair whenever the kernel tells of a change."""
-    changes, copy = Changes(), Copy(mover.state)
-    problem = repair(mover, copy)
+    """Run the service."""
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+    installed = _installed_at()
+    try:
+        _keep_repairing(mover)
+    finally:
+        # The unit runs `router apply` next. An older program would drop the table's marks, and leave the gate closed.
+        if _installed_at() != installed:
+            kernel.open_gate(mover)
+
+
+def _installed_at() -> int:
+    with contextlib.suppress(OSError):
+        return os.stat(PROGRAM).st_mtime_ns
+    return 0
+
+
+def _keep_repairing(mover: Mover) -> NoReturn:
+    """Repair whenever the kernel reports a change."""
+    changes = Changes()
+    problem = repair(mover)
     systemd.notify("READY=1")
     told, dropped = "", 0
     while True:
@@ -46,7 +68,7 @@ def watch(mover: Mover) -> NoReturn:
         told = problem
         mover.clock.sleep(_PAUSE)
         changes.wait(_LONGEST)
-        problem = repair(mover, copy)
+        problem = repair(mover)
 
 
 def _restart_untranslated(mover: Mover, before: int) -> int:

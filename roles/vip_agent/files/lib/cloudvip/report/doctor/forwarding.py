@@ -1,21 +1,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Whether a router forwards between its VIPs' interfaces, by the kernel's settings, its routing and its firewall."""
 
-from ipaddress import IPv4Network, ip_address
-from itertools import product
 from typing import Dict, Iterator, List, Sequence
 
 from cloudvip.base import process
-from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
+from cloudvip.base.findings import PLAYBOOK, Finding, Level, failure, ok, warning
 from cloudvip.base.netdev import LOOPBACK, NetdevError, dotted, name_of, sysctl
-from cloudvip.base.packet_filter import Filter, Packet, lost
-from cloudvip.core.router import gate
-from cloudvip.core.router.routes import ways_out
+from cloudvip.base.packet_filter import Filter, NotUnderstoodError, Packet, Ruleset
 from cloudvip.core.router.settings import Routing, routing_of
+from cloudvip.report.doctor import paths
 from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.router import unanswered
 from cloudvip.report.verdict import NOT_FORWARDING
 
-_SUBJECT = "forwarding"
+_SUBJECT = paths.SUBJECT
 _DOCKER = "DOCKER-USER"
 _KEEP = "# and for the next boot, where these rules come from"
 # For each interface through which packets are routed, those to which it may forward.
@@ -28,17 +26,15 @@ def examine(node: Node) -> Iterator[Finding]:
     partners = _partners(node, routing)
     if not partners:
         return
-    try:
-        found = list(_settings(node, partners)) or list(_routing(node, routing, partners))
-        found += _firewall(node, routing, partners)
-    except (NetdevError, process.ProcessError) as error:
-        found = [
-            warning(
-                _SUBJECT,
-                f"the rules for routing or those of the firewall cannot be read: {error}",
-                "try that command as root",
-            )
-        ]
+    found = list(_settings(node, partners))
+    # Without forwarding, the kernel would refuse every route.
+    for step in (_firewall,) if found else (_routing, _firewall):
+        try:
+            found += step(node, routing, partners)
+        except NotUnderstoodError as error:
+            found.append(warning(_SUBJECT, f"the firewall is not examined: {error}", "nft list ruleset; iptables-save"))
+        except (NetdevError, process.ProcessError) as error:
+            found.append(unanswered(_SUBJECT, error))
     yield from found or [ok(_SUBJECT, f"no rule drops what goes between {', '.join(partners)}")]
 
 
@@ -66,73 +62,16 @@ def _settings(node: Node, partners: _Partners) -> Iterator[Finding]:
 
 
 def _routing(node: Node, routing: Routing, partners: _Partners) -> Iterator[Finding]:
-    """Ask the kernel for the way to each subnet and each network behind it, and for the way back."""
-    hosts = _hosts(node, routing)
-    mark = " mark " + gate.MARK if gate.gated(node.mover.netdev) else ""
-    # One of the first and the last host of a network is enough: a person may have blocked the other one.
-    ways = {
-        (name, network): [
-            (other, peer, host) for other in others if hosts[other] for peer, host in product(_first(hosts[other]), own)
-        ]
-        for name, others in partners.items()
-        for network, own in hosts[name].items()
-    }
-    answers = ways_out(
-        question + mark
-        for (name, _), each in ways.items()
-        for other, peer, host in each
-        for question in (f"{host} from {peer} iif {other}", f"{peer} from {host} iif {name}")
-    )
-    astray = {
-        name: (network, each[0])
-        for (name, network), each in ways.items()
-        if each and all((answers.get((h, p)), answers.get((p, h))) != (name, other) for other, p, h in each)
-    }
-    for name, (network, (other, peer, host)) in astray.items():
-        advice = f"ip rule; ip route get {host} from {peer} iif {other}; ip route get {peer} from {host} iif {name}"
-        text = f"the kernel does not route between {other} and {network} on {name}"
-        # A service of ours may be about to put a route back.
-        yield _cut_off(node, [name], text, advice)._replace(temporary=True)
-
-
-def _first(hosts: Dict[IPv4Network, List[str]]) -> List[str]:
-    return next(iter(hosts.values()))
-
-
-def _hosts(node: Node, routing: Routing) -> Dict[str, Dict[IPv4Network, List[str]]]:
-    """For each interface, the subnets of its VIPs and the networks behind these, each with two other hosts in it."""
-    ours = {vip.address for vip in node.vips}.union(*(interface.addresses for interface in node.interfaces))
-    subnets = {
-        IPv4Network((vip.address, vip.prefix), strict=False): vip
-        for vip in node.vips
-        if not vip.ipv6 and vip.prefix < 32
-    }
-    # A VIP may lie outside of the node's subnets, and two interfaces may share one.
-    places = [(vip, net) for net, vip in subnets.items() if _attached(node, net) == [name_of(node.interfaces, vip)]]
-    places += [(each.vip, IPv4Network(network.destination)) for each in routing.subnets for network in each.networks]
-    found: Dict[str, Dict[IPv4Network, List[str]]] = {interface.name: {} for interface in node.interfaces}
-    for vip, network in places:
-        ends = (network[1], network[-2]) if network.num_addresses > 2 else (network[0],)
-        hosts = [str(host) for host in ends if str(host) not in ours]
-        found.setdefault(name_of(node.interfaces, vip), {}).update({network: hosts} if hosts else {})
-    return found
-
-
-def _attached(node: Node, subnet: IPv4Network) -> List[str]:
-    """The interfaces that have an address with this subnet."""
-    return [
-        interface.name
-        for interface in node.interfaces
-        if any(
-            subnet.prefixlen in prefixes and ip_address(own) in subnet for own, prefixes in interface.addresses.items()
-        )
-    ]
+    for name, finding in paths.examine(node, routing, partners):
+        is_defect = finding.level is Level.FAILURE
+        yield _cut_off(node, [name], finding.text, finding.remedy)._replace(temporary=True) if is_defect else finding
 
 
 def _firewall(node: Node, routing: Routing, partners: _Partners) -> Iterator[Finding]:
     """An interface from and to which nothing passes is cut off. Less than that, somebody may have wanted."""
     ways = {name: _packets(node, routing, name, others) for name, others in partners.items()}
-    dropped = lost({packet for packets in ways.values() for packet in packets})
+    ruleset = Ruleset()
+    dropped = ruleset.lost({packet for packets in ways.values() for packet in packets})
     names = sorted({*partners, *(other for others in partners.values() for other in others)})
     cut_off = [name for name, packets in ways.items() if all(packet in dropped for packet in packets)]
     apart = [packet for packet in sorted(dropped) if packet[0] < packet[1] and Packet(packet[1], packet[0]) in dropped]
@@ -143,6 +82,17 @@ def _firewall(node: Node, routing: Routing, partners: _Partners) -> Iterator[Fin
     for packet in () if cut_off else apart:
         text = f"all that goes between {packet.incoming} and {packet.outgoing} is dropped by {dropped[packet]}"
         yield warning(_SUBJECT, text, remedy(dropped[packet], packet[:2]))
+    yield from _quarantines(ruleset, paths.places(node, routing), partners)
+
+
+def _quarantines(ruleset: Ruleset, places: Sequence[paths.Place], partners: _Partners) -> Iterator[Finding]:
+    """Warn of the firewall's rules that drop everything from or to a routed network, or a part of one."""
+    for name, others in partners.items():
+        blocks = [block for other in others for block in ruleset.blocks(Packet(name, other), "source")]
+        blocks += [block for other in others for block in ruleset.blocks(Packet(other, name), "destination")]
+        for place in (place for place in places if place.interface == name):
+            for network, chain in [block for block in blocks if block[0].overlaps(place.network)][:1]:
+                yield paths.decision(place, f"a rule for {network} in {chain},", "delete that rule")
 
 
 def _packets(node: Node, routing: Routing, name: str, others: Sequence[str]) -> List[Packet]:

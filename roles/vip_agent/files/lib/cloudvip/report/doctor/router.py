@@ -1,40 +1,57 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Whether a router has its routes and its table of nftables, and knows the holder's connections."""
 
-import ipaddress
-from typing import Iterator, Set
+from typing import Callable, Iterator, Set
 
 from cloudvip.base.findings import Finding, defect, failure, ok, warning
-from cloudvip.base.netdev import NetdevError
-from cloudvip.core.router import kernel, routes, rules
+from cloudvip.base.netdev import NetdevError, dotted, sysctl
+from cloudvip.base.process import ProcessError
+from cloudvip.core.router import gate, kernel, routes, rules
 from cloudvip.core.router.settings import Routing, routing_of
 from cloudvip.report.connections import connections, in_words, table_usage
 from cloudvip.report.doctor.node import Node
+from cloudvip.report.verdict import UNKNOWN
 
 _REPAIR = "cloudvip router apply; systemctl status cloudvip-router"
 _NEARLY_FULL = 0.9
+_TABLE = "SNAT and isolation"
+
+
+def unanswered(subject: str, reason: object) -> Finding:
+    """The finding for a probe that has timed out or failed. It says nothing about the router's state."""
+    remedy = "look again; if it lasts, try that command as root, and see whether the node is overloaded"
+    return failure(subject, f"unknown: {reason}", remedy, temporary=True)._replace(kind=UNKNOWN)
 
 
 def examine(node: Node) -> Iterator[Finding]:
     """How the table and the routes differ from the configuration."""
     routing = routing_of(node.config)
-    if not (routing.subnets or routing.sync or routing.aliases):
+    # Without the interfaces, which could not be read, the expected rules and routes are unknown.
+    if not (routing.subnets or routing.sync or routing.aliases) or not node.interfaces:
         return
-    try:
-        if not kernel.has_table(node.mover, routing, node.interfaces) or _missing(node, routing):
-            # The services may be in the middle of a change.
-            node.mover.clock.sleep(1.0)
-            node.interfaces = node.mover.netdev.read()
-        yield from _table(node, routing)
-        yield from _routes(node, routing)
-    except NetdevError as error:
-        yield failure("routes", str(error), "install iproute2")
+    for subject, step in ((_TABLE, _table), ("routes", _routes)):
+        try:
+            found = list(step(node, routing))
+        except (NetdevError, ProcessError) as error:
+            found = [unanswered(subject, error)]
+        yield from found
+
+
+def _lasts(node: Node, is_wrong: Callable[[], object]) -> bool:
+    """Whether something is wrong now and a second later. The services may be in the middle of a change."""
+    if not is_wrong():
+        return False
+    node.mover.clock.sleep(1.0)
+    node.interfaces = node.mover.netdev.read()
+    return bool(is_wrong())
 
 
 def examine_connections(node: Node) -> Iterator[Finding]:
     """Whether connections would survive, and have room. That keeps no node from taking over."""
     found = connections(node.mover, node.config)
-    if found and found["problem"] and not found["catching_up"]:
+    if found and found["unknown"]:
+        yield unanswered("connections", found["problem"])
+    elif found and found["problem"] and not found["catching_up"]:
         text = f"would not all survive a failover: {found['problem']}; {in_words(found, node.config.node)}"
         yield defect("connections", text, found["remedy"])
     elif found:
@@ -50,21 +67,35 @@ def _missing(node: Node, routing: Routing) -> Set[routes.Route]:
 
 
 def _table(node: Node, routing: Routing) -> Iterator[Finding]:
-    if not kernel.has_table(node.mover, routing, node.interfaces):
+    if _lasts(node, lambda: not kernel.has_table(node.mover, routing, node.interfaces)):
         text = f"the table {rules.TABLE} of nftables is not as the configuration says"
-        yield node.cannot_serve(node.routed, failure("SNAT and isolation", text, _REPAIR, temporary=True))
+        yield node.cannot_serve(node.routed, failure(_TABLE, text, _REPAIR, temporary=True))
         return
     for vip in routing.translated:
         yield ok("SNAT", f"what is routed into {vip.interface} comes from {vip.address}")
     if routing.isolated:
         names = ", ".join(sorted({vip.interface for vip in routing.isolated}))
         yield ok("isolation", f"nothing from {names} is routed to any of these")
+    if routing.is_gated:
+        yield from _gate(node, routing)
+
+
+def _gate(node: Node, routing: Routing) -> Iterator[Finding]:
+    """Whether the router would stop forwarding if its table were flushed."""
+    text = "would be bypassed after a flush of the rules: "
+    if _lasts(node, lambda: gate.policies(routing.snat_addresses) - gate.read(node.mover.netdev)):
+        yield warning(_TABLE, text + "the router's XFRM policies are missing", _REPAIR)
+    for setting in (f"conf/{name}/disable_policy" for name in ("all", *routing.names(node.interfaces))):
+        if sysctl(setting) == "1":
+            key = "net.ipv4." + dotted(setting)
+            yield warning(_TABLE, f"{text}{key} is set", f"sysctl -w {key}=0, and the same in /etc/sysctl.d")
 
 
 def _routes(node: Node, routing: Routing) -> Iterator[Finding]:
     names = {network.destination: network.name for subnet in routing.subnets for network in subnet.networks}
+    is_missing = _lasts(node, lambda: _missing(node, routing))
     wanted, present = routes.wanted(routing, node.interfaces), routes.read(node.mover.netdev)
-    if wanted - present:
+    if is_missing and wanted - present:
         first, *more = sorted(wanted - present)
         text = f"{names[first.destination]} has no route {first}" + (
             f", and {len(more)} more lack theirs" if more else ""
@@ -75,11 +106,3 @@ def _routes(node: Node, routing: Routing) -> Iterator[Finding]:
         yield ok("routes", f"to {len(names)} network{'s' if len(names) > 1 else ''}")
     for route in sorted(present - wanted)[:1]:
         yield warning("routes", f"{route} is no longer configured", _REPAIR)
-    ours = {ipaddress.IPv4Network(route.destination): route for route in wanted}
-    lengths = {network.prefixlen for network in ours}
-    for other in sorted(routes.read(node.mover.netdev, ours=False)) if ours else ():
-        inner = ipaddress.IPv4Network(other.destination)
-        around = (ours.get(inner.supernet(new_prefix=length)) for length in lengths if length <= inner.prefixlen)
-        for route in (route for route in around if route and route[1:] != other[1:]):
-            text = f"the route {other} leads packets for {names[route.destination]} another way"
-            yield warning("routes", text, f"if that is not meant: ip route delete {other.destination}")

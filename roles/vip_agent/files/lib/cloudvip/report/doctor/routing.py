@@ -8,9 +8,11 @@ from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok
 from cloudvip.base.interfaces import PRIORITY, Interfaces, differences, vip_interfaces
 from cloudvip.base.netdev import Ip, NetdevError, find
 from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.router import unanswered
 
-# Addresses for documentation are in no local subnet, so they are routed like outside clients.
-_OUTSIDE = {False: "198.51.100.1", True: "2001:db8:ffff:ffff::1"}
+# Addresses for documentation are in no local subnet, so they are routed like outside clients. There are two, because
+# somebody's route may divert one of their networks.
+_OUTSIDE = {False: ("198.51.100.1", "203.0.113.1"), True: ("2001:db8:ffff:ffff::1", "3fff::1")}
 
 
 def examine(node: Node) -> Iterator[Finding]:
@@ -22,7 +24,8 @@ def examine(node: Node) -> Iterator[Finding]:
         current = Interfaces(node.mover.clock).read() if configured else None
         wrong = differences(desired, current) if current else []
     except NetdevError as error:
-        wrong = [str(error)]
+        yield unanswered(subject, error)
+        return
     for text in wrong:
         # A timer does it too.
         yield failure(subject, text, "cloudvip interfaces apply", temporary=True)
@@ -51,13 +54,18 @@ def _misrouted(node: Node) -> Iterator[Finding]:
         interface = find(node.interfaces, vip)
         if interface is None or vip.address not in interface.addresses:
             continue
-        try:
-            (way,) = json.loads(Ip().ask("-json", "route", "get", _OUTSIDE[vip.ipv6], "from", vip.address))
-            device = str(way["dev"])
-        except (NetdevError, ValueError, KeyError, TypeError):
-            # The node has no default route.
-            continue
-        if device != interface.name:
+        devices = (_device(client, vip.address) for client in _OUTSIDE[vip.ipv6])
+        device = next(devices)
+        if device not in ("", interface.name) and next(devices) != interface.name:
             text = f"leave by {device} and not by {interface.name}, so the network may drop replies to other subnets"
             remedy = f"{PLAYBOOK}; if that does not help, `ip rule` shows what comes before {PRIORITY}"
             yield failure(f"answers of {vip.address}", text, remedy)
+
+
+def _device(client: str, address: str) -> str:
+    """The interface by which an address answers a client; empty if there is none, as without a default route."""
+    try:
+        (way,) = json.loads(Ip().ask("-json", "route", "get", client, "from", address))
+        return str(way["dev"])
+    except (NetdevError, ValueError, KeyError, TypeError):
+        return ""

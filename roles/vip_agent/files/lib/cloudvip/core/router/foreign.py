@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read the routes and routing rules that somebody else has set for particular networks."""
+
+from ipaddress import IPv4Network
+from typing import Any, Dict, Iterator, List, NamedTuple, Set
+
+from cloudvip.base.netdev import Ip, NetdevError
+from cloudvip.core.router import routes
+
+MAIN = "main"
+
+
+class Entry(NamedTuple):
+    """A route or rule, and the network that it names.
+
+    kind: "route" or "rule". words: what follows `ip KIND delete`. table, via, interface, metric: only of a route.
+    """
+
+    kind: str
+    words: str
+    network: IPv4Network
+    table: str = ""
+    via: str = ""
+    interface: str = ""
+    metric: int = 0
+
+
+def read(ip: Ip) -> List[Entry]:
+    """All entries that name a network, without default routes and unused tables. Raises NetdevError."""
+    rules = routes.ask(ip, "rule", "show")
+    tables = {str(rule.get("table")) for rule in rules} - {"local"}
+    try:
+        return [*_rules(rules), *_routes(routes.ask(ip, "route", "show", "table", "all"), tables)]
+    except (ValueError, KeyError) as error:
+        raise NetdevError(f"the output of ip is not understood: {error!r}") from error
+
+
+def _rules(rules: List[Dict[str, Any]]) -> Iterator[Entry]:
+    for rule in rules:
+        named = {
+            word: IPv4Network((rule[key], rule.get(key + "len", 32)), strict=False)
+            for word, key in (("from", "src"), ("to", "dst"))
+            if rule.get(key, "all") not in ("all", "0")
+        }
+        words = " ".join(f"{word} {network}" for word, network in named.items())
+        yield from (Entry("rule", f"{words} priority {rule['priority']}", network) for network in named.values())
+
+
+def _routes(listed: List[Dict[str, Any]], tables: Set[str]) -> Iterator[Entry]:
+    for route in listed:
+        table = str(route.get("table", MAIN))
+        if route["dst"] == "default" or table not in tables or routes.is_ours(route):
+            continue
+        via, interface = route.get("gateway", ""), route.get("dev", "")
+        options = {"via": via, "dev": interface, "metric": route.get("metric"), "table": route.get("table")}
+        words = [route.get("type", ""), route["dst"], *(f"{key} {value}" for key, value in options.items() if value)]
+        network = IPv4Network(route["dst"])
+        yield Entry("route", " ".join(words).strip(), network, table, via, interface, route.get("metric", 0))

@@ -1,0 +1,28 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Take over from version 0.3.0, which guards the table with an owned copy of it, or else with routing rules."""
+
+from typing import List
+
+from cloudvip.base.netdev import Ip, NetdevError
+from cloudvip.base.state import State
+from cloudvip.core.router import routes
+
+_TABLE = "6999"
+
+
+def is_service_running(state: State) -> bool:
+    """Whether the service of that version still holds its copy. It would remove the gate's marks. Raises OSError."""
+    return state.is_locked("router-copy.")
+
+
+def remove_rules(ip: Ip) -> List[str]:
+    """Delete that version's routing rules and their table, and return what was done. Raises NetdevError."""
+    lines = [
+        f"rule delete iif {rule['iif']} fwmark 0/0xffffffff lookup {_TABLE} priority 1"
+        for rule in routes.ask(ip, "rule", "show")
+        if (rule.get("priority"), str(rule.get("table"))) == (1, _TABLE) and rule.get("fwmark") in ("0", "0x0")
+    ]
+    problem = ip.batch([*lines, "route flush table " + _TABLE]) if lines else ""
+    if problem:
+        raise NetdevError("the routing rules of an earlier version cannot be deleted" + problem)
+    return ["ip " + line for line in lines]

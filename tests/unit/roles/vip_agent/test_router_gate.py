@@ -1,0 +1,136 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The gate of a router in a real kernel, beside the user's firewall, routing rules and IPsec policies."""
+
+import contextlib
+import json
+import subprocess
+import sys
+
+import pytest
+from cloudvip.base.state import State
+
+from tests.unit.roles.vip_agent.network import network
+from tests.unit.roles.vip_agent.test_router import POD_VIP, Router
+from tests.unit.roles.vip_agent.test_router_closed import seen, soon
+
+MOVE_LOCAL_TABLE = "ip rule add priority 32765 lookup local; ip rule delete priority 0"
+# A customer's server accepts the vendor's connection, and sends on it while the router has no table.
+SURVIVE = """
+import socket, subprocess, sys
+server = socket.socket()
+server.bind(("", 7)); server.listen(); server.settimeout(20)
+receive = "import socket; print(socket.create_connection(('172.16.1.1', 7), 30).recv(9))"
+client = subprocess.Popen(["ip", "netns", "exec", "n3", sys.executable, "-c", receive])
+connection = server.accept()[0]
+subprocess.run(["ip", "netns", "exec", "n1", "nft", "flush", "ruleset"], check=True)
+connection.send(b"alive")
+print("sent", flush=True)
+client.wait()
+"""
+CONNECT = "import socket, sys; s = socket.socket(); s.settimeout(5); s.connect((sys.argv[1], int(sys.argv[2])))"
+
+
+@pytest.fixture
+def router(tmp_path):
+    with network(tmp_path) as machines:
+        made = Router(machines)
+        made.configure(snat=True, isolated=True)
+        yield made
+
+
+@contextlib.contextmanager
+def service(router):
+    with router.machines.service("n1", "router", "watch"):
+        soon(lambda: router.source_seen("n3", "172.16.1.1") == POD_VIP)
+        yield
+
+
+def is_answered(router, address, port):
+    """Whether the router's kernel answers a customer's SYN. Nothing listens there, so the answer is a reset."""
+    return "ConnectionRefusedError" in router.machines.run("n4", sys.executable, "-c", CONNECT, address, port).stderr
+
+
+def test_rules_that_were_saved_to_any_file_load_again_and_list_as_json(router, tmp_path):
+    router.sh("nft 'add table inet own; add chain inet own input { type filter hook input priority 0; }'")
+    (tmp_path / "main.nft").write_text(f'flush ruleset\ninclude "{tmp_path}/saved.nft"\n')
+    with service(router):
+        router.sh(f"nft list ruleset > {tmp_path}/saved.nft; nft flush ruleset; nft --file {tmp_path}/main.nft")
+
+        tables = [each["table"] for each in json.loads(router.sh("nft --json list tables"))["nftables"][1:]]
+        assert sorted((table["name"], table.get("flags")) for table in tables) == [("cloudvip", None), ("own", None)]
+        soon(lambda: router.source_seen("n3", "172.16.1.1") == POD_VIP)
+
+
+def test_a_translated_connection_survives_a_flush_during_which_the_customer_sends(router):
+    router.run()
+    argv = router.machines.argv("n4", sys.executable, "-c", SURVIVE)
+    with subprocess.Popen(argv, stdout=subprocess.PIPE, text=True) as customer:
+        assert customer.stdout.readline() == "sent\n"
+
+        router.run()
+
+        assert customer.stdout.read() == "b'alive'\n"
+
+
+def test_a_flush_removes_the_marks_before_the_rules_that_they_stand_for(router):
+    router.run()
+
+    assert router.sh("nft list table inet cloudvip").splitlines()[1].split()[:2] == ["chain", "marking"]
+
+
+def test_ssh_and_heartbeats_arrive_if_the_local_table_is_not_the_first(router):
+    router.sh(MOVE_LOCAL_TABLE)
+    router.run()
+    assert router.source_seen("n3", "172.16.1.1") == POD_VIP
+    assert seen(router, "n1", "n2", "10.0.0.2", "10.0.0.1") == "10.0.0.2"
+
+    router.sh("nft flush ruleset; ip neighbour flush all")
+
+    assert router.source_seen("n3", "172.16.1.1") == ""
+    assert seen(router, "n1", "n2", "10.0.0.2", "10.0.0.1") == "10.0.0.2"
+    assert (is_answered(router, "10.1.0.5", "22"), is_answered(router, POD_VIP, "22")) == (True, True)
+
+
+def test_the_gate_is_invisible_to_the_node_s_services_firewall_and_reverse_path_checks(router):
+    router.sh("for name in all eth0 pod; do sysctl -w net.ipv4.conf.$name.rp_filter=1; done")
+    router.sh("iptables -A INPUT -m mark ! --mark 0 -j DROP; iptables -A FORWARD -m mark ! --mark 0 -j DROP")
+    router.sh(f"iptables -t nat -A PREROUTING -d {POD_VIP} -p tcp --dport 81 -j DNAT --to 10.1.0.5")
+    router.run()
+
+    assert router.source_seen("n3", "172.16.1.1") == POD_VIP
+    assert (is_answered(router, POD_VIP, "8080"), is_answered(router, POD_VIP, "81")) == (True, True)
+
+
+def test_the_gate_is_repaired_and_removed_and_other_policies_stay(router):
+    router.sh("ip xfrm policy add dst 192.0.2.0/24 dir fwd action block priority 7000")
+    before = router.sh("ip xfrm policy")
+    router.run()
+    router.sh(f"ip xfrm policy deleteall dst {POD_VIP}")
+
+    assert len(router.run()) == 3
+    assert router.run() == []
+    router.configure()
+    router.run()
+    assert router.sh("ip xfrm policy") == before
+    assert router.source_seen("n3", "172.16.1.1") == "10.0.0.3"
+
+
+def test_the_routing_rules_of_an_earlier_version_are_replaced(router):
+    before = router.sh("ip rule")
+    router.sh("ip route add default dev lo table 6999 protocol kernel")
+    router.sh("ip rule add iif pod fwmark 0/0xffffffff lookup 6999 priority 1 protocol kernel")
+
+    router.run()
+
+    assert router.sh("ip rule") == before
+    assert "6999" not in router.sh("ip route show table all")
+
+
+def test_the_gate_stays_open_while_an_earlier_service_runs_which_would_remove_the_marks(router):
+    directory = router.machines.directory / "n1/run"
+    with State(str(directory)).lock("router-copy."):
+        router.run()
+        assert router.sh("ip xfrm policy") == ""
+
+    router.run()
+    assert "block" in router.sh("ip xfrm policy")
