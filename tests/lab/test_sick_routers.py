@@ -192,7 +192,7 @@ def test_a_defect_of_all_nodes_moves_nothing_and_the_first_node_that_is_repaired
         wait_until("a move", lambda: routers.holder == repaired)
         wait_until("answers", lambda: routers.reached() == EVERYTHING)
 
-        assert "cannot serve all of main" in routers.lab.sh(repaired, "cloudvip move main 2>&1", check=False)
+        assert "not take over: forwarding" in routers.lab.sh(repaired, "cloudvip move main 2>&1", check=False)
         assert routers.holder == repaired
 
 
