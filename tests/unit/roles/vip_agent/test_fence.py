@@ -140,12 +140,49 @@ def test_a_reboot_starts_the_node_again_and_does_not_wait_for_the_boot(agent: Ag
 
 def test_a_node_that_cannot_be_started_again_has_been_fenced(agent: Agent) -> None:
     agent.lab.fault(effect="status", status=500, code="InternalError", method="POST", path="instances")
-    agent.lab.call(agent.lab.cloud.set_instance_state, "vr2", "STOPPED")
+    agent.clock.after(2, "vr2", "STOPPED")
 
     assert agent.run("reboot")[0] == 0
 
     assert agent.victim == "STOPPED"
     assert "it is off and stays off" in agent.node.log.lines[-1]
+    assert "InternalError" in agent.node.log.lines[-1]
+
+
+@pytest.mark.parametrize("state", ["STOPPED", "STOPPING"])
+def test_a_node_that_somebody_has_powered_off_stays_off(agent: Agent, state: str) -> None:
+    agent.lab.call(agent.lab.cloud.set_instance_state, "vr2", state)
+    agent.clock.after(2, "vr2", "STOPPED")
+
+    assert agent.run("reboot")[0] == 0
+
+    assert agent.victim == "STOPPED"
+    assert "the cluster has not powered it off" in agent.node.log.lines[-1]
+
+
+def test_a_node_is_started_although_the_attempt_that_stopped_it_has_timed_out(lab: Running, tmp_path: Path) -> None:
+    permit(lab)
+    agent = Agent(lab, tmp_path, 200)
+    assert agent.run("reboot")[0] == 1
+    agent.clock.sleep(100)
+
+    assert agent.run("reboot")[0] == 0
+
+    assert agent.victim == "STARTING"
+
+
+def test_a_node_that_is_fenced_again_and_again_stays_off(agent: Agent) -> None:
+    for _ in range(4):
+        assert agent.run("reboot")[0] == 0
+        agent.clock.sleep(120)
+
+    assert (agent.victim, agent.clock.actions.count(("vr2", "START"))) == ("STOPPED", 3)
+    reason = "fenced and restarted 3 times"
+    assert reason in agent.node.log.lines[-1]
+    assert [f.subject for f in doctor(agent.node.mover) if reason in f.text] == ["fencing of vr2"]
+
+    assert agent.run("", "-o", "reboot", "-n", VICTIM)[0] == 0
+    assert agent.victim == "STARTING"
 
 
 def test_an_instance_that_never_stops_is_not_off(lab: Running, tmp_path: Path) -> None:

@@ -14,6 +14,7 @@ from cloudvip.clouds.devices import DeviceFenceDriver
 from cloudvip.clouds.fencing import ANSWER_SECONDS, FenceDriver, TieBreaker
 from cloudvip.core.address import lost_address
 from cloudvip.core.mover import HAS_FENCED, LET_GO, Mover
+from cloudvip.core.power_on import PowerOn
 
 # Seconds for one action. Less than the timeout in the cluster's configuration, so that the reason is reported.
 _POWER_SECONDS = 150.0
@@ -67,13 +68,14 @@ class Fencing:
         """Start an instance, and return when it runs."""
         self._power.reach(instance_id, self._power.on, self.within(_POWER_SECONDS))
 
-    def switch_off(self, instance_id: str, name: str, start: bool) -> None:
+    def switch_off(self, instance_id: str, name: str, start: bool, by_cluster: bool = True) -> None:
         """Switch an instance off, and return when the cloud says that it is.
 
-        name: of the node in the cluster. start: start it again; if that fails, it is off.
+        name: of the node in the cluster. start: start it again; if that fails, it is off. by_cluster: not a person's
+        request, so PowerOn may leave it off.
         """
         power, log, deadline = self._power, self.mover.log, self.within(_POWER_SECONDS)
-        turn = self._driver.tie_breaker()
+        turn, power_on = self._driver.tie_breaker(), PowerOn(self.mover, name)
         log.info(f"fencing {name}: {instance_id} is to be switched off")
         try:
             power.reach(
@@ -83,6 +85,7 @@ class Fencing:
                 tell=lambda state: self._take_back(instance_id, state),
                 may_act=lambda: self._must_not_fence(turn, deadline),
                 may_send=turn.over if turn else None,
+                on_change=power_on.note_stop,
             )
         except CloudError as error:
             log.warning(f"fencing {name}: not known to be off: {error}")
@@ -90,6 +93,14 @@ class Fencing:
         log.info(f"fencing {name}: it is off")
         with contextlib.suppress(OSError):
             self.mover.state.write(HAS_FENCED, {"at": self.mover.clock.now()})
+        refusal = power_on.refusal()
+        # Somebody else's cluster expects a reboot to end with a start, as with every fence agent.
+        is_limited = start and by_cluster and self._config is not None
+        if is_limited and refusal:
+            log.warning(f"fencing {name}: it is off and stays off, start it yourself: {refusal}")
+            start = False
+        elif is_limited:
+            power_on.note_start()
         is_booting = start and self._start(instance_id, name)
         if turn:
             turn.end(self.within(_END_SECONDS))

@@ -77,13 +77,13 @@ def _act(options: Dict[str, str], output: TextIO, errors: TextIO, connect: Calla
             _refuse_in_maintenance(name, by_cluster="nodename" in options)
             if "nodename" in options:
                 fencing.refuse_without_address()
-        return _run(fencing, action, plug, name, output)
+        return _run(fencing, action, plug, name, output, by_cluster="nodename" in options)
     except (CloudError, ConfigError, OSError) as error:
         errors.write(f"fence_cloudvip: {action} {name}: {error}\n")
         return FAILED
 
 
-def _run(fencing: "Fencing", action: str, plug: str, name: str, output: TextIO) -> int:
+def _run(fencing: "Fencing", action: str, plug: str, name: str, output: TextIO, by_cluster: bool) -> int:
     if action == "status":
         is_off = fencing.is_off(plug)
         output.write("Status: {}\n".format("OFF" if is_off else "ON"))
@@ -93,7 +93,7 @@ def _run(fencing: "Fencing", action: str, plug: str, name: str, output: TextIO) 
     elif action == "on":
         fencing.switch_on(plug)
     elif action in _POWER:
-        fencing.switch_off(plug, name, start=action == "reboot")
+        fencing.switch_off(plug, name, start=action == "reboot", by_cluster=by_cluster)
     else:
         fencing.examine()
     return DONE

@@ -1,0 +1,40 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Report the automatic actions that have reached their limit on this node."""
+
+from typing import Iterator
+
+from cloudvip.base.findings import Finding, defect, warning
+from cloudvip.base.model import Presence
+from cloudvip.base.systemd import RUNNING
+from cloudvip.core.audit import given_up
+from cloudvip.core.damping import CAUSES, CHECK, SERVICE, GroupDamping
+from cloudvip.core.power_on import restarted_nodes
+from cloudvip.core.services import states
+from cloudvip.report.doctor.node import Node
+
+
+def examine(node: Node) -> Iterator[Finding]:
+    """Needs the results of the health checks, and the holders of the VIPs."""
+    for name, group in node.config.groups.items():
+        subject, reason = "group " + name, given_up(node.mover, name)
+        places = (node.held.get(vip.address) for vip in group.vips)
+        if reason and not all(place and place.presence is Presence.HERE for place in places):
+            yield defect(subject, reason, f"stop whatever takes the VIPs, and then: cloudvip claim {name}")
+        for cause in CAUSES:
+            damping = GroupDamping(node.mover, name, cause)
+            if damping.until():
+                finding = defect if _suppresses_failover(node, name, cause) else warning
+                remedy = f"find the cause with journalctl -t cloudvip; cloudvip move {name} still works"
+                yield finding(subject, damping.reason(), remedy)
+    for peer in restarted_nodes(node.mover):
+        if peer.limit():
+            yield warning("fencing of " + peer.node, peer.limit(), "find out why it fails; if it is off, start it")
+
+
+def _suppresses_failover(node: Node, group: str, cause: str) -> bool:
+    """Whether this node holds the group although the cause is present."""
+    if not node.mover.state.has_claim(group):
+        return False
+    if cause == SERVICE:
+        return any(state not in RUNNING for state in states(node.config.file, group).values())
+    return cause == CHECK and bool(node.failing)
