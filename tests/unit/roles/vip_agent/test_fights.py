@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A person or another program keeps moving VIPs or routes out of the cluster. The holder gives up, and says so."""
+
+import json
+
+import pytest
+from cloudvip.base.findings import DEFECT
+from cloudvip.base.model import Outcome
+from cloudvip.engines.keepalived.worker import VrrpWorker
+from cloudvip.report.doctor import doctor
+
+from tests.unit.aws import CLIENT, N2, OWN_TABLE
+from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, VNICS
+from tests.unit.roles.vip_agent.tapped import Fault
+from tests.unit.roles.vip_agent.test_aws_audit import DESTINATION, account, pair, served_account
+from tests.unit.roles.vip_agent.test_vrrp import work
+
+__all__ = ["account", "pair", "served_account"]
+
+
+@pytest.fixture
+def holder(bench):
+    """A holder to which OTHER_VNIC is a machine outside of the cluster."""
+    nodes = dict.fromkeys(VNICS.values(), "vr1")
+    bench.config_file.write_text(json.dumps({**json.loads(bench.config_file.read_text()), "nodes": nodes}))
+    bench.mover.claim("main", 50)
+    return bench
+
+
+def pacemaker(bench):
+    def minute():
+        if bench.audits(1) != [Outcome.SUCCESS]:
+            bench.mover.claim("main", 50)
+
+    return minute
+
+
+def keepalived(bench):
+    worker = VrrpWorker(bench.mover, "main")
+    worker.promote(resumed=True)
+    work(bench, worker, 20)
+    return lambda: work(bench, worker, 60)
+
+
+@pytest.mark.parametrize("engine", [pacemaker, keepalived])
+def test_a_whole_group_is_taken_back_three_times_and_the_verdict_says_why_not_again(holder, engine):
+    minute, taken_back = engine(holder), 0
+    for _ in range(35):
+        holder.lose(TRANSIT, POD1)
+        minute()
+        taken_back += holder.cloud.vnic_of(POD1) != OTHER_VNIC
+
+    assert taken_back == 3
+    reason = "gave up taking back 10.0.0.4, 172.20.136.140 after 3 attempts"
+    assert len([line for line in holder.log.lines if reason in line]) == 1
+    assert [(f.kind, f.text) for f in doctor(holder.mover) if f.subject == "group main"] == [(DEFECT, reason)]
+
+    holder.mover.claim("main", 50)
+    assert [f for f in doctor(holder.mover) if f.subject == "group main"] == []
+
+
+def test_a_holder_that_cannot_take_anything_back_lets_another_node_try(holder):
+    holder.lose(TRANSIT, POD1)
+    holder.cloud.faults.append(Fault("PUT", "", 400, None, count=2))
+
+    assert holder.audits(1) == [Outcome.NOT_RUNNING]
+
+
+def test_a_route_that_somebody_leads_out_of_the_cluster_is_taken_back_three_times(pair, account):
+    pair.n2.claim("main", 30)
+    # Until then, a read may be older than the claim.
+    pair.clock.sleep(360)
+    taken_back = 0
+
+    for _ in range(8):
+        pair.change("ReplaceRoute", RouteTableId=OWN_TABLE, DestinationCidrBlock=DESTINATION, NetworkInterfaceId=CLIENT)
+        pair.clock.sleep(300)
+        pair.audits(1)
+        taken_back += account.target(OWN_TABLE, DESTINATION) == N2
+
+    assert taken_back == 3
