@@ -50,7 +50,6 @@ def hooks(bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Hook
     for module, name in (
         (history, "NOTIFY_FILE"),
         (history, "SPOOL"),
-        (history, "DIRECTORY"),
         (notify, "RUN_DIRECTORY"),
     ):
         monkeypatch.setattr(module, name, str(tmp_path / name))
