@@ -63,8 +63,8 @@ def _listed() -> str:
         raise
 
 
-def apply(mover: Mover) -> List[str]:
-    """Make it so, and return what was done.
+def apply(mover: Mover, only_table: bool = False) -> List[str]:
+    """Make it so, and return what was done. only_table: leave the routes and the kernel's settings alone.
 
     Raises ConfigError, OSError, and NetdevError or ProcessError for what could not be done.
     """
@@ -73,6 +73,8 @@ def apply(mover: Mover) -> List[str]:
         routing = routing_of(config)
         # The table first: a new customer is isolated before it has a route.
         done = _put_table(mover, routing, interfaces)
+        if only_table:
+            return done
         if config.router:
             done += _switch(["ip_forward", *_forwarding(routing.names(interfaces))], "1")
         return done + _put_routes(mover, routing, interfaces)

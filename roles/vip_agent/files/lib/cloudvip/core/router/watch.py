@@ -23,10 +23,10 @@ PROGRAM = "/usr/lib/cloudvip/cloudvip.zip"
 _ERRORS = (ConfigError, NetdevError, process.ProcessError, OSError)
 
 
-def repair(mover: Mover) -> str:
+def repair(mover: Mover, only_table: bool = False) -> str:
     """Change what differs, and log it. Returns what went wrong."""
     try:
-        done = kernel.apply(mover)
+        done = kernel.apply(mover, only_table)
     except _ERRORS as error:
         return str(error)
     if done:
@@ -68,7 +68,8 @@ def _keep_repairing(mover: Mover) -> NoReturn:
         told = problem
         mover.clock.sleep(_PAUSE)
         changes.wait(_LONGEST)
-        problem = repair(mover)
+        # In maintenance, a person's changes stay. Only the table is put back, because it keeps customers apart.
+        problem = repair(mover, only_table=bool(mover.maintenance.in_force()))
 
 
 def _restart_untranslated(mover: Mover, before: int) -> int:
