@@ -24,7 +24,7 @@ def examine(node: Node) -> Iterator[Finding]:
             damping = GroupDamping(node.mover, name, cause)
             if damping.until():
                 finding = defect if _suppresses_failover(node, name, cause) else warning
-                remedy = f"find the cause with journalctl -t cloudvip; cloudvip move {name} still works"
+                remedy = f"find the cause with journalctl -t cloudvip; to move the group anyway: cloudvip move {name}"
                 yield finding(subject, damping.reason(), remedy)
     for peer in restarted_nodes(node.mover):
         if peer.limit():

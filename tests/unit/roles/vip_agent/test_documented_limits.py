@@ -1,0 +1,111 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The figures in the manual's table of automatic actions are those of the code."""
+
+import math
+import re
+from itertools import pairwise
+from pathlib import Path
+from unittest.mock import Mock
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker import fencing
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.services import META
+from cloudvip.base.model import HOLD_DOWN, LINGER, RECLAIMS
+from cloudvip.base.process import ProcessError
+from cloudvip.core import budget
+from cloudvip.core.router import watch
+from cloudvip.engines import schedule
+from cloudvip.engines.keepalived import consumer
+from cloudvip.report.notify import Hook, Notifier
+
+from tests.unit.roles.vip_agent.test_vrrp import left, rig
+
+__all__ = ["left", "rig"]
+
+ROOT = Path(__file__).parents[4]
+ROWS = re.sub(r"\[(.*?)\]\(.*?\)", r"\1", (ROOT / "docs/automatic-actions.md").read_text())
+LIMITS = {cells[1].strip(): cells[3] for cells in (line.split("|") for line in ROWS.splitlines()) if cells[4:]}
+SERVICE_MINUTES = int(META["failure-timeout"].removesuffix("min"))
+
+
+def figures(action):
+    (limit,) = (text for name, text in LIMITS.items() if name.startswith(action))
+    return [float(figure) for figure in re.findall(r"\d+(?:\.\d+)?", limit)]
+
+
+def setting(unit, name):
+    return int(re.search(rf"^{name}=(\d+)", (ROOT / f"templates/vip_agent/{unit}.j2").read_text(), re.M)[1])
+
+
+FIGURES = {
+    "give way": [budget.LIMIT],
+    "move for a service": [SERVICE_MINUTES],
+    "restart a service": [SERVICE_MINUTES, schedule.MONITOR_EVERY],
+    "move before a shutdown": [setting("cloudvip-shutdown.service", "TimeoutStopSec")],
+    "take a VIP or its route back": [RECLAIMS, HOLD_DOWN / 60],
+    "claim a pending": [schedule.AUDIT_EVERY, 60],
+    "claim again": [HOLD_DOWN / 60],
+    "put an address back": [schedule.MONITOR_EVERY],
+    "repair interfaces": [setting("cloudvip-interfaces.timer", "OnUnitInactiveSec")],
+    "delete a former holder's": [2 * LINGER],
+    "fence a node": [int(fencing.ATTEMPTS), 15],
+}
+
+
+@pytest.mark.parametrize("action", FIGURES)
+def test_the_table_has_the_figures_of_the_code(action):
+    assert figures(action) == FIGURES[action]
+
+
+class StopError(Exception):
+    """Ends a service's loop."""
+
+
+def times_of_calls(bench, count):
+    """A list of the times of calls, and the function that fills it and ends the caller when it is full."""
+    times = []
+
+    def call(*_):
+        times.append(bench.clock.monotonic())
+        if len(times) == count:
+            raise StopError
+        return ""
+
+    return times, call
+
+
+def test_a_router_that_never_stops_changing_is_repaired_at_the_documented_rate(bench, monkeypatch):
+    times, call = times_of_calls(bench, 4)
+    monkeypatch.setattr(watch, "repair", call)
+    monkeypatch.setattr(watch, "Changes", Mock)
+
+    with pytest.raises(StopError):
+        watch.watch(bench.mover)
+
+    assert [*{b - a for a, b in pairwise(times)}] == figures("repair a router's")
+
+
+def test_a_keepalived_that_stays_deaf_is_reloaded_at_the_documented_rate(rig, monkeypatch):
+    times, call = times_of_calls(rig.bench, 4)
+    monkeypatch.setattr(consumer, "repair", call)
+    monkeypatch.setattr(consumer, "signal", Mock())
+    monkeypatch.setattr(consumer.select, "poll", lambda: Mock(poll=lambda ms: rig.bench.clock.sleep(ms / 1000)))
+    rig.keepalived.start()
+
+    with pytest.raises(StopError):
+        rig.consumer.run()
+
+    assert [*{b - a for a, b in pairwise(times)}] == figures("reload keepalived")
+
+
+def test_a_hook_is_retried_for_the_documented_time(bench):
+    times, spool = [], bench.state.within("spool")
+    spool.write("1", {"event": "moved", "id": "1"})
+
+    def send(*_):
+        times.append(bench.clock.monotonic())
+        raise ProcessError("it is down")
+
+    Notifier([Hook("command", "/bin/false", ("moved",))], spool, bench.clock, bench.log, send, bench.state).run()
+
+    assert [math.ceil(times[-1] / 60), max(b - a for a, b in pairwise(times))] == figures("retry a hook")
