@@ -30,6 +30,10 @@
   # Run the handlers even if a later task fails: the next run would find the files unchanged and notify no handler.
   force_handlers: true
   become: true
+  # Until switch.yml, the roles only add.
+  vars:
+    node_keep_settings: true
+    firewall_keep_open: true
   tasks:
     - name: Survey the nodes, and plan
       ansible.builtin.import_tasks: tasks/plan.yml

@@ -33,6 +33,10 @@
   gather_facts: false
   force_handlers: true
   become: true
+  # Until switch.yml, the roles only add.
+  vars:
+    node_keep_settings: true
+    firewall_keep_open: true
   tasks:
     - name: Prove the engine's new configuration, and list what changes
       ansible.builtin.import_tasks: tasks/plan.yml

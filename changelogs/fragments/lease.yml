@@ -5,3 +5,5 @@ bugfixes:
   - The lock of a cluster is a lease on all nodes, which the run renews. It lapsed during a long task on another node and in a reboot,
     and with a long ``ControlPersist`` a failed run blocked other controllers for half an hour.
   - A run that has lost the lock stops, also if the run that took it has ended.
+  - A run removes peers, ports and interfaces from the firewall, kernel settings from their file, and statements from a policy in Oracle Cloud
+    only when the cluster has switched. A run whose trial failed had closed the interface of an absent POD while its VIP was served.

@@ -69,10 +69,3 @@
   ansible.builtin.import_tasks: switch.yml
   vars:
     switch_entry: main
-
-- name: Close the ports that only a stopped engine needed
-  ansible.builtin.include_role:
-    name: cloudvip.ha.firewall
-    tasks_from: close
-    rolespec_validate: false
-  when: "'firewall' in run_plan.roles[inventory_hostname]"

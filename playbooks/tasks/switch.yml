@@ -35,6 +35,20 @@
 - name: Skip clusters with a failed node
   ansible.builtin.import_tasks: whole.yml
 
+# Before a router loses its isolation.
+- name: Close what only the old configuration needed in the firewall
+  ansible.builtin.include_role:
+    name: cloudvip.ha.firewall
+    tasks_from: close
+    rolespec_validate: false
+  when: "'firewall' in run_plan.roles[inventory_hostname]"
+
+- name: Remove the kernel settings that only the old configuration needed
+  ansible.builtin.import_role:
+    name: cloudvip.ha.node
+    tasks_from: prune
+    rolespec_validate: false
+
 - name: Remove the services of a router if the inventory has no routes, SNAT or isolation
   ansible.builtin.include_role:
     name: cloudvip.ha.router

@@ -12,6 +12,9 @@ import pytest
 import yaml
 
 from tests.lab.conftest import BIN, ENVIRONMENT, wait_until
+from tests.lab.inventories import extra
+from tests.lab.standing import EVERYTHING
+from tests.lab.test_interruptions import FAILING_TRIAL
 
 pytestmark = pytest.mark.thorough
 
@@ -79,3 +82,26 @@ def test_the_lock_of_a_killed_run_expires(three, tmp_path):
     wait_until("the expiry", lambda: all(three.lab.sh(node, expired, check=False) for node in three.nodes), LONG)
 
     three.run("playbooks/vips.yml")
+
+
+def test_nothing_is_closed_before_the_trial_has_passed(three):
+    def settings():
+        rules = "for policy in allow-host-ipv6 cloudvip-peers; do firewall-cmd --policy $policy --list-rich-rules; done"
+        files = "/etc/firewalld/policies/cloudvip-*.xml /etc/sysctl.d/zz-cloudvip.conf"
+        return set(three.lab.sh(three.holder, f"{rules}; cat {files}", check=False).splitlines())
+
+    *staying, last = three.settings["cloudvip_vips"]
+    without_pod = extra(cloudvip_vips=[*staying, {**last, "state": "absent"}])
+    without_port = extra(cloudvip_sync_connections=False)
+    before = settings()
+    try:
+        for playbook, change in (("playbooks/vips.yml", without_pod), ("site.yml", without_port)):
+            failed = three.play(playbook, *change, *FAILING_TRIAL)
+            assert "Nothing was switched" in failed.output, failed.story
+            assert before - settings() == set()
+        assert three.reached() == EVERYTHING
+
+        three.run("site.yml", *without_port)
+        assert [line for line in settings() if "3780" in line or "nf_conntrack_events" in line] == []
+    finally:
+        three.run("site.yml")

@@ -24,10 +24,12 @@ class Firewall(Role):
 
     def plan(self) -> dict[str, Any]:
         """Return which firewall the node has, what the nodes send to each other, and what they forward."""
-        task, provider, states = self.task, self.input("provider"), self._states()
-        plan = _firewall.plan(self.model, task.node, states, bool(switch(self.input("pcs"))))
+        task, provider = self.task, self.input("provider")
+        # The survey and check mode compare the node with the end of the run.
+        is_final = self.purpose == "survey" or task.check_mode or self.internal("is_closing")
+        plan = self.opening(keeps=bool(switch(self.input("keep_open"))) and not is_final)
         routed = [] if plan["forwards_all"] else plan["interfaces"]
-        plan |= {"firewalld_runs": states[_FIREWALLD] == "active", "closed_zones": [], "routed": routed}
+        plan |= {"closed_zones": [], "routed": routed}
         if plan["firewalld_runs"] and provider in ("auto", "firewalld") and routed:
             plan["closed_zones"] = self._predict("firewalld_policies", policies={}, interfaces=routed)["closed_zones"]
         if provider == "firewalld" and routed and not (plan["firewalld_runs"] or task.check_mode):
@@ -35,10 +37,18 @@ class Firewall(Role):
             plan["forwards_all"] = True
         if provider in ("firewalld", "none"):
             return {**plan, "provider": provider, "has_ufw": False, "lacks_rules": False}
-        rules = {"peers": plan["peers"], "services": plan["services"], "forward": self.model["router"]}
+        rules = {"peers": plan["peers"], "services": plan["services"], "forward": plan["router"]}
         found = self._predict("packet_filter", provider=provider, interfaces=routed, **rules)
         has_ufw = provider in ("auto", "ufw") and found["has_ufw"]
         return {**plan, "provider": found["provider"], "has_ufw": has_ufw, "lacks_rules": found["changed"]}
+
+    def opening(self, keeps: bool) -> dict[str, Any]:
+        """Return what the firewall has to let through, with `keeps` in addition to what it lets through now."""
+        task, (states, stored) = self.task, self._look()
+        fact = task.variables["ansible_facts"].get("cloudvip_vnic", {})
+        kept = _firewall.in_force(stored, fact, task.node) if keeps else None
+        plan = _firewall.plan(self.model, task.node, states, bool(switch(self.input("pcs"))), kept)
+        return {**plan, "firewalld_runs": states[_FIREWALLD] == "active"}
 
     def other_work(self) -> Iterator[str]:
         """Compare the rules that are in force."""
@@ -52,10 +62,12 @@ class Firewall(Role):
     def _predict(self, module: str, **options: Any) -> dict[str, Any]:
         return self.task.ask(f"cloudvip.ha.{module}", options, check_mode=True)
 
-    def _states(self) -> dict[str, str]:
+    def _look(self) -> tuple[dict[str, str], str]:
+        """Return the states of the engines and of firewalld, and the opening that the role has stored."""
         units = [*(engine.units[0] for engine in ENGINES.values() if engine.traffic), _FIREWALLD]
-        # The command also fails when one of them does not run.
-        answer = self.task.command(["systemctl", "is-active", *units])
-        if len(answer["stdout"].split()) != len(units):
+        script = 'systemctl is-active "$@"; echo; test ! -e "$0" || cat "$0"'
+        answer = self.task.command(["sh", "-c", script, self.internal("opening_path"), *units])
+        states, _, stored = answer["stdout"].partition("\n\n")
+        if len(states.split()) != len(units):
             raise RefusalError(f"systemctl does not say whether the engines run: {answer['stderr']}")
-        return dict(zip(units, answer["stdout"].split(), strict=True))
+        return dict(zip(units, states.split(), strict=True)), stored

@@ -10,6 +10,7 @@ from typing import Any, TypedDict
 from .._action import Action
 from .._reports.status import STATUS
 from .._roles import PLANNERS
+from .._roles.firewall import Firewall
 from .._roles.role import Role, compare
 from .._types import Model
 
@@ -42,7 +43,10 @@ def survey(task: Action, model: Model, only_vips: bool) -> Survey:
     roles = [PLANNERS[name](task, "survey") for name in roles_of(model)]
     _entered(roles[-1]).prove()
     if only_vips:
-        return Survey(work={"vip_agent": ["the run is for VIPs"]}, outdated=[], answer={})
+        work = {"vip_agent": ["the run is for VIPs"]}
+        if _forwards_too_much(task, model):
+            work["firewall"] = ["the firewall forwards more than the VIPs need"]
+        return Survey(work=work, outdated=[], answer={})
     if not task.variables["ansible_facts"]["cloudvip_vnic"].get("site"):
         return Survey(work={role.name: ["the node is new"] for role in roles}, outdated=[], answer={})
     found = Survey(work={}, outdated=[], answer={})
@@ -54,6 +58,13 @@ def survey(task: Action, model: Model, only_vips: bool) -> Survey:
     if not found["work"]:
         found["answer"] = task.command(_FRESH_STATUS)
     return found
+
+
+def _forwards_too_much(task: Action, model: Model) -> bool:
+    if not (model["router"] or task.variables["ansible_facts"]["cloudvip_vnic"]["site"].get("router")):
+        return False
+    task.enter(Firewall.name)
+    return bool(Firewall(task).opening(keeps=True)["closes_later"])
 
 
 def _entered(role: Role) -> Role:

@@ -2,3 +2,4 @@
 firewall_model: "{{ cloudvip_model }}"
 firewall_provider: auto
 firewall_pcs: "{{ pacemaker_pcs_password | default('', true) | string | length > 0 }}"
+firewall_keep_open: false

@@ -26,10 +26,15 @@ argument_specs:
         type: bool
         default: false
         version_added: "0.2.0"
+      firewall_keep_open:
+        description: Whether C(main) only opens, and leaves it to C(close) to remove peers, ports and interfaces. The playbooks set it.
+        type: bool
+        default: false
+        version_added: "0.3.0"
   close:
-    short_description: Close the ports that only the previous engine needed
+    short_description: Close what only the previous configuration needed
     description:
-      - Run it after C(main) and after the change of the engine. Does nothing if C(main) found no other engine.
+      - Run it after C(main), when the engine has switched. Does nothing if C(main) has kept nothing open.
     author: The cloudvip authors
     version_added: "0.1.0"
     options: *options

@@ -1,4 +1,6 @@
 ---
-- name: Close the ports that only the previous engine needed
+- name: Close what only the previous configuration needed
   ansible.builtin.include_tasks: main.yml
-  when: __firewall_plan.has_previous_engine | default(true)
+  vars:
+    __firewall_is_closing: true
+  when: __firewall_plan.closes_later | default(true)

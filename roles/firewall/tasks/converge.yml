@@ -7,6 +7,11 @@
   ansible.builtin.include_tasks: ufw.yml
   when: __firewall_has_ufw
 
+- name: Converge | Store what the firewall lets through
+  cloudvip.ha.templates:
+    record: firewall
+    files: ["{{ __firewall_opening_file }}"]
+
 - name: Converge | Note that this version of the role has run
   cloudvip.ha.record:
     role: firewall

@@ -7,7 +7,7 @@
     provider: "{{ firewall_provider }}"
     peers: "{{ __firewall_plan.peers }}"
     services: "{{ __firewall_plan.services }}"
-    forward: "{{ firewall_model.router }}"
+    forward: "{{ __firewall_plan.router }}"
     interfaces: "{{ __firewall_plan.routed }}"
   when: __firewall_plan.lacks_rules
 
@@ -22,8 +22,8 @@
   when:
     - firewall_provider == 'auto' and __firewall_plan.provider == 'none'
     - __firewall_plan.services | length > 0
-    # The role runs again when the previous engine has stopped, and then names only the ports that stay.
-    - not __firewall_plan.has_previous_engine
+    # The role runs again when the cluster has switched, and then names only the ports that stay.
+    - not __firewall_plan.closes_later
 
 - name: Install, configure and start what the firewall needs, if the node has drifted
   ansible.builtin.include_tasks: converge.yml

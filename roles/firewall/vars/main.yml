@@ -14,6 +14,10 @@ __firewall_ufw_files:
   - {src: cloudvip-ufw.service.j2, dest: /etc/systemd/system/cloudvip-ufw.service, when: "{{ __firewall_has_ufw }}"}
 __firewall_ufw_units: "{{ ['cloudvip-ufw.service'] if __firewall_has_ufw else [] }}"
 
+# What the firewall lets through. A later run reads it to keep that open until the cluster has switched.
+__firewall_opening_path: &opening_path /etc/cloudvip/firewall.json
+__firewall_opening_file: {src: firewall.json.j2, dest: *opening_path, when: "{{ __firewall_plan.provider != 'none' }}"}
+
 # The firewall that the node has.
 __firewall_has_firewalld: "{{ __firewall_plan.provider == 'firewalld' }}"
 __firewall_has_ufw: "{{ __firewall_plan.has_ufw }}"
@@ -25,5 +29,5 @@ __firewall_policies:
 # All that a run compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
 __firewall_declared:
   packages: "{{ __firewall_packages }}"
-  files: "{{ __firewall_files + __firewall_ufw_files }}"
+  files: "{{ __firewall_files + __firewall_ufw_files + [__firewall_opening_file] }}"
   units: "{{ __firewall_units + __firewall_ufw_units }}"

@@ -38,5 +38,7 @@ node_openstack_metadata_url: "{{ cloudvip_openstack_metadata_url | default('http
 
 node_packages: "{{ __node_base_packages_of | cloudvip.ha.for_platform(ansible_facts) }}"
 
+node_keep_settings: false
+
 # The cloud refuses requests when the node's clock is off by five minutes.
 node_time_sync: true

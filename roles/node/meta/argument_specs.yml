@@ -226,6 +226,20 @@ argument_specs:
     version_added: "0.2.0"
     options:
       node_model: *model
+      node_keep_settings: &keep_settings
+        description: Whether to only add kernel settings, and to leave it to C(prune) to remove the others. The playbooks set it.
+        type: bool
+        default: false
+        version_added: "0.3.0"
+  prune:
+    short_description: Remove the kernel settings that only the previous configuration needed
+    description:
+      - Run it after C(main) or C(forwarding), when the engine has switched.
+    author: The cloudvip authors
+    version_added: "0.3.0"
+    options:
+      node_model: *model
+      node_keep_settings: *keep_settings
   main:
     short_description: Install base packages, synchronise the time, enable forwarding, and protect the engines from automatic updates
     description:
@@ -237,6 +251,7 @@ argument_specs:
     version_added: "0.1.0"
     options:
       node_model: *model
+      node_keep_settings: *keep_settings
       node_packages:
         description: Packages to install on every node. By default those that the other roles use, under the platform's names.
         type: list

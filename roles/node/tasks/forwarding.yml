@@ -13,10 +13,22 @@
     role: node
     settings: "{{ __node_kernel_names }}"
 
+- name: Forwarding | Read the settings with which the node would boot now
+  ansible.builtin.command:
+    argv: [grep, "^net[.]", "{{ __node_kernel_file.dest }}"]
+    removes: "{{ __node_kernel_file.dest }}"
+  register: __node_saved_settings
+  changed_when: false
+  failed_when: __node_saved_settings.rc > 1
+  when: node_keep_settings | bool and not (ansible_check_mode or __node_is_pruning | default(false))
+
 - name: Forwarding | Write the kernel settings
   cloudvip.ha.templates:
     record: node
-    files: "{{ [__node_kernel_file, __node_modules_file] }}"
+    files:
+      - "{{ __node_kernel_file | combine({'vars': {'kept': __node_kept_settings}}) }}"
+      # Kept settings may need the module.
+      - "{{ __node_modules_file | combine({'when': node_model.router or __node_kept_settings is falsy}) }}"
 
 # An earlier run may have written the file and failed before loading it, so ask the kernel. sysctl skips interfaces that do not exist; these
 # get their settings when they appear.

@@ -28,6 +28,8 @@ __node_modules_file: {src: modules.conf.j2, dest: /etc/modules-load.d/cloudvip.c
 # The lines of the first file, in the form in which sysctl prints settings.
 __node_kernel_settings: "{{ lookup('cloudvip.ha.template', __node_kernel_file.src).splitlines() | select('match', 'net[.]') | list }}"
 __node_kernel_names: "{{ __node_kernel_settings | map('split', ' = ') | map('first') | list }}"
+# The settings that the file has and the model does not need, with `node_keep_settings`.
+__node_kept_settings: "{{ __node_saved_settings.stdout_lines | default([]) | select('match', 'net[.]') | reject('in', __node_kernel_settings) | list }}"
 
 __node_time_service_of:
   default: chrony.service

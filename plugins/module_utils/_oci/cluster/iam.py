@@ -101,9 +101,9 @@ def _policy(seen: Survey, compartment_id: str, name: str, found: Policy | None) 
         request = named.Request("policy", name, "present", fields, {"statements": same_statements})
         return named.plan(seen.policies(compartment_id), request, found)
 
-    # The nodes have to be able to fence until Pacemaker has stopped asking them to.
-    old = found.statements if found and "fence" not in features else ()
-    kept = [text for text in old if group_id in text and " instances in " in text]
+    # The nodes need their old permissions until they have switched to the new configuration.
+    old = [text for text in (found.statements if found else ()) if group_id in text]
+    kept = [text for text in old if not any(same_statements([text], [new]) for new in texts)]
     todo = with_statements([*texts, *kept])
     if kept:
         todo.leftovers += with_statements(texts).steps

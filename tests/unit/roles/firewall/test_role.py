@@ -125,11 +125,11 @@ def calls(host: Host) -> list[str]:
 def test_what_loads_the_rules_is_found_and_the_ports_are_opened(host: Host) -> None:
     before = host.rules(), host.files()
 
-    assert host.play("main", "main close")[0] == [1, 0]
+    assert host.play("main", "main close")[0] == [2, 0]
 
     assert host.heard() == {PEER: {"udp 5405", "udp 5412"}, STRANGER: set()}
     assert host.forwards() == {4, 6}
-    assert host.play("remove", firewall_provider="none")[0] == [1]
+    assert host.play("remove", firewall_provider="none")[0] == [2]
     assert (host.rules(), host.files()) == before
 
 
@@ -139,9 +139,60 @@ def test_what_an_engine_needs_that_still_runs_is_closed_after_its_end(host: Host
 
     host.play("main", engines="active inactive", model=keepalived)
     assert host.heard() == {PEER: ALL, STRANGER: set()}
-    assert host.play("main close", engines="active inactive", model=keepalived)[0] == [1]
+    assert host.play("main close", engines="active inactive", model=keepalived)[0] == [2]
 
     assert host.heard() == {PEER: {"protocol 112"}, STRANGER: set()}
+
+
+# Lets systemctl say that the unit for ufw runs, and accept all commands for it.
+UNIT_RUNS = """#!/bin/sh
+case "$*" in
+  "show cloudvip-ufw.service") printf 'LoadState=loaded\\nActiveState=active\\n'; exit ;;
+  *--property*) ;;
+  *cloudvip-ufw.service*|daemon-reload) exit ;;
+esac
+"""
+# Another peer, another port, and no forwarding to the interface `far`.
+NARROWER = {
+    "engine": "keepalived",
+    "nodes": [NODE, "new4", "new6"],
+    "addresses": {NODE: ADDRESSES[NODE][0], "new4": ADDRESSES[STRANGER][0], "new6": ADDRESSES[STRANGER][1]},
+    "forwarding": "routed",
+    "groups": [{"vips": [{"bindings": {NODE: {"interface": "near"}}}]}],
+}
+
+
+@pytest.mark.parametrize(
+    "host",
+    ["nftables", *(pytest.param(name, marks=pytest.mark.thorough) for name in ("iptables", "ufw"))],
+    indirect=True,
+)
+def test_what_is_open_stays_open_until_the_cluster_has_switched(host: Host) -> None:
+    if host.provider == "ufw":
+        host.program("systemctl", UNIT_RUNS + (host.root / "bin/systemctl").read_text())
+    host.play("main", model={"forwarding": "routed"})
+
+    host.play("main", model=NARROWER, firewall_keep_open=True)
+    host.boot()
+    assert (host.heard(), host.forwards()) == ({PEER: ALL, STRANGER: ALL}, {4})
+
+    host.play("main close", model=NARROWER, firewall_keep_open=True)
+    assert (host.heard(), host.forwards()) == ({PEER: set(), STRANGER: {"protocol 112"}}, set())
+
+
+def test_the_policies_of_firewalld_stay_until_the_cluster_has_switched(firewalld: Host) -> None:
+    with firewalld.make():
+        firewalld.play("main")
+        firewalld.run("firewall-cmd", "--reload")
+        calls(firewalld)
+
+        firewalld.play("main", model=NARROWER, firewall_keep_open=True)
+        assert {call.split()[1].partition("=")[0] for call in calls(firewalld)} == {"--add-rich-rule"}
+
+        firewalld.play("close", model=NARROWER, firewall_keep_open=True)
+        policies = "".join(file.read_text() for file in (firewalld.root / "in-force").glob("cloudvip-*"))
+        assert sorted(re.findall(r'address="(.*?)" protocol value="vrrp"', policies)) == list(ADDRESSES[STRANGER])
+        assert policies.count("accept") == 2
 
 
 @pytest.mark.parametrize("host", ["iptables"], indirect=True)
@@ -300,7 +351,7 @@ def test_rules_of_policies_that_run_are_changed_without_a_reload(firewalld: Host
         f"{rule('ipv4', '192.0.2.14')}\n{rule('ipv4', '192.0.2.12')}\n{rule('ipv4', '192.0.2.15')}\n"
     )
     with firewalld.make():
-        assert firewalld.play("main", "main")[0] == [2, 0]
+        assert firewalld.play("main", "main")[0] == [3, 0]
         removed = " ".join(f"--remove-rich-rule={rule('ipv4', address)}" for address in ("192.0.2.14", "192.0.2.15"))
         assert calls(firewalld) == [
             f"--policy=cloudvip-peers --add-rich-rule={rule('ipv6', '2001:db8:0:1::12')}",

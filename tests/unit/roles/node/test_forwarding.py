@@ -41,14 +41,19 @@ class Node:
         done = subprocess.run([self.directory / "bin/sysctl", *arguments], capture_output=True, text=True, check=True)
         return done.stdout.splitlines()
 
-    def play(self, *arguments: str, router: bool = True) -> Played:
-        """Play the task file with these arguments of ansible-playbook."""
+    def play(self, *arguments: str, router: bool = True, entries: str = "forwarding") -> Played:
+        """Play the task files with these arguments of ansible-playbook."""
         vips = [{"bindings": {NODE: {"interface": interface}}} for interface in INTERFACES]
         variables: dict[str, Any] = {
             "node_model": {"router": router, "groups": [{"vips": vips}]},
             "__node_kernel_file": {"src": "zz-cloudvip.conf.j2", "dest": str(self.directory / "zz-cloudvip.conf")},
+            "__node_modules_file": {
+                "src": "modules.conf.j2",
+                "dest": str(self.directory / "modules.conf"),
+                "wanted": router,
+            },
         }
-        tasks = [{"ansible.builtin.include_role": {"name": "cloudvip.ha.node", "tasks_from": "forwarding"}}]
+        tasks = [{"include_role": {"name": "cloudvip.ha.node", "tasks_from": entry}} for entry in entries.split()]
         environment = {"PATH": f"{self.directory}/bin:{os.environ['PATH']}"}
         playbook = [{"hosts": "all", "gather_facts": False, "environment": environment, "tasks": tasks}]
         return play(self.directory, playbook, f"{NODE},", "--connection=local", "--diff", *arguments, **variables)
@@ -109,6 +114,19 @@ def test_a_node_that_is_no_router_is_not_told_whether_to_forward(node: Node) -> 
     assert played.good, played.output
     assert node.sysctl(FORWARD, "net.ipv4.conf.all.rp_filter") == [f"{FORWARD} = 0", "net.ipv4.conf.all.rp_filter = 2"]
     assert node.play(router=False).changes == 0
+
+
+def test_a_router_forwards_after_a_boot_until_the_cluster_has_switched(node: Node) -> None:
+    keeping = "--extra-vars=node_keep_settings=true"
+    file, modules = node.directory / "zz-cloudvip.conf", node.directory / "modules.conf"
+    assert node.play().good
+
+    assert node.play(keeping, router=False).good
+    assert {f"{FORWARD} = 1", f"{REDIRECT} = 0"} <= set(file.read_text().splitlines())
+    assert modules.exists()
+
+    assert node.play(keeping, router=False, entries="forwarding prune").good
+    assert (FORWARD in file.read_text(), modules.exists()) == (False, False)
 
 
 def test_a_router_sends_no_redirects_from_the_interfaces_that_it_has() -> None:
