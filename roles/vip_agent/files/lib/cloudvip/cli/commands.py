@@ -55,11 +55,13 @@ def _run_move(call: handlers.Call) -> int:
 
 
 def _run_health(call: handlers.Call) -> int:
-    from cloudvip.report.health import watch
+    from cloudvip.report.health import compare_once, watch
     from cloudvip.report.responder import write_verdict
 
     if call.options.verdict:
         write_verdict(call.mover, call.options.verdict)
+    elif call.options.compare:
+        compare_once(call.mover)
     else:
         watch(call.mover)
     return 0
@@ -191,7 +193,8 @@ COMMANDS = (
         [
             _argument(
                 "--verdict", nargs="+", metavar="TOKEN", help="only examine this node for the peers that have asked"
-            )
+            ),
+            _flag("--compare", "only ask the peers whether this node is out of date"),
         ],
     ),
     Command("apply", handlers.run_apply, "apply a changed configuration to what this node holds", [_ANY_GROUP]),
