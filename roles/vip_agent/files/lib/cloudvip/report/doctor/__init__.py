@@ -34,6 +34,7 @@ from cloudvip.report.doctor import (
     prerequisites,
     router,
     routing,
+    staying,
 )
 from cloudvip.report.doctor.maintenance import with_maintenance
 from cloudvip.report.doctor.node import Node
@@ -309,6 +310,7 @@ _STEPS: Tuple[Callable[[Node], Iterator[Finding]], ...] = (
     _configuration,
     generation.examine,
     *SERVING,
+    staying.examine,
     prerequisites.examine,
     routing.examine,
     _engine,

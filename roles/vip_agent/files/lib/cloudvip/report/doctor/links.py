@@ -7,9 +7,11 @@ from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
 from cloudvip.base.interfaces import vip_interfaces
 from cloudvip.base.model import Vip
 from cloudvip.base.netdev import NetdevError, find, sysctl
+from cloudvip.base.process import TimedOutError
 from cloudvip.engines.engine import is_active
 from cloudvip.report.doctor import own_address
 from cloudvip.report.doctor.node import Node
+from cloudvip.report.doctor.router import unanswered
 
 
 def examine(node: Node) -> Iterator[Finding]:
@@ -17,7 +19,8 @@ def examine(node: Node) -> Iterator[Finding]:
     try:
         node.interfaces = node.mover.netdev.read()
     except NetdevError as error:
-        yield failure("interfaces", str(error), "install iproute2")
+        is_slow = isinstance(error.__cause__, TimedOutError)
+        yield unanswered("interfaces", error) if is_slow else failure("interfaces", str(error), "install iproute2")
         return
     yield from own_address.examine(node)
     changed = own_address.changed(node)
