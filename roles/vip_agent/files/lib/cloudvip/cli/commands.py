@@ -17,6 +17,7 @@ from cloudvip.core.mover import Mover
 
 # The name of an argument, and what else argparse is to know of it.
 _Argument = Tuple[str, Dict[str, Any]]
+_LONGEST_REASON = 200
 
 
 class Command(NamedTuple):
@@ -40,6 +41,14 @@ def _seconds(text: str) -> float:
     return seconds
 
 
+def _reason(argument: str) -> str:
+    # Python 3.6 decodes the arguments as ASCII in the C locale.
+    text = os.fsencode(argument).decode("utf-8", "replace").strip()
+    if len(text) > _LONGEST_REASON or not text.isprintable():
+        raise argparse.ArgumentTypeError(f"expected one line of at most {_LONGEST_REASON} printable characters")
+    return text
+
+
 def _argument(name: str, **settings: Any) -> _Argument:
     return name, settings
 
@@ -52,6 +61,12 @@ def _run_move(call: handlers.Call) -> int:
     from cloudvip.cli import move
 
     return move.run(call)
+
+
+def _run_maintenance(call: handlers.Call) -> int:
+    from cloudvip.cli import maintenance
+
+    return maintenance.run(call)
 
 
 def _run_health(call: handlers.Call) -> int:
@@ -74,6 +89,7 @@ def _run_router(call: handlers.Call) -> int:
 
 
 _JSON = _flag("--json", "print JSON")
+_CHECK_ONLY = _flag("--check", "only say what would happen, or why it is refused")
 _GROUP = _argument("group", metavar="GROUP")
 _ANY_GROUP = _argument("group", metavar="GROUP", nargs="?")
 
@@ -131,6 +147,29 @@ COMMANDS = (
             _flag("--at-shutdown", "only if the node shuts down, and wait for the last packets; a service does this"),
         ],
     ),
+    Command(
+        "maintenance",
+        _run_maintenance,
+        "take this node out of service until further notice, or put it back",
+        subcommands=[
+            (
+                "on",
+                "hand the groups over and take none, also after a reboot; refused if no other node could serve",
+                [
+                    _argument("--reason", type=_reason, metavar="TEXT", help="shown by the status and the metrics"),
+                    _argument(
+                        "--prefer", default="", metavar="NODE", help="with Pacemaker, the first choice of target"
+                    ),
+                    _CHECK_ONLY,
+                ],
+            ),
+            (
+                "off",
+                "start the engine and end a standby, if a takeover proves to work; moves nothing",
+                [_flag("--force", "without that proof"), _CHECK_ONLY],
+            ),
+        ],
+    ),
     Command("claim", handlers.run_claim, "take a group here without telling the cluster", [_GROUP]),
     Command(
         "release",
@@ -171,7 +210,8 @@ COMMANDS = (
                 nargs="?",
                 choices=("apply",),
                 help="make them so; touches only what differs, and no VIP",
-            )
+            ),
+            _flag("--periodic", "in maintenance, apply only once after a boot; a service does this"),
         ],
     ),
     Command(

@@ -18,6 +18,8 @@ _ADOPT_SECONDS = 20.0
 _TOKEN_SECONDS = 60.0
 # For an interface to appear, at boot.
 _INTERFACES_SECONDS = 30.0
+# The state file that says that the interfaces have been configured since the boot.
+_APPLIED = "interfaces-applied"
 
 _AFTER_CLAIM = (
     "Unless it runs here already, the node where it runs lets go at its next audit, and the cluster starts it on a "
@@ -181,6 +183,9 @@ def run_interfaces(call: Call) -> int:
     desired = vip_interfaces(mover.config().file)
     interfaces = Interfaces(mover.clock)
     if options.action == "apply":
+        if options.periodic and mover.maintenance.in_force() and mover.state.read(_APPLIED) is not None:
+            return 0
+        mover.state.write(_APPLIED, {})
         output.write("".join(f"ip {line}\n" for line in interfaces.apply(desired, _INTERFACES_SECONDS)))
         return 0
     current = interfaces.read()

@@ -9,9 +9,11 @@ from cloudvip.base.config import Config
 from cloudvip.base.findings import Finding
 from cloudvip.base.process import ProcessError
 from cloudvip.clouds.driver import NodeView
+from cloudvip.core.maintenance import LEAVE
 from cloudvip.core.mover import Mover
 from cloudvip.engines.exchange import Exchange
 from cloudvip.engines.steering import MoveError, Steering
+from cloudvip.engines.withdrawal import Withdrawal
 
 # Kinds of obstacles. A person has asked for the first two.
 STANDBY, MAINTENANCE, NO_QUORUM, NO_MEMBER, SETUP = "standby", "maintenance", "no quorum", "no member", "setup"
@@ -116,6 +118,14 @@ class Engine(abc.ABC):
         del mover, config, group, ready
         raise MoveError(f"with {self.name}, no node has to stand aside")
 
+    def withdrawal(self, mover: Mover, config: Config) -> Withdrawal:
+        """How this node leaves service for maintenance, and returns. Raises MoveError."""
+        del mover, config
+        raise MoveError(
+            f"with the engine '{self.name}', another program elects the holder, and could elect a node in maintenance: "
+            "exclude this node there (Patroni: switch over, and set the tag nofailover)"
+        )
+
     def votes(self, config: Config) -> Votes:
         """What the loss of one more node would mean; nothing for an engine without quorum."""
         del config
@@ -150,6 +160,13 @@ def stopped_units(*units: str) -> Dict[str, Obstacle]:
         for unit, state in zip(units, unit_property("ActiveState", *units))
         if state not in ("active", "reloading")
     }
+
+
+def disabled_by_hand(unit: str) -> Optional[Obstacle]:
+    """The obstacle of a node whose engine a person has stopped and disabled, or None. Raises ProcessError."""
+    if unit_property("ActiveState", unit) == ["inactive"] and unit_property("UnitFileState", unit) == ["disabled"]:
+        return Obstacle(f"this node is in standby: {unit} is disabled", LEAVE, STANDBY)
+    return None
 
 
 def unit_property(name: str, *units: str) -> List[str]:

@@ -10,13 +10,12 @@ from cloudvip.base.findings import PLAYBOOK
 from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import (
     SETUP,
-    STANDBY,
     Engine,
     EngineStatus,
     Obstacle,
+    disabled_by_hand,
     is_active,
     stopped_units,
-    unit_property,
 )
 from cloudvip.engines.exchange import Exchange
 from cloudvip.engines.keepalived.adverts import Adverts, has_socket, listen
@@ -24,9 +23,11 @@ from cloudvip.engines.keepalived.config import KEEPALIVED
 from cloudvip.engines.keepalived.damping import mute_checks
 from cloudvip.engines.keepalived.exchange import Messages
 from cloudvip.engines.keepalived.steering import VrrpSteering, stand_aside
+from cloudvip.engines.keepalived.withdrawal import VrrpWithdrawal
 from cloudvip.engines.keepalived.worker import has_stepped_down, last_state
 from cloudvip.engines.peers import firewall_remedy, peers
 from cloudvip.engines.steering import Steering
+from cloudvip.engines.withdrawal import Withdrawal
 
 _KEEPALIVED_UNIT, _CONSUMER_UNIT = UNITS = ("keepalived.service", "cloudvip-vrrp.service")
 _MARK = "/etc/systemd/system/" + _CONSUMER_UNIT
@@ -52,9 +53,9 @@ class Keepalived(Engine):
         if not stopped:
             return _instances(mover, config)
         # keepalived has no standby of its own: a person disables it.
-        if unit_property("ActiveState", unit) == ["inactive"] and unit_property("UnitFileState", unit) == ["disabled"]:
-            text = f"this node is in standby: {unit} is disabled"
-            stopped[unit] = Obstacle(text, f"systemctl enable --now {unit}", STANDBY)
+        standby = disabled_by_hand(unit)
+        if standby:
+            stopped[unit] = standby
         return EngineStatus(self.name, tuple(stopped.values()))
 
     def manual_move_warning(self, group: str, consequence: str) -> str:
@@ -74,6 +75,10 @@ class Keepalived(Engine):
         """Only for health checks: the consumer damps the services itself."""
         del config
         mute_checks(mover)
+
+    def withdrawal(self, mover: Mover, config: Config) -> Withdrawal:
+        """By stopping keepalived."""
+        return VrrpWithdrawal(mover, config)
 
     def exchange(self, mover: Mover, config: Config) -> Exchange:
         """By messages beside the adverts."""

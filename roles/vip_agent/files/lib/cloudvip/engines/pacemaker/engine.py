@@ -9,12 +9,13 @@ from cloudvip.base.config import Config
 from cloudvip.base.findings import PLAYBOOK, defect
 from cloudvip.base.process import ProcessError
 from cloudvip.core.mover import Mover
-from cloudvip.engines.engine import Engine, EngineStatus, Obstacle, Votes, stopped_units
+from cloudvip.engines.engine import Engine, EngineStatus, Obstacle, Votes, disabled_by_hand, stopped_units
 from cloudvip.engines.exchange import Exchange
 from cloudvip.engines.pacemaker.exchange import Attributes
 from cloudvip.engines.pacemaker.quorum import quorum
 from cloudvip.engines.peers import firewall_remedy
 from cloudvip.engines.steering import Steering
+from cloudvip.engines.withdrawal import Withdrawal
 
 UNITS = ("corosync.service", "pacemaker.service")
 _MARK = "/etc/corosync/corosync.conf"
@@ -45,6 +46,11 @@ class Pacemaker(Engine):
         del mover
         stopped = stopped_units(*UNITS)
         if stopped:
+            standby = disabled_by_hand(UNITS[-1])
+            if standby:
+                return EngineStatus(
+                    self.name, (standby, *(o._replace(remedy=standby.remedy) for o in stopped.values()))
+                )
             return EngineStatus(self.name, tuple(stopped.values()))
         me = process.run(["crm_node", "--name"], timeout=_SECONDS).decode("utf-8", "replace").strip()
         seen = crm_mon.ask()
@@ -90,6 +96,12 @@ class Pacemaker(Engine):
 
         del mover, config
         return PacemakerSteering(group, target)
+
+    def withdrawal(self, mover: Mover, config: Config) -> Withdrawal:
+        """By a standby."""
+        from cloudvip.engines.pacemaker.withdrawal import PacemakerWithdrawal
+
+        return PacemakerWithdrawal(mover, config)
 
     def votes(self, config: Config) -> Votes:
         """Those of corosync."""

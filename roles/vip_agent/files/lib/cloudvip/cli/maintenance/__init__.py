@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`cloudvip maintenance on` and `off`. Both go on in the background after Ctrl-C or a lost connection."""
+
+from cloudvip.base.process import ProcessError
+from cloudvip.base.state import BusyError
+from cloudvip.cli import background
+from cloudvip.cli.handlers import Call
+from cloudvip.cli.maintenance.enter import Entering
+from cloudvip.cli.maintenance.leave import Leaving
+from cloudvip.cli.maintenance.transition import REFUSED, UNCHANGED
+from cloudvip.engines.steering import MoveError
+
+# A group's name has no dot, so no group has this lock.
+_LOCK = "cloudvip.maintenance"
+
+
+def run(call: Call) -> int:
+    """Return the exit status. Raises ConfigError and OSError."""
+    config = call.mover.config()
+    transition = Entering if call.options.subcommand == "on" else Leaving
+
+    def work(person: background.Person) -> int:
+        try:
+            with call.mover.state.lock(_LOCK):
+                return transition(call.mover, config, call.options, person).run()
+        except BusyError:
+            person.tell(f"cloudvip maintenance or a move is still at work on this node: wait for it. {UNCHANGED}", True)
+        except (MoveError, ProcessError) as error:
+            person.tell(f"{error}. {UNCHANGED}", True)
+        return REFUSED
+
+    status = background.run(work, None, call.output, call.errors)
+    if status is None:
+        call.errors.write("cloudvip: it was cut short; cloudvip status shows the state. Run this command again\n")
+    return 1 if status is None else status

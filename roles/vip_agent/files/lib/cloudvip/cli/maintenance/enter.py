@@ -1,0 +1,142 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`cloudvip maintenance on`: refuse, store the state, hand the groups over, and take the node out of the election."""
+
+import contextlib
+from typing import Dict, List
+
+from cloudvip.base.clock import Deadline
+from cloudvip.base.process import ProcessError
+from cloudvip.base.state import BusyError
+from cloudvip.cli.maintenance.transition import UNCHANGED, Transition
+from cloudvip.cli.targets import Targets
+from cloudvip.core.events import MAINTENANCE_ON
+from cloudvip.core.maintenance import LEAVE, Period
+from cloudvip.core.mover import MOVING
+from cloudvip.engines.move import Move, delivered_to, move, steering_to, wait_for_packets
+from cloudvip.engines.peers import peers
+from cloudvip.engines.steering import MoveError, Steering
+
+# Seconds: between two looks, and for how long the hand-over may make no progress.
+_PAUSE, _STALLED = 0.5, 60.0
+
+
+class Entering(Transition):
+    """The state is stored before the first move. If the process dies, the node is in maintenance and takes no group,
+    and doctor reports what it still holds.
+    """
+
+    def run(self) -> int:
+        """See Transition."""
+        mover, before, reason = self._mover, self._before, self._options.reason
+        period = before or Period("", int(mover.clock.now()))
+        period = period if reason is None else period._replace(reason=reason)
+        is_out = self._withdrawal.is_withdrawn() and not self._held()
+        if is_out and period == before:
+            return self._done(f"is {period}. {UNCHANGED}")
+        needs_successors = self._needs_successors(is_out)
+        if needs_successors:
+            self._successors()
+        if self._options.check:
+            return self._done(f"would hand over {', '.join(self._held()) or 'no group'} and enter maintenance")
+        mover.maintenance.enter(period)
+        try:
+            self._withdrawal.announce(True)
+            if needs_successors:
+                self._hand_over()
+            self._withdraw()
+        except (BusyError, MoveError, ProcessError) as error:
+            return self._failed(f"{error}. {self._take_back(is_out)}")
+        self._record(MAINTENANCE_ON, period.reason)
+        wait_for_packets(
+            mover, self._config, [name for name in mover.lingering.groups() if name in self._config.groups]
+        )
+        return self._done(
+            f"is {period}.\nIt takes no group, even if the holder fails, until you run: {LEAVE}\n"
+            + self._withdrawal.advice
+        )
+
+    def _held(self) -> List[str]:
+        return [name for name in self._mover.state.claimed_groups() if name in self._config.groups]
+
+    def _needs_successors(self, is_out: bool) -> bool:
+        """Whether the cluster loses a candidate or a vote. Raises MoveError if the groups cannot be handed over."""
+        if self._withdrawal.is_running():
+            return not (is_out and self._before)
+        if self._held():
+            raise MoveError(
+                f"this node holds {', '.join(self._held())}, and {self._engine.name} does not run, so nothing could "
+                "take that over: start it, or run cloudvip release"
+            )
+        return False
+
+    def _successors(self) -> Dict[str, List[str]]:
+        """The other nodes that could serve each group. Raises MoveError unless the cluster can spare this node."""
+        targets = Targets(self._engine, self._mover, self._config)
+        found = {group: self._fit(targets, group) for group in self._config.groups}
+        problem = self._withdrawal.quorum_problem()
+        if problem:
+            raise MoveError(f"the cluster cannot spare this node: {problem}")
+        for group in self._held():
+            # Without the cloud, no other node could claim the group.
+            delivered_to(self._mover, self._config, group)
+        return found
+
+    def _fit(self, targets: Targets, group: str) -> List[str]:
+        try:
+            fit = targets.fit(group, self._config.node, sorted(peers(self._config).values()))
+            return sorted(self._withdrawal.electable(group, fit), key=lambda node: node != self._options.prefer)
+        except MoveError as error:
+            raise MoveError(f"no other node could serve group {group}: {error}") from None
+
+    def _hand_over(self) -> None:
+        mover, config = self._mover, self._config
+        # Ask again, now that the others can see this node's state: one of them may be entering at the same time.
+        successors = self._successors()
+        steerings: Dict[str, Steering] = {}
+        failures = []
+
+        def ended(each: Move) -> None:
+            (mover.log.warning if each.failure else mover.log.info)("move: " + each.result)
+            if each.failure:
+                failures.append(each.result)
+            else:
+                self._person.tell(each.result, False)
+
+        with contextlib.ExitStack() as locks:
+            for group in self._held():
+                locks.enter_context(mover.state.lock(MOVING + group))
+                try:
+                    steerings[group] = steering_to(self._engine, mover, config, group, successors[group])
+                except MoveError:
+                    # A constraint that pins the group here prevents a move, but gives way to a standby.
+                    if not self._engine.has_membership:
+                        raise
+            move(mover, config, steerings, ended)
+        if failures:
+            raise MoveError("; ".join(failures))
+
+    def _withdraw(self) -> None:
+        clock = self._mover.clock
+        self._withdrawal.withdraw()
+        deadline = Deadline(clock, _STALLED)
+        while True:
+            remaining = self._withdrawal.remaining()
+            if not remaining.text:
+                return
+            if remaining.busy:
+                deadline = Deadline(clock, _STALLED)
+            elif deadline.remaining() < 0:
+                raise MoveError(f"the hand-over has made no progress for {_STALLED:.0f} s: {remaining.text}")
+            clock.sleep(_PAUSE)
+
+    def _take_back(self, was_out: bool) -> str:
+        """Restore the state from before the command, and return a sentence about it."""
+        if not self._before:
+            with contextlib.suppress(MoveError, ProcessError):
+                with self._mover.maintenance.suspended():
+                    self._withdrawal.announce(False)
+                    if not was_out and self._withdrawal.is_withdrawn():
+                        self._withdrawal.resume()
+                    self._mover.maintenance.leave()
+                return "This node has not entered maintenance"
+        return f"The maintenance is incomplete: run this command again, or {LEAVE}"

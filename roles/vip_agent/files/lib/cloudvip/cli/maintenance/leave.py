@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`cloudvip maintenance off`: prove that a takeover would work, first without the engine and then with it."""
+
+import contextlib
+from typing import List
+
+from cloudvip.base.clock import Deadline
+from cloudvip.base.findings import Finding
+from cloudvip.base.interfaces import Interfaces, vip_interfaces
+from cloudvip.base.netdev import NetdevError
+from cloudvip.base.process import ProcessError
+from cloudvip.cli.maintenance.transition import UNCHANGED, Transition
+from cloudvip.core.events import MAINTENANCE_OFF
+from cloudvip.core.maintenance import LEAVE, Period
+from cloudvip.core.router.watch import repair
+from cloudvip.engines.steering import MoveError
+from cloudvip.report.doctor import doctor
+from cloudvip.report.verdict import ENGINE, Verdict
+
+# Seconds for what heals by itself, such as Pacemaker's memory of a failed start, and between two looks.
+_PATIENCE, _PAUSE = 75.0, 1.0
+_BY_HAND = "taken out of service by hand"
+
+
+class Leaving(Transition):
+    """The state is deleted last. If the process dies, the node is still in maintenance."""
+
+    def run(self) -> int:
+        """See Transition."""
+        mover, withdrawal = self._mover, self._withdrawal
+        is_out = self._before or withdrawal.is_withdrawn()
+        if not is_out and withdrawal.is_restored():
+            return self._done(f"is in service. {UNCHANGED}")
+        if self._options.check:
+            return self._done("would return to service, if a takeover proves to work")
+        period = self._before or Period(_BY_HAND, int(mover.clock.now()))
+        if is_out:
+            mover.maintenance.enter(period)
+        with mover.maintenance.suspended():
+            try:
+                verdict = self._resume(bool(is_out) and not self._options.force)
+            except (MoveError, ProcessError) as error:
+                return self._stay(str(error), period) if is_out else self._failed(str(error))
+            mover.maintenance.leave()
+        if is_out:
+            self._record(MAINTENANCE_OFF, period.reason)
+        self._done("is back in service. No group has to move for that.")
+        if verdict.findings:
+            self._person.tell("\n".join([*_lines(verdict.defects), verdict.sentence()]), False)
+        return 0
+
+    def _resume(self, must_prove: bool) -> Verdict:
+        """Start the engine, and return the node's verdict. Raises MoveError if the proof fails."""
+        if self._before:
+            self._repair()
+        if must_prove:
+            self._prove(with_engine=False)
+        self._withdrawal.resume()
+        return self._prove(with_engine=True) if must_prove else Verdict([])
+
+    def _repair(self) -> None:
+        """Catch up on the repairs that have paused. The proof names whatever they cannot mend."""
+        with contextlib.suppress(NetdevError):
+            Interfaces(self._mover.clock).apply(vip_interfaces(self._config.file), 0.0)
+        if self._config.site.get("routing"):
+            repair(self._mover)
+
+    def _prove(self, with_engine: bool) -> Verdict:
+        deadline = Deadline(self._mover.clock, _PATIENCE)
+        while True:
+            verdict = Verdict(doctor(self._mover))
+            failures = [finding for finding in verdict.failures if with_engine or finding.subject != ENGINE]
+            if not failures:
+                return verdict
+            if deadline.remaining() < 0 or not all(finding.temporary for finding in failures):
+                raise MoveError("\n".join(["a takeover would not work:", *_lines(failures)]))
+            self._mover.clock.sleep(_PAUSE)
+
+    def _stay(self, cause: str, period: Period) -> int:
+        held = self._mover.state.claimed_groups()
+        if held and not self._withdrawal.is_withdrawn():
+            # The holder has failed meanwhile, and a node with a fault serves more than none.
+            self._mover.maintenance.leave()
+            self._record(MAINTENANCE_OFF, period.reason)
+            return self._failed(f"{cause}\nThis node is in service all the same, because it holds {', '.join(held)}")
+        # The state itself keeps the node from claiming, and doctor reports an engine that has it in service.
+        with contextlib.suppress(ProcessError):
+            self._withdrawal.announce(True)
+        with contextlib.suppress(ProcessError):
+            self._withdrawal.withdraw()
+        return self._failed(
+            f"{cause}\nThis node stays {period}. Remove the cause, and run {LEAVE} again; --force skips the proof"
+        )
+
+
+def _lines(findings: List[Finding]) -> List[str]:
+    return [f"  {finding.subject}: {finding.text}\n  -> {finding.remedy}" for finding in findings]

@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What entering and leaving maintenance share."""
+
+import abc
+import argparse
+
+from cloudvip.base.config import Config
+from cloudvip.cli.background import Person
+from cloudvip.core.events import note_node
+from cloudvip.core.mover import Mover
+from cloudvip.engines.registry import deciding
+
+REFUSED = 4
+# The playbooks take their `changed` from this sentence.
+UNCHANGED = "Nothing was changed."
+
+
+class Transition(abc.ABC):
+    """One call of the command. Raises MoveError if the node's engine has no maintenance."""
+
+    def __init__(self, mover: Mover, config: Config, options: argparse.Namespace, person: Person) -> None:
+        self._mover, self._config, self._options, self._person = mover, config, options, person
+        self._engine = deciding(config)
+        self._withdrawal = self._engine.withdrawal(mover, config)
+        self._before = mover.maintenance.read()
+
+    @abc.abstractmethod
+    def run(self) -> int:
+        """Return the exit status. Raises MoveError, BusyError and ProcessError only before it has changed anything."""
+
+    def _done(self, text: str) -> int:
+        self._person.tell(f"{self._config.node} {text}", False)
+        return 0
+
+    def _failed(self, text: str) -> int:
+        self._mover.log.warning(f"maintenance {self._options.subcommand}: {text}")
+        self._person.tell(text, True)
+        return 1
+
+    def _record(self, event: str, reason: str) -> None:
+        """Write the journal and the history, from which the hooks are called."""
+        self._mover.log.decision("maintenance", "", self._options.subcommand, reason=reason)
+        note_node(self._mover.state, self._mover.clock, event, reason)

@@ -1,0 +1,231 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`cloudvip maintenance` with an engine that the test scripts, and what the state does to claims and reports."""
+
+import io
+import json
+from pathlib import Path
+from types import SimpleNamespace
+from unittest.mock import Mock
+from xml.etree import ElementTree
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils._maintenance import MAINTENANCE_FILE
+from cloudvip import cli
+from cloudvip.base.findings import failure
+from cloudvip.base.model import Outcome
+from cloudvip.base.state import DURABLE_DIRECTORY, State
+from cloudvip.cli.maintenance import enter, leave, transition
+from cloudvip.core.maintenance import LEAVE, Maintenance, Period
+from cloudvip.core.mover import MOVING
+from cloudvip.engines.engine import NO_SPARE, Votes
+from cloudvip.engines.external.engine import External
+from cloudvip.engines.pacemaker import withdrawal as pacemaker
+from cloudvip.engines.steering import MoveError, Progress
+from cloudvip.engines.withdrawal import Remaining, Withdrawal
+from cloudvip.report.metrics import metrics
+from cloudvip.report.status import status
+
+from tests.unit.interpreter import ROOT
+from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT
+
+PERIOD = Period('disk "2" \\ ü', 1700000000)
+
+
+class Scripted(Withdrawal):
+    out = False
+
+    def is_running(self):
+        return True
+
+    def is_withdrawn(self):
+        return self.out
+
+    def electable(self, _group, nodes):
+        return nodes
+
+    def withdraw(self):
+        self.out = True
+
+    def remaining(self):
+        return Remaining()
+
+    def is_restored(self):
+        return True
+
+    def resume(self):
+        self.out = False
+
+
+class Person:
+    def __init__(self, bench, monkeypatch):
+        config = json.loads(bench.config_file.read_text())
+        bench.config_file.write_text(json.dumps({**config, "node": "vr1", "nodes": {OTHER_VNIC: "vr2"}}))
+        self.bench, self.withdrawal, self.engine = bench, Scripted(), Mock(steers=False)
+        self.engine.withdrawal.return_value = self.withdrawal
+        self.engine.steering.return_value = self.steering = Mock(source="vr1", target="")
+        self.fit, self.doctor = Mock(return_value=["vr2"]), Mock(return_value=[])
+        monkeypatch.setattr(transition, "deciding", lambda _: self.engine)
+        monkeypatch.setattr(enter, "Targets", lambda *_: SimpleNamespace(fit=self.fit))
+        monkeypatch.setattr(leave, "doctor", self.doctor)
+        monkeypatch.setattr(leave, "Interfaces", Mock())
+        monkeypatch.setattr("cloudvip.cli.background.run", self._in_this_process)
+        monkeypatch.setattr("os.geteuid", lambda: 0)
+
+    @staticmethod
+    def _in_this_process(work, _seconds, output, _errors):
+        return work(SimpleNamespace(tell=lambda text, _: output.write(text + "\n")))
+
+    def runs(self, *words):
+        output = io.StringIO()
+        code = cli.main(["cloudvip", "maintenance", *words], output, output, lambda: self.bench.mover)
+        self.saw = output.getvalue()
+        return code
+
+    @property
+    def state(self):
+        period = self.bench.mover.maintenance.read()
+        return period and period.reason, self.withdrawal.out
+
+
+@pytest.fixture
+def person(bench, monkeypatch):
+    return Person(bench, monkeypatch)
+
+
+def test_both_commands_are_idempotent_and_a_new_reason_keeps_the_time(person, bench):
+    assert (person.runs("on", "--check"), person.state) == (0, (None, False))
+    assert (person.runs("on", "--reason", "disk"), person.state) == (0, ("disk", True))
+    assert "even if the holder fails" in person.saw
+    since = bench.mover.maintenance.read().since
+    bench.clock.sleep(60)
+    assert (person.runs("on"), person.saw.endswith("Nothing was changed.\n")) == (0, True)
+    assert (person.runs("on", "--reason", "fan"), bench.mover.maintenance.read()) == (0, ("fan", since))
+    assert (person.runs("off", "--check"), person.state) == (0, ("fan", True))
+    assert (person.runs("off"), person.state) == (0, (None, False))
+    assert (person.runs("off"), person.saw.endswith("Nothing was changed.\n")) == (0, True)
+
+
+def test_the_last_node_that_could_serve_is_refused(person):
+    person.fit.side_effect = MoveError("vr2 does not answer")
+
+    assert (person.runs("on"), person.state) == (4, (None, False))
+    assert "no other node could serve group main: vr2 does not answer" in person.saw
+
+
+@pytest.mark.parametrize("had_standby", [False, True])
+def test_a_node_backs_off_if_the_other_one_enters_at_the_same_time(person, bench, had_standby):
+    def fit(*_):
+        if bench.mover.maintenance.read():
+            raise MoveError("vr2 is in maintenance")
+        return ["vr2"]
+
+    person.fit.side_effect, person.withdrawal.out = fit, had_standby
+
+    assert (person.runs("on"), person.state) == (1, (None, had_standby))
+
+
+def test_a_holder_enters_only_if_its_move_succeeds(person, bench):
+    bench.mover.claim("main", 50)
+    person.steering.progress.return_value = Progress("vr1", "503")
+    assert (person.runs("on"), person.state) == (1, (None, False))
+
+    person.steering.begin.side_effect = lambda: (bench.mover.release("main"), bench.lose(TRANSIT, POD1))
+    person.steering.progress.return_value = Progress("vr2")
+    assert (person.runs("on"), person.state) == (0, ("", True))
+
+
+@pytest.mark.parametrize("subject", ["nftables", "cluster"])
+def test_a_node_whose_proof_fails_stays_in_maintenance_unless_a_person_insists(person, subject):
+    person.runs("on", "--reason", "disk")
+    person.doctor.return_value = [failure(subject, "the cause", "the remedy")]
+
+    assert (person.runs("off"), person.state) == (1, ("disk", True))
+    assert "the cause\n  -> the remedy" in person.saw
+    assert (person.runs("off", "--force"), person.state) == (0, (None, False))
+
+
+def test_a_node_that_was_taken_out_by_hand_returns_too(person):
+    person.withdrawal.out = True
+
+    assert (person.runs("off"), person.state, person.doctor.call_count) == (0, (None, False), 2)
+
+
+def test_an_external_election_is_refused_by_name(person):
+    person.engine = External()
+
+    assert (person.runs("on"), "'external'" in person.saw) == (4, True)
+
+
+@pytest.mark.parametrize("reason", ["two\nlines", "\x1b[2J", "x" * 201])
+def test_a_reason_is_one_line_of_text(person, reason):
+    with pytest.raises(SystemExit, match="2"):
+        person.runs("on", "--reason", reason)
+
+
+def test_a_node_in_maintenance_claims_only_what_it_is_still_handing_over(bench):
+    bench.mover.maintenance.enter(PERIOD)
+
+    assert LEAVE in bench.mover.claim("main", 50).reason
+    assert not bench.has(TRANSIT["address"])
+    with bench.state.lock(MOVING + "main"):
+        assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
+
+
+def test_the_state_outlasts_a_damaged_file_and_a_proof_that_was_killed(bench):
+    maintenance = bench.mover.maintenance
+    maintenance.enter(PERIOD)
+    Path(bench.mover.durable.path("maintenance")).write_text("{")
+
+    with maintenance.suspended():
+        assert not maintenance.in_force()
+        bench.state.write("maintenance-proof", {"pid": 2**23})
+        assert maintenance.in_force()
+
+
+def test_the_roles_look_for_the_files_that_the_program_writes():
+    durable, runtime = Mock(), Mock()
+    with Maintenance(runtime, durable).suspended():
+        Maintenance(runtime, durable).enter(PERIOD)
+    unit = (ROOT / "templates/keepalived/cloudvip.conf.j2").read_text()
+
+    assert State(DURABLE_DIRECTORY).path(durable.write.call_args[0][0]) == MAINTENANCE_FILE
+    assert f"=|!{MAINTENANCE_FILE}\n" in unit
+    assert f"=|{State().path(runtime.write.call_args[0][0])}\n" in unit
+
+
+def test_the_reports_show_the_reason_the_time_and_an_engine_that_disagrees(bench):
+    assert status(bench.mover)["maintenance"] is None
+    bench.mover.maintenance.enter(PERIOD)
+
+    shown = status(bench.mover)
+
+    assert (shown["maintenance"], shown["would_take_over"]) == (PERIOD._asdict(), False)
+    assert (shown["reasons"][0]["kind"], shown["reasons"][0]["remedy"]) == ("maintenance", LEAVE)
+    assert "pacemaker has this node in service" in shown["defects"][0]["text"]
+    assert 'reason="disk \\"2\\" \\\\ ü"} 1700000000\n' in metrics(bench.mover)
+
+
+@pytest.mark.parametrize(
+    ("nodes", "resting", "votes", "policy", "is_refused"),
+    [
+        ("ab", "", Votes("spare"), "stop", False),
+        ("ab", "", Votes(NO_SPARE, "", False), "stop", True),
+        ("abc", "b", Votes("spare"), "stop", True),
+        ("abc", "b", Votes("spare"), "ignore", False),
+        ("abcd", "b", Votes("spare"), "stop", True),
+        ("abcd", "b", Votes("spare", "", True), "stop", False),
+    ],
+)
+def test_the_quorum_must_survive_a_reboot_of_all_nodes_in_maintenance(
+    monkeypatch, nodes, resting, votes, policy, is_refused
+):
+    listed = "".join(f'<node name="{name}" online="true"/>' for name in nodes)
+    marked = f'<node name="{resting}"><attribute name="cloudvip-maintenance"/></node>'
+    options = f'<summary><cluster_options no-quorum-policy="{policy}"/></summary>'
+    seen = f"<r>{options}<nodes>{listed}</nodes><node_attributes>{marked}</node_attributes></r>"
+    monkeypatch.setattr(pacemaker.crm_mon, "ask", lambda: ElementTree.fromstring(seen))
+    monkeypatch.setattr(pacemaker, "quorum", lambda _: votes)
+
+    withdrawal = pacemaker.PacemakerWithdrawal(None, SimpleNamespace(node="a", site={}))
+
+    assert bool(withdrawal.quorum_problem()) == is_refused
