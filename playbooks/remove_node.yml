@@ -96,6 +96,7 @@
   become: true
   vars:
     handover_order: "{{ remove_plan.others + [inventory_hostname] }}"
+    handover_reason: remove_node.yml
   tasks:
     - name: Build the model of a cluster of one node without VIPs
       cloudvip.ha.operation:

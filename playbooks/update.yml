@@ -1,6 +1,7 @@
 ---
 # Update the packages of all nodes, one node of each cluster after the other, while the cluster serves. A node reboots if it has to.
 # Nodes that serve least come first, and no group moves back, so a group moves once. A cluster that is not well is left as it is.
+# Each node is in maintenance during its update. The next run goes on with a node that an interrupted one has left there.
 
 - name: Learn the nodes' interfaces
   hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
@@ -36,24 +37,14 @@
       vars:
         lock_state: taken
 
-    - name: Examine the nodes
-      ansible.builtin.import_role:
-        name: cloudvip.ha.vip_agent
-        tasks_from: examine
-      vars:
-        # One call of the cloud that fails for a moment should not cost a cluster its update.
-        vip_agent_prove_timeout: 60
-        vip_agent_examine_cluster: true
-
-    - name: Report what is wrong
-      ansible.builtin.include_tasks: tasks/report.yml
-      when: cloudvip_nodes | select('in', ansible_play_hosts) | map('extract', hostvars, 'vip_agent_failures') | flatten | length > 0
-
     - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
 
-    - name: Ask which node serves what
+    - name: Ask which node serves what, and whether it would take over
       cloudvip.ha.node_status:
+        fresh: true
+        # One call of the cloud that fails for a moment should not cost a cluster its update.
+        wait: 60
       register: update_asked
 
     - name: Plan the update, or refuse a cluster that cannot spare a node
@@ -92,7 +83,7 @@
 
     - name: Update the node
       ansible.builtin.include_tasks: tasks/update_node.yml
-      when: update_apt is changed or update_dnf is changed or update_reboot.stdout | default('') | length > 0
+      when: update_planned.resumes or update_apt is changed or update_dnf is changed or update_reboot.stdout | default('') | length > 0
 
     - name: Let the next node have its turn
       ansible.builtin.set_fact:

@@ -1,15 +1,17 @@
 ---
 # Take a node out of service, and wait until others serve its groups. Needs `handover_order`: the nodes of its cluster, in the order
-# in which they leave service. Registers `handover_planned`, which says how the node returns.
+# in which they leave service, and `handover_reason` for its maintenance. Registers `handover_planned`, which says how the node returns.
 - name: Plan the handover
   cloudvip.ha.operation:
     step: plan_handover
     order: "{{ handover_order }}"
+    reason: "{{ handover_reason }}"
   register: handover_planned
 
 - name: Hand over what the node serves
   when: not ansible_check_mode
   block:
+    # Only for a node whose program is older than `cloudvip maintenance`.
     - name: Move its groups away
       ansible.builtin.command:
         argv: "{{ handover_planned.move }}"

@@ -3,21 +3,19 @@
   ansible.builtin.import_tasks: hand_over.yml
   vars:
     handover_order: "{{ update_planned.order }}"
+    handover_reason: "{{ update_planned.reason }}"
 
 - name: Update the node, and put it back into service
   block:
     # The scripts of packages start enabled services, and so would a reboot, before anybody knows whether the node still works.
-    - name: Keep the engine from starting
-      ansible.builtin.command:
-        argv: "{{ ['systemctl', 'disable'] + handover_planned.enabled }}"
-      changed_when: true
-      when: handover_planned.enabled | length > 0
-
     # A member whose packages change may stall and be fenced, and a daemon that runs on keeps its old libraries.
-    - name: Stop the engine
+    - name: Disable and stop the engine
       ansible.builtin.command:
-        argv: "{{ ['systemctl', 'stop'] + handover_planned.running }}"
+        argv: "{{ update_command }}"
       changed_when: true
+      loop: "{{ handover_planned.stop }}"
+      loop_control:
+        loop_var: update_command
 
     - name: Update the packages
       ansible.builtin.include_tasks: packages.yml
@@ -39,38 +37,11 @@
     - name: Put the node back into service
       when: not ansible_check_mode
       block:
-        - name: Prove that a takeover would work
-          ansible.builtin.command:
-            argv: [/usr/sbin/cloudvip, doctor, --json, --wait, "60"]
-          register: update_doctor
-          changed_when: false
-          failed_when: >-
-            update_doctor.stdout | default('') | length == 0
-            or update_doctor.stdout | from_json | selectattr('level', 'eq', 'failure')
-            | rejectattr('subject', 'eq', 'cluster') | length > 0
+        - name: Prove and start a node with an older program
+          ansible.builtin.include_tasks: return_by_steps.yml
+          when: handover_planned.by_steps
 
-        - name: Let the engine start at boot again
-          ansible.builtin.command:
-            argv: "{{ ['systemctl', 'enable'] + handover_planned.enabled }}"
-          changed_when: true
-          when: handover_planned.enabled | length > 0
-
-        - name: Start the engine
-          ansible.builtin.command:
-            argv: "{{ ['systemctl', 'start'] + handover_planned.running }}"
-          changed_when: true
-
-        - name: Wait until the node has joined the cluster
-          ansible.builtin.command:
-            argv: "{{ handover_planned.joined }}"
-          register: update_joined
-          changed_when: false
-          until: update_joined.rc == 0
-          retries: 60
-          delay: 2
-          when: handover_planned.joined | length > 0
-
-        - name: Let the node serve again
+        - name: Prove that a takeover would work, and let the node serve again
           ansible.builtin.command:
             argv: "{{ handover_planned.resume }}"
           changed_when: true
@@ -97,5 +68,5 @@
           {{ inventory_hostname ~ ' has not joined its cluster' if update_joined | default({}) is failed else
           ansible_failed_result.stderr | default('') or ansible_failed_result.msg | default('') }}
         update_advice: >-
-          {{ inventory_hostname }} is out of service, and the other nodes of cluster {{ cloudvip_cluster }} were left as they are. Run cloudvip doctor
-          there. When it finds nothing but the cluster, run {{ handover_planned.by_hand }}, and then this playbook again.
+          {{ inventory_hostname }} is out of service, and the other nodes of cluster {{ cloudvip_cluster }} were left as they are.
+          {{ handover_planned.by_hand }}

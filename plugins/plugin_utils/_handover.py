@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from . import _maintenance
 from ._engines import engine_of
 from ._engines.record import Control, filled
 from ._move import PROGRAM, can_move
@@ -27,6 +28,7 @@ _SHORTEST_PAUSE = 1
 _MOVE_SECONDS = 15
 ROUNDS = rounds(LONGEST, _SHORTEST_PAUSE)
 _VERBS = {"start": "starting", "stop": "stopping", "promote": "being promoted", "demote": "being demoted"}
+_BY_HAND = "Remove the cause. Then run this playbook again, or return the node to service: cloudvip maintenance off"
 _RUNNING = ("active", "reloading")
 
 
@@ -53,32 +55,52 @@ def control_of(node: str, status: Mapping[str, Any]) -> Control:
     return control
 
 
-def plan(node: str, order: Sequence[str], status: Mapping[str, Any], units: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the commands with which a node leaves service and returns.
+def plan(
+    node: str, order: Sequence[str], status: Mapping[str, Any], units: Mapping[str, Any], reason: str
+) -> dict[str, Any]:
+    """Return the commands with which a node leaves service, stops its engine and returns.
 
     :param order: the nodes of its cluster, in the order in which they leave service
     :param units: what ``node_info`` says of the engine's daemons
+    :param reason: of the node's maintenance
     """
     control = control_of(node, status)
-    held = [name for name, group in status["groups"].items() if group["claimed"]]
+    if reason == _maintenance.UPDATE and _maintenance.reason_of(status) not in (None, reason):
+        raise RefusalError(f"Somebody has put {node} into maintenance meanwhile, so it was not updated.")
     # The cluster might choose a node whose turn is still to come, and the group would have to move again.
-    target = ["--to", order[0]] if control.steers and node not in (order[0], order[-1]) else []
-    # The program of an earlier version has no such command. The engine then moves the groups when the node leaves.
-    move = [PROGRAM, "move", *target, "--wait", str(_MOVE_SECONDS)] if held and can_move(status) else []
-    resume, enabled = filled(control.resume, node=node), list(units["started"])
-    by_hand = [["systemctl", "enable", "--now", *enabled], resume] if enabled else [resume]
-    return {
+    target = order[0] if control.steers and node not in (order[0], order[-1]) else ""
+    running = [unit for unit, state in units["states"].items() if state == "active"]
+    enabled = list(units["started"])
+    planned = {
         "nodes": list(order),
         "groups": status["groups"],
         "has_cib": control.has_cib,
-        "move": move,
+        "stop": _systemctl(disable=enabled, stop=running),
+        "by_steps": not _maintenance.has_command(status),
+    }
+    if not planned["by_steps"]:
+        leave = [*_maintenance.on(reason), *(["--prefer", target] if target else [])]
+        return {**planned, "move": [], "leave": leave, "resume": list(_maintenance.OFF), "by_hand": _BY_HAND}
+    held = any(group["claimed"] for group in status["groups"].values())
+    # The first version cannot even move a group. The engine then does that when the node leaves.
+    move = [PROGRAM, "move", *(["--to", target] if target else []), "--wait", str(_MOVE_SECONDS)]
+    resume = filled(control.resume, node=node)
+    by_hand = [["systemctl", "enable", "--now", *enabled], resume] if enabled else [resume]
+    return {
+        **planned,
+        "move": move if held and can_move(status) else [],
         "leave": filled(control.leave, node=node),
+        "start": _systemctl(enable=enabled, start=running),
         "joined": filled(control.joined, node=node),
         "resume": resume,
-        "running": [unit for unit, state in units["states"].items() if state == "active"],
-        "enabled": enabled,
-        "by_hand": " and, once the node has joined, ".join(map(" ".join, by_hand)),
+        "by_hand": "Run cloudvip doctor there. When it finds nothing but the cluster, run "
+        + " and, once the node has joined, ".join(map(" ".join, by_hand))
+        + ", and then this playbook again.",
     }
+
+
+def _systemctl(**verbs: Sequence[str]) -> list[list[str]]:
+    return [["systemctl", verb, *units] for verb, units in verbs.items() if units]
 
 
 def judge(node: str, before: Groups, seen: Seen, clock: Mapping[str, Any], now: float) -> Round:

@@ -10,9 +10,10 @@ from typing import Any
 
 from .._engines import engine_of
 from .._handover import control_of
+from .._maintenance import UPDATE, reason_of
 from .._problems import RefusalError
 from .answers import Cluster
-from .takeover import Occasion, refusals
+from .takeover import NO_MEMBER, Occasion, kinds, refusals
 
 
 def least_serving_first(statuses: Mapping[str, Mapping[str, Any]]) -> list[str]:
@@ -33,15 +34,25 @@ def plan(cluster: str, node: str, answers: Mapping[str, Mapping[str, Any]]) -> d
                 f"Cluster '{cluster}' has the engine '{status['engine']}'. Move its leader with the program that "
                 "elects it, and update one node after the other by hand. Nothing was touched."
             )
+    interrupted = [name for name, status in statuses.items() if reason_of(status) == UPDATE][:1]
+    # A node whose engine has stopped takes no further vote with it.
+    has_left = any(NO_MEMBER in kinds(asked, name) for name in interrupted)
     # Each node serves while another one is updated.
-    if unfit := refusals(asked, asked.nodes, occasion=Occasion.DEPARTURE):
+    others = [name for name in asked.nodes if name not in interrupted]
+    if unfit := refusals(asked, others, occasion=Occasion.MOVE if has_left else Occasion.DEPARTURE):
         heading = f"Cluster '{cluster}' cannot spare a node for an update. Nothing was touched."
         raise RefusalError("\n- ".join([heading, *unfit]))
     for name, status in statuses.items():
         control_of(name, status)
-    order = least_serving_first(statuses)
+    order = sorted(least_serving_first(statuses), key=lambda name: name not in interrupted)
     turn = order.index(node)
-    return {"order": order, "turn": f"cloudvip_turn_{turn:02}", "previous": order[turn - 1] if turn else ""}
+    return {
+        "order": order,
+        "turn": f"cloudvip_turn_{turn:02}",
+        "previous": order[turn - 1] if turn else "",
+        "reason": UPDATE,
+        "resumes": node in interrupted,
+    }
 
 
 def summary(cluster: str, updates: Mapping[str, Mapping[str, Any]], check_mode: bool) -> list[str]:

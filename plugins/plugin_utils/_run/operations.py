@@ -12,10 +12,11 @@ import secrets
 import time
 from typing import Any
 
-from .. import _handover, _move
+from .. import _handover, _maintenance, _move
 from .._action import Action
 from .._problems import RefusalError
 from .._reports import history, removal, update
+from .._reports.answers import Cluster
 from .._reports.drill import drill_plan, drill_result
 from .._reports.status import STATUS, status_of
 from .._types import Model
@@ -45,11 +46,22 @@ def plan_update(task: Action, *, cluster: str, nodes: list[str], answers: str) -
     return update.plan(cluster, task.node, _answers(task, nodes, answers))
 
 
-def plan_handover(task: Action, *, order: list[str]) -> Result:
+def read_maintenance(task: Action, *, nodes: list[str]) -> Result:
+    """Return what the variables `maintenance_*` ask for."""
+    return _maintenance.request(task.values, nodes, task.check_mode)
+
+
+def plan_maintenance(task: Action, *, nodes: list[str], answers: str, is_on: bool) -> Result:
+    """Refuse a change of the node's maintenance state that cannot work."""
+    _maintenance.check(Cluster.of(_answers(task, nodes, answers)), task.node, is_on)
+    return {}
+
+
+def plan_handover(task: Action, *, order: list[str], reason: str) -> Result:
     """Return the commands with which the node leaves service and returns."""
     status = status_of(task.node, task.command(STATUS))
     units = task.ask("cloudvip.ha.node_info", {"units": list(_handover.control_of(task.node, status).daemons)})
-    return _handover.plan(task.node, order, status, units)
+    return _handover.plan(task.node, order, status, units, reason)
 
 
 def await_handover(
@@ -168,6 +180,8 @@ def _lines(task: Action, subject: str, nodes: list[str], variable: str) -> list[
 STEPS = (
     plan_move,
     plan_update,
+    read_maintenance,
+    plan_maintenance,
     plan_handover,
     await_handover,
     plan_removal,

@@ -47,7 +47,7 @@ def update(tmp_path, node=NODE):
         plays,
         "a,b,c",
         "--connection=local",
-        update_planned={"order": ["a", "b", "c"]},
+        update_planned={"order": ["a", "b", "c"], "reason": "update.yml"},
         cloudvip_cluster="web",
         cloudvip_nodes=["a", "b", "c"],
         cloudvip_present_nodes=["a", "b", "c"],
@@ -80,7 +80,7 @@ def test_no_engine_runs_or_starts_from_the_handover_until_the_node_has_proved_it
         "apt",
         # The look for a reason to reboot.
         "command",
-        "/usr/sbin/cloudvip doctor --json --wait 60",
+        "/usr/sbin/cloudvip doctor --json",
         "systemctl enable corosync.service",
         "systemctl start corosync.service",
         "cibadmin --query --xpath //node_state[@uname='b'][@join='member']",
@@ -89,11 +89,24 @@ def test_no_engine_runs_or_starts_from_the_handover_until_the_node_has_proved_it
     ]
 
 
+def test_a_node_is_in_maintenance_from_the_handover_until_it_has_proved_itself(tmp_path):
+    played = update(tmp_path, NODE.replace('"groups": groups, "would', '"maintenance": None, "groups": groups, "would'))
+
+    assert played.good, played.output
+    calls = (tmp_path / "calls").read_text().replace("b: ", "").splitlines()
+    assert [call for call in calls if " " in call and "status" not in call and "handover_info" not in call] == [
+        "/usr/sbin/cloudvip maintenance on --reason=update.yml --prefer a",
+        "systemctl disable corosync.service",
+        "systemctl stop corosync.service",
+        "/usr/sbin/cloudvip maintenance off",
+    ]
+
+
 def test_the_reboot_comes_between_the_packages_and_the_proof():
     """The stand-in asks for no reboot."""
     text = (TASKS / "update_node.yml").read_text()
 
-    assert text.index("packages.yml") < text.index("ansible.builtin.reboot:") < text.index("doctor")
+    assert text.index("packages.yml") < text.index("ansible.builtin.reboot:") < text.index("handover_planned.resume")
 
 
 @pytest.mark.parametrize(

@@ -8,6 +8,7 @@ import xml.etree.ElementTree as ET
 import pytest
 from ansible_collections.cloudvip.ha.plugins.modules.handover_info import busy_resources, busy_units
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._handover import LONGEST, ROUNDS, judge, plan
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 
 BEFORE = {"main": {"claimed": True, "services": {"slow": "active"}}}
 
@@ -75,11 +76,11 @@ def test_the_rounds_do_not_run_out_while_one_thing_stops_after_the_other():
     assert last.overdue
 
 
-def planned(name, engine="pacemaker", started=(), keys=None):
+def planned(name, engine="pacemaker", started=(), keys=None, **more):
     keys = {"lingering": None} if keys is None else keys
-    status = {"engine": engine, "groups": {"main": {"claimed": True, **keys}, "db": {"claimed": False, **keys}}}
+    status = {"engine": engine, "groups": {"main": {"claimed": True, **keys}, "db": {"claimed": False, **keys}}, **more}
     units = {"states": {"a.service": "active", "b.service": "inactive"}, "started": started}
-    return plan(name, ["n1", "n2", "n3"], status, units)
+    return plan(name, ["n1", "n2", "n3"], status, units, "update.yml")
 
 
 def test_groups_are_steered_only_if_the_cluster_could_choose_a_node_that_is_still_to_leave():
@@ -96,11 +97,21 @@ def test_a_node_with_an_earlier_program_only_leaves():
 def test_a_node_gets_back_only_the_daemons_that_it_had():
     found = planned("n1", started=["a.service"])
 
-    assert (found["running"], found["enabled"]) == (["a.service"], ["a.service"])
-    assert found["by_hand"] == (
-        "systemctl enable --now a.service and, once the node has joined, crm_standby --node n1 --delete"
-    )
-    assert planned("n1", "keepalived")["by_hand"] == "systemctl enable --now keepalived.service"
+    assert found["start"] == [["systemctl", "enable", "a.service"], ["systemctl", "start", "a.service"]]
+    assert "enable --now a.service and, once the node has joined, crm_standby --node n1 --delete" in found["by_hand"]
+    assert "run systemctl enable --now keepalived.service," in planned("n1", "keepalived")["by_hand"]
+
+
+def test_a_node_that_knows_maintenance_leaves_and_returns_by_it():
+    found = planned("n2", maintenance=None)
+
+    assert (found["move"], found["leave"][1:]) == ([], ["maintenance", "on", "--reason=update.yml", "--prefer", "n1"])
+    assert found["resume"][1:] == ["maintenance", "off"]
+
+
+def test_an_update_does_not_end_the_maintenance_of_a_colleague():
+    with pytest.raises(RefusalError, match="n2 into maintenance"):
+        planned("n2", maintenance={"reason": "new disk", "since": 1})
 
 
 def test_the_time_of_an_operation_is_that_in_the_cib():

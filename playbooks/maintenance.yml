@@ -1,0 +1,66 @@
+---
+# Take a node out of service, or put it back: -e maintenance_node=NAME -e maintenance_state=on|off, and perhaps -e maintenance_reason=TEXT.
+- name: Change the maintenance state of a node
+  hosts: "{{ groups | cloudvip.ha.cluster_hosts(sources=ansible_inventory_sources) }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Check the inventory as a whole
+      ansible.builtin.import_tasks: tasks/inventory.yml
+
+    - name: Check the input
+      cloudvip.ha.operation:
+        step: read_maintenance
+        nodes: "{{ ansible_play_hosts_all }}"
+      register: maintenance_request
+      run_once: true
+
+    - name: Skip the other clusters
+      ansible.builtin.meta: end_host
+      when: maintenance_request.node not in cloudvip_nodes
+
+    - name: Lock the cluster
+      ansible.builtin.import_tasks: tasks/lock.yml
+      vars:
+        lock_state: taken
+        lock_despite_dead_nodes: true
+
+    - name: Change the node
+      block:
+        - name: Ask the nodes
+          cloudvip.ha.node_status:
+          register: maintenance_asked
+          become: true
+
+        - name: Refuse a node that the cluster cannot spare, or that lacks the command
+          cloudvip.ha.operation:
+            step: plan_maintenance
+            nodes: "{{ cloudvip_nodes | intersect(ansible_play_hosts) }}"
+            answers: maintenance_asked
+            is_on: "{{ maintenance_request.is_on }}"
+          when: inventory_hostname == maintenance_request.node
+
+        # In check mode, the command has --check.
+        - name: Run cloudvip maintenance
+          ansible.builtin.command:
+            argv: "{{ maintenance_request.command }}"
+            expand_argument_vars: false
+          register: maintenance_done
+          changed_when: "not maintenance_done.stdout | default('') is search('Nothing was changed[.]$') and maintenance_done.rc != 4"
+          check_mode: false
+          become: true
+          when: inventory_hostname == maintenance_request.node
+      always:
+        - name: Unlock the cluster
+          ansible.builtin.import_tasks: tasks/lock.yml
+          vars:
+            lock_state: released
+
+    - name: Say the result
+      ansible.builtin.debug:
+        msg: "{{ maintenance_done.stdout }}"
+      when: inventory_hostname == maintenance_request.node
+
+    - name: Say where the VIPs are, and whether the cluster would fail over
+      ansible.builtin.import_tasks: tasks/verdict.yml
