@@ -76,12 +76,13 @@ class Messages(Exchange):
         self._open()
         self._heard.clear()
         _send(self._channels, _QUESTION)
-        refused = set()
+        awaited = set(self._channels)
         for channel, message in self._receive(_PATIENCE):
-            self._store(channel, message)
-            if not message:
-                refused.add(self._channels[channel])
-            if len(refused.union(self._heard)) == len(self._channels):
+            health = self._store(channel, message) if channel in awaited else None
+            # A periodic message without the groups may arrive before the answer. Earlier versions never send them.
+            if not message or (health and (health.groups is not None or not health.generation.number)):
+                awaited.discard(channel)
+            if not awaited:
                 break
         return self.heard()
 
@@ -94,10 +95,11 @@ class Messages(Exchange):
         """In messages of their own."""
         return VerdictMessages(self._config)
 
-    def _store(self, channel: socket.socket, message: bytes) -> None:
+    def _store(self, channel: socket.socket, message: bytes) -> Optional[Health]:
         health = decode(message[len(_ANSWER) :]) if message.startswith(_ANSWER) else None
         if health:
             self._heard[self._channels[channel]] = self._mover.clock.monotonic(), health
+        return health
 
     def close(self) -> None:
         """Close the sockets. By them, the other nodes would think that keepalived still runs."""

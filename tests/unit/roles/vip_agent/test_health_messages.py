@@ -1,0 +1,53 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The health of a node with many VIPs as real VRRP packets, between two addresses of a network namespace."""
+
+import subprocess
+import sys
+
+from tests.unit.roles.vip_agent.network import LIBRARY
+
+NODES = """
+import socket, threading
+from types import SimpleNamespace
+from cloudvip.base.clock import Clock
+from cloudvip.base.generation import Generation
+from cloudvip.engines.exchange import Health
+from cloudvip.engines.keepalived import exchange
+
+exchange._PATIENCE = 3600
+site = {"addresses": {"n1": "127.0.0.11", "n2": "127.0.0.12"}}
+mover = SimpleNamespace(clock=Clock(), state=None)
+stale, current = (exchange.Messages(mover, SimpleNamespace(node=n, site=site, vrrp={})) for n in site["addresses"])
+old = Health("", {}, "", "", generation=Generation(1, "old"))
+new = Health("", {}, "", "", generation=Generation(2, "new"), groups={"main": [f"10.0.0.{n}" for n in range(200)]})
+"""
+
+
+def printed(script):
+    namespace = ["unshare", "--map-root-user", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"]
+    command = [*namespace, sys.executable, "-c", NODES + script]
+    return subprocess.check_output(command, cwd=LIBRARY, text=True, timeout=60).split()
+
+
+def test_a_long_list_of_vips_goes_only_to_a_node_that_asks_or_has_missed_a_change():
+    script = """
+keepalived = socket.socket(socket.AF_INET, socket.SOCK_RAW, 112)
+
+def until_heard(own, with_groups):
+    while "n2" not in stale.heard() or bool(stale.heard()["n2"].groups) != with_groups:
+        current.tell(new, (), 0.05)
+        stale.tell(own, (), 0.05)
+    print(len((stale.heard()["n2"].groups or {}).get("main", ())))
+
+until_heard(new, False)
+until_heard(old, True)
+until_heard(new, False)
+threading.Thread(target=current.tell, args=(new, (), 3600), daemon=True).start()
+print(len(stale.ask()["n2"].groups["main"]))
+"""
+
+    assert printed(script) == ["0", "200", "0", "200"]
+
+
+def test_a_node_does_not_wait_for_a_peer_whose_keepalived_is_stopped():
+    assert printed("print(stale.ask())") == ["{}"]
