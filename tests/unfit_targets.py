@@ -8,7 +8,7 @@ tests runs their planning code against the findings that the damage causes.
 import re
 from typing import NamedTuple
 
-OPERATIONS = ("move.yml", "drill.yml", "update.yml", "remove_node.yml", "cloudvip move")
+OPERATIONS = ("move.yml", "drill.yml", "update.yml", "remove_node.yml", "maintenance.yml", "cloudvip move")
 
 
 class Unfit(NamedTuple):

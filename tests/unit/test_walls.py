@@ -147,8 +147,8 @@ def test_the_filters_that_are_kept_for_compatibility_say_so_and_are_not_used():
 
 
 def test_only_one_file_reads_whether_a_node_would_take_over():
-    """Whoever else reads these keys of a status forms a second opinion, instead of calling takeover.objections."""
-    keys = {"would_take_over", "reasons", "obstacles", "failing_checks", "engine_problem", "catching_up"}
+    """Whoever else reads these keys of a status, or the level of doctor's findings, forms a second opinion."""
+    keys = {"would_take_over", "reasons", "obstacles", "failing_checks", "engine_problem", "catching_up", "level"}
     in_python = {
         str(path)
         for path, tree in SOURCES.items()

@@ -4,9 +4,9 @@
 import json
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils import _move
+from ansible_collections.cloudvip.ha.plugins.plugin_utils import _maintenance, _move
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports import update
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports import answers, update
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.drill import drill_plan
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.removal import removal_plan
 from cloudvip.base.findings import failure
@@ -76,6 +76,9 @@ class Operations:
         nodes = list(self.answers)
         if problems := removal_plan(nodes, name, nodes, self.variables, "answer")["problems"]:
             raise RefusalError(problems)
+
+    def maintenance(self):
+        _maintenance.check(answers.Cluster.of(self.answers), "n1", is_on=True)
 
     def cloudvip_move(self):
         return self.cluster.targets().steering("main", "")
