@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Two controllers work on one cluster, and a run whose trial fails leaves the firewall open."""
+"""Runs that must not do harm: a second one, one whose trial fails, and one that would change too much."""
 
 import contextlib
 import re
@@ -15,6 +15,7 @@ from tests.lab.conftest import BIN, ENVIRONMENT, wait_until
 from tests.lab.inventories import extra
 from tests.lab.standing import EVERYTHING
 from tests.lab.test_interruptions import FAILING_TRIAL
+from tests.lab.test_routers import ADDRESSES
 
 pytestmark = pytest.mark.thorough
 
@@ -105,3 +106,15 @@ def test_nothing_is_closed_before_the_trial_has_passed(three):
         assert [line for line in settings() if "3780" in line or "nf_conntrack_events" in line] == []
     finally:
         three.run("site.yml")
+
+
+@pytest.mark.parametrize("standing", ["pacemaker"], indirect=True)
+def test_a_removal_together_with_a_new_quorum_device_is_refused(three, tmp_path):
+    (tmp_path / "witness.yml").write_text(f"all: {{hosts: {{witness: {{ansible_host: {ADDRESSES['vendor']}}}}}}}")
+    change = extra(cloudvip_removed_node="vr3", cloudvip_quorum_device="witness")
+
+    refused = three.play("playbooks/remove_node.yml", "--check", "-i", str(tmp_path / "witness.yml"), *change)
+
+    assert "1. remove vr3 with playbooks/remove_node.yml" in refused.output, refused.story
+    assert "2. set cloudvip_quorum_device" in refused.output
+    assert set(refused.changed.values()) == {0}

@@ -37,7 +37,8 @@ class Pacemaker(Role):
             self._check_options()
         states = {node: task.variable_of(node, "__pacemaker_state") for node in nodes}
         judged = model if serves else plan.without_pacemaker(model)
-        cluster = plan.Cluster(judged, states, self.internal("mark"), self.input("leaving_node") or "")
+        device = str(self.input("quorum_address")) if serves and model.get("quorum_device") else ""
+        cluster = plan.Cluster(judged, states, self.internal("mark"), self.input("leaving_node") or "", device)
         if self.purpose == "forget" and not task.check_mode:
             cluster.check_left()
         result = cluster.place_of(task.node)

@@ -4,7 +4,8 @@ argument_specs:
     short_description: Refuse changes that would harm the running cluster
     description:
       - Run it before anything is changed, on all nodes of a cluster. It refuses nodes with different keys, a cluster that this role has not built, new
-        names for members or the cluster, more new nodes than the quorum survives, and the loss of constraints that a person has written.
+        names for members or the cluster, more new nodes than the quorum survives, changes of nodes and quorum device that need two runs, and the loss
+        of constraints that a person has written.
       - It changes nothing. C(main) refuses the same.
     author: The cloudvip authors
     version_added: "0.1.0"
@@ -38,6 +39,12 @@ argument_specs:
         default: ""
         no_log: true
         version_added: "0.2.0"
+      pacemaker_quorum_address: &quorum_address
+        description:
+          - The address at which the nodes reach the quorum device, on TCP port 5403. By default its C(ansible_host).
+          - The model names the device.
+        type: str
+        version_added: "0.2.0"
   rejoin:
     short_description: Stop the old cluster on a machine that the others have removed
     description:
@@ -54,12 +61,7 @@ argument_specs:
     options:
       pacemaker_shell: *shell
       pacemaker_pcs_password: *pcs_password
-      pacemaker_quorum_address: &quorum_address
-        description:
-          - The address at which the nodes reach the quorum device, on TCP port 5403. By default its C(ansible_host).
-          - The model names the device.
-        type: str
-        version_added: "0.2.0"
+      pacemaker_quorum_address: *quorum_address
       pacemaker_token: &token
         description: Time in milliseconds after which corosync suspects that a silent node has failed. From 200 to 300000.
         type: int

@@ -10,7 +10,7 @@ from typing import Any
 
 from ..._problems import RefusalError
 from ..._types import Model
-from . import corosync, owner
+from . import combined, corosync, owner
 from .node_ids import corosync_ids
 from .resources import AGENT, FENCE
 from .services import PREFIX
@@ -18,12 +18,15 @@ from .services import PREFIX
 Look = Mapping[str, Any]
 
 
-def pacemaker_membership(looks: Mapping[str, Look], model: Model, mark: str, leaving: str = "") -> dict[str, Any]:
+def pacemaker_membership(
+    looks: Mapping[str, Look], model: Model, mark: str, leaving: str = "", device: str = ""
+) -> dict[str, Any]:
     """Return the members, the nodes that they have removed, those that Pacemaker controls, and reasons to refuse a run.
 
     :param looks: node -> the result of ``pacemaker_info``
     :param mark: a text in every ``corosync.conf`` that the role has written
     :param leaving: a node that the same run removes
+    :param device: the address of the model's quorum device
     """
     own = [node for node, look in looks.items() if owner.is_own(look, mark, model.get("cluster", ""))]
     deciding = {node: looks[node] for node in own if _decides(looks[node])}
@@ -46,6 +49,8 @@ def pacemaker_membership(looks: Mapping[str, Look], model: Model, mark: str, lea
         *_forgotten(members, model["addresses"], leaving),
         *_lost_references(members, model),
     ]
+    if not problems:
+        problems += combined.refusals([look["running"] for look in members.values()], model["addresses"], device)
     if not problems:
         try:
             corosync_ids(

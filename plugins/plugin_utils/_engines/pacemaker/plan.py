@@ -28,12 +28,15 @@ class Cluster:
     :param states: node -> the result of ``pacemaker_info``
     :param mark: a text in every ``corosync.conf`` that the role has written
     :param leaving: a node that the same run removes
+    :param device: the address of the model's quorum device
     """
 
-    def __init__(self, model: Model, states: Mapping[str, Look], mark: str, leaving: str = "") -> None:
+    def __init__(
+        self, model: Model, states: Mapping[str, Look], mark: str, leaving: str = "", device: str = ""
+    ) -> None:
         """Compare the nodes."""
         self._model, self._states, self._leaving = model, states, leaving
-        self._membership = pacemaker_membership(states, model, mark, leaving)
+        self._membership = pacemaker_membership(states, model, mark, leaving, device)
         self.problems: list[str] = self._membership["problems"]
         members = {node: states[node] for node in self._membership["members"]}
         self._out_of_service = out_of_service.out_of_service(members)

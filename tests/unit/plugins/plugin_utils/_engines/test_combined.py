@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which changes of a Pacemaker cluster's members and quorum device one run may make."""
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.plan import Cluster
+
+from tests.unit.plugins.plugin_utils._engines.test_membership import ADDRESSES, MARK, fresh, look
+
+WITNESS, OTHER = "192.0.2.8", "192.0.2.9"
+
+
+def problems(before, after, dead="", devices=("", ""), leaving=""):
+    """Judge a change. A node of `after` is a name, or `name@node` for one at the address of another node."""
+    member = look(*before.split())
+    member["running"] += "".join(
+        f"runtime.members.{node[1]}.status (str) = {'left' if node in dead else 'joined'}\n" for node in before.split()
+    )
+    member["running"] += devices[0] and f"quorum.device.net.host (str) = {devices[0]}\n"
+    addresses = {node[:2]: ADDRESSES[node[-2:]] for node in after.split()}
+    looks = {node: member if node in before and node not in dead else fresh() for node in addresses}
+    model = {"engine": "pacemaker", "cluster": "web", "addresses": addresses, "groups": [{"name": "main"}]}
+    model |= {"quorum_device": "witness"} if devices[1] else {}
+    return Cluster(model, looks, MARK, leaving, devices[1]).problems
+
+
+@pytest.mark.parametrize(
+    ("change", "first", "second"),
+    [
+        ({"before": "n1 n2 n3", "after": "n1 n2 n4", "leaving": "n3"}, "add n4", "remove n3"),
+        ({"before": "n1 n2 n3", "after": "n1 n2 n4", "dead": "n3"}, "remove n3", "add n4"),
+        ({"before": "n1 n2 n3", "after": "n1 n2", "leaving": "n3", "devices": ("", WITNESS)}, "remove n3", "set cloud"),
+        ({"before": "n1 n2 n3", "after": "n1 n2 n3 n4", "devices": ("", WITNESS)}, "add n4", "set cloud"),
+        ({"before": "n1 n2", "after": "n1 n2 n3", "devices": (WITNESS, "")}, "delete cloud", "add n3"),
+        (
+            {"before": "n1 n2 n3 n4", "after": "n1 n2 n3", "leaving": "n4", "devices": (WITNESS, "")},
+            "delete cloud",
+            "remove n4",
+        ),
+        ({"before": "n1 n2 n3 n4", "after": "n1 n2 n3 n4 n5 n6", "devices": (WITNESS, OTHER)}, "add n5", "set cloud"),
+    ],
+)
+def test_a_combined_change_is_refused_with_the_two_runs_to_make(change, first, second):
+    (problem,) = problems(**change)
+
+    assert f"1. {first}" in problem
+    assert f"2. {second}" in problem
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        pytest.param({"before": "n1 n2 n3", "after": "n1 n2 n3 n4"}, id="a node joins"),
+        pytest.param({"before": "n1 n2 n3", "after": "n1 n2", "leaving": "n3"}, id="a node leaves"),
+        pytest.param({"before": "n1 n2", "after": "n1 n2", "devices": (WITNESS, OTHER)}, id="another device"),
+        pytest.param(
+            {"before": "n1 n2 n3 n4", "after": "n1 n2 n3 n4 n5 n6", "devices": (WITNESS, WITNESS)}, id="the same device"
+        ),
+        pytest.param({"before": "n1 n2 n3", "after": "n1 n2 n3@n4", "dead": "n3"}, id="a new machine or address"),
+        pytest.param({"before": "n1 n2", "after": "n1 n3", "dead": "n2"}, id="a pair cannot shrink or grow first"),
+        pytest.param(
+            {"before": "n1 n2 n3 n4", "after": "n1 n2", "dead": "n3 n4", "devices": (WITNESS, "")},
+            id="without the device, half of the nodes would lose the quorum",
+        ),
+    ],
+)
+def test_other_changes_take_one_run(change):
+    assert problems(**change) == []
+
+
+def test_a_new_name_is_no_removal_and_no_addition():
+    assert problems("n1 n2 n3", "n1 n2 n4@n3", dead="n3") == []
