@@ -77,6 +77,11 @@ class Settings:
         "Whether the old holder of a VIP group without services goes on answering for 30 seconds after a planned "
         "stop, so that a planned move has no gap.",
     )
+    give_way: bool = setting(
+        True,
+        "Whether a holder that cannot serve all of a VIP group moves it to a healthier node, at most three times an "
+        "hour. A holder that dies fails over in any case.",
+    )
     sync_connections: bool = setting(
         False,
         "Whether routers share their connections with conntrackd, so that those through SNAT or a stateful firewall "
@@ -172,8 +177,9 @@ class Settings:
         [],
         "Whom the nodes tell of VIPs that have moved. Each entry has C(command), an absolute path with arguments, "
         "C(url), to which the node sends JSON, or C(topic), the OCID of a topic of OCI Notifications. C(on) lists "
-        "the events, some of C(moved), C(released), C(let_go), C(taken), C(missing), C(restored), C(lost), C(left), "
-        "C(fenced) and C(returned). By default all but C(released) and C(let_go).",
+        "the events, some of C(moved), C(released), C(let_go), C(stayed), C(taken), C(missing), C(restored), C(lost), "
+        "C(left), C(fenced), C(returned), C(maintenance_on) and C(maintenance_off). By default all but C(released), "
+        "C(let_go) and the last two.",
         has_parser=True,
     )
     services: object = setting(

@@ -107,6 +107,7 @@ class Model(TypedDict, total=False):
     # Only the kinds of the hooks, because their addresses are secrets.
     notify: list[str]
 
+    give_way: bool
     linger: bool
     lingering: list[str]
     strict_arp: dict[str, list[str]]

@@ -83,3 +83,18 @@ def test_a_run_that_reaches_the_standbys_before_the_holder_moves_nothing(routers
         assert routers.holder == holder
     finally:
         routers.run("playbooks/vips.yml")
+
+
+def test_switching_it_off_restarts_nothing_and_a_sick_holder_keeps_its_group(routers):
+    lab = routers.lab
+    processes = "systemctl show --property MainPID cloudvip-health cloudvip-router keepalived pacemaker"
+    before = [lab.sh(node, processes) for node in routers.nodes]
+
+    try:
+        routers.run("site.yml", *extra(cloudvip_give_way=False))
+        assert [lab.sh(node, processes) for node in routers.nodes] == before
+        with routers.damaged(routers.holder, DROP, UNDROP) as holder:
+            wait_until("the reason", lambda: "cloudvip_give_way is false" in str(routers.status(holder)["defects"]), 60)
+            assert routers.holder == holder
+    finally:
+        routers.run("site.yml")

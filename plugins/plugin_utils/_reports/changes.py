@@ -69,8 +69,9 @@ def _settings(model: Model, facts: Data) -> Iterator[str]:
     for key in ("engine", "profile"):
         if site.get(key, model[key]) != model[key]:
             yield f"{key} changed from {site[key]} to {model[key]}"
-    if site.get("linger", model.get("linger")) != model.get("linger"):
-        yield f"lingering switched {'on' if model['linger'] else 'off'}"
+    for key, words in (("linger", "lingering"), ("give_way", "giving way")):
+        if site and site.get(key, True) != model.get(key, True):
+            yield f"{words} switched {'on' if model.get(key) else 'off'}"
     yield from _vips(model, facts)
     if "groups" in site:
         yield from _listed("VIP group", site["groups"], (group["name"] for group in model["groups"]))

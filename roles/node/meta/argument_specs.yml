@@ -45,6 +45,12 @@ argument_specs:
             move has no gap.
           type: bool
           default: true
+        node_give_way:
+          description: >-
+            Whether a holder that cannot serve all of a VIP group moves it to a healthier node, at most three times an hour. A holder that
+            dies fails over in any case.
+          type: bool
+          default: true
         node_sync_connections:
           description: >-
             Whether routers share their connections with conntrackd, so that those through SNAT or a stateful firewall survive a failover.
@@ -132,8 +138,8 @@ argument_specs:
           description: >-
             Whom the nodes tell of VIPs that have moved. Each entry has C(command), an absolute path with arguments, C(url), to which the node
             sends JSON, or C(topic), the OCID of a topic of OCI Notifications. C(on) lists the events, some of C(moved), C(released),
-            C(let_go), C(taken), C(missing), C(restored), C(lost), C(left), C(fenced) and C(returned). By default all but C(released) and
-            C(let_go).
+            C(let_go), C(stayed), C(taken), C(missing), C(restored), C(lost), C(left), C(fenced), C(returned), C(maintenance_on) and
+            C(maintenance_off). By default all but C(released), C(let_go) and the last two.
           type: raw
           default: []
         node_services:

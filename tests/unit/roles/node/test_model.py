@@ -176,7 +176,7 @@ def test_a_node_that_does_not_answer_stops_its_own_cluster_only(tmp_path: Path) 
 def test_more_than_vips_is_refused_before_pods_get_interfaces(tmp_path: Path) -> None:
     web = cluster("a", "pacemaker", 1, {})
     site = {"cluster": "a", "cloud": "oci", "engine": "pacemaker", "profile": "fast", "fencing": "none"}
-    site |= {"router": False, "linger": True, "sync_connections": False, "forwarding": "routed"}
+    site |= {"router": False, "linger": True, "give_way": True, "sync_connections": False, "forwarding": "routed"}
     addresses = {name: node["test_vnic"]["vnics"][0]["private_ip"] for name, node in web["hosts"].items()}
     for node in web["hosts"].values():
         node["test_vnic"] |= {"site": {**site, "program": program(), "addresses": addresses, "interfaces": ["ens3"]}}

@@ -169,3 +169,8 @@ def test_routers_that_forward_everything_go_on_doing_so_until_a_person_narrows_i
     facts = {"old": {"site": site or {}, "vips": [] if site is None else ["10.0.0.4"]}, "new": {"site": {}, "vips": []}}
 
     assert forwarding_of(Settings("web", list(facts), facts, forwarding=setting)) == expected
+
+
+@pytest.mark.parametrize(("settings", "noted"), [({}, True), ({"give_way": False}, False)])
+def test_the_nodes_learn_whether_they_may_give_way(settings, noted):
+    assert site(model({}, **settings), "n0")["give_way"] is noted
