@@ -179,7 +179,7 @@ def test_nodes_with_other_routing_or_another_program_have_another_revision(bench
 
 @pytest.mark.parametrize(
     ("site", "moves", "cause"),
-    [({}, 3, "it has moved too often"), ({"give_way": False}, 0, "cloudvip_give_way is false")],
+    [({}, 3, "has moved too often"), ({"give_way": False}, 0, "cloudvip_give_way is false")],
 )
 def test_a_group_that_has_to_stay_is_reported_once_and_until_the_holder_is_well(holder, site, moves, cause):
     holder.configure(site=site)
@@ -204,7 +204,9 @@ def test_a_group_that_has_to_stay_is_reported_once_and_until_the_holder_is_well(
 def test_the_verdict_and_the_metrics_show_a_group_that_has_to_stay(bench):
     bench.mover.claim("main", 50)
     staying.note(bench.mover, "main", staying.LIMIT)
+    assert status(bench.mover)["defects"] == []
 
+    bench.ip.no_carrier.add("ens5")
     assert "main stays on this node" in status(bench.mover)["defects"][0]["text"]
     assert 'cloudvip_group_stuck{vip_cluster="",group="main"} 1' in metrics(bench.mover)
 

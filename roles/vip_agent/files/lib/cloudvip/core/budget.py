@@ -22,6 +22,7 @@ LONG_HEALTH = 7200
 _KEPT = 10
 # Seconds: how much of a move's age a reboot may lose, and the precision of the ages that the peers get.
 _SAVE_INTERVAL, _PRECISION = 300, 60
+TOO_OFTEN = "the group has moved too often"
 _FILE, _LOCK = "moves", "moves."
 
 
@@ -70,9 +71,7 @@ class Budget:
     def refusal(self, group: str) -> str:
         """Why the group may not make a voluntary move now; empty if it may."""
         seconds = self.wait(group)
-        return (
-            f"it has moved too often, and the next automatic move is allowed in {duration(seconds)}" if seconds else ""
-        )
+        return f"{TOO_OFTEN}, and the next automatic move is allowed in {duration(seconds)}" if seconds else ""
 
     def spend(self, group: str, node: str) -> VoluntaryMove:
         """Record a move away from a node, before it begins. An attempt that fails counts too."""

@@ -4,7 +4,7 @@
 from typing import Iterator, Tuple
 
 from cloudvip.base.findings import PLAYBOOK, Finding, defect
-from cloudvip.core.budget import Budget
+from cloudvip.core.budget import TOO_OFTEN, Budget
 from cloudvip.core.mover import Mover
 from cloudvip.report.doctor.node import Node
 
@@ -32,14 +32,18 @@ def explanation(mover: Mover, group: str, why: str) -> Tuple[str, str]:
     """Return a cause in words, and the remedy."""
     by_hand = f"or move the group yourself: cloudvip move {group}"
     if why == RUN:
-        return "this node has not served it in full since a run changed its configuration", f"{PLAYBOOK}, {by_hand}"
-    text = "cloudvip_give_way is false" if why == OFF else Budget(mover).refusal(group) or "it has moved too often"
+        return (
+            "this node has not served the group in full since a run changed its configuration",
+            f"{PLAYBOOK}, {by_hand}",
+        )
+    text = "cloudvip_give_way is false" if why == OFF else Budget(mover).refusal(group) or TOO_OFTEN
     return text, f"repair this node, {by_hand}"
 
 
 def examine(node: Node) -> Iterator[Finding]:
     """Say why each such group stays."""
-    for group in node.config.groups:
+    # After a repair, the health service may take some seconds to withdraw its decision.
+    for group in node.config.groups if node.unserved else ():
         why = cause(node.mover, group)
         if why:
             text, remedy = explanation(node.mover, group, why)
