@@ -102,6 +102,9 @@
   force_handlers: true
   become: true
   tasks:
+    - name: Go on if the run still has the lock
+      ansible.builtin.import_tasks: tasks/next_phase.yml
+
     - name: Remove all that site.yml has made there
       ansible.builtin.import_tasks: tasks/strip_node.yml
 

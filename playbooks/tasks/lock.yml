@@ -8,6 +8,7 @@
   cloudvip.ha.run_lock:
     state: "{{ lock_state }}"
     cluster: "{{ cloudvip_cluster }}"
+    last: "{{ ansible_loop.last }}"
     optional: "{{ lock_despite_dead_nodes | default(false) or lock_node not in cloudvip_present_nodes }}"
     breaking: "{{ cloudvip_break_lock | default('', true) }}"
   delegate_to: "{{ lock_node }}"
@@ -15,5 +16,6 @@
   loop: "{{ lock_nodes | default(cloudvip_nodes) | sort(case_sensitive=true) if inventory_hostname in lock_hosts[:1] else [] }}"
   loop_control:
     loop_var: lock_node
+    extended: true
   vars:
     lock_hosts: "{{ cloudvip_present_nodes | select('in', ansible_play_batch) | list }}"

@@ -55,3 +55,7 @@
     tasks_from: remove
     rolespec_validate: false
   when: ansible_facts['cloudvip_vnic'].site.routing | default(false) and cloudvip_model.routing is undefined
+
+# The next play deletes the objects that this run's inventory does not have.
+- name: Go on when all nodes have switched
+  ansible.builtin.import_tasks: next_phase.yml

@@ -64,9 +64,10 @@
           {{ update_cause | default('No takeover to ' ~ inventory_hostname ~ ' would work', true) | trim('.') }}.
           {{ 'Nothing was touched.' if ansible_check_mode else update_advice }}
       vars:
+        update_failed: "{{ ansible_failed_result.results | default([]) | select('failed') | first | default(ansible_failed_result) }}"
         update_cause: >-
           {{ inventory_hostname ~ ' has not joined its cluster' if update_joined | default({}) is failed else
-          ansible_failed_result.stderr | default('') or ansible_failed_result.msg | default('') }}
+          update_failed.stderr | default('') or update_failed.msg | default('') }}
         update_advice: >-
           {{ inventory_hostname }} is out of service, and the other nodes of cluster {{ cloudvip_cluster }} were left as they are.
           {{ handover_planned.by_hand }}

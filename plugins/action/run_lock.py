@@ -7,20 +7,24 @@ from __future__ import annotations
 import os
 from contextlib import suppress
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 from urllib.parse import quote
 
 from ansible import constants
-from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from ansible.errors import AnsibleError
 
 from ..plugin_utils._action import Action
 from ..plugin_utils._run import background, lock
+
+_NODE_FAILURES = (AnsibleError, lock.NodeError)
 
 
 class ActionModule(Action):
     """Takes, renews or releases the lease on one node. The task loops over the nodes of a cluster."""
 
-    # A loop goes on after a failed item, in the same process. A refused run must not take the remaining nodes.
+    # All items of a loop run in one process, which ends with the task. These are the leases that it has taken.
+    _taken: ClassVar[list[lock.Lease]] = []
+    # A loop goes on after a failed item, but a refused run must not take the remaining nodes.
     _has_failed = False
 
     def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
@@ -28,30 +32,31 @@ class ActionModule(Action):
         if self.check_mode or ActionModule._has_failed:
             return {}
         ActionModule._has_failed = True
-        self._change(**arguments)
+        # The parent of a task's process is the run.
+        run, is_last = os.getppid(), arguments.pop("last")
+        self._change(run, **arguments)
         ActionModule._has_failed = False
+        if is_last and self._taken:
+            background.repeat(
+                [lease.renew for lease in self._taken],
+                lock.TERM / 4,
+                prepare=self.mute,
+                is_wanted=lambda: background.is_running(run) and any(lease.is_taken() for lease in self._taken),
+            )
         return {}
 
-    def _change(self, state: str, cluster: str, optional: bool, breaking: str) -> None:
-        # Each task has a process of its own, whose parent is the run. The run deletes its temporary directory.
-        run = os.getppid()
+    def _change(self, run: int, state: str, cluster: str, optional: bool, breaking: str) -> None:
+        # The run deletes this directory when it ends.
         names = (quote(name, safe="") for name in (f"lock-{run}-{cluster}", self._task.delegate_to))
         lease = lock.Lease(self.raw_command, lock.Run.of(run), Path(constants.DEFAULT_LOCAL_TMP, *names))
-
-        def renew_silently() -> None:
-            self.mute()
-            lease.renew()
-
         if lease.is_taken():
-            # The node's own tasks report it as unreachable, and its lease expires.
-            with suppress(AnsibleConnectionFailure):
+            # The node's own tasks report the failure, and its lease expires.
+            with suppress(*_NODE_FAILURES):
                 if state == "released":
                     lease.release()
                 else:
                     lease.renew()
         elif state == "taken":
-            with suppress(*([AnsibleError] if optional else [])):
+            with suppress(*(_NODE_FAILURES if optional else ())):
                 lease.take(breaking)
-                background.repeat(
-                    renew_silently, lock.TERM / 4, lambda: lease.is_taken() and background.is_running(run)
-                )
+                self._taken.append(lease)

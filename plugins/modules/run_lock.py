@@ -11,7 +11,7 @@ description:
   - Internal to the collection. It may change in any release.
   - Run it as root, in a loop that delegates it to each node of a cluster in the order of their names. Check mode needs
     no lock.
-  - For each node, a process on the controller renews the lease until it is released or the run ends.
+  - A process on the controller renews the leases of the cluster until they are released or the run ends.
 extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
   state:
@@ -23,8 +23,12 @@ options:
     description: The name of the cluster.
     type: str
     required: true
+  last:
+    description: Whether this is the last node of the loop, after which the renewals begin.
+    type: bool
+    required: true
   optional:
-    description: Whether to take the lock without this node if it does not answer.
+    description: Whether to take the lock without this node if it does not answer, or cannot write the file.
     type: bool
     default: false
   breaking:
@@ -38,6 +42,7 @@ EXAMPLES = r"""
   cloudvip.ha.run_lock:
     state: taken
     cluster: web
+    last: "{{ item == 'web2' }}"
   delegate_to: "{{ item }}"
   loop: [web1, web2]
 """

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Repeat a call in the background while a run lives. Ansible itself runs none of our code during a long task."""
+"""Repeat calls in the background while a run lives. Ansible itself runs none of our code during a long task."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import os
 import signal
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from pathlib import Path
 
@@ -28,14 +28,18 @@ def is_running(pid: int) -> bool:
     return True
 
 
-def repeat(call: Callable[[], object], interval: float, is_wanted: Callable[[], bool]) -> None:
-    """Fork a process that repeats a call, sooner after an exception. It exits within a second when it is not wanted."""
+def repeat(
+    calls: Iterable[Callable[[], object]], interval: float, prepare: Callable[[], object], is_wanted: Callable[[], bool]
+) -> None:
+    """Fork a process that repeats each call, sooner after an exception. It exits a second after it is last wanted."""
     if os.fork():
         return
     try:
         _detach()
-        # In a thread, so that a call that hangs does not delay the exit.
-        threading.Thread(target=_call_for_ever, args=(call, interval), daemon=True).start()
+        prepare()
+        # A call that hangs must delay neither the others nor the exit.
+        for call in calls:
+            threading.Thread(target=_call_for_ever, args=(call, interval), daemon=True).start()
         while is_wanted():
             time.sleep(min(1, interval))
     finally:

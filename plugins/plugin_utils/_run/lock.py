@@ -61,6 +61,10 @@ fi
 Command = Callable[[Sequence[str]], Mapping[str, Any]]
 
 
+class NodeError(RefusalError):
+    """A node could not read or write the file."""
+
+
 class Run(NamedTuple):
     """A process of ansible-playbook.
 
@@ -167,4 +171,4 @@ class Lease:
                 return _Answer()
             case ["held", left, connection, controller, pid, user]:
                 return _Answer("", Run(controller, pid, user), int(left) <= 0, connection == "open")
-        raise RefusalError(f"{FILE} cannot be used: {result['stderr'] or result['stdout']}")
+        raise NodeError(f"{FILE} cannot be used: {result['stderr'] or result['stdout']}")

@@ -107,14 +107,9 @@ def test_a_run_whose_lock_was_broken_stops_although_the_other_run_has_ended(clus
 
 
 def test_nothing_renews_the_lock_of_a_killed_run(cluster):
-    renewers = set()
-
-    def has_renewers():
-        renewers.update(forks_of(run.pid))
-        return len(renewers) >= len(cluster.nodes)
-
     with cluster.long_task() as run:
-        wait_until(has_renewers)
+        wait_until(lambda: forks_of(run.pid))
+        renewers = forks_of(run.pid)
         os.kill(int(run.pid), signal.SIGKILL)
         wait_until(lambda: not any(map(lock.is_running, renewers)))
 
@@ -135,6 +130,13 @@ def test_runs_meet_on_a_node_that_one_of_them_leaves_out_and_pass_a_dead_one(clu
     assert "Another run works on this cluster" in cluster.play(locking("taken"), present="b").output
 
 
+def test_an_absent_node_that_is_broken_does_not_stop_the_run(cluster):
+    cluster.a.file.parent.rmdir()
+
+    assert cluster.play(locking("taken"), present="bc").good
+    assert cluster.c.is_locked()
+
+
 def test_only_some_playbooks_do_without_a_dead_node_that_is_not_listed_as_absent(cluster):
     cluster.a.power_off()
 
@@ -152,7 +154,8 @@ def test_check_mode_takes_nothing(cluster):
 
 def lock_states(tasks, folder):
     for task in tasks:
-        yield from lock_states(task.get("tasks", task.get("block", [])), folder)
+        for key in ("tasks", "block", "always"):
+            yield from lock_states(task.get(key, []), folder)
         name = next((task[key] for key in task if key.endswith(("import_tasks", "import_playbook"))), "")
         if name.endswith("lock.yml"):
             yield task["vars"]["lock_state"]
