@@ -67,7 +67,8 @@ class Pacemaker(Role):
         """Return the options of the module `pacemaker_cib`."""
         units = [self.task.variable_of(node, "__pacemaker_plan", {}).get("units", "") for node in self._nodes]
         planned = pacemaker_resources(self.model, self.input("revisions"), units)
-        serving = self.internal("plan")["serving"]
+        # The entry point `vips` may run without a plan.
+        serving = (self.internal("plan") or {}).get("serving", self._nodes)
         return {
             **planned,
             "nodes": serving,

@@ -22,6 +22,7 @@ from cloudvip.base.interfaces import PRIORITY, Current, Interfaces, Link, Route,
 from cloudvip.base.netdev import NetdevError
 from cloudvip.cli import main
 from cloudvip.clouds.oci.examine import ocid
+from cloudvip.core.maintenance import Period
 from cloudvip.report.doctor import doctor
 from cloudvip.report.doctor.node import Node
 
@@ -324,6 +325,16 @@ def test_the_command_says_what_is_not_as_it_should_be_and_changes_nothing(comman
         *(f"not done: ip {line}" for line in ALL),
     ]
     assert kernel.batches == []
+
+
+def test_in_maintenance_the_timer_applies_only_once_after_a_boot(command, kernel, bench):
+    bench.mover.maintenance.enter(Period("", 0))
+    assert command("interfaces", "apply", "--periodic")[1]
+    configure(bench, POD2._replace(table=7001))
+
+    assert command("interfaces", "apply", "--periodic") == (0, "", "")
+    assert len(kernel.batches) == 1
+    assert command("interfaces", "apply")[1]
 
 
 def test_the_command_says_what_it_did(command: Command, kernel: FakeKernel) -> None:

@@ -41,7 +41,8 @@ def trial(directory: str) -> List[Finding]:
     archive = f"{directory}/cloudvip.zip"
     # A new configuration comes without a program if that has not changed.
     broken = [*_modules(archive if os.path.exists(archive) else PROGRAM), *_agents(directory)]
-    return broken or configuration(mover)
+    # The work on a node in maintenance must not block a run. The node proves its configuration when it returns.
+    return broken or ([] if mover.maintenance.read() else configuration(mover))
 
 
 def configuration(mover: Mover, in_force: str = CONFIG_FILE) -> List[Finding]:
