@@ -28,8 +28,8 @@ GROUP = "main"
 RESOURCE = f"cloudvip-{GROUP}"
 CONFIG = "/etc/cloudvip/config.json"
 AUDIT = f"/run/cloudvip/audit-{GROUP}.json"
-# Flap damping would count the failures of earlier tests.
-FORGET_FAILURES = "rm -f /run/cloudvip/damping-*.json /var/lib/cloudvip/restarts-*.json"
+# Flap damping would count the failures of earlier tests. Older releases lack the command.
+FORGET_FAILURES = "cloudvip reset-damping"
 _AGENT = "/usr/lib/ocf/resource.d/cloudvip/vips"
 
 
@@ -70,7 +70,7 @@ class Scene:
             self.well()
             for node in self.nodes:
                 wait_until(f"a token on {node}", functools.partial(self.has_token, node), 60)
-                self.sh(node, FORGET_FAILURES)
+                self.sh(node, FORGET_FAILURES, check=False)
         except BaseException:
             self._probe.stop()
             raise

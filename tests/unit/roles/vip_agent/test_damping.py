@@ -11,7 +11,7 @@ from cloudvip import cli
 from cloudvip.base import process
 from cloudvip.base.findings import DEFECT, Level
 from cloudvip.core.damping import CHECK, GroupDamping
-from cloudvip.engines.exchange import Health
+from cloudvip.engines.exchange import Health, decode
 from cloudvip.engines.keepalived.engine import Keepalived
 from cloudvip.engines.keepalived.worker import VrrpWorker
 from cloudvip.engines.pacemaker.engine import Pacemaker
@@ -19,7 +19,7 @@ from cloudvip.engines.services import ServiceRunner
 from cloudvip.report import health
 from cloudvip.report.doctor import doctor
 
-from tests.unit.roles.vip_agent import test_ocf
+from tests.unit.roles.vip_agent import test_cli, test_ocf
 from tests.unit.roles.vip_agent.checking import write
 from tests.unit.roles.vip_agent.tapped import Fault
 from tests.unit.roles.vip_agent.test_following import configure, systemd
@@ -27,6 +27,7 @@ from tests.unit.roles.vip_agent.test_following import configure, systemd
 __all__ = ["systemd"]
 
 HOUR = 3600
+WELL = Health("r", {}, "", "")
 
 
 def extend(bench, **settings):
@@ -165,11 +166,38 @@ def test_with_keepalived_a_broken_service_backs_off_and_is_restarted_in_place(be
     assert systemd.done.count("start web") == 150
 
 
-def last_choice(bench, monkeypatch):
-    monkeypatch.setattr(health, "health_of", lambda *_: Health("r", {}, "", ""))
-    exchange = Mock(**{"heard.return_value": {}})
+def health_round(bench, monkeypatch, **peers):
+    """Run the health service once. Return the health that its peers get, and the groups of which it is last choice."""
+    monkeypatch.setattr(health, "health_of", lambda *_: WELL)
+    monkeypatch.setattr(health, "Responder", Mock())
+    exchange = Mock(**{"heard.return_value": peers})
     health.Watcher(bench.mover, bench.mover.config(), Mock(), exchange).step(has_changed=True)
-    return set(exchange.tell.call_args.args[1])
+    told, last = exchange.tell.call_args.args[:2]
+    return decode(told.encode()), set(last)
+
+
+def last_choice(bench, monkeypatch):
+    return health_round(bench, monkeypatch)[1]
+
+
+@pytest.mark.parametrize("standby", ["stable", "flapping", "ineligible"])
+def test_a_holder_at_its_limit_gives_up_within_minutes_for_a_stable_standby(flapping, bench, monkeypatch, standby):
+    flapping.flap(4)
+    told = health_round(bench, monkeypatch)[0]
+    peers = {"stable": WELL, "flapping": told, "ineligible": WELL._replace(ineligible=["main"])}
+
+    health_round(bench, monkeypatch, vr2=peers[standby])
+
+    assert flapping.flap(10) == ([3, 8] if standby == "stable" else [])
+
+
+def test_a_person_can_reset_the_damping(flapping, bench):
+    flapping.flap(5)
+
+    assert test_cli.run(bench, "reset-damping")[0] == 0
+
+    assert reported(bench) == []
+    assert flapping.flap(5) == [0, 1, 2]
 
 
 @pytest.mark.parametrize(("line", "expected"), [("preempt_delay 300", {"main"}), ("nopreempt", set())])
@@ -260,6 +288,15 @@ def test_a_node_that_has_to_take_over_lifts_its_ban_at_once(cib, bench, has_rebo
     bench.mover.claim("main", 50)
 
     cib.run(2, step=2)
+
+    assert not cib.bans
+
+
+def test_a_reset_lifts_the_ban(cib, bench):
+    cib.fail(3)
+
+    test_cli.run(bench, "reset-damping")
+    cib.run(40)
 
     assert not cib.bans
 

@@ -65,7 +65,7 @@ def times_of_calls(bench, count):
     """A list of the times of calls, and the function that fills it and ends the caller when it is full."""
     times = []
 
-    def call(*_):
+    def call(*_, **__):
         times.append(bench.clock.monotonic())
         if len(times) == count:
             raise StopError

@@ -182,7 +182,10 @@ def test_a_node_that_is_fenced_again_and_again_stays_off(agent: Agent) -> None:
     assert [f.subject for f in doctor(agent.node.mover) if reason in f.text] == ["fencing of vr2"]
 
     assert agent.run("", "-o", "reboot", "-n", VICTIM)[0] == 0
-    assert agent.victim == "STARTING"
+    agent.clock.sleep(120)
+    assert agent.node.run("reset-damping")[0] == 0
+    assert agent.run("reboot")[0] == 0
+    assert agent.clock.actions.count(("vr2", "START")) == 5
 
 
 def test_an_instance_that_never_stops_is_not_off(lab: Running, tmp_path: Path) -> None:

@@ -170,6 +170,11 @@ COMMANDS = (
             ),
         ],
     ),
+    Command(
+        "reset-damping",
+        handlers.run_reset_damping,
+        "forget how often checks, services and claims have failed here, and how often this node has restarted others",
+    ),
     Command("claim", handlers.run_claim, "take a group here without telling the cluster", [_GROUP]),
     Command(
         "release",

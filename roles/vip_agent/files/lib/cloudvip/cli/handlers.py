@@ -137,6 +137,19 @@ def run_audit(call: Call) -> int:
     return 1 if 1 in codes else max(codes, default=0)
 
 
+def run_reset_damping(call: Call) -> int:
+    """`cloudvip reset-damping`."""
+    from cloudvip.core.damping import forget_failures
+    from cloudvip.core.power_on import restarted_nodes
+
+    forget_failures(call.mover.state)
+    for peer in restarted_nodes(call.mover):
+        peer.forget()
+    call.mover.log.info("damping: a person ran cloudvip reset-damping")
+    call.output.write("this node has forgotten its failures; each other node counts for itself\n")
+    return 0
+
+
 def run_history(call: Call) -> int:
     """`cloudvip history`."""
     from cloudvip.report.history import HistoryWriter, history, table

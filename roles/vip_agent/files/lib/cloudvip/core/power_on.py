@@ -47,6 +47,10 @@ class PowerOn:
         """Count a restart."""
         self._damping.record()
 
+    def forget(self) -> None:
+        """Forget the restarts. Raises OSError."""
+        self._mover.durable.remove(_RESTARTS + self.node)
+
 
 def restarted_nodes(mover: Mover) -> List[PowerOn]:
     """The nodes that this one has ever restarted."""

@@ -20,6 +20,7 @@ class Health(NamedTuple):
     unknown: a probe gave no answer, so `unserved` may be incomplete. in_run: a playbook is at work on the node.
     moves: its copy of the budget of voluntary moves. generation: of its configuration. groups: the addresses of each
     group in that configuration; None if left out. held: the groups that it has claimed.
+    flapping: the groups that have often failed on it lately.
     """
 
     revision: str
@@ -33,10 +34,15 @@ class Health(NamedTuple):
     generation: Generation = Generation()
     groups: Optional[Dict[str, List[str]]] = None
     held: Sequence[str] = ()
+    flapping: Sequence[str] = ()
 
     def serves(self, group: str) -> bool:
         """Whether the node is known to be able to serve all of a group."""
         return not self.unknown and group not in self.unserved
+
+    def is_stable(self, group: str) -> bool:
+        """Whether the node could take a group over, and the group has not kept failing there."""
+        return self.serves(group) and group not in (*self.ineligible, *self.flapping)
 
     def lacks(self, group: str) -> Set[str]:
         """What the node cannot serve of a group."""
@@ -66,6 +72,7 @@ def decode(message: bytes) -> Optional[Health]:
             generation=decode_generation(generation),
             groups=None if said.get("groups") is None else _by_group(said["groups"]),
             held=tuple(map(str, said.get("held", ()))),
+            flapping=tuple(map(str, said.get("flapping", ()))),
         )
     except (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError):
         return None

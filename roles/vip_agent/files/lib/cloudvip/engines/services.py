@@ -64,7 +64,7 @@ class ServiceRunner:
         if not failed or (before and now < before.get("at", 0.0) + _HOLD_DOWN):
             return ""
         damping = GroupDamping(self._mover, self._group, SERVICE)
-        if damping.until():
+        if damping.keeps_group():
             return ""
         state.write(_FAILED_OVER + self._group, {"at": now})
         damping.record()

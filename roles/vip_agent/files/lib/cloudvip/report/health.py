@@ -17,7 +17,7 @@ from cloudvip.base.config import Config
 from cloudvip.base.generation import generation_of
 from cloudvip.base.netlink import Changes
 from cloudvip.core.budget import Budget
-from cloudvip.core.damping import damped_groups
+from cloudvip.core.damping import damped_groups, flapping_groups, note_stable_standbys
 from cloudvip.core.mover import Mover
 from cloudvip.core.router.settings import routing_of
 from cloudvip.core.run_lease import is_in_run
@@ -91,8 +91,9 @@ class Watcher:
     def step(self, has_changed: bool) -> None:
         """Do one round. has_changed: the kernel has told of a change. Raises ConfigError and OSError."""
         mover, config = self._mover, self._config
-        self._engine.apply_damping(mover, config)
         others = self._exchange.heard()
+        note_stable_standbys(mover, [g for g in config.groups if any(h.is_stable(g) for h in others.values())])
+        self._engine.apply_damping(mover, config)
         note_responders(mover, others)
         self._responder.step()
         outdated = config.groups if self._comparison.step(others) else ()
@@ -111,7 +112,9 @@ class Watcher:
         if not self._engine.steers:
             unfit |= self._responder.last_choice(lacks_connections=bool(shared["problem"]))
         last_choice = unfit.difference(mover.state.claimed_groups())
-        own = own._replace(connections=shared["problem"], moves=Budget(mover).moves())
+        own = own._replace(
+            connections=shared["problem"], moves=Budget(mover).moves(), flapping=flapping_groups(mover, config)
+        )
         own = own._replace(groups=addresses_of(config), held=mover.state.claimed_groups())
         self._exchange.tell(own, last_choice, _SHORT_ROUND if self._responder.is_busy else _ROUND)
         self._responder.publish()

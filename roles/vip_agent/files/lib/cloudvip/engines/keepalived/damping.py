@@ -34,7 +34,7 @@ def mute_checks(mover: Mover) -> None:
     """
     held = mover.state.claimed_groups()
     with contextlib.suppress(OSError):
-        if held and all(GroupDamping(mover, group, CHECK).until() for group in held):
+        if held and all(GroupDamping(mover, group, CHECK).keeps_group() for group in held):
             os.close(os.open(CHECKS_MUTED, os.O_WRONLY | os.O_CREAT, 0o644))
         else:
             os.unlink(CHECKS_MUTED)

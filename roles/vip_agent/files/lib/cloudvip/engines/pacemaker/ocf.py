@@ -139,7 +139,7 @@ def _watch(mover: Mover, group: str, seconds: float) -> Result:
     damping = GroupDamping(mover, group, CHECK)
     # The monitor may run again before Pacemaker stops the group, and must then neither count again nor pass.
     is_new = fallen and mover.state.read(TROUBLE + group) is None
-    if is_new and damping.until():
+    if is_new and damping.keeps_group():
         if any(counts.get(check.name, 0) == check.fall for check in checks):
             mover.log.decision(Operation.MONITOR.value, group, "success", problem=f"{problem}; {damping.reason()}")
         return Result(Outcome.SUCCESS, problem)

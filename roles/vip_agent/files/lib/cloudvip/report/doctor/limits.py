@@ -12,6 +12,8 @@ from cloudvip.core.power_on import restarted_nodes
 from cloudvip.core.services import states
 from cloudvip.report.doctor.node import Node
 
+_RESET = "then, on each node: cloudvip reset-damping"
+
 
 def examine(node: Node) -> Iterator[Finding]:
     """Needs the results of the health checks, and the holders of the VIPs."""
@@ -24,11 +26,10 @@ def examine(node: Node) -> Iterator[Finding]:
             damping = GroupDamping(node.mover, name, cause)
             if damping.until():
                 finding = defect if _suppresses_failover(node, name, cause) else warning
-                remedy = f"find the cause with journalctl -t cloudvip; to move the group anyway: cloudvip move {name}"
-                yield finding(subject, damping.reason(), remedy)
+                yield finding(subject, damping.reason(), f"repair the cause (journalctl -t cloudvip); {_RESET}")
     for peer in restarted_nodes(node.mover):
         if peer.limit():
-            yield warning("fencing of " + peer.node, peer.limit(), "find out why it fails; if it is off, start it")
+            yield warning("fencing of " + peer.node, peer.limit(), f"start it if it is off, and repair it; {_RESET}")
 
 
 def _suppresses_failover(node: Node, group: str, cause: str) -> bool:
