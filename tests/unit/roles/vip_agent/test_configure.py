@@ -37,7 +37,8 @@ def modes(folder):
 def test_anybody_may_read_the_checks_and_the_last_one_goes_with_its_file(tmp_path):
     nodes, folder = Nodes(tmp_path, ("vr1",)), tmp_path / "vr1/etc/cloudvip"
 
-    assert configure(nodes, checks=CHECKS) == 1
+    # One task writes the files, and one starts the health service.
+    assert configure(nodes, checks=CHECKS) == 2
     assert modes(folder) == {"cloudvip": "0o755", "config.json": "0o640", "checks.json": "0o644"}
     assert [check.name for check in load(str(folder / "checks.json"))] == ["db", "lb"]
     # The node refuses an empty text, which ansible-core before 2.19 makes of a template that is null.
