@@ -297,9 +297,16 @@ def _add_arguments(parser: argparse.ArgumentParser, arguments: Sequence[_Argumen
         parser.add_argument(name, **settings)
 
 
+def _for_any_text(stream: TextIO) -> TextIO:
+    """In the C locale, Python 3.6 writes only ASCII, and the reason of a maintenance may be any text."""
+    if stream.encoding != "ANSI_X3.4-1968":
+        return stream
+    return open(stream.fileno(), "w", buffering=1, encoding="utf-8", errors="replace", closefd=False)
+
+
 def run(arguments: Sequence[str], output: TextIO, errors: TextIO, make_mover: Optional[Callable[[], Mover]]) -> int:
     """Run one command and return the exit status, see --help."""
-    parser = _parser()
+    parser, output, errors = _parser(), _for_any_text(output), _for_any_text(errors)
     options = parser.parse_args(list(arguments))
     command = next((command for command in COMMANDS if command.name == options.command), None)
     if command is None or (command.subcommands and options.subcommand is None):

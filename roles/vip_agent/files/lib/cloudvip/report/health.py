@@ -111,6 +111,9 @@ class Watcher:
         unfit = {*self._health.unserved, *behind, *outdated, *damped_groups(mover, config)}
         if not self._engine.steers:
             unfit |= self._responder.last_choice(lacks_connections=bool(shared["problem"]))
+        if mover.maintenance.in_force():
+            # Somebody may have ended its standby. The node would refuse the claim, which delays a failover.
+            unfit.update(config.groups)
         last_choice = unfit.difference(mover.state.claimed_groups())
         own = own._replace(
             connections=shared["problem"], moves=Budget(mover).moves(), flapping=flapping_groups(mover, config)
