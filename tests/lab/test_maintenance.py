@@ -174,7 +174,7 @@ def test_a_node_in_maintenance_repairs_nothing_and_stays_there_if_its_proof_fail
     with all_back_afterwards(three):
         three.lab.sh(node, "cloudvip maintenance on")
         three.lab.sh(node, "sysctl net.ipv4.ip_forward=0")
-        drop = "nft 'add table inet mine; add chain inet mine closed { type filter hook forward priority 0; policy drop; }'"
+        drop = "nft 'table inet mine { chain closed { type filter hook forward priority 0; policy drop; }; }'"
         with three.damaged(node, drop, "nft delete table inet mine"):
             assert three.stays(8)
             assert three.lab.sh(node, "sysctl -n net.ipv4.ip_forward").strip() == "0"

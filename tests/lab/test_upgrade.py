@@ -42,10 +42,10 @@ class Way(NamedTuple):
 
 WAYS = {
     "pacemaker": Way(
-        leave=("crm_standby --node {node} --update on", "systemctl disable --now pacemaker corosync"),
-        join=("systemctl enable --now corosync pacemaker", "crm_standby --node {node} --delete"),
+        leave=("cloudvip maintenance on", "systemctl disable --now pacemaker corosync"),
+        join=("cloudvip maintenance off",),
     ),
-    "keepalived": Way(leave=("systemctl disable --now keepalived",), join=("systemctl enable --now keepalived",)),
+    "keepalived": Way(leave=("cloudvip maintenance on",), join=("cloudvip maintenance off",)),
 }
 
 _APT = "DEBIAN_FRONTEND=noninteractive apt-get --yes -o Dpkg::Options::=--force-confold"
@@ -96,7 +96,7 @@ def upgrade(scene: Scene, engine: str, node: str, tell: Tell) -> None:
     drain, *rest = way.leave
     held = scene.holder == node
     began = time.monotonic_ns()
-    scene.sh(node, drain.format(node=node))
+    scene.sh(node, drain)
     if held:
         scene.wait_for_takeover(node)
         wait_until("an answer from every target", scene.answers)
@@ -108,7 +108,7 @@ def upgrade(scene: Scene, engine: str, node: str, tell: Tell) -> None:
 
     scene.since = time.monotonic_ns()
     for command in rest:
-        scene.sh(node, command.format(node=node))
+        scene.sh(node, command)
     for command in UPGRADE:
         scene.sh(node, command)
     reboot(scene, node)
@@ -118,7 +118,7 @@ def upgrade(scene: Scene, engine: str, node: str, tell: Tell) -> None:
     findings = json.loads(scene.sh(node, "cloudvip doctor --json", check=False))
     assert {finding["subject"] for finding in findings if finding["level"] == "failure"} == {"cluster"}, findings
     for command in way.join:
-        scene.sh(node, command.format(node=node))
+        scene.sh(node, command)
         scene.well()
     scene.sh(node, "cloudvip doctor --wait 60")
     tell(f"{engine}: {node} is back; {versions(scene, node)}")

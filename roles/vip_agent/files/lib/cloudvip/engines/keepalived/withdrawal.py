@@ -9,12 +9,11 @@ from cloudvip.core.mover import Mover
 from cloudvip.core.services import states
 from cloudvip.engines.engine import unit_property
 from cloudvip.engines.keepalived.adverts import listen
+from cloudvip.engines.keepalived.config import election_seconds
 from cloudvip.engines.steering import MoveError
 from cloudvip.engines.withdrawal import UNIT_SECONDS, Remaining, Withdrawal
 
 _UNIT = "keepalived.service"
-# Seconds within which a master sends an advert, with every profile.
-_LISTEN = 1.1
 
 
 class VrrpWithdrawal(Withdrawal):
@@ -37,7 +36,7 @@ class VrrpWithdrawal(Withdrawal):
     def electable(self, group: str, nodes: Sequence[str]) -> List[str]:
         """A backup needs a master. A master learns from its move whether a backup is there."""
         router = self._config.vrrp[group]
-        if not (self._mover.state.has_claim(group) or router in listen([router], _LISTEN).heard):
+        if not (self._mover.state.has_claim(group) or router in listen([router], election_seconds()).heard):
             raise MoveError("this node hears no master")
         return list(nodes)
 
