@@ -35,6 +35,7 @@ def built(lab, request, tmp_path_factory):
 
 @pytest.fixture
 def routers(built):
+    built.forget_moves()
     built.wait_until_well()
     return built
 
