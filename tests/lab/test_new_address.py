@@ -30,13 +30,20 @@ networkctl reload
 """
 
 
+def vips(lab):
+    """The probe's targets. The lab takes a node's new address for a VIP too."""
+    return [target for target in plan_targets(lab.control.status()) if not target.address.startswith("10.20.1.2")]
+
+
 @contextlib.contextmanager
 def undisturbed(lab):
     """Insist that the VIPs lose no packet, and stay where they are."""
-    before, targets = lab.holders(), plan_targets(lab.control.status())
+    targets = vips(lab)
+    before = {target.address: lab.holders().get(target.address) for target in targets}
     with Probe(targets) as probe:
         yield
-    assert ({probe.measure(target).lost for target in targets}, lab.holders()) == ({0}, before)
+    assert {probe.measure(target).lost for target in targets} == {0}
+    assert {address: lab.holders().get(address) for address in before} == before
 
 
 def never(what, happens):
@@ -161,7 +168,7 @@ def test_a_standby_that_lacks_its_address_for_some_seconds_takes_nothing(pair):
 def test_a_holder_that_renews_its_address_keeps_the_vips(pair):
     own = f"{pair.address('n2')}/24 dev eth0"
 
-    pair.lab.sh("n2", f"ip address delete {own}; sleep 0.3; ip address add {own}; ip route add default via 10.20.1.1")
+    pair.lab.sh("n2", f"ip address delete {own}; sleep 0.3; ip address add {own}")
 
     never("the standby has the VIP", lambda: pair.has_vip("n1"))
     assert pair.serving() == "n2"
@@ -212,7 +219,7 @@ def test_the_playbook_adopts_an_unannounced_address_and_the_node_takes_over_agai
 
 
 def test_the_procedure_of_the_manual_gives_the_holder_a_new_address_without_a_lost_packet(pair):
-    lab, since, targets = pair.lab, time.monotonic_ns(), plan_targets(pair.lab.control.status())
+    lab, since, targets = pair.lab, time.monotonic_ns(), vips(pair.lab)
     with Probe(targets) as probe:
         lab.sh("n2", "cloudvip maintenance on --reason 'new address'")
         if pair.settings.get("cloudvip_engine") != "keepalived":
