@@ -26,7 +26,8 @@ class Peer(VerdictChannel):
         self._tokens, self._message, self._running = set(), json.dumps(Reply()), None
 
     def requests(self):
-        return self._tokens
+        tokens, self._tokens = self._tokens, set()
+        return tokens
 
     def publish(self, reply):
         self._message = json.dumps(reply)
@@ -55,7 +56,7 @@ class Cluster(VerdictChannel):
         self.clock, self.steers, self.own = FakeClock(), steers, WELL
         addresses = {name: f"10.0.0.{name[1:]}" for name in ("n1", *names)}
         self.config = SimpleNamespace(node="n1", groups=["main", "db"], routed=["main"], site={"addresses": addresses})
-        self.mover = SimpleNamespace(state=State(str(directory)), clock=self.clock)
+        self.mover = SimpleNamespace(durable=State(str(directory)), clock=self.clock)
         self.peers = {name: Peer(self, directory / name) for name in names}
         monkeypatch.setattr(responder, "doctor", lambda mover: mover.peer.findings)
         monkeypatch.setattr(responder, "process", SimpleNamespace(run=lambda argv: self._asked.start(argv)))
@@ -84,5 +85,5 @@ class Cluster(VerdictChannel):
     def steering(self, _mover, _config, _group, target):
         return SimpleNamespace(source="n1", target=target or ("n2" if self.steers else ""))
 
-    def targets(self):
-        return targets.Targets(self, self.mover, self.config)
+    def targets(self, is_hurried=False):
+        return targets.Targets(self, self.mover, self.config, is_hurried)

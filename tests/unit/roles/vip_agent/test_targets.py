@@ -75,6 +75,15 @@ def test_a_node_whose_examination_hangs_is_no_target(three):
     assert three.targets().steering("main", "").target == "n3"
 
 
+def test_a_slow_examination_is_awaited_while_the_unfit_node_stays_the_last_choice_but_not_at_shutdown(three):
+    three.peers["n2"].findings, three.peers["n3"].seconds = [BROKEN], 50
+
+    assert three.targets().steering("main", "").target == "n3"
+    assert three.peers["n2"].responder.last_choice(False)
+    with pytest.raises(MoveError, match=r"n3 .*has not finished"):
+        three.targets(is_hurried=True).steering("main", "")
+
+
 def test_a_defect_that_the_holder_has_too_is_no_objection(pair):
     pair.peers["n2"].findings, pair.peers["n2"].health, pair.own = [SICK], LACKING, LACKING
 

@@ -65,7 +65,7 @@ def _plan(call: Call, config: Config, groups: Sequence[str]) -> Dict[str, Steeri
     if not groups:
         call.output.write("this node holds no group\n")
         return {}
-    steerings, targets = {}, Targets(deciding(config), mover, config)
+    steerings, targets = {}, Targets(deciding(config), mover, config, call.options.at_shutdown)
     for group in groups:
         steering = _steering(call, config, group, targets)
         if steering.source == target:
@@ -80,7 +80,7 @@ def _steering(call: Call, config: Config, group: str, targets: Targets) -> Steer
     if not options.force:
         try:
             return targets.steering(group, options.to)
-        except MoveError:
+        except (MoveError, ProcessError):
             # Any node is better than one that is off.
             if not options.at_shutdown:
                 raise

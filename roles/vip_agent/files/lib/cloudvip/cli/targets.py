@@ -15,7 +15,7 @@ from cloudvip.engines.reply import Reason
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.report.connections import connections
 from cloudvip.report.health import health_of
-from cloudvip.report.inquiry import SILENT, inquire, objections
+from cloudvip.report.inquiry import HURRIED, PATIENT, SILENT, inquire, objections
 
 # Seconds to wait for a temporary cause to go away. A standby needs some to get the connections of a new holder.
 _PATIENCE = 20.0
@@ -25,9 +25,10 @@ _PAUSE = 0.5
 class Targets:
     """The candidates of one command. Each is asked once for all groups. The methods raise ProcessError and OSError."""
 
-    def __init__(self, engine: Engine, mover: Mover, config: Config) -> None:
+    def __init__(self, engine: Engine, mover: Mover, config: Config, is_hurried: bool = False) -> None:
         self._engine, self._mover, self._config = engine, mover, config
         self._deadline = Deadline(mover.clock, _PATIENCE)
+        self._seconds = HURRIED if is_hurried else PATIENT
         self._asked: Set[str] = set()
         self._health: Dict[str, Health] = {}
         self._verdicts: Dict[str, Sequence[Reason]] = {}
@@ -88,7 +89,8 @@ class Targets:
         mover, config = self._mover, self._config
         with contextlib.closing(self._engine.exchange(mover, config)) as exchange:
             self._health = exchange.ask()
-        self._verdicts = inquire(self._engine, mover, config, [n for n in nodes if n != config.node], self._health)
+        others = [node for node in nodes if node != config.node]
+        self._verdicts = inquire(self._engine, mover, config, others, self._health, self._seconds)
         shared = connections(mover, config)
         self._health[config.node] = health_of(mover, config)._replace(connections=shared["problem"] if shared else "")
         self._asked = set(nodes)

@@ -18,10 +18,13 @@ from cloudvip.report.responder import EXAMINATION
 from cloudvip.report.verdict import NOT_FORWARDING, UNSERVED
 
 _RESPONDERS = "responders"
-# Seconds: between two polls, until a silent node counts as down, and until a node that is up must have a verdict.
-_PAUSE, _SILENCE, _LONGEST = 0.2, 8.0, EXAMINATION + 5.0
+# Seconds: between two polls, and until a silent node counts as down.
+_PAUSE, _SILENCE = 0.2, 8.0
+# Seconds to wait for a node that is examining itself; less if the holder is sick or is shutting down.
+PATIENT, HURRIED = EXAMINATION + 5.0, 20.0
 _DOCTOR = "see cloudvip doctor there"
 SILENT = Reason("it does not answer", "start it; if it is up, run cloudvip doctor there")
+_SLOW = Reason("it has not finished examining itself", _DOCTOR)
 
 
 def note_responders(mover: Mover, told: Mapping[str, Health]) -> Set[str]:
@@ -29,37 +32,36 @@ def note_responders(mover: Mover, told: Mapping[str, Health]) -> Set[str]:
 
     The silence of any other peer means nothing, because older versions run the health service only on routers.
     """
-    before = set((mover.state.read(_RESPONDERS) or {}).get("nodes", ()))
+    before = set(mover.durable.read(_RESPONDERS) or ())
     known = before.difference(told).union(node for node, health in told.items() if health.generation.number)
     if known != before:
         with contextlib.suppress(OSError):
-            mover.state.write(_RESPONDERS, {"nodes": sorted(known)})
+            mover.durable.write(_RESPONDERS, dict.fromkeys(sorted(known), True))
     return known
 
 
 def inquire(
-    engine: Engine, mover: Mover, config: Config, nodes: Sequence[str], told: Mapping[str, Health]
+    engine: Engine, mover: Mover, config: Config, nodes: Sequence[str], told: Mapping[str, Health], seconds: float
 ) -> Dict[str, Sequence[Reason]]:
     """Have these peers examine themselves, and return their verdicts. Raises ProcessError and OSError.
 
     told: the peers' health. A peer that may run an older version, and has not replied, is missing in the result.
     """
     known = note_responders(mover, told)
-    awaited = {node for node in nodes if node in known or node not in told}
+    asked = [node for node in nodes if node in known or node not in told]
     token, began = os.urandom(8).hex(), mover.clock.monotonic()
     verdicts: Dict[str, Sequence[Reason]] = dict.fromkeys(known.intersection(nodes), (SILENT,))
-    working: Set[str] = set()
+    limits = dict.fromkeys(asked, _SILENCE)
     with contextlib.closing(engine.exchange(mover, config).verdict_channel()) as channel:
-        while awaited:
-            for node, reply in channel.ask(token, sorted(awaited)).items():
-                if token in reply.answered:
+        while any(mover.clock.monotonic() < began + limit for limit in limits.values()):
+            # A node that has replied is asked too, so that it stays the last choice if it is unfit.
+            for node, reply in channel.ask(token, asked).items():
+                if node in limits and token in reply.answered:
                     verdicts[node] = reply.reasons
-                    awaited.discard(node)
-                elif token in reply.pending:
-                    working.add(node)
-            waited = mover.clock.monotonic() - began
-            awaited = {node for node in awaited if waited < (_LONGEST if node in working else _SILENCE)}
-            mover.clock.sleep(_PAUSE if awaited else 0.0)
+                    del limits[node]
+                elif node in limits and token in reply.pending:
+                    verdicts[node], limits[node] = (_SLOW,), seconds
+            mover.clock.sleep(_PAUSE if limits else 0.0)
     return verdicts
 
 
@@ -91,5 +93,5 @@ def fit_first(
     engine: Engine, mover: Mover, config: Config, group: str, own: Health, targets: Mapping[str, Health]
 ) -> List[str]:
     """Sort the targets of a holder that gives way. An unfit one comes last, because it is still better than none."""
-    verdicts = inquire(engine, mover, config, list(targets), targets) if len(targets) > 1 else {}
+    verdicts = inquire(engine, mover, config, list(targets), targets, HURRIED) if len(targets) > 1 else {}
     return sorted(targets, key=lambda node: bool(objections(config, group, own, targets[node], verdicts.get(node))))

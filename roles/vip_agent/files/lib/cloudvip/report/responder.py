@@ -17,10 +17,10 @@ from cloudvip.report.doctor import doctor
 from cloudvip.report.verdict import UNKNOWN, Verdict
 
 _FILE = "verdict"
-# Time limit of the examination, in seconds.
-EXAMINATION = 25
-# Seconds for which a verdict is published. That covers the peer's wait for the slowest node, and the election.
-_VALID = 45.0
+# Time limit of the examination, in seconds. It makes dozens of calls to a cloud that may be slow.
+EXAMINATION = 60
+# Seconds for which a verdict is kept after the last request for it. That covers the election that follows.
+_VALID = 30.0
 # Characters for the texts and remedies of all reasons. A reply has to fit into one packet.
 _ROOM = 900
 _REMEDY = "see cloudvip doctor there"
@@ -59,6 +59,8 @@ class Responder:
         before, self._requests = self._requests, self._channel.requests()
         self._waiting |= self._requests.difference(before, self._examined, self._reply.answered)
         self._is_busy = bool(self._waiting or self._examined)
+        if self._requests:
+            self._expiry = Deadline(self._mover.clock, _VALID)
         if self._examined:
             self._collect()
         elif self._expiry.remaining() <= 0:
