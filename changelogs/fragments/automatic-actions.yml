@@ -4,10 +4,7 @@ minor_changes:
   - Flap damping. A node gives a group up for a failing health check or service three times within a day, and after that at
     most once an hour. It is the last choice meanwhile, and ``cloudvip doctor`` and the journal say why.
     ``cloudvip reset-damping`` forgets the failures.
-breaking_changes:
-  - Fencing no longer powers on a node that was already off, and restarts a node three times within a day, then at most once
-    an hour. A cloud does not say who has stopped an instance, so start one yourself that a crash or a power cut has left off.
-    A cluster that only uses ``fence_cloudvip`` is not affected.
+  - Fencing restarts a node three times within a day, and after that at most once an hour. A node in maintenance stays off.
 bugfixes:
   - A holder no longer fights for ever with a person or a program that moves a whole VIP group, or a route in AWS, out of
     the cluster. It takes them back three times without a failover, and then reports a defect.

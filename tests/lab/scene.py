@@ -41,12 +41,6 @@ class Answer(NamedTuple):
     seconds: float
 
 
-def has_fenced(lab: Lab, node: str, victim: str) -> bool:
-    """Whether Pacemaker on a node knows that a dead one is off."""
-    status = lab.sh(node, "crm_mon --one-shot --output-as=xml", check=False)
-    return bool(re.search(rf'<node name="{victim}"[^>]* online="false"[^>]* unclean="false"', status))
-
-
 class Scene:
     """What a test does to the cluster and sees of it, from `with` on. What it breaks is healed at the end."""
 

@@ -7,6 +7,7 @@ import time
 import pytest
 
 from tests.lab.conftest import ENGINES, wait_until
+from tests.lab.scene import FORGET_FAILURES
 from tests.lab.test_routers import Routers, with_the_vendor
 
 EVERYTHING = with_the_vendor("customer1", "customer2", "customer3")
@@ -39,6 +40,8 @@ class Cluster(Routers):
             self.lab.run("up", "--topology", "customers")
             self.run("site.yml")
             self.lab.standing = name
+        for node in self.nodes:
+            self.lab.sh(node, FORGET_FAILURES, check=False)
         self.wait_until_well()
 
     def verdict(self):

@@ -15,7 +15,7 @@ from tests.lab.conftest import ENGINES, wait_until
 from tests.lab.interruptions import KILLED, killing
 from tests.lab.inventories import extra
 from tests.lab.leaks import watched
-from tests.lab.scene import has_fenced
+from tests.lab.scene import FORGET_FAILURES
 from tests.lab.test_routers import Routers, with_the_vendor
 from tests.lab.web import install_service, pid
 
@@ -69,13 +69,16 @@ class Cluster(Routers):
     def survives_a_power_cut(self):
         wait_until("a corosync that has just started to join", lambda: not self.misses_a_vote(), 10)
         reached = self.reached()
+        for node in self.nodes:
+            self.lab.sh(node, FORGET_FAILURES, check=False)
         old = self.cut_the_power()
         wait_until("the customers to be served as before", lambda: self.reached() == reached)
         if self.apart:
             wait_until(f"{self.apart} to fail over", lambda: self.lab.holders()[self.apart] != old)
         if self.fences():
-            wait_until("the fencing", lambda: has_fenced(self.lab, self.holder, old), 180)
-        self.lab.control.nemesis("start", old)
+            wait_until("the fencing to start it again", lambda: self.lab.control.power(old) == "RUNNING", 180)
+        else:
+            self.lab.control.nemesis("start", old)
         wait_until(f"{old} to be back", lambda: self.is_member(old), 120)
 
     @contextlib.contextmanager

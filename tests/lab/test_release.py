@@ -16,7 +16,6 @@ from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.probe import Probe, plan_targets
 from tests.lab.conftest import ROOT, Lab, other, wait_until
 from tests.lab.inventories import extra
-from tests.lab.scene import has_fenced
 from tests.lab.test_aws import Pair, ask
 from tests.lab.test_routers import OURS, Routers, with_the_vendor
 from tests.lab.web import WANTED, install_service, listening, pid
@@ -275,8 +274,7 @@ def test_so_is_a_pair_in_aws_with_fencing_an_elastic_ip_and_a_routed_vip(lab, tm
     lab.control.nemesis("kill", old)
     wait_until("both VIPs on the other node", lambda: answering() == {other(old)}, 90)
     wait_until("the Elastic IP to follow", lambda: elastic_ips() == elastic)
-    wait_until("the fencing", lambda: has_fenced(lab, other(old), old), 180)
-    lab.control.nemesis("start", old)
+    wait_until("the fencing to start it again", lambda: lab.control.power(old) == "RUNNING", 180)
     pair.wait_until_well()
 
     pair.run("playbooks/teardown.yml", *extra(cloudvip_teardown=pair.cluster))

@@ -23,7 +23,6 @@ from cloudvip.clouds.aws.fencing import AwsFenceDriver
 from cloudvip.core.audit import audit
 from cloudvip.core.fencing import Fencing
 from cloudvip.core.mover import Mover
-from cloudvip.core.power_on import PowerOn
 from cloudvip.report import doctor
 from cloudvip.report.status import places
 
@@ -227,7 +226,6 @@ def test_the_journal_says_if_a_fenced_instance_does_not_come_to_run(account, tmp
     mover, victim, config = node.mover, account.now.objects[INSTANCES[0]], node.mover.config()
     victim["State"] = {"Name": "stopped"}
     account.ec2.history.keep()
-    PowerOn(mover, "n1").note_stop()
     Fencing(mover, config, AwsFenceDriver(config, mover.state, node.clock)).switch_off(INSTANCES[0], "n1", start=True)
     assert victim["State"] == {"Name": "pending"}
     left, sleep = list(states), node.clock.sleep

@@ -25,7 +25,7 @@ from cloudvip.clouds.oci.signing import Request, signed_call
 from cloudvip.core.fencing import Fencing, configured, connect
 from cloudvip.core.mover import Mover
 from cloudvip.engines.pacemaker import fence
-from cloudvip.engines.pacemaker.crm_mon import fencing_findings
+from cloudvip.engines.pacemaker.crm_mon import MAINTENANCE_ATTRIBUTE, fencing_findings
 from cloudvip.report.doctor import doctor
 
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
@@ -140,7 +140,7 @@ def test_a_reboot_starts_the_node_again_and_does_not_wait_for_the_boot(agent: Ag
 
 def test_a_node_that_cannot_be_started_again_has_been_fenced(agent: Agent) -> None:
     agent.lab.fault(effect="status", status=500, code="InternalError", method="POST", path="instances")
-    agent.clock.after(2, "vr2", "STOPPED")
+    agent.lab.call(agent.lab.cloud.set_instance_state, "vr2", "STOPPED")
 
     assert agent.run("reboot")[0] == 0
 
@@ -149,26 +149,22 @@ def test_a_node_that_cannot_be_started_again_has_been_fenced(agent: Agent) -> No
     assert "InternalError" in agent.node.log.lines[-1]
 
 
-@pytest.mark.parametrize("state", ["STOPPED", "STOPPING"])
-def test_a_node_that_somebody_has_powered_off_stays_off(agent: Agent, state: str) -> None:
-    agent.lab.call(agent.lab.cloud.set_instance_state, "vr2", state)
-    agent.clock.after(2, "vr2", "STOPPED")
+@pytest.mark.parametrize(("is_marked", "state"), [(False, "STARTING"), (True, "STOPPED")])
+def test_a_node_that_is_found_off_is_started_unless_it_is_in_maintenance(
+    agent: Agent, monkeypatch: pytest.MonkeyPatch, is_marked: bool, state: str
+) -> None:
+    def crm_attribute(argv: list[str], **_: object) -> bytes:
+        if not (is_marked and {"vr2", MAINTENANCE_ATTRIBUTE} <= set(argv)):
+            raise ProcessError("crm_attribute failed with status 105")
+        return b""
+
+    monkeypatch.setattr("cloudvip.engines.pacemaker.fence.run", crm_attribute)
+    agent.lab.call(agent.lab.cloud.set_instance_state, "vr2", "STOPPED")
 
     assert agent.run("reboot")[0] == 0
 
-    assert agent.victim == "STOPPED"
-    assert "the cluster has not powered it off" in agent.node.log.lines[-1]
-
-
-def test_a_node_is_started_although_the_attempt_that_stopped_it_has_timed_out(lab: Running, tmp_path: Path) -> None:
-    permit(lab)
-    agent = Agent(lab, tmp_path, 200)
-    assert agent.run("reboot")[0] == 1
-    agent.clock.sleep(100)
-
-    assert agent.run("reboot")[0] == 0
-
-    assert agent.victim == "STARTING"
+    assert agent.victim == state
+    assert ("it is in maintenance" in agent.node.log.lines[-1]) is is_marked
 
 
 def test_a_node_that_is_fenced_again_and_again_stays_off(agent: Agent) -> None:
@@ -312,7 +308,7 @@ def set_maintenance(monkeypatch: pytest.MonkeyPatch, node: str, **by_lifetime: s
 
     def crm_attribute(argv: list[str], **_: object) -> bytes:
         options = dict(itertools.pairwise(argv))
-        value = by_lifetime.get(options.get("--lifetime", "forever"))
+        value = by_lifetime.get(options.get("--lifetime", "forever")) if options["--name"] == "maintenance" else None
         if options.get("--node", "vr1") != node or value is None:
             raise ProcessError("crm_attribute failed with status 105")
         return f"{value}\n".encode()

@@ -13,8 +13,6 @@ from cloudvip.base.findings import Finding
 _PAUSE = 1.0
 _LONGEST_PAUSE = 5.0
 _BOOT_PAUSE = 2.0
-# The state of an instance that is off according to a read that may be out of date.
-UNPROVED = "said to be stopped"
 
 
 class Goal(NamedTuple):
@@ -86,13 +84,11 @@ class Power(abc.ABC):
         tell: Callable[[str], object] = str,
         may_act: Callable[[], str] = str,
         may_send: Optional[Callable[[], str]] = None,
-        on_change: Callable[[], object] = str,
     ) -> None:
         """Bring an instance to a state that proves the goal.
 
         tell: called with its state after each look. may_act: asked before each action, and may_send once more right
-        before the request goes out; an answer is the reason why it must not, and the end. on_change: called if this
-        call changes the power, as opposed to finding that somebody else has.
+        before the request goes out; an answer is the reason why it must not, and the end.
         Raises CloudError if the API has not named such a state by the deadline. One that does not answer, refuses or
         does not find the instance proves nothing: it may be running.
         """
@@ -108,12 +104,7 @@ class Power(abc.ABC):
                     refusal = may_act()
                     if refusal:
                         raise CloudError(ErrorKind.FATAL, refusal)
-                    # Before the request, because its response may be lost.
-                    if found != UNPROVED:
-                        on_change()
                     found, is_sent = self.act(instance_id, goal.action, deadline, may_send), True
-                    if found not in goal.done:
-                        on_change()
                 elif found in goal.gentle and not is_sent:
                     is_sent = True
                     # If the cloud refuses, the action that is under way still leads to the goal.

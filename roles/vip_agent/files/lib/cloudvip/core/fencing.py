@@ -2,7 +2,7 @@
 """What the fence agent does, whichever the cloud."""
 
 import contextlib
-from typing import Dict, List, Optional
+from typing import Callable, Dict, List, Optional
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config, ConfigError
@@ -68,14 +68,16 @@ class Fencing:
         """Start an instance, and return when it runs."""
         self._power.reach(instance_id, self._power.on, self.within(_POWER_SECONDS))
 
-    def switch_off(self, instance_id: str, name: str, start: bool, by_cluster: bool = True) -> None:
+    def switch_off(
+        self, instance_id: str, name: str, start: bool, may_start: Callable[[], bool] = lambda: True
+    ) -> None:
         """Switch an instance off, and return when the cloud says that it is.
 
-        name: of the node in the cluster. start: start it again; if that fails, it is off. by_cluster: not a person's
-        request, so PowerOn may leave it off.
+        name: of the node in the cluster. start: start it again; if that fails, it is off. may_start: asked only
+        when the instance is off, so that the fencing does not wait for it.
         """
         power, log, deadline = self._power, self.mover.log, self.within(_POWER_SECONDS)
-        turn, power_on = self._driver.tie_breaker(), PowerOn(self.mover, name)
+        turn = self._driver.tie_breaker()
         log.info(f"fencing {name}: {instance_id} is to be switched off")
         try:
             power.reach(
@@ -85,7 +87,6 @@ class Fencing:
                 tell=lambda state: self._take_back(instance_id, state),
                 may_act=lambda: self._must_not_fence(turn, deadline),
                 may_send=turn.over if turn else None,
-                on_change=power_on.note_stop,
             )
         except CloudError as error:
             log.warning(f"fencing {name}: not known to be off: {error}")
@@ -93,21 +94,26 @@ class Fencing:
         log.info(f"fencing {name}: it is off")
         with contextlib.suppress(OSError):
             self.mover.state.write(HAS_FENCED, {"at": self.mover.clock.now()})
-        refusal = power_on.refusal()
-        # Somebody else's cluster expects a reboot to end with a start, as with every fence agent.
-        is_limited = start and by_cluster and self._config is not None
-        if is_limited and refusal:
-            log.warning(f"fencing {name}: it is off and stays off, start it yourself: {refusal}")
-            start = False
-        elif is_limited:
-            power_on.note_start()
-        is_booting = start and self._start(instance_id, name)
+        is_booting = start and may_start() and self._start(instance_id, name)
         if turn:
             turn.end(self.within(_END_SECONDS))
         if is_booting:
             # The cluster waits for this process before it starts what ran on the node.
             with contextlib.suppress(OSError):
                 detach(lambda: self._watch_boot(instance_id, name))
+
+    def allow_restart(self, name: str, in_maintenance: bool) -> bool:
+        """Decide whether the cluster restarts a node that it has fenced. Count the restart, or log the refusal."""
+        if self._config is None:
+            # Somebody else's cluster expects a reboot to end with a start, as with every fence agent.
+            return True
+        power_on = PowerOn(self.mover, name)
+        refusal = "it is in maintenance" if in_maintenance else power_on.refusal()
+        if refusal:
+            self.mover.log.warning(f"fencing {name}: it is off and stays off, start it yourself: {refusal}")
+        else:
+            power_on.record()
+        return not refusal
 
     def _start(self, instance_id: str, name: str) -> bool:
         """Start an instance that is off. Returns whether that was accepted, and is not known to be done."""

@@ -10,7 +10,7 @@ from cloudvip.base.findings import PLAYBOOK, Finding, failure
 from cloudvip.base.state import State
 from cloudvip.clouds.aws.client import Client, date_of, parsed, text_in
 from cloudvip.clouds.fencing import FenceDriver
-from cloudvip.clouds.power import UNPROVED, Goal, Instances
+from cloudvip.clouds.power import Goal, Instances
 from cloudvip.clouds.slots import TimedTieBreaker
 
 _STOP = "StopInstances"
@@ -46,17 +46,16 @@ class Ec2Instances(Instances):
         tell: Callable[[str], object] = str,
         may_act: Callable[[], str] = str,
         may_send: Optional[Callable[[], str]] = None,
-        on_change: Callable[[], object] = str,
     ) -> None:
         """See Power.reach()."""
         self._unproved = instance_id if goal is self.off else None
-        super().reach(instance_id, goal, deadline, tell, may_act, may_send, on_change)
+        super().reach(instance_id, goal, deadline, tell, may_act, may_send)
 
     def state(self, instance_id: str, deadline: Deadline) -> str:
         """Describe the instance."""
         path = "reservationSet/item/instancesSet/item/instanceState/name"
         state = self._ask("DescribeInstances", {"InstanceId.1": instance_id}, path, deadline)
-        return UNPROVED if (instance_id, state) == (self._unproved, "stopped") else state
+        return "said to be stopped" if (instance_id, state) == (self._unproved, "stopped") else state
 
     def act(
         self, instance_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None

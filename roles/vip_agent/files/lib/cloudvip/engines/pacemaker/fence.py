@@ -93,10 +93,23 @@ def _run(fencing: "Fencing", action: str, plug: str, name: str, output: TextIO, 
     elif action == "on":
         fencing.switch_on(plug)
     elif action in _POWER:
-        fencing.switch_off(plug, name, start=action == "reboot", by_cluster=by_cluster)
+        fencing.switch_off(
+            plug, name, action == "reboot", lambda: not by_cluster or fencing.allow_restart(name, _is_marked(name))
+        )
     else:
         fencing.examine()
     return DONE
+
+
+def _is_marked(name: str) -> bool:
+    """Whether `cloudvip maintenance on` has marked a node. crm_mon omits the attributes of a node that is offline."""
+    from cloudvip.engines.pacemaker.crm_mon import MAINTENANCE_ATTRIBUTE
+
+    try:
+        run(["crm_attribute", "--node", name, "--name", MAINTENANCE_ATTRIBUTE, "--query"], timeout=_CRM_SECONDS)
+    except ProcessError:
+        return False
+    return True
 
 
 def _in_maintenance(name: str = "") -> bool:

@@ -28,8 +28,8 @@ def examine(node: Node) -> Iterator[Finding]:
                 finding = defect if _suppresses_failover(node, name, cause) else warning
                 yield finding(subject, damping.reason(), f"repair the cause (journalctl -t cloudvip); {_RESET}")
     for peer in restarted_nodes(node.mover):
-        if peer.limit():
-            yield warning("fencing of " + peer.node, peer.limit(), f"start it if it is off, and repair it; {_RESET}")
+        if peer.refusal():
+            yield warning("fencing of " + peer.node, peer.refusal(), f"start it if it is off, and repair it; {_RESET}")
 
 
 def _suppresses_failover(node: Node, group: str, cause: str) -> bool:
