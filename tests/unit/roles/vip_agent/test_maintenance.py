@@ -178,8 +178,10 @@ def test_the_state_outlasts_a_damaged_file_and_a_proof_that_was_killed(bench):
 
     with maintenance.suspended():
         assert not maintenance.in_force()
-        bench.state.write("maintenance-proof", {"pid": 2**23})
-        assert maintenance.in_force()
+        proof = bench.state.read("maintenance-proof")
+        for ended in ({"pid": 2**23}, {"started": proof["started"] - 1}):
+            bench.state.write("maintenance-proof", {**proof, **ended})
+            assert maintenance.in_force()
 
 
 def test_the_roles_look_for_the_files_that_the_program_writes():

@@ -4,7 +4,7 @@
 import contextlib
 import os
 import time
-from typing import Iterator, NamedTuple, Optional
+from typing import Dict, Iterator, NamedTuple, Optional
 
 from cloudvip.base.state import State
 
@@ -44,7 +44,7 @@ class Maintenance:
         """Like read(), but None while `cloudvip maintenance off` tries the node in service."""
         period = self.read()
         proof = period and self._runtime.read(_PROOF)
-        return None if proof and os.path.exists(f"/proc/{proof.get('pid')}") else period
+        return None if proof and proof == _process(proof.get("pid")) else period
 
     def enter(self, period: Period) -> None:
         """Store the state, so that it also survives a power cut."""
@@ -57,8 +57,17 @@ class Maintenance:
     @contextlib.contextmanager
     def suspended(self) -> Iterator[None]:
         """Let the node act as if it were in service. If this process dies, the maintenance is in force again."""
-        self._runtime.write(_PROOF, {"pid": os.getpid()})
+        self._runtime.write(_PROOF, _process(os.getpid()))
         try:
             yield
         finally:
             self._runtime.remove(_PROOF)
+
+
+def _process(pid: object) -> Dict[str, object]:
+    """Identify a process by its id and start time, because the kernel reuses ids. Empty if the process has ended."""
+    try:
+        with open(f"/proc/{pid}/stat", "rb") as stream:
+            return {"pid": pid, "started": int(stream.read().rpartition(b")")[2].split()[19])}
+    except OSError:
+        return {}
