@@ -179,7 +179,7 @@ def test_nodes_with_other_routing_or_another_program_have_another_revision(bench
 
 @pytest.mark.parametrize(
     ("site", "moves", "cause"),
-    [({}, 3, "has moved too often"), ({"give_way": False}, 0, "cloudvip_give_way is false")],
+    [({}, 3, "too often"), ({"give_way": False}, 0, "cloudvip_give_way is false")],
 )
 def test_a_group_that_has_to_stay_is_reported_once_and_until_the_holder_is_well(holder, site, moves, cause):
     holder.configure(site=site)
@@ -249,6 +249,17 @@ def test_only_a_standby_is_the_last_choice(holder):
     holder.mover.state.remove_claim("main")
     holder.run(2)
     assert holder.last_choice == {"main"}
+
+
+def test_a_probe_that_times_out_neither_makes_a_standby_the_last_choice_nor_clears_it(holder):
+    holder.mover.state.remove_claim("main")
+    unknown, marks = WELL._replace(unknown=True), []
+    for each in (unknown, lacking("a"), unknown, WELL):
+        holder.own = each
+        holder.run(2)
+        marks.append(bool(holder.last_choice))
+
+    assert marks == [False, True, True, False]
 
 
 @given(st.integers(0, 300), st.integers(0, 9), st.binary(max_size=9))

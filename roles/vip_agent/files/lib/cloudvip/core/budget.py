@@ -22,7 +22,7 @@ LONG_HEALTH = 7200
 _KEPT = 10
 # Seconds: how much of a move's age a reboot may lose, and the precision of the ages that the peers get.
 _SAVE_INTERVAL, _PRECISION = 300, 60
-TOO_OFTEN = "the group has moved too often"
+TOO_OFTEN = "the group has moved or tried to move too often"
 _FILE, _LOCK = "moves", "moves."
 
 

@@ -10,7 +10,7 @@ import math
 import os
 import signal
 import sys
-from typing import NoReturn, Optional
+from typing import NoReturn, Optional, Set
 
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
@@ -82,6 +82,8 @@ class Watcher:
     def __init__(self, mover: Mover, config: Config, engine: Engine, exchange: Exchange) -> None:
         self._mover, self._config, self._engine, self._exchange = mover, config, engine, exchange
         self._health = Health("", {}, "", "")
+        # The groups with a known defect. A probe without an answer neither adds one nor clears one.
+        self._unserved: Set[str] = set()
         self._due = 0.0
         self._comparison = Comparison(mover, config)
         self._give_way = GiveWay(mover, config, engine)
@@ -108,7 +110,7 @@ class Watcher:
         shared = connections(mover, config) or {"problem": "", "running": True}
         behind = [] if shared["running"] else config.routed
         # A holder is never marked: the engine might then move its group to a node whose health is unknown.
-        unfit = {*self._health.unserved, *behind, *outdated, *damped_groups(mover, config)}
+        unfit = {*self._unserved, *behind, *outdated, *damped_groups(mover, config)}
         if not self._engine.steers:
             unfit |= self._responder.last_choice(lacks_connections=bool(shared["problem"]))
         if mover.maintenance.in_force():
@@ -128,6 +130,7 @@ class Watcher:
 
     def _examine(self) -> None:
         before, self._health = self._health, health_of(self._mover, self._config)
+        self._unserved = {*self._health.unserved, *(self._unserved if self._health.unknown else ())}
         self._due = self._mover.clock.monotonic() + _LONGEST
         if self._health.unserved and self._health != before:
             self._mover.log.warning(
