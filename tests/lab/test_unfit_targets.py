@@ -22,6 +22,9 @@ CASES = [(engine, name) for engine in ENGINES for name in UNFIT if (engine, name
 
 @contextlib.contextmanager
 def dead(three, node):
+    if three.engine == "pacemaker":
+        # Fencing would start a member again that has vanished.
+        three.lab.sh(node, "systemctl stop pacemaker corosync")
     three.lab.control.nemesis("kill", node)
     try:
         yield
@@ -78,8 +81,8 @@ def test_a_group_moves_to_the_one_fit_node_and_then_every_operation_is_refused(t
     with DAMAGE[name](three, unfit):
         moved = cloudvip_move(former)
         assert (moved.returncode, three.holder) == (0, fit), moved.stderr
-        # Unlike a second dead node, one in maintenance leaves Pacemaker its quorum.
-        with DAMAGE["in maintenance"](three, former):
+        # The other standby has to be unfit too, by a cause that leaves Pacemaker its quorum.
+        with out_of_date(three, former):
             claims = three.lab.sh(fit, "cloudvip history")
             said = {operation: refusal(three, operation, fit, unfit) for operation in OPERATIONS}
             assert (three.holder, three.lab.sh(fit, "cloudvip history")) == (fit, claims)
