@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Routers on which somebody has quarantined a customer, and routers whose kernel refuses new rules."""
+"""Routers on which somebody has set routes or flushed the rules, and routers whose kernel refuses new rules."""
 
 import contextlib
 
@@ -7,6 +7,7 @@ import pytest
 
 from tests.lab.conftest import wait_until
 from tests.lab.inventories import extra
+from tests.lab.leaks import watched
 from tests.lab.standing import EVERYTHING
 from tests.lab.test_routers import with_the_vendor
 
@@ -57,6 +58,21 @@ def test_a_quarantine_on_all_nodes_blocks_no_run_and_outlasts_them(three):
         assert three.holder != holder
         assert ("customer1" in said, "customer3" in said) == (True, True)
         wait_until("the one free customer", lambda: three.reached() == with_the_vendor("customer2"))
+
+
+def test_saved_rules_load_again_and_a_flush_costs_no_connection_and_leaks_no_packet(three):
+    holder = three.holder
+    saved = "{ echo flush ruleset; nft list ruleset; } > /tmp/saved.nft"
+    restore = "rm /tmp/saved.nft; systemctl restart firewalld"
+    with three.damaged(holder, saved, restore), three.held(50) as connections, watched() as leaks:
+        for _ in range(3):
+            three.lab.sh(holder, "nft flush ruleset; nft --file /tmp/saved.nft")
+            assert connections.survival().survived == 50
+        three.lab.sh(holder, "nft flush ruleset")
+        assert connections.survival().survived == 50
+
+    assert (leaks.between_customers, leaks.untranslated, three.holder) == (0, 0, holder)
+    assert leaks.translated
 
 
 def test_snat_that_one_node_cannot_load_fails_the_trial_and_is_switched_on_nowhere(three):
