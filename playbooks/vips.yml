@@ -61,6 +61,13 @@
         tasks_from: forwarding
       when: cloudvip_model.strict_arp[inventory_hostname] != ansible_facts['cloudvip_vnic'].site.strict_arp
 
+    - name: Install the programs with which the trial checks a new router's rules
+      ansible.builtin.include_role:
+        name: cloudvip.ha.router
+        tasks_from: prepare
+        rolespec_validate: false
+      when: cloudvip_model.routing is defined and not ansible_facts['cloudvip_vnic'].site.routing | default(false)
+
     - name: Configure the program that moves VIPs
       ansible.builtin.import_role:
         name: cloudvip.ha.vip_agent

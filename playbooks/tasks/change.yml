@@ -37,6 +37,13 @@
     rolespec_validate: false
   when: "'firewall' in run_plan.roles[inventory_hostname]"
 
+- name: Install the programs with which the trial checks a router's rules
+  ansible.builtin.include_role:
+    name: cloudvip.ha.router
+    tasks_from: prepare
+    rolespec_validate: false
+  when: cloudvip_model.routing is defined
+
 - name: Go on when all nodes are prepared
   ansible.builtin.import_tasks: next_phase.yml
 

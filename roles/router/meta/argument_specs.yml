@@ -10,6 +10,16 @@ argument_specs:
       router_model:
         description: The model, see P(cloudvip.ha.vip_model#filter).
         type: dict
+  prepare:
+    short_description: Install the packages of a router
+    description:
+      - Run it before the role C(vip_agent), whose trial of a new configuration needs C(nft) to check the rules.
+    author: The cloudvip authors
+    version_added: "0.4.0"
+    options:
+      router_model:
+        description: The model, see P(cloudvip.ha.vip_model#filter).
+        type: dict
   close:
     short_description: Stop forwarding what needs SNAT or isolation
     description:

@@ -1,0 +1,11 @@
+---
+- name: Prepare | Work out which packages the node needs
+  cloudvip.ha.role_plan:
+    role: router
+    compare: false
+  register: __router_plan
+
+# Check mode has no trial, and shows the packages in converge.yml.
+- name: Prepare | Install nftables and conntrackd
+  ansible.builtin.import_tasks: install.yml
+  when: not ansible_check_mode
