@@ -115,6 +115,14 @@ def test_the_gate_is_repaired_and_removed_and_other_policies_stay(router):
     assert router.source_seen("n3", "172.16.1.1") == "10.0.0.3"
 
 
+@pytest.mark.thorough
+def test_doctor_names_a_setting_that_switches_the_gate_off(router):
+    router.run()
+    router.sh("sysctl -w net.ipv4.conf.eth0.disable_policy=1")
+
+    assert "net.ipv4.conf.eth0.disable_policy is set" in router.machines.cloudvip("n1", "doctor").stdout
+
+
 def test_the_routing_rules_of_an_earlier_version_are_replaced(router):
     before = router.sh("ip rule")
     router.sh("ip route add default dev lo table 6999 protocol kernel")
