@@ -9,7 +9,7 @@ import sys
 import pytest
 from cloudvip.base.state import State
 
-from tests.unit.roles.vip_agent.network import network
+from tests.unit.roles.vip_agent.network import PROGRAM, network
 from tests.unit.roles.vip_agent.test_router import POD_VIP, Router
 from tests.unit.roles.vip_agent.test_router_closed import seen, soon
 
@@ -59,6 +59,25 @@ def test_rules_that_were_saved_to_any_file_load_again_and_list_as_json(router, t
         tables = [each["table"] for each in json.loads(router.sh("nft --json list tables"))["nftables"][1:]]
         assert sorted((table["name"], table.get("flags")) for table in tables) == [("cloudvip", None), ("own", None)]
         soon(lambda: router.source_seen("n3", "172.16.1.1") == POD_VIP)
+
+
+def test_an_older_saved_table_that_is_loaded_right_after_a_repair_is_replaced(router, tmp_path):
+    router.configure(snat=True)
+    router.run()
+    router.sh(f"(echo flush ruleset; nft list ruleset) > {tmp_path}/saved.nft; cp /usr/sbin/nft {tmp_path}/real")
+    racing = tmp_path / "nft"
+    racing.write_text(
+        f'#!/bin/sh -e\n{tmp_path}/real "$@"\ntest $1 != --file || {tmp_path}/real -f {tmp_path}/saved.nft'
+    )
+    racing.chmod(0o755)
+    router.configure(snat=True, isolated=True)
+    command = [sys.executable, "-c", PROGRAM, str(router.machines.directory / "n1"), "cloudvip", "router", "apply"]
+    mount = f'mount --bind {racing} /usr/sbin/nft; exec "$@"'
+    assert router.machines.run("n1", "unshare", "--mount", "sh", "-ec", mount, "-", *command).returncode == 0
+
+    router.run()
+
+    assert 'iifname "pod" oifname "pod"' in router.sh("nft list ruleset")
 
 
 def test_a_translated_connection_survives_a_flush_during_which_the_customer_sends(router):

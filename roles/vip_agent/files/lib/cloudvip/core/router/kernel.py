@@ -137,7 +137,9 @@ def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) 
         done.append(f"nft {'replace' if table else 'delete'} table {rules.TABLE}")
         loaded = {"table": table, "listed": None, "isolated": [vip.flat() for vip in isolated], "lasting": lasting}
         with contextlib.suppress(process.ProcessError):
-            loaded["listed"] = _listed()
+            listed = _listed()
+            # A firewall that is being restarted may already have replaced the table with a saved one.
+            loaded["listed"] = listed if rules.signature(chains) in listed else ""
         mover.state.write(_LOADED, loaded)
     return done + gate.put(ip, wanted) + legacy.remove_rules(ip)
 

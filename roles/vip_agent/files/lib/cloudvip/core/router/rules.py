@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Our table of nftables. It only drops and translates: the node's firewall decides about all other packets."""
 
+import hashlib
 from ipaddress import IPv4Address
 from typing import Dict, Iterable, List, Sequence
 
@@ -64,6 +65,11 @@ def gate_chains(snat_addresses: Sequence[str]) -> Chains:
     return chains
 
 
+def signature(chains: Chains) -> str:
+    """The name of an empty chain that tells the table with these chains from one that somebody has saved earlier."""
+    return "rules_" + hashlib.sha256(repr(sorted(chains.items())).encode("utf-8")).hexdigest()[:12]
+
+
 def table(chains: Chains) -> str:
     """The table as nft reads it; empty if no rule is needed."""
     lines = []
@@ -71,6 +77,7 @@ def table(chains: Chains) -> str:
     for name, rules in sorted(chains.items(), key=lambda chain: chain[0] != "marking"):
         hook, priority = _HOOKS[name]
         lines += [f"chain {name} {{", f"type {hook} priority {priority};", *rules, "}"]
+    lines += [f"chain {signature(chains)} {{", "}"]
     body = "".join(f"  {line}\n" for line in lines)
     return f"table {TABLE} {{\n{body}}}\n" if chains else ""
 
