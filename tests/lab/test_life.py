@@ -327,7 +327,7 @@ def test_the_nodes_are_updated_one_after_the_other(life: Life) -> None:
     holder = life.holder()
     for machine in life.hosts.values():
         life.lab.sh(machine, "touch /run/reboot-required")
-    # The first node has the cluster's lock, and must have it again when its engine starts after the reboot.
+    # A node must have the cluster's lock again when its engine starts after the reboot.
     first, drop_ins = life.hosts[min(life.hosts)], f"/etc/systemd/system/{life.engine}.service.d"
     copy = r"[Service]\nExecStartPre=-/bin/cp /run/cloudvip-run.lock /run/lock-at-start\n"
     life.lab.sh(first, f"mkdir -p {drop_ins} && printf '{copy}' > {drop_ins}/lock.conf && systemctl daemon-reload")

@@ -30,7 +30,7 @@ argument_specs:
         description: Whether C(main) only opens, and leaves it to C(close) to remove peers, ports and interfaces. The playbooks set it.
         type: bool
         default: false
-        version_added: "0.3.0"
+        version_added: "0.4.0"
   close:
     short_description: Close what only the previous configuration needed
     description:

@@ -15,7 +15,8 @@ __firewall_ufw_files:
 __firewall_ufw_units: "{{ ['cloudvip-ufw.service'] if __firewall_has_ufw else [] }}"
 
 # What the firewall lets through. A later run reads it to keep that open until the cluster has switched.
-__firewall_opening_path: &opening_path /etc/cloudvip/firewall.json
+# It is not in /etc/cloudvip: this role would then create that directory, which the role vip_agent has to remove.
+__firewall_opening_path: &opening_path /etc/cloudvip-firewall.json
 __firewall_opening_file: {src: firewall.json.j2, dest: *opening_path, when: "{{ __firewall_plan.provider != 'none' }}"}
 
 # The firewall that the node has.

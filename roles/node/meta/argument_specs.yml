@@ -236,13 +236,13 @@ argument_specs:
         description: Whether to only add kernel settings, and to leave it to C(prune) to remove the others. The playbooks set it.
         type: bool
         default: false
-        version_added: "0.3.0"
+        version_added: "0.4.0"
   prune:
     short_description: Remove the kernel settings that only the previous configuration needed
     description:
       - Run it after C(main) or C(forwarding), when the engine has switched.
     author: The cloudvip authors
-    version_added: "0.3.0"
+    version_added: "0.4.0"
     options:
       node_model: *model
       node_keep_settings: *keep_settings

@@ -356,7 +356,7 @@ class Host:
 
     def files(self) -> dict[str, bytes]:
         """Every file below /etc that rules are loaded from."""
-        names = ("iptables", "nftables.conf", "nftables.d", "cloudvip", "firewalld", "ufw")
+        names = ("iptables", "nftables.conf", "nftables.d", "cloudvip", "cloudvip-firewall.json", "firewalld", "ufw")
         found = (path for name in names for path in (self.etc / name, *(self.etc / name).rglob("*")))
         return {str(path.relative_to(self.etc)): path.read_bytes() for path in found if path.is_file()}
 
