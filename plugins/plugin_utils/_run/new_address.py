@@ -25,8 +25,9 @@ _PROCEDURE = "See docs/operations.md, 'Change the address of a node'. Nothing wa
 def old_address(node: str, fact: Mapping[str, Any], model: Model) -> str:
     """Return the address for which the node is configured, if the node has another one now. Otherwise empty."""
     site = fact.get("site") or {}
-    known, address = site.get("addresses", {}), model["addresses"][node]
-    if known.get(node, address) == address:
+    known, address = site.get("addresses", {}), model["addresses"].get(node)
+    # A node that the run removes has no address in the model.
+    if not address or known.get(node, address) == address:
         return ""
     # Another member's machine at that member's address has a new name instead.
     return known[node] if address not in known.values() or is_same_machine(node, fact, site) else ""
@@ -35,7 +36,7 @@ def old_address(node: str, fact: Mapping[str, Any], model: Model) -> str:
 def units_to_stop(task: Action, model: Model) -> list[dict[str, Any]]:
     """Return the engine's units if the node has a new address, in the order in which they stop.
 
-    :raises RefusalError: if the stop would interrupt a VIP, or the peers would take the node for another one
+    :raises RefusalError: if the stop would interrupt a VIP, or a peer would not recognise the node
     """
     node, fact = task.node, task.variables["ansible_facts"]["cloudvip_vnic"]
     old, new = old_address(node, fact, model), model["addresses"][node]
@@ -48,6 +49,11 @@ def units_to_stop(task: Action, model: Model) -> list[dict[str, Any]]:
                 f"node '{node}' at {new}: expected {old} or an address that no node has had, but the cluster knows "
                 f"{other} at {new}. Finish the change of {other} first. {_PROCEDURE}"
             )
+    if absent := sorted(set(model["nodes"]) - set(task.in_play(model["nodes"]))):
+        raise RefusalError(
+            f"node '{node}' at {new}: expected {old} while {', '.join(absent)} is absent, which would come back and "
+            f"not hear {node}. Change the address when all nodes are up. {_PROCEDURE}"
+        )
     units = engine.units[::-1]
     if task.command(["systemctl", "is-active", "--quiet", units[0]])["rc"] == 0:
         groups = status_of(node, task.command(STATUS))["groups"]

@@ -94,6 +94,22 @@ def test_in_a_cloud_a_standby_claims_nothing_until_its_address_is_back(bench, ne
 
     assert (refused.outcome, OLD in refused.reason, bench.has(POD1["address"])) == (Outcome.FAILED, True, False)
     readdress(bench.ip, OLD)
+    # Pacemaker retries before corosync has found the holder again.
+    bench.clock.sleep(7)
+    assert bench.mover.claim("main", 10).outcome is Outcome.FAILED
+    bench.clock.sleep(30)
+    assert bench.mover.claim("main", 10).outcome is Outcome.SUCCESS
+
+
+def test_in_a_plain_network_a_standby_whose_address_is_just_back_claims_only_what_nobody_serves(bench, plain):
+    plain.elsewhere.add(TRANSIT["address"])
+    readdress(bench.ip, NEW)
+    bench.mover.claim("main", 10)
+    readdress(bench.ip, OLD)
+    assert bench.mover.claim("main", 10).outcome is Outcome.FAILED
+
+    plain.elsewhere.clear()
+
     assert bench.mover.claim("main", 10).outcome is Outcome.SUCCESS
 
 

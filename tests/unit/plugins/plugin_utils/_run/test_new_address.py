@@ -19,12 +19,13 @@ def fact(machine, address, engine="keepalived"):
     return {"cloudvip_vnic": {"instance_id": f"machine of {machine}", "vnics": [{"private_ip": address}], "site": site}}
 
 
-def stopped(address, engine="keepalived", machine="n2", holds=False, runs=True):
+def stopped(address, engine="keepalived", machine="n2", holds=False, runs=True, present=KNOWN):
     def command(argv):
         return {"rc": 0 if runs else 3} if argv[0] == "systemctl" else said({"groups": {"main": {"claimed": holds}}})
 
     task = SimpleNamespace(node="n2", variables={"ansible_facts": fact(machine, address, engine)}, command=command)
-    return units_to_stop(task, {"addresses": {**KNOWN, "n2": address}})
+    task.in_play = lambda _nodes: list(present)
+    return units_to_stop(task, {"nodes": list(KNOWN), "addresses": {**KNOWN, "n2": address}})
 
 
 @pytest.mark.parametrize(
@@ -45,6 +46,13 @@ def test_a_holder_is_refused_until_its_engine_has_stopped():
         stopped(NEW, holds=True)
 
     assert stopped(NEW, holds=True, runs=False)
+
+
+def test_a_new_address_is_refused_while_another_node_is_absent():
+    with pytest.raises(RefusalError, match="while n1 is absent"):
+        stopped(NEW, present=["n2"])
+
+    assert stopped(KNOWN["n2"], present=["n2"]) == []
 
 
 def test_the_address_of_another_node_is_refused_unless_it_comes_with_that_node_s_machine():

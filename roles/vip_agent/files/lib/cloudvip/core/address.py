@@ -5,12 +5,14 @@ Such a node hears no peer, so its engine concludes that all peers are dead. The 
 until the address is back or the playbook has configured the new one.
 """
 
+import contextlib
 from typing import NamedTuple, Optional, Sequence
 
 from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.model import Presence, Vip
 from cloudvip.base.netdev import Interface
+from cloudvip.base.state import State
 from cloudvip.clouds.driver import Driver
 
 # The kind of the doctor's finding.
@@ -21,6 +23,11 @@ _LONGEST_PREFIX = 30
 # One lost ARP packet must not make a holder look dead.
 _PROBES = 2
 _SECONDS = 10.0
+# The state file with the time of the last claim that found the address missing.
+_LAST_MISSED = "missed-address"
+# Seconds after such a claim until corosync has found its peers again, with the slowest profile. Pacemaker retries a
+# start every few seconds, also between the return of the address and that of the membership.
+_REJOIN = 30.0
 
 
 class LostAddress(NamedTuple):
@@ -61,6 +68,19 @@ def lost_address(config: Config, interfaces: Sequence[Interface]) -> Optional[Lo
             if is_ordinary and address not in known:
                 return LostAddress(old, address, interface.name)
     return LostAddress(old, "", own["interface"])
+
+
+def why_deaf(config: Config, interfaces: Sequence[Interface], state: State, clock: Clock) -> str:
+    """Return why the engine's order to claim a group may rest on not hearing the holder. Empty if it does not."""
+    lost = lost_address(config, interfaces)
+    if lost:
+        with contextlib.suppress(OSError):
+            state.write(_LAST_MISSED, {"at": clock.now()})
+        return str(lost)
+    missed = state.read(_LAST_MISSED)
+    return (
+        "this node has only just got its address back" if missed and 0 <= clock.now() - missed["at"] < _REJOIN else ""
+    )
 
 
 def is_abandoned(driver: Driver, vips: Sequence[Vip], clock: Clock) -> bool:

@@ -16,7 +16,7 @@ from cloudvip.engines.keepalived.worker import FAULT, NEUTRAL
 
 # Prefix of the track files, which keepalived.conf names too.
 _TRACKED = "address-"
-# Seconds between two rounds without a netlink event: while the address is missing, and otherwise.
+# Seconds between two rounds without a netlink event: while there is a problem, and otherwise.
 _PAUSE, _LONG_PAUSE = 1.0, 30.0
 # Rounds in which nobody has to answer for a group before this node may serve it. A healthy backup takes over sooner.
 _SILENT_ROUNDS = 3
@@ -37,11 +37,14 @@ class AddressGuard:
         while True:
             try:
                 self.step()
-                pause = _PAUSE if self._problem else _LONG_PAUSE
             except (ConfigError, NetdevError, OSError) as error:
-                self._mover.log.warning(f"vrrp: the node's own address cannot be checked: {error}")
-                pause = _LONG_PAUSE
-            changes.wait(pause)
+                self._report(f"the node's own address cannot be checked: {error}")
+            changes.wait(_PAUSE if self._problem else _LONG_PAUSE)
+
+    def _report(self, problem: str) -> None:
+        if problem != self._problem:
+            self._mover.log.warning("vrrp: " + (problem or "this node has its address again"))
+            self._problem = problem
 
     def step(self) -> None:
         """Do one round. Raises ConfigError, NetdevError and OSError."""
@@ -53,10 +56,7 @@ class AddressGuard:
             if self._weights.get(name) != weight:
                 mover.state.write(_TRACKED + name, weight)
                 self._weights[name] = weight
-        problem = str(lost) if lost else ""
-        if problem != self._problem:
-            mover.log.warning("vrrp: " + (problem or "this node has its address again"))
-            self._problem = problem
+        self._report(str(lost) if lost else "")
         # Last, because the probes take time.
         self._silent = {
             name: self._silent.get(name, 0) + 1
