@@ -136,6 +136,9 @@ def built(lab, request, tmp_path_factory):
 def pair(built):
     """The standby n1 has the higher VRRP priority, and the name that wins if both nodes answer for a VIP."""
     built.wait_until_well()
+    for node in NODES:
+        # Several tests end in fencing, and the cluster powers a node on only three times a day.
+        built.lab.sh(node, "cloudvip reset-damping", check=False)
     built.move_to("n2")
     return built
 
