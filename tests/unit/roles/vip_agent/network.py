@@ -65,7 +65,8 @@ class File(Log):
             stream.write(text + "\\n")
     warning = info
 
-mover = Mover(sys.argv[1] + "/config.json", State(sys.argv[1] + "/run"), log=File(), checks_file="/nonexistent")
+home = sys.argv[1]
+mover = Mover(home + "/config.json", State(home + "/run"), log=File(), checks_file=home + "/checks.json")
 mover.clock.uniform = lambda low, high: low
 if sys.argv[2] == "vips":
     sys.exit(ocf.main(sys.argv[2:], os.environ, sys.stdout, sys.stderr, lambda: mover))
