@@ -117,6 +117,18 @@ def test_the_journal_and_the_verdict_say_why_a_failing_holder_stays(flapping, be
     assert [(finding.level, finding.kind) for finding in reported(bench)] == [(Level.WARNING, "")]
 
 
+def test_a_holder_that_is_about_to_give_up_reports_no_suppressed_failover(bench, monkeypatch, tmp_path):
+    node = WithPacemaker(bench, monkeypatch, tmp_path)
+    node.flap(2)
+    node.reasons = {}
+    node.take()
+    node.reasons = {"web": "it is overloaded"}
+
+    assert test_ocf.run("monitor", bench.mover, **test_ocf.RECURRING)[0] == 1
+
+    assert [finding.kind for finding in reported(bench)] == [""]
+
+
 def test_after_a_quiet_day_failures_move_the_group_at_once_again(flapping, bench):
     flapping.flap(5)
     bench.clock.sleep(24 * HOUR)

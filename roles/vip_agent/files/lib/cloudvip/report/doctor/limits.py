@@ -5,6 +5,7 @@ from typing import Iterator
 
 from cloudvip.base.findings import Finding, defect, warning
 from cloudvip.base.model import Presence
+from cloudvip.base.state import TROUBLE
 from cloudvip.base.systemd import RUNNING
 from cloudvip.core.audit import given_up
 from cloudvip.core.damping import CAUSES, CHECK, SERVICE, GroupDamping
@@ -33,9 +34,10 @@ def examine(node: Node) -> Iterator[Finding]:
 
 
 def _suppresses_failover(node: Node, group: str, cause: str) -> bool:
-    """Whether this node holds the group although the cause is present."""
-    if not node.mover.state.has_claim(group):
+    """Whether this node holds the group although the cause is present, and is not about to give it up."""
+    state = node.mover.state
+    if not state.has_claim(group) or state.read(TROUBLE + group) is not None:
         return False
     if cause == SERVICE:
-        return any(state not in RUNNING for state in states(node.config.file, group).values())
+        return any(unit_state not in RUNNING for unit_state in states(node.config.file, group).values())
     return cause == CHECK and bool(node.failing)
