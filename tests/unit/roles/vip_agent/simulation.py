@@ -6,6 +6,7 @@ import contextlib
 import heapq
 import itertools
 import json
+import os
 import random
 
 from cloudvip.base.clock import Clock
@@ -27,7 +28,8 @@ REMEMBERED = 3
 
 class Files(State):
     def __init__(self):
-        super().__init__("/nonexistent")
+        # No directory can be made below this path, so nothing reaches this machine's disk.
+        super().__init__(os.devnull)
         self._files = {}
 
     def read(self, name):
