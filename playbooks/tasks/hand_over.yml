@@ -46,6 +46,7 @@
 
     - name: See whether other nodes serve all groups
       ansible.builtin.import_tasks: handover_round.yml
+      when: handover_planned.awaits
 
     - name: Wait until they do
       ansible.builtin.include_tasks:
@@ -53,7 +54,7 @@
         apply:
           # A round that is skipped leaves no list.
           when: handover_found.awaited | default([]) | length > 0
-      loop: "{{ handover_found.rounds[:8] }}"
+      loop: "{{ (handover_found.rounds | default([]))[:8] }}"
       loop_control:
         loop_var: handover_round
 

@@ -71,17 +71,19 @@ def plan(
     target = order[0] if control.steers and node not in (order[0], order[-1]) else ""
     running = [unit for unit, state in units["states"].items() if state == "active"]
     enabled = list(units["started"])
+    held = any(group["claimed"] for group in status["groups"].values())
     planned = {
         "nodes": list(order),
         "groups": status["groups"],
         "has_cib": control.has_cib,
         "stop": _systemctl(disable=enabled, stop=running),
         "by_steps": not _maintenance.has_command(status),
+        # A node that is in maintenance already has nothing to hand over, and may have no engine to ask.
+        "awaits": held or not status.get("maintenance"),
     }
     if not planned["by_steps"]:
         leave = [*_maintenance.on(reason), *(["--prefer", target] if target else [])]
         return {**planned, "move": [], "leave": leave, "resume": list(_maintenance.OFF), "by_hand": _BY_HAND}
-    held = any(group["claimed"] for group in status["groups"].values())
     # The first version cannot even move a group. The engine then does that when the node leaves.
     move = [PROGRAM, "move", *(["--to", target] if target else []), "--wait", str(_MOVE_SECONDS)]
     resume = filled(control.resume, node=node)

@@ -102,6 +102,15 @@ def test_a_node_is_in_maintenance_from_the_handover_until_it_has_proved_itself(t
     ]
 
 
+def test_a_node_that_an_interrupted_update_has_left_in_maintenance_waits_for_no_handover(tmp_path):
+    left = '"maintenance": {{"reason": "update.yml"}}, "groups": {{}}, "would'
+
+    played = update(tmp_path, NODE.replace('"groups": groups, "would', left))
+
+    assert played.good, played.output
+    assert "handover_info" not in (tmp_path / "calls").read_text()
+
+
 def test_the_reboot_comes_between_the_packages_and_the_proof():
     """The stand-in asks for no reboot."""
     text = (TASKS / "update_node.yml").read_text()

@@ -23,7 +23,8 @@ from cloudvip.engines.pacemaker import withdrawal as pacemaker
 from cloudvip.engines.steering import MoveError, Progress
 from cloudvip.engines.withdrawal import Remaining, Withdrawal
 from cloudvip.report.metrics import metrics
-from cloudvip.report.status import status
+from cloudvip.report.status import status, status_and_verdict
+from cloudvip.report.status_text import table
 
 from tests.unit.interpreter import ROOT
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT
@@ -203,6 +204,7 @@ def test_the_reports_show_the_reason_the_time_and_an_engine_that_disagrees(bench
 
     assert (shown["maintenance"], shown["would_take_over"]) == (PERIOD._asdict(), False)
     assert (shown["reasons"][0]["kind"], shown["reasons"][0]["remedy"]) == ("maintenance", LEAVE)
+    assert f"\n  -> {LEAVE}" in table(*status_and_verdict(bench.mover))
     assert "pacemaker has this node in service" in shown["defects"][0]["text"]
     assert 'reason="disk \\"2\\" \\\\ ü"} 1700000000\n' in metrics(bench.mover)
 

@@ -5,6 +5,7 @@ from typing import Any, Dict, List, Tuple
 
 from cloudvip.base.clock import duration
 from cloudvip.base.model import Link, Presence
+from cloudvip.core.maintenance import LEAVE
 from cloudvip.report.verdict import Verdict
 
 
@@ -95,6 +96,7 @@ def table(data: Dict[str, Any], verdict: Verdict) -> str:
     lines += [f"warning: {text}" for text in data["warnings"]]
     lines += [f"warning: {f.subject}: {f.text}\n  -> {f.remedy}" for f in verdict.missing + verdict.defects]
     lines += [f"{verdict.sentence()}: {reason['text']}" for reason in verdict.reasons()] or [verdict.sentence()]
+    lines += [f"  -> {LEAVE}"] if any(LEAVE in reason["remedy"] for reason in verdict.reasons()) else []
     widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
     cells = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in rows]
     return "\n".join(cells + lines)
