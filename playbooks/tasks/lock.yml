@@ -13,7 +13,7 @@
     breaking: "{{ cloudvip_break_lock | default('', true) }}"
   delegate_to: "{{ lock_node }}"
   become: true
-  loop: "{{ lock_nodes | default(cloudvip_nodes) | sort(case_sensitive=true) if inventory_hostname in lock_hosts[:1] else [] }}"
+  loop: "{{ lock_nodes | default(cloudvip_nodes) | sort(case_sensitive=true) if lock_hosts[:1] == [inventory_hostname] else [] }}"
   loop_control:
     loop_var: lock_node
     extended: true
