@@ -35,3 +35,9 @@ DOCUMENTATION:
       description: Whether private IPs may be missing, because check mode does not create them.
       type: bool
       default: false
+    known:
+      description: The generations of the configuration that the cluster's nodes have, each with C(number) and C(digest).
+      type: list
+      elements: dict
+      default: []
+      version_added: "0.4.0"

@@ -24,3 +24,8 @@ DOCUMENTATION:
       type: str
       default: ""
       version_added: "0.2.0"
+    device:
+      description: The address of the model's quorum device.
+      type: str
+      default: ""
+      version_added: "0.4.0"
