@@ -148,7 +148,8 @@ def test_both_addresses_of_a_vip_are_made_with_its_defined_tags_and_keep_other_o
 def test_a_policy_is_changed_when_only_its_statements_differ(cluster: Cluster) -> None:
     cluster.build(web(cluster))
 
-    assert cluster.build(web(cluster), whole_verbs=True) == [f"cloud: change the policy {NAME}"]
+    # The new statements are added first, and the old ones are removed after the switch.
+    assert cluster.build(web(cluster), whole_verbs=True) == [f"cloud: change the policy {NAME}"] * 2
     (policy,) = cluster.lab.cloud.iam.policies.values()
     assert not any(" where " in statement for statement in policy.statements)
 

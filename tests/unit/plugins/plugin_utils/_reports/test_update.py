@@ -18,7 +18,9 @@ def says(**values):
 def test_the_holder_comes_last():
     answers = {"a": says(holds=True), "b": says(), "c": says()}
 
-    assert plan("web", "a", answers) == {"order": ["b", "c", "a"], "turn": "cloudvip_turn_02", "previous": "c"}
+    planned = plan("web", "a", answers)
+
+    assert (planned["order"], planned["turn"], planned["previous"]) == (["b", "c", "a"], "cloudvip_turn_02", "c")
     assert plan("web", "b", answers)["previous"] == ""
 
 
