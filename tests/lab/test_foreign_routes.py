@@ -89,7 +89,7 @@ def test_snat_that_one_node_cannot_load_fails_the_trial_and_is_switched_on_nowhe
         assert configurations() == before
         assert refused.returncode != 0
         assert "Nothing was switched" in refused.output
-        assert "type route hook postrouting" in refused.output
+        assert "Could not process rule: Operation not supported" in refused.output
         assert (three.holder, three.reached()) == (holder, EVERYTHING)
     finally:
         if configurations() != before:

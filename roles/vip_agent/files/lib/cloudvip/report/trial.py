@@ -121,7 +121,8 @@ def _nftables(node: Node) -> Iterator[Finding]:
             return
         modules = "the module xfrm_user" if isinstance(error, NetdevError) else "the netfilter modules"
         remedy = f"install {modules} of the running kernel {os.uname().release}, or boot one that is complete"
-        yield failure(subject, " ".join(str(error).split())[:300], remedy)
+        # nft prints the reason and the refused line, and then the errors that follow from the first one.
+        yield failure(subject, ": ".join(line.strip() for line in str(error).splitlines()[:2])[:300], remedy)
 
 
 def _engines(node: Node, in_force: str) -> Iterator[Finding]:
