@@ -36,6 +36,8 @@
       ansible.builtin.import_tasks: tasks/lock.yml
       vars:
         lock_state: taken
+        # The plan refuses a dead node, with the remedy.
+        lock_despite_dead_nodes: true
 
     - name: Skip clusters with a failed node
       ansible.builtin.import_tasks: tasks/whole.yml
