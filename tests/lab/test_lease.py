@@ -89,7 +89,7 @@ def test_nothing_is_closed_before_the_trial_has_passed(three):
     def settings():
         rules = "for policy in allow-host-ipv6 cloudvip-peers; do firewall-cmd --policy $policy --list-rich-rules; done"
         files = "/etc/firewalld/policies/cloudvip-*.xml /etc/sysctl.d/zz-cloudvip.conf"
-        return set(three.lab.sh(three.holder, f"{rules}; cat {files}", check=False).splitlines())
+        return set(three.lab.sh(three.holder, f"{rules}; grep -hv '^#' {files}", check=False).splitlines())
 
     *staying, last = three.settings["cloudvip_vips"]
     without_pod = extra(cloudvip_vips=[*staying, {**last, "state": "absent"}])
