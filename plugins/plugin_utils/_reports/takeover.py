@@ -66,8 +66,8 @@ def objections(cluster: Cluster, node: str, group: str = "", occasion: Occasion 
     status = cluster.statuses[node]
     found = list(_own(status, group))
     holders = [holder for holder in cluster.holders(group) if holder != node]
-    if deaf_to := [holder for holder in holders if holder in unheard(cluster, node)]:
-        text = f"it does not hear {' and '.join(deaf_to)}"
+    if unheard_holders := [holder for holder in holders if holder in unheard(cluster, node)]:
+        text = f"it does not hear {' and '.join(unheard_holders)}"
         found.append(Objection(UNHEARD, text, status.get("hearing_remedy", ""), True))
     # A node cannot learn this from its peers while its engine is stopped, or if it runs an older version.
     if not _reports(status, OUT_OF_DATE) and (missed := _missed_change(cluster, node)):

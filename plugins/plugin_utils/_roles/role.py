@@ -154,7 +154,6 @@ def _drift(wanted: Declaration, found: Mapping[str, Any], is_assumed: bool) -> D
     others = list(differences({**vars(wanted), "units": () if leaves_units else wanted.units}, found))
     reasons = [*wanted.reasons, *(f"{path} differs" for path in paths), *others]
     declared = {"files": files, "units": list(wanted.units), "users": list(wanted.users)}
-    noted = found["converged"][wanted.role]
     is_new = noted.get("declared") != declared
     # A new or changed task has to run once, also on a node whose files are right.
     if noted.get("version") != wanted.version or is_new or is_assumed:

@@ -70,7 +70,7 @@ def lost_address(config: Config, interfaces: Sequence[Interface]) -> Optional[Lo
     return LostAddress(old, "", own["interface"])
 
 
-def why_deaf(config: Config, interfaces: Sequence[Interface], state: State, clock: Clock) -> str:
+def isolation_reason(config: Config, interfaces: Sequence[Interface], state: State, clock: Clock) -> str:
     """Return why the engine's order to claim a group may rest on not hearing the holder. Empty if it does not."""
     lost = lost_address(config, interfaces)
     if lost:

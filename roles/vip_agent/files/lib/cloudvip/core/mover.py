@@ -26,7 +26,7 @@ from cloudvip.base.state import DURABLE_DIRECTORY, FAILURES, TROUBLE, BusyError,
 from cloudvip.clouds import connect
 from cloudvip.clouds.driver import Assigned, Driver
 from cloudvip.core import linger
-from cloudvip.core.address import is_abandoned, is_taken_over, lost_address, why_deaf
+from cloudvip.core.address import is_abandoned, is_taken_over, isolation_reason, lost_address
 from cloudvip.core.config_file import load
 from cloudvip.core.events import MISSING, MOVED, RELEASED, note, note_loss, note_served, record_failure
 from cloudvip.core.maintenance import LEAVE, Maintenance
@@ -398,7 +398,7 @@ class Mover:
         decision = decide(Operation.CLAIM, observations(group, before, interfaces))
         if decision.outcome is not Outcome.SUCCESS:
             return Result(decision.outcome, decision.reason)
-        deaf = "" if held else why_deaf(config, interfaces, self.state, self.clock)
+        deaf = "" if held else isolation_reason(config, interfaces, self.state, self.clock)
         if deaf and not is_abandoned(self.cloud(config), group.vips, self.clock):
             return Result(Outcome.FAILED, f"{deaf}, so it may not hear a node that serves the group")
         if held is None:
