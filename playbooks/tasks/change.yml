@@ -7,7 +7,7 @@
     writing: ["/etc/systemd/system/multi-user.target.wants/{{ run_refusals.stopping[0].name }}"]
   when: run_refusals.stopping | length > 0
 
-# Its engine hears no peer, and would claim the VIPs as soon as the node's configuration had the new address.
+# A node with a new address hears no peer, so its engine would claim the VIPs as soon as the configuration had that address.
 - name: Stop the engine on nodes that have a new address
   ansible.builtin.systemd_service:
     name: "{{ stopping_unit.name }}"

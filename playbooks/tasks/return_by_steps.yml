@@ -1,5 +1,5 @@
 ---
-# What `cloudvip maintenance off` does, for a node whose program is older than that command.
+# Return a node to service whose program lacks `cloudvip maintenance off`.
 - name: Examine the node before its engine starts
   ansible.builtin.include_role:
     name: cloudvip.ha.vip_agent

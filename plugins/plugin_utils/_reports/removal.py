@@ -138,6 +138,6 @@ def _unfit(cluster: Cluster, node: str, others: Sequence[str]) -> list[str]:
         if not takeover.fit(cluster, others, group):
             return takeover.refusals(cluster, others, group)
     in_service = (name for name in others if not takeover.is_excused(cluster, name))
-    # That run brings a node up to date.
+    # The removal ends with site.yml, which brings an out-of-date node up to date.
     broken = (name for name in in_service if takeover.kinds(cluster, name) - {takeover.OUT_OF_DATE})
     return takeover.refusals(cluster, broken, occasion=Occasion.FAILOVER)

@@ -35,7 +35,7 @@ _LONGEST = 10.0
 _CONTEST = 75.0
 # In what an audit stores: since when reads that may be out of date have said that another node has the group.
 _DOUBTED = "doubted"
-# Also there: which VIPs are no longer taken back, in words.
+# Key in the audit's state file: a message that names the VIPs which have reached the limit of reclaims.
 _GIVEN_UP = "given_up"
 
 _Split = Callable[[], Dict[str, int]]

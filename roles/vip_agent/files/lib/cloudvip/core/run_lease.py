@@ -3,7 +3,7 @@
 
 from cloudvip.base.clock import Clock
 
-# Its second line is the uptime, in seconds, at which the lease expires.
+# The file's second line is the uptime, in seconds, at which the lease expires.
 FILE = "/run/cloudvip-run.lock"
 
 

@@ -183,7 +183,7 @@ class GroupWorker:
         """Have another node elected, because this one cannot serve the group. By default, this one tries again."""
 
     def _step_down_for_claim(self) -> None:
-        """The same, because the claim has failed."""
+        """Have another node elected, because the claim has failed."""
 
     def _step_down_for_service(self) -> None:
         """The same, because an essential service has failed."""

@@ -59,7 +59,7 @@ def health_of(mover: Mover, config: Config) -> Health:
     node = Node(mover, config, Deadline(mover.clock, math.inf))
     findings = [finding for step in SERVING for finding in step(node)]
     if not node.interfaces:
-        # They could not be read, and the other steps have taken them for missing.
+        # The interfaces could not be read, so the findings wrongly report them as missing.
         return Health(revision_of(config), {}, "", "", unknown=True, generation=generation_of(config))
     reasons = [reason["text"] for reason in Verdict(findings).reasons() if reason["kind"] != UNKNOWN]
     unserved = {

@@ -43,7 +43,7 @@ class Comparison:
         return is_out_of_date
 
     def listen(self, others: Mapping[str, Health]) -> bool:
-        """The same, without a change of what this node serves. Raises OSError."""
+        """Return whether this node is out of date, without changing its claims. Raises OSError."""
         self._remember(others)
         own = self._generation
         newer = [each for each in others.values() if own.lacks(each.generation) and each.generation.number > own.number]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What entering and leaving maintenance share."""
+"""The base class for entering and leaving maintenance."""
 
 import abc
 import argparse

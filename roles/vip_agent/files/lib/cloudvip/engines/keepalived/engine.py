@@ -77,7 +77,7 @@ class Keepalived(Engine):
         mute_checks(mover)
 
     def withdrawal(self, mover: Mover, config: Config) -> Withdrawal:
-        """By stopping keepalived."""
+        """Take the node out of service by stopping keepalived."""
         return VrrpWithdrawal(mover, config)
 
     def exchange(self, mover: Mover, config: Config) -> Exchange:

@@ -37,7 +37,7 @@ class VerdictMessages(VerdictChannel):
         return {node: reply for node, reply in replies if reply}
 
     def requests(self) -> Set[str]:
-        """Those that have arrived since the last call."""
+        """Return the tokens of the requests that have arrived since the last call."""
         is_running = has_socket()
         if is_running == bool(self._wire):
             self.close()

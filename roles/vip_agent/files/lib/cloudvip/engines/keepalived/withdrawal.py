@@ -26,11 +26,11 @@ class VrrpWithdrawal(Withdrawal):
         self._mover, self._config = mover, config
 
     def is_running(self) -> bool:
-        """Also while systemd restarts it."""
+        """Whether keepalived runs, or systemd is restarting it."""
         return unit_property("ActiveState", _UNIT) not in (["inactive"], ["failed"])
 
     def is_withdrawn(self) -> bool:
-        """Only while it is stopped."""
+        """Whether keepalived is stopped."""
         return not self.is_running()
 
     def electable(self, group: str, nodes: Sequence[str]) -> List[str]:
@@ -41,11 +41,11 @@ class VrrpWithdrawal(Withdrawal):
         return list(nodes)
 
     def withdraw(self) -> None:
-        """Stop and disable it."""
+        """Stop and disable keepalived."""
         systemctl(["disable", "--now", _UNIT], UNIT_SECONDS)
 
     def remaining(self) -> Remaining:
-        """By the claims, and the units of the groups' services."""
+        """Name a group or a service that is still on this node."""
         for group in self._config.groups:
             if self._mover.state.has_claim(group):
                 return Remaining(f"group {group} is still on this node")

@@ -98,7 +98,7 @@ class Pacemaker(Engine):
         return PacemakerSteering(group, target)
 
     def withdrawal(self, mover: Mover, config: Config) -> Withdrawal:
-        """By a standby."""
+        """Take the node out of service by putting it into standby."""
         from cloudvip.engines.pacemaker.withdrawal import PacemakerWithdrawal
 
         return PacemakerWithdrawal(mover, config)

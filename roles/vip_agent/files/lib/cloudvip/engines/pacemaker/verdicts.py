@@ -37,7 +37,7 @@ class VerdictAttributes(VerdictChannel):
         return {node: reply for node, reply in replies if reply}
 
     def requests(self) -> Set[str]:
-        """Those that name this node."""
+        """Return the tokens of the requests that name this node."""
         asked = (value.decode("utf-8", "replace").split(" ") for value in _read(_REQUEST).values())
         return {token for token, *nodes in asked if self._node in nodes and TOKEN.fullmatch(token)}
 

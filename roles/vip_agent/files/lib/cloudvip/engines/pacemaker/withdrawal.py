@@ -33,15 +33,15 @@ class PacemakerWithdrawal(Withdrawal):
         self.units = ("corosync.service", *device, _UNIT)
 
     def is_running(self) -> bool:
-        """By the unit."""
+        """Whether Pacemaker's unit is active."""
         return is_active(_UNIT)
 
     def is_withdrawn(self) -> bool:
-        """By crm_mon."""
+        """Whether Pacemaker is stopped, or has this node in standby."""
         return not self.is_running() or any(o.kind == STANDBY for o in crm_mon.read(crm_mon.ask(), self._node))
 
     def electable(self, group: str, nodes: Sequence[str]) -> List[str]:
-        """By crm_mon, which knows all nodes."""
+        """Return the nodes against which crm_mon shows no obstacle."""
         del group
         seen = crm_mon.ask()
         found = {node: "; ".join(o.text.replace("this node", node) for o in crm_mon.read(seen, node)) for node in nodes}
@@ -78,7 +78,7 @@ class PacemakerWithdrawal(Withdrawal):
             self._set("standby", True)
 
     def remaining(self) -> Remaining:
-        """By crm_mon, so the user's own resources count too."""
+        """Name a resource that has not finished moving. The user's own resources count too."""
         if not self.is_running():
             return Remaining()
         seen = crm_mon.ask()
