@@ -7,10 +7,8 @@ import time
 import pytest
 
 from tests.lab.conftest import ENGINES, wait_until
+from tests.lab.routers import Routers
 from tests.lab.scene import FORGET_FAILURES
-from tests.lab.test_routers import Routers, with_the_vendor
-
-EVERYTHING = with_the_vendor("customer1", "customer2", "customer3")
 
 
 class Cluster(Routers):

@@ -8,8 +8,7 @@ import pytest
 from tests.lab.conftest import wait_until
 from tests.lab.inventories import extra
 from tests.lab.leaks import watched
-from tests.lab.standing import EVERYTHING
-from tests.lab.test_routers import with_the_vendor
+from tests.lab.routers import EVERYTHING, with_the_vendor
 
 pytestmark = pytest.mark.thorough
 

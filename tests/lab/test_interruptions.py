@@ -15,8 +15,8 @@ from tests.lab.conftest import ENGINES, wait_until
 from tests.lab.interruptions import KILLED, killing
 from tests.lab.inventories import extra
 from tests.lab.leaks import watched
+from tests.lab.routers import Routers, with_the_vendor
 from tests.lab.scene import FORGET_FAILURES
-from tests.lab.test_routers import Routers, with_the_vendor
 from tests.lab.web import install_service, pid
 
 pytestmark = pytest.mark.thorough

@@ -13,9 +13,8 @@ import yaml
 
 from tests.lab.conftest import BIN, ENVIRONMENT, wait_until
 from tests.lab.inventories import extra
-from tests.lab.standing import EVERYTHING
+from tests.lab.routers import ADDRESSES, EVERYTHING
 from tests.lab.test_interruptions import FAILING_TRIAL
-from tests.lab.test_routers import ADDRESSES
 
 pytestmark = pytest.mark.thorough
 

@@ -8,7 +8,7 @@ import pytest
 
 from tests.lab.conftest import wait_until
 from tests.lab.inventories import extra
-from tests.lab.standing import EVERYTHING
+from tests.lab.routers import EVERYTHING
 
 pytestmark = pytest.mark.thorough
 

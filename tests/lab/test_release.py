@@ -16,8 +16,8 @@ from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.probe import Probe, plan_targets
 from tests.lab.conftest import ROOT, Lab, other, wait_until
 from tests.lab.inventories import extra
+from tests.lab.routers import OURS, Routers, with_the_vendor
 from tests.lab.test_aws import Pair, ask
-from tests.lab.test_routers import OURS, Routers, with_the_vendor
 from tests.lab.web import WANTED, install_service, listening, pid
 from tests.unit.test_released import paths
 

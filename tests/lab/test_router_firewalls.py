@@ -5,7 +5,7 @@ import pytest
 
 from tests.lab.conftest import wait_until
 from tests.lab.leaks import watched
-from tests.lab.test_routers import Routers, with_the_vendor
+from tests.lab.routers import Routers, with_the_vendor
 
 pytestmark = pytest.mark.thorough
 

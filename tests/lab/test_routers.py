@@ -2,101 +2,18 @@
 """Routers for customers, two and three, with each engine. Each test leaves the cluster well."""
 
 import contextlib
-import itertools
-import json
 import random
-import shutil
 
 import pytest
-import yaml
 
-from lab.connections import held
 from lab.probe import Probe, plan_targets
-from tests.lab.conftest import ROOT, Asker, wait_until
+from tests.lab.conftest import Asker, wait_until
 from tests.lab.interruptions import KILLED, killing
 from tests.lab.inventories import as_host, extra
 from tests.lab.moves import slow_cloud
+from tests.lab.routers import ADDRESSES, OURS, Routers, with_the_vendor
 
-ADDRESSES = {
-    "vendor": "172.20.136.20",
-    "customer1": "172.16.1.10",
-    "customer2": "172.16.2.10",
-    "customer3": "172.16.3.10",
-}
 ALL = [(2, "keepalived"), (3, "pacemaker"), (2, "pacemaker"), (3, "keepalived")]
-OURS = (
-    "nft list tables | grep cloudvip; ip route | grep 'metric 7000'; ip xfrm policy; "
-    "pgrep -a conntrackd; pgrep -af 'cloudvi[p] router'"
-)
-
-
-class Routers:
-    def __init__(self, lab, directory, count, engine, checkout=ROOT):
-        self.lab, self.nodes, self.checkout = lab, ["vr1", "vr2", "vr3"][:count], checkout
-        self.inventory = shutil.copytree(checkout / "inventory/lab-customers", directory / "inventory")
-        hosts = self.inventory / "hosts.yml"
-        hosts.write_text("".join(line for line in hosts.read_text().splitlines(True) if count > 2 or "vr3" not in line))
-        self._file = self.inventory / "group_vars/vrouters.yml"
-        # With the profile `fast`, a busy machine makes failovers of its own.
-        self.settings = {**yaml.safe_load(self._file.read_text()), "cloudvip_engine": engine}
-        self.settings["cloudvip_profile"] = "balanced"
-        self.networks = self.settings["cloudvip_vips"][1]["networks"]
-
-    def save(self):
-        self._file.write_text(yaml.safe_dump(self.settings))
-
-    def play(self, playbook, *arguments, checkout=None):
-        self.save()
-        checkout = checkout or self.checkout
-        if checkout != ROOT:
-            self.lab.suit_old_releases()
-        return self.lab.play(str(self.inventory), *arguments, playbook=playbook, checkout=checkout)
-
-    def run(self, playbook, *arguments, checkout=None):
-        play = self.play(playbook, *arguments, checkout=checkout)
-        assert play.returncode == 0, play.story
-        return play
-
-    @property
-    def holder(self):
-        holders = set(self.lab.holders().values())
-        return holders.pop() if len(holders) == 1 else None
-
-    def held(self, count):
-        return held(self.lab.control.status().flows[0], count)
-
-    def status(self, node):
-        return json.loads(self.lab.sh(node, "cloudvip status --json", check=False) or "{}")
-
-    def wait_until_known(self, count, nodes=None):
-        """Wait until these nodes would take over, with so many of the holder's connections."""
-
-        def is_ready(node):
-            said = self.status(node)
-            shared = said.get("connections", {})
-            return said.get("would_take_over") and shared["holder"] == self.holder and (shared["known"] or 0) >= count
-
-        for node in nodes or self.nodes:
-            wait_until(f"{node} to know {count} connections", lambda n=node: is_ready(n), 90)
-
-    def cut_the_power(self):
-        old = self.holder
-        self.lab.control.nemesis("kill", old)
-        wait_until("a takeover", lambda: self.holder not in (old, None))
-        return old
-
-    def reached(self):
-        """Who gets an answer from whom."""
-        found = set()
-        for source, target in itertools.permutations(ADDRESSES, 2):
-            with contextlib.closing(Asker(source)) as asker:
-                if any(asker.ask(ADDRESSES[target], 0.2) for _ in range(2)):
-                    found.add((source, target))
-        return found
-
-
-def with_the_vendor(*customers):
-    return {pair for customer in customers for pair in itertools.permutations(("vendor", customer))}
 
 
 @pytest.fixture(scope="module")

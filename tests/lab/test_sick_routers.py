@@ -10,7 +10,8 @@ import pytest
 from tests.lab.conftest import wait_until
 from tests.lab.inventories import extra
 from tests.lab.leaks import watched
-from tests.lab.standing import EVERYTHING, Cluster
+from tests.lab.routers import EVERYTHING
+from tests.lab.standing import Cluster
 
 pytestmark = pytest.mark.thorough
 
