@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The marker `rotate`: with `--rotation SEED`, only some variants of a thorough test run. See tests/lab/README.md."""
+
+import math
+import zlib
+from collections import defaultdict
+
+import pytest
+
+# Pytest reorders the items by their fixtures, and the choice must not depend on the other files of a run.
+COLLECTED = pytest.StashKey[list]()
+
+
+def pytest_addoption(parser):
+    parser.addoption("--rotation", type=int, metavar="SEED", help="run only this seed's variants (default: all)")
+
+
+def pytest_report_header(config):
+    seed = config.getoption("--rotation")
+    return [] if seed is None else [f"rotation: seed {seed}"]
+
+
+def pytest_itemcollected(item):
+    item.config.stash.setdefault(COLLECTED, []).append(item)
+
+
+def pytest_collection_modifyitems(config, items):
+    present = set(items)
+    candidates = [i for i in config.stash.get(COLLECTED, []) if i in present and i.get_closest_marker("thorough")]
+    seed = config.getoption("--rotation")
+    # The marks are also read without a seed, so that a misspelled parameter fails in every run.
+    dropped = set(candidates) - set(choose(candidates, seed or 0))
+    if seed is not None and dropped:
+        config.hook.pytest_deselected(items=[item for item in items if item in dropped])
+        items[:] = [item for item in items if item not in dropped]
+
+
+def choose(items, seed):
+    """The items that this seed runs."""
+    turns = dict.fromkeys(items, seed)
+    for (scope, _, keep), variants in _choices(items).items():
+        # Each choice is made among the survivors of the earlier ones, so a test never loses all its cases.
+        alive = {item: variant for item, variant in variants.items() if item in turns}
+        groups = defaultdict(list)
+        for item, (group, _) in alive.items():
+            groups[group].append(item)
+        for offset, members in enumerate(groups.values(), zlib.crc32(scope.encode())):
+            values = list(dict.fromkeys(alive[item][1] for item in members))
+            first = (turns[members[0]] + offset) * keep
+            chosen = {values[(first + step) % len(values)] for step in range(keep)}
+            for item in members:
+                if alive[item][1] in chosen:
+                    # Like the next digit of a counter: otherwise two marks would always pair the same values.
+                    turns[item] //= math.ceil(len(values) / keep)
+                else:
+                    del turns[item]
+    return list(turns)
+
+
+def _choices(items):
+    """For each mark, outermost first: item -> (the group in which the item competes, its variant)."""
+    choices, depths = defaultdict(dict), {}
+    for item in items:
+        parameters = item.callspec.params if hasattr(item, "callspec") else {}
+        for node, mark in item.iter_markers_with_node("rotate"):
+            names, pool = mark.args, mark.kwargs.get("pool")
+            scope, depth = node.nodeid.partition("[")[0], len(node.listchain())
+            if bool(names) == bool(pool) or (node is item and not set(names) <= set(parameters)):
+                raise pytest.UsageError(f"{item.nodeid}: rotate needs a pool, or some of {sorted(parameters)}")
+            if pool:
+                variant, scope, depth = (None, scope), item.nodeid.partition("::")[0], 0
+            elif set(names) <= set(parameters):
+                # A mark on a class or a module makes one choice for all its tests, so that they share a cluster.
+                others = [value for name, value in parameters.items() if name not in names and node is item]
+                variant = repr(others), repr([parameters[name] for name in names])
+            else:
+                continue
+            key = scope, pool or names, mark.kwargs.get("keep", 1)
+            choices[key][item], depths[key] = variant, depth
+    return {key: choices[key] for key in sorted(choices, key=depths.get)}
