@@ -37,7 +37,15 @@ def pytest_collection_modifyitems(config, items):
 
 def choose(items, seed):
     """The items that this seed runs."""
-    turns = dict.fromkeys(items, seed)
+    turns = {}
+    for item in items:
+        # A build that is too slow for every run has a turn. Unlike a pool, turns also alternate between files.
+        mark = next((mark.kwargs for mark in item.iter_markers("rotate") if "turn" in mark.kwargs), None)
+        turn, of = (mark["turn"], mark["of"]) if mark else (0, 1)
+        if not 0 <= turn < of:
+            raise pytest.UsageError(f"{item.nodeid}: turn={turn} would never run; the turns of {of} count from 0")
+        if seed % of == turn:
+            turns[item] = seed // of
     for (scope, _, keep), variants in _choices(items).items():
         # Each choice is made among the survivors of the earlier ones, so a test never loses all its cases.
         alive = {item: variant for item, variant in variants.items() if item in turns}
@@ -63,6 +71,8 @@ def _choices(items):
     for item in items:
         parameters = item.callspec.params if hasattr(item, "callspec") else {}
         for node, mark in item.iter_markers_with_node("rotate"):
+            if "turn" in mark.kwargs:
+                continue
             names, pool = mark.args, mark.kwargs.get("pool")
             scope, depth = node.nodeid.partition("[")[0], len(node.listchain())
             if bool(names) == bool(pool) or (node is item and not set(names) <= set(parameters)):

@@ -51,6 +51,13 @@ def test_consecutive_seeds_cover_all_cases_of_combined_marks(pytester):
     assert len(set().union(*runs)) == 16
 
 
+def test_a_test_with_a_turn_runs_only_then_and_with_each_engine_in_time(pytester):
+    text = "@mark.rotate(turn=1, of=2)\n@mark.rotate('engine')\n@engines\ndef test_a(engine): pass"
+    runs = by_seed(pytester, text, range(4))
+    assert list(map(len, runs)) == [0, 1, 0, 1]
+    assert runs[1] != runs[3]
+
+
 def test_the_option_drops_thorough_cases_but_none_of_ci(pytester):
     test = "@mark.rotate('engine')\n@engines\ndef test_a(engine): pass"
     pytester.makepyfile(test_thorough=HEAD + test, test_ci=HEAD.replace("mark.thorough", "") + test)
