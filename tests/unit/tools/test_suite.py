@@ -1,0 +1,82 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A suite passes only if every job has, resumes where it ended, and runs nothing beside a timed job."""
+
+import re
+import sys
+
+import pytest
+
+from tools.source_state import digest
+from tools.suite import workers
+from tools.suite.__main__ import run
+from tools.suite.jobs import Job
+from tools.suite.results import Tests as Counts
+
+
+@pytest.fixture
+def job(tmp_path):
+    """Makes a job of a shell script, which runs in the temporary directory."""
+    return lambda name, script, **how: Job(name, ("sh", "-c", f"cd {tmp_path} && {script}"), **how)
+
+
+def outcomes(capsys):
+    return dict(re.findall(r"^ +([a-z]+) +(passed|failed|not run) ", capsys.readouterr().out, re.MULTILINE))
+
+
+def test_a_second_run_repeats_only_the_jobs_that_have_not_passed(job, tmp_path, capsys):
+    jobs = [job("flawed", "test -e mended"), job("good", "echo ran >> good"), job("last", "true")]
+    assert not run(jobs, tmp_path)
+    assert outcomes(capsys) == {"flawed": "failed", "good": "passed", "last": "passed"}
+    (tmp_path / "mended").touch()
+    assert run(jobs, tmp_path)
+    assert set(outcomes(capsys).values()) == {"passed"}
+    assert (tmp_path / "good").read_text() == "ran\n"
+
+
+def test_an_interrupted_run_keeps_its_results_and_lists_the_rest_as_not_run(job, tmp_path, capsys):
+    jobs = [
+        job("good", "true"),
+        job("stopped", "kill $PPID; exec sleep 60", timed=True),
+        job("late", "true", timed=True),
+    ]
+    assert not run(jobs, tmp_path)
+    assert outcomes(capsys) == {"good": "passed", "stopped": "not run", "late": "not run"}
+    assert run([job("good", "false")], tmp_path)
+
+
+def test_two_jobs_run_side_by_side_and_a_timed_one_after_them(job, tmp_path, monkeypatch):
+    monkeypatch.setattr(workers, "JOB_SECONDS", 20)
+    meet = "touch {0}; until [ -e {1} ]; do sleep 0.01; done; touch {0}.done"
+    timed = job("timed", "test -e a.done -a -e b.done", timed=True)
+    assert run([timed, job("a", meet.format("a", "b")), job("b", meet.format("b", "a"))], tmp_path)
+
+
+def test_a_job_that_hangs_fails(job, tmp_path, monkeypatch, capsys):
+    monkeypatch.setattr(workers, "JOB_SECONDS", 0.1)
+    assert not run([job("hangs", "exec sleep 60")], tmp_path)
+    assert outcomes(capsys) == {"hangs": "failed"}
+
+
+def test_the_warnings_of_a_job_and_the_log_of_a_failure_are_shown(job, tmp_path, capsys):
+    noisy = Job("noisy", (sys.executable, "-c", "import warnings; print('chatter'); warnings.warn('outdated')"))
+    run([noisy, job("flawed", "echo the cause; false")], tmp_path)
+    output = capsys.readouterr().out
+    assert "outdated" in output
+    assert "the cause" in output
+    assert "chatter" not in output
+
+
+def test_the_tests_of_a_job_are_counted(tmp_path):
+    cases = ("", "", "<failure/>", "<error/>", "<skipped/>")
+    report = tmp_path / "junit.xml"
+    report.write_text(f"<testsuite>{''.join(f'<testcase>{case}</testcase>' for case in cases)}</testsuite>")
+    assert Counts.read(report) == (2, 2, 1)
+
+
+def test_the_state_of_the_source_follows_names_and_contents_but_not_caches(tmp_path):
+    states = set()
+    for name, content in (("a.py", "1"), ("a.py", "2"), ("b.py", "2"), ("__pycache__/a.pyc", ""), (".cache/log", "")):
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).write_text(content)
+        states.add(digest(root=tmp_path))
+    assert len(states) == 3
