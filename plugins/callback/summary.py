@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: summary
 type: stdout
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 version_added: "0.1.0"
 short_description: Ansible's usual output, with what a person has to read at its end
 description:
@@ -126,7 +126,7 @@ class CallbackModule(Default):
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         """Store the failure for the end, unless the run ignores it."""
-        _, task, outcome = _parts(result)
+        _host, task, outcome = _parts(result)
         if ignore_errors or _is_rescued(task):
             super().v2_runner_on_failed(result, ignore_errors)
             return
@@ -140,7 +140,7 @@ class CallbackModule(Default):
 
     def v2_runner_item_on_failed(self, result: Any) -> None:
         """Store the failure for the end."""
-        _, task, _ = _parts(result)
+        _host, task, _outcome = _parts(result)
         if task.ignore_errors or _is_rescued(task) or self._display.verbosity:
             super().v2_runner_item_on_failed(result)
         else:
@@ -148,7 +148,7 @@ class CallbackModule(Default):
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
         """Store the failure for the end."""
-        _, task, _ = _parts(result)
+        _host, task, _outcome = _parts(result)
         if task.ignore_unreachable or self._display.verbosity:
             super().v2_runner_on_unreachable(result)
         else:
@@ -168,7 +168,7 @@ class CallbackModule(Default):
         _note(self._failures, "\n".join(parts), "" if task.run_once else host)
 
     def _show_failed(self, result: Any, how: str) -> None:
-        _, task, _ = _parts(result)
+        _host, task, _outcome = _parts(result)
         # Ansible has already printed the message, unless it hides successful tasks.
         if not (self.get_option("display_skipped_hosts") and self.get_option("display_ok_hosts")):
             self._print_task_banner(task)

@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: cloud_record
-  author: The cloudvip authors
+  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: Look up the record of a cloud (internal)
   description:

@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: cluster_history
-  author: The cloudvip authors
+  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: Show what has moved in all clusters, when and why
   description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.

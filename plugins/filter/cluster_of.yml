@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: cluster_of
-  author: The cloudvip authors
+  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.1.0"
   short_description: Return the name of a host's cluster
   description:

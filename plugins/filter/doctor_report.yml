@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: doctor_report
-  author: The cloudvip authors
+  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.1.0"
   short_description: Report what is wrong with a node and how to fix it
   description:

@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: fence_devices
-  author: The cloudvip authors
+  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: Read the fence device of each node (internal)
   description:

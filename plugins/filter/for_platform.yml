@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: for_platform
-  author: The cloudvip authors
+  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: Choose the entry of a table for a platform (internal)
   description:

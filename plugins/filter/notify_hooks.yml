@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: notify_hooks
-  author: The cloudvip authors
+  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: Read the list of those whom a node tells of VIPs that have moved
   description:

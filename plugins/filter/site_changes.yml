@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: site_changes
-  author: The cloudvip authors
+  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: List what only the site playbook can change
   description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.

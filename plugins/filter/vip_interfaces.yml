@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: vip_interfaces
-  author: The cloudvip authors
+  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: List the interfaces on which a node can have VIPs
   description:

@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: vip_model
-  author: The cloudvip authors
+  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.1.0"
   short_description: Check and complete the list of VIPs
   description:

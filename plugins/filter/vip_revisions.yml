@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: vip_revisions
-  author: The cloudvip authors
+  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.1.0"
   short_description: Fingerprint the addresses of each VIP group
   description:

@@ -1,7 +1,7 @@
 ---
 DOCUMENTATION:
   name: without_vips
-  author: The cloudvip authors
+  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: Return the model of a cluster that is to be removed
   description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: template
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 version_added: "0.2.0"
 short_description: Render a template without first copying all variables
 description:

@@ -163,8 +163,7 @@ def serialise(root: ET.Element) -> str:
 def apply(current: ET.Element, request: Request) -> ET.Element:
     """Return the configuration with the requested changes. If its text is equal, there is nothing to do."""
     root = copy.deepcopy(current)
-    configuration = root.find("configuration")
-    assert configuration is not None
+    configuration = _child(root, "configuration")
     if request.properties:
         crm_config = _child(configuration, "crm_config")
         _set_pairs(_set(crm_config, "cluster_property_set", PROPERTIES_ID), _properties(current, request))
@@ -182,7 +181,7 @@ def apply(current: ET.Element, request: Request) -> ET.Element:
         _drop_resource(resources, constraints, resource_id)
     for name in ids(current) - ids(root):
         _cib_groups.forget(configuration, name)
-    _cib_groups.put(configuration, request.around, {resource.id for resource in request.resources})
+    _cib_groups.put(configuration, resources, constraints, request.around, {each.id for each in request.resources})
     for location in request.locations:
         _put_location(constraints, location)
     return root
@@ -357,19 +356,17 @@ def _pairs(parent: Optional[ET.Element]) -> Dict[str, str]:
 
 def contents(root: ET.Element) -> Dict[str, List[Dict[str, Any]]]:
     """Return the resources of a configuration and the elements that refer to them, without any values."""
-    configuration = root.find("configuration")
-    assert configuration is not None
     resources = [
         {
             "id": str(found.get("id")),
             "agent": ":".join(value for value in map(found.get, ("class", "provider", "type")) if value),
         }
-        for found in configuration.iterfind("resources//primitive")
+        for found in root.iterfind("configuration/resources//primitive")
     ]
     references = [
         {"id": str(found.get("id")), "resources": _named(found)}
         for section in ("resources//*[primitive]", "constraints/*", "tags/*")
-        for found in configuration.iterfind(section)
+        for found in root.iterfind(f"configuration/{section}")
     ]
     return {"resources": resources, "references": references}
 

@@ -98,14 +98,13 @@ def outdated(resources: ET.Element, around: Around, requested: Set[str]) -> List
     return [name for name in found if around.prefix and name.startswith(around.prefix) and name not in requested]
 
 
-def put(configuration: ET.Element, around: Around, requested: Set[str]) -> None:
+def put(
+    configuration: ET.Element, resources: ET.Element, constraints: ET.Element, around: Around, requested: Set[str]
+) -> None:
     """Set the groups, constraints and alerts, after the resources.
 
     :param requested: the ids of the requested resources. Others in a group have been added by a person, and stay.
     """
-    resources, constraints = configuration.find("resources"), configuration.find("constraints")
-    assert resources is not None
-    assert constraints is not None
     for group in around.groups:
         _put_group(resources, group, requested)
     wanted = {group.id for group in around.groups}

@@ -14,7 +14,7 @@ from ._peers import ALL_TRAFFIC, PCS
 STAND_IN = "allow-host-ipv6"
 _OPENED = "|".join(
     f'port port="{ports}" protocol="{protocol}"' if ports else f'protocol value="{protocol}"'
-    for protocol, ports, _ in (*ALL_TRAFFIC, PCS)
+    for protocol, ports, _description in (*ALL_TRAFFIC, PCS)
 )
 # Matches the rules of the role for peers. Nobody else puts such rules into that policy.
 _OF_PEERS = re.compile(rf'rule family="ipv[46]" source address="\S+" ({_OPENED}) accept')
@@ -153,7 +153,7 @@ def _zones(listed: str) -> Dict[str, Dict[str, List[str]]]:
         elif line.startswith("\t") and line.strip():
             zones.setdefault(zone, {}).setdefault(setting, []).append(line.strip())
         elif line.strip():
-            setting, _, values = line.strip().partition(":")
+            setting, _colon, values = line.strip().partition(":")
             # A reload puts an interface back into its zone.
             if setting in ("services", "ports", "protocols", "forward-ports", "source-ports", "sources", "masquerade"):
                 zones.setdefault(zone, {})[setting] = values.split()

@@ -241,7 +241,7 @@ def left_to_ocid(run: Run, folder: str = "/etc/oci-utils.conf.d") -> FrozenSet[s
     if not os.path.isdir(folder) or run(["systemctl", "is-active", "ocid.service"]).strip() != "active":
         return frozenset()
     devices = (line.partition(":") for line in run(["nmcli", "--get-values", "DEVICE,STATE", "device"]).splitlines())
-    return frozenset(name for name, _, state in devices if state != "connected")
+    return frozenset(name for name, _colon, state in devices if state != "connected")
 
 
 def way_out(text: str) -> Optional[str]:

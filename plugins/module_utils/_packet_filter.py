@@ -211,15 +211,15 @@ def _edit_chain(text: str, chain: str, rules: Sequence[str]) -> Edit:
     every, end = _filter(lines)
     if end is None:
         return Edit(text, [])
-    chains = {name: [rule for _, rule in numbered] for name, numbered in every.items()}
+    chains = {name: [rule for _number, rule in numbered] for name, numbered in every.items()}
     own = [number for number, rule in every.get(chain, ()) if rule.mine]
     others = [(number, rule) for number, rule in every.get(chain, ()) if not rule.mine]
     is_input = chain.upper().endswith("INPUT")
     limit = next((number for number, rule in others if refuses(rule, chains, is_input)), len(lines))
-    mine = [rule.mine for _, rule in every.get(chain, ()) if rule.mine]
+    mine = [rule.mine for _number, rule in every.get(chain, ()) if rule.mine]
     if mine == [_iptables_rule(rule).mine for rule in rules] and all(number < limit for number in own):
         return Edit(text, [])
-    before = [number for number, _ in others if number < limit]
+    before = [number for number, _rule in others if number < limit]
     place = limit if limit < len(lines) else before[-1] + 1 if before else end
     added = [f"-A {chain} {rule}\n" for rule in rules]
     kept = [(number, line) for number, line in enumerate(lines) if number not in own]
@@ -354,7 +354,7 @@ def plan_nftables(
         new = _nftables_rules(wanted, chain["family"], chain["hook"])
         if not new:
             continue
-        within = {other: [rule for _, rule in entries] for other, entries in rules.get(where, {}).items()}
+        within = {other: [rule for _number, rule in entries] for other, entries in rules.get(where, {}).items()}
         here = within.get(chain["name"], [])
         first = chain["hook"] == "input" or any(refuses(rule, within, False) for rule in here if not rule.mine)
         statements = [f'{name} {rule} comment "{comment}"' for comment, rule in new.items()]

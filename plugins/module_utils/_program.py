@@ -74,8 +74,8 @@ def packed(path: Path) -> Dict[str, str]:
     except (OSError, ValueError, zipfile.BadZipFile):
         return {}
     compiled = [n.partition("/") for n in names if not n.startswith(_SOURCE)]
-    tags = {tag for tag, _, _ in compiled}
-    return {**parts, **{f"{t}/": _bytecode(t, (name for tag, _, name in compiled if tag == t)) for t in tags}}
+    tags = {tag for tag, _slash, _name in compiled}
+    return {**parts, **{f"{t}/": _bytecode(t, (name for tag, _slash, name in compiled if tag == t)) for t in tags}}
 
 
 def pack(path: Path, program: Program) -> bytes:

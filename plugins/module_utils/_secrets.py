@@ -11,8 +11,7 @@ import difflib
 import re
 from typing import Iterator, Mapping, Match
 
-from ._redaction import HIDDEN as HIDDEN
-from ._redaction import SECRET_NAME
+from ._redaction import HIDDEN, SECRET_NAME
 
 # The setting of which only the agent is harmless, and with it those whose values are URLs and command lines.
 _DEVICE = "fence_device"

@@ -21,6 +21,8 @@ UNEXPECTED = "Unexpected"
 _COLLECTION = "ansible_collections/cloudvip/ha/"
 _MOST_CALLERS = 5
 _MOST_CHARACTERS = 1000
+# ansible-test stops a module by raising one of these in AnsibleModule's constructor, and expects to catch it.
+_RAISED_BY_ANSIBLE_TEST = ("AnsibleModuleCallError", "ImporterAnsibleModuleException")
 _HOW_TO_REPORT = (
     "This is a bug in cloudvip. Please report it with this text and the file that playbooks/report.yml writes: "
     "see docs/diagnosis.md#report-a-bug"
@@ -54,6 +56,8 @@ def run_module(main: Callable[[], None]) -> None:
     try:
         main()
     except Exception as error:
+        if type(error).__name__ in _RAISED_BY_ANSIBLE_TEST:
+            raise
         module = _module_of(error)
         message = describe(error, _secret_arguments(module) if module else ())
     else:
@@ -67,7 +71,7 @@ def run_module(main: Callable[[], None]) -> None:
 
 def _module_of(error: BaseException) -> Optional[AnsibleModule]:
     """Return the AnsibleModule that `main` had created when the exception was raised."""
-    values = (value for frame, _ in traceback.walk_tb(error.__traceback__) for value in frame.f_locals.values())
+    values = (value for frame, _line in traceback.walk_tb(error.__traceback__) for value in frame.f_locals.values())
     return next((value for value in values if isinstance(value, AnsibleModule)), None)
 
 

@@ -13,12 +13,13 @@ import re
 import time
 import urllib.error
 import urllib.request
+from types import MappingProxyType
 from typing import Any, Callable, Dict, List, Mapping, Sequence
 
 from ._host import Host
 
 # Version 2 of the service refuses requests without this header, because a forged request cannot set it.
-HEADERS = {"Authorization": "Bearer Oracle"}
+HEADERS = MappingProxyType({"Authorization": "Bearer Oracle"})
 
 # A starting instance may get "not found" and "too many requests" for a moment.
 TRANSIENT = (404, 429, 500, 502, 503, 504)
@@ -63,7 +64,7 @@ class Metadata:
         :raises MetadataError: when the last attempt failed too
         """
         url = f"{self._base}/{path}"
-        attempts = self._retries + 1
+        attempts, problem = self._retries + 1, "no attempt was made"
         for left in reversed(range(attempts)):
             try:
                 request = urllib.request.Request(url, headers=self._headers, method=method)

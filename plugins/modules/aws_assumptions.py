@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: aws_assumptions
 short_description: Try what cloudvip assumes about the API of EC2
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Creates a secondary address or a route for an address that nothing uses, moves it from one node to another, and
     deletes it again. In check mode, it tries nothing.

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: aws_cluster
 short_description: Do a step of the role aws (internal)
 version_added: "0.3.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release. M(cloudvip.ha.cloud_objects) calls it.
 extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.attributes, cloudvip.ha.attributes.cluster]
@@ -48,7 +48,7 @@ def main() -> None:
     module = AnsibleModule(argument_spec=session.argument_spec(**OPTIONS), supports_check_mode=True)
     with reported(module):
         cluster = Cluster.of(module.params["cluster"])
-        vnics = (vnic for _, fact in module.params["cluster"]["nodes"] for vnic in fact["vnics"])
+        vnics = (vnic for _node, fact in module.params["cluster"]["nodes"] for vnic in fact["vnics"])
         files = {vnic["vnic_id"]: vnic.get("address_files", {}) for vnic in vnics}
         provider = AwsProvider(session.Aws(module.params), cluster, files)
         result = carry_out(cluster, provider, module.params["step"], module.check_mode)

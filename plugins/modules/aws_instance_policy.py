@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: aws_instance_policy
 short_description: Permit the nodes of a cluster in AWS to move its addresses
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Puts an inline policy on the role of each instance. It never replaces an instance profile.
   - Instances without a profile get one with a role, both named O(name). These stay if somebody has given the role

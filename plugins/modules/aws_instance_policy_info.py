@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: aws_instance_policy_info
 short_description: Read what the nodes of a cluster in AWS are permitted
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Returns the profiles of instances, and the policy that M(cloudvip.ha.aws_instance_policy) has put on their roles.
 extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.attributes.info]

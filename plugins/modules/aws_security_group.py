@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: aws_security_group
 short_description: Let the nodes of a cluster in AWS talk to each other
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Creates a security group, and adds it to the groups that the interfaces have. So it can only add to what these
     allow.

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: aws_security_group_info
 short_description: Read a security group in AWS
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Returns a group as M(cloudvip.ha.aws_security_group) does.
 extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.attributes.info]

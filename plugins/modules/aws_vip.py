@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: aws_vip
 short_description: Create what leads to the virtual addresses of a cluster in AWS
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - A VIP in the subnet of its interfaces is a secondary private address with a CIDR reservation. A VIP outside of the
     VPC's ranges is a route in each of O(route_tables).

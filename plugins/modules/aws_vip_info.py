@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: aws_vip_info
 short_description: Read what leads to the virtual addresses of a cluster in AWS
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Returns the objects that M(cloudvip.ha.aws_vip) has made for a cluster, and where each leads now.
 extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.attributes.info]

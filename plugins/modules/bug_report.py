@@ -6,7 +6,7 @@ DOCUMENTATION = r"""
 module: bug_report
 short_description: Collect or write the file for a bug report (internal)
 version_added: "0.4.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - The other arguments are the keyword parameters of the step.

@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: check_trial
 short_description: Try health checks on a node (internal)
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the role C(vip_agent); it may change in any release.
   - Brings its own code, so it also works on a node without the program. M(cloudvip.ha.role_step) judges the reports.

@@ -6,7 +6,7 @@ DOCUMENTATION = r"""
 module: cli_plan
 short_description: Plan how the role oci_cli installs Oracle's CLI (internal)
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Checks the role's input and the node, fails with all problems at once, and returns what the role's tasks need.

@@ -6,7 +6,7 @@ DOCUMENTATION = r"""
 module: cloud_objects
 short_description: Do a step of the role of a cloud (internal)
 version_added: "0.3.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Each step plans all objects of a cluster, and fails with all problems before it changes anything. Delegate it to the

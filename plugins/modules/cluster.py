@@ -6,7 +6,7 @@ DOCUMENTATION = r"""
 module: cluster
 short_description: Check a cluster's input and nodes, and build its model (internal)
 version_added: "0.3.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - All steps but the first read the inputs of the role C(node). See C(plugin_utils/_run/cluster.py).

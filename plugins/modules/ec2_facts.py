@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: ec2_facts
 short_description: Read the identity and the network interfaces of a node in AWS
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Asks version 2 of the instance metadata service, and returns the fact that M(cloudvip.ha.vnic_facts) describes.
   - There, C(tenancy_id) is the account, C(compartment_id) the VPC, and C(vnic_id) the ID of a network interface.

@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: elector_info
 short_description: Refuse an elector that is not on the node itself (internal)
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - This module is internal to the collection, and may change in any release.
   - Resolves the host on the node, and fails unless all its addresses are the node's own. It does not connect

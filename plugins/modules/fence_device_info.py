@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: fence_device_info
 short_description: Ask fence devices for the power of their nodes (internal)
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - This module is internal to the collection, and may change in any release.
   - Runs each agent with the action C(status), and gives it the options on its standard input.

@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: files
 short_description: Write all files of a program at once
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Writes many files at once, which is faster than a task with M(ansible.builtin.copy) or M(ansible.builtin.template)
     for each of them.

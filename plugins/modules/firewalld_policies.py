@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: firewalld_policies
 short_description: Load the rules of policies into a running firewalld
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Compares the rules that firewalld has loaded with the text of policies, and changes only the rules that differ. It
     does not write the policies' files.
@@ -137,7 +137,7 @@ class Firewalld:
         """Return what a reload would close or delete."""
         zones = [self.run("firewall-cmd", *kind, "--list-all-zones") for kind in ((), ("--permanent",))]
         found = firewalld.lost(*zones)
-        if int(self.run("firewall-cmd", "--version").split(".")[0]) < _SPARES_IPTABLES:
+        if int(self.run("firewall-cmd", "--version").partition(".")[0]) < _SPARES_IPTABLES:
             saved = self.run("iptables-save", check=False) if self._module.get_bin_path("iptables-save") else ""
             count = sum(line.startswith("-A") for line in saved.splitlines())
             if count:

@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: handover_info
 short_description: Find out what a node serves, and what is starting or stopping on it (internal)
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - This module is internal to the collection's playbooks, and may change in any release. Needs root.
 extends_documentation_fragment: cloudvip.ha.attributes.info

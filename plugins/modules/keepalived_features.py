@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: keepalived_features
 short_description: Find out which keywords the installed keepalived knows
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Lets keepalived test a small configuration with the keywords, and reads which of them it reports as unknown.
   - Touches neither a running keepalived nor its configuration.
@@ -96,7 +96,8 @@ def known(keywords: Sequence[str], output: str) -> List[str]:
 def main() -> None:
     """Run the module."""
     module = AnsibleModule(
-        argument_spec={"keywords": {"type": "list", "elements": "str", "required": True}}, supports_check_mode=True
+        argument_spec={"keywords": {"type": "list", "elements": "str", "required": True, "no_log": False}},
+        supports_check_mode=True,
     )
     program = module.get_bin_path("keepalived")
     if program is None:
@@ -104,7 +105,7 @@ def main() -> None:
 
     def run(*arguments: str) -> str:
         # The exit status does not help: 2.1.5 accepts any configuration, and later releases refuse this one.
-        _, out, err = module.run_command([program, *arguments], environ_update={"LC_ALL": "C"})
+        _rc, out, err = module.run_command([program, *arguments], environ_update={"LC_ALL": "C"})
         return f"{out}{err}".strip()
 
     # The module's own temporary directory would be made in root's home, with a warning.

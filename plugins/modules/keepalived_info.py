@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: keepalived_info
 short_description: Find out whether a node's keepalived is at work, and what it serves (internal)
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - This module is internal to the collection's roles, and may change in any release.
   - Reads the configuration with the files that it includes, and returns none of its passwords. Needs root.

@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: neighbour_info
 short_description: Find out whether other devices in a network have an address
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Asks by ARP, and for IPv6 by neighbour solicitation, on each interface of the node whose subnet holds the address.
   - The requests come from the interface's own address, never from one that can move. So they teach the neighbours

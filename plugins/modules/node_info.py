@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: node_info
 short_description: Find out in one call what on a node needs no change
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Each module takes time to find that it has nothing to do, M(ansible.builtin.package) most of all. With this module's
     answer, a role calls the others only where they may have work.
@@ -239,7 +239,7 @@ def main() -> None:
         path = module.get_bin_path(program)
         if path is None:
             return ""
-        code, output, _ = module.run_command([path, *arguments], expand_user_and_vars=False)
+        code, output, _errors = module.run_command([path, *arguments], expand_user_and_vars=False)
         return "" if code else str(output)
 
     packages: List[str] = []

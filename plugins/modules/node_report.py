@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: node_report
 short_description: Collect a node's part of a bug report, without secrets (internal)
 version_added: "0.4.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Runs commands and reads files. One that fails is a result, not a failure.

@@ -6,7 +6,7 @@ DOCUMENTATION = r"""
 module: node_status
 short_description: Ask a node for its status (internal)
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Runs C(cloudvip status --json). A node that does not answer is a result, not a failure.

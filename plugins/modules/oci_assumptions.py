@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: oci_assumptions
 short_description: Test the assumptions that cloudvip makes about OCI
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Reserves a private IP at a free address, gives it a public IP, moves it between two VNICs, and deletes both again.
   - Does nothing in check mode.
@@ -52,6 +52,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._cloud_errors import reported
 from ..module_utils._oci import session
 from ..module_utils._oci.network import Network
 from ..module_utils._oci.records import RESERVED, Create, PrivateIp
@@ -105,7 +106,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         module.fail_json(msg=f"vnic_ids = {vnic_ids!r}: expected two VNICs")
     if module.check_mode:
         module.exit_json(changed=True)
-    with session.reported(module):
+    with reported(module):
         network = connect(module).network
         subnet_id = network.vnic(vnic_ids[0]).subnet_id
         # The cloud refuses an address that is taken.

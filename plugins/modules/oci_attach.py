@@ -6,7 +6,7 @@ DOCUMENTATION = r"""
 module: oci_attach
 short_description: Attach VNICs, and report the progress (internal)
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Does what M(cloudvip.ha.oci_vnic_attachment) does, which may take minutes, and says meanwhile what it waits for.

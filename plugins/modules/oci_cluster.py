@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: oci_cluster
 short_description: Do a step of the role oci for a cluster (internal)
 version_added: "0.3.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Plans all objects that a cluster has in OCI, and carries out one phase of that plan.
@@ -36,7 +36,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._cloud import provider
 from ..module_utils._cloud.cluster import Cluster
-from ..module_utils._cloud_errors import PlanError
+from ..module_utils._cloud_errors import PlanError, reported
 from ..module_utils._oci import session
 from ..module_utils._oci.cluster import Tenancy
 from ..module_utils._unexpected import run_module
@@ -45,7 +45,7 @@ from ..module_utils._unexpected import run_module
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
     """Run the module."""
     module = AnsibleModule(argument_spec=session.argument_spec(**provider.OPTIONS), supports_check_mode=True)
-    with session.reported(module):
+    with reported(module):
         cluster = Cluster.of(module.params["cluster"])
         tenancy = Tenancy(connect(module), cluster)
         try:

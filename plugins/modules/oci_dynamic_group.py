@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: oci_dynamic_group
 short_description: Manage a dynamic group of instances in OCI
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Creates, changes and deletes a dynamic group of an identity domain.
   - O(state=present) needs exactly one of O(instance_ids), O(member_compartment_id), O(member_tag) and

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: oci_dynamic_group_info
 short_description: Read the dynamic groups of an identity domain in OCI
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Returns the dynamic groups of an identity domain, or one of them, in the form in which
     M(cloudvip.ha.oci_dynamic_group) does.
@@ -75,6 +75,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._cloud_errors import reported
 from ..module_utils._oci import session
 from ..module_utils._oci.dynamic_group import DynamicGroup
 from ..module_utils._oci.item import is_known
@@ -99,7 +100,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         supports_check_mode=True,
     )
     params = module.params
-    with session.reported(module):
+    with reported(module):
         cloud = connect(module)
         store = cloud.identity.dynamic_groups(params["compartment_id"] or cloud.tenancy_id, params["domain"])
         module.exit_json(changed=False, dynamic_groups=[shown(group) for group in read(store, params["name"])])

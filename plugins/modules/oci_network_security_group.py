@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: oci_network_security_group
 short_description: Manage a network security group in OCI
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Creates, changes and deletes a network security group of a VCN, with its rules and its VNICs.
   - A packet passes if a rule in the security lists of the VNIC's subnet, or in one of the VNIC's groups, allows it.

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: oci_network_security_group_info
 short_description: Read the network security groups of a VCN in OCI
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Returns network security groups with their rules and their VNICs, in the form in which
     M(cloudvip.ha.oci_network_security_group) does.
@@ -88,6 +88,7 @@ from collections.abc import Callable
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._cloud.security_group import shown
+from ..module_utils._cloud_errors import reported
 from ..module_utils._oci import session
 from ..module_utils._unexpected import run_module
 
@@ -106,7 +107,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         supports_check_mode=True,
     )
     params = module.params
-    with session.reported(module):
+    with reported(module):
         cloud = connect(module)
         vcn_id = params["vcn_id"] or cloud.network.subnet(params["subnet_id"]).vcn_id
         groups = cloud.security.groups(params["compartment_id"], vcn_id, params["name"])

@@ -6,7 +6,7 @@ DOCUMENTATION = r"""
 module: oci_plan
 short_description: Plan the PODs of a cluster in OCI, or find the permissions that it lacks (internal)
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Delegate it to the controller. Each step needs only some of the options.

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: oci_policy
 short_description: Manage an IAM policy in OCI
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Creates, changes and deletes a policy of a compartment.
   - IAM may not know a new dynamic group yet. The module then tries again until O(timeout) has passed.
@@ -96,6 +96,7 @@ from collections.abc import Callable
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._cloud.steps import settle
+from ..module_utils._cloud_errors import reported
 from ..module_utils._oci import session
 from ..module_utils._oci.named import Request, plan
 from ..module_utils._oci.policy import same_statements
@@ -116,7 +117,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         supports_check_mode=True,
     )
     params = module.params
-    with session.reported(module):
+    with reported(module):
         fields = {"description": params["description"], "statements": params["statements"]}
         request = Request("policy", params["name"], params["state"], fields, {"statements": same_statements})
         cloud = connect(module)

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: oci_policy_info
 short_description: Read the IAM policies of a compartment in OCI, and find missing permissions
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Returns the policies of a compartment, or one of them, in the form in which M(cloudvip.ha.oci_policy) does.
   - Says which of O(needed_permissions) a dynamic group lacks. When IAM refuses an instance, it does not tell which

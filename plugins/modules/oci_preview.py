@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: oci_preview
 short_description: Find out in one call what several modules would change in OCI
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Does what other modules of this collection do in check mode, one after the other, and changes nothing.
   - Each module spends most of its time on loading Oracle's SDK. This one loads it once.
@@ -58,6 +58,7 @@ from functools import cache
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
+from ..module_utils._cloud_errors import reported
 from ..module_utils._oci import session
 from ..module_utils._oci.errors import PlanError
 from ..module_utils._oci.work import (
@@ -94,7 +95,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         opened.network.vnic = cache(opened.network.vnic)  # type: ignore[method-assign]
         return opened
 
-    with session.reported(module):
+    with reported(module):
         problems, tasks = [], {}
         for name, options in module.params["modules"].items():
             if name not in WORK:

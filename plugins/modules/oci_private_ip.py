@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: oci_private_ip
 short_description: Reserve and remove the floating private IPs of a cluster in OCI
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Creates or deletes private IP objects with the lifetime C(RESERVED) at the given addresses.
   - IPv4 addresses are private IPs in OCI, IPv6 addresses are IPv6 objects; this module treats them alike.

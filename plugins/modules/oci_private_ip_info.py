@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: oci_private_ip_info
 short_description: Read the private IPs of a subnet or of VNICs in OCI
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Returns the private IP objects and the IPv6 objects of a subnet or of VNICs, in the form in which
     M(cloudvip.ha.oci_private_ip) does.

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: oci_public_ip
 short_description: Manage the reserved public IPs of private IPs in OCI
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Gives reserved public IPs to private IPs, or deletes them.
   - A public IP belongs to the private IP's object, and follows when that moves to another VNIC.
@@ -116,6 +116,7 @@ from collections.abc import Callable
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._cloud.steps import Plan, settle
+from ..module_utils._cloud_errors import reported
 from ..module_utils._oci import session
 from ..module_utils._oci.public_ip import parse, plan
 from ..module_utils._unexpected import run_module
@@ -140,7 +141,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         supports_check_mode=True,
     )
     compartment_id = module.params["compartment_id"]
-    with session.reported(module):
+    with reported(module):
         requests = parse(module.params["public_ips"], predict=module.check_mode)
         cloud = connect(module)
         network = cloud.network

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: oci_public_ip_info
 short_description: Read the public IPs of a compartment or of private IPs in OCI
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Returns the reserved public IPs of a compartment, or those of private IPs, in the form in which
     M(cloudvip.ha.oci_public_ip) does.
@@ -71,6 +71,7 @@ from collections.abc import Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._cloud_errors import reported
 from ..module_utils._oci import session
 from ..module_utils._unexpected import run_module
 
@@ -87,7 +88,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         supports_check_mode=True,
     )
     params = module.params
-    with session.reported(module):
+    with reported(module):
         network = connect(module).network
         if params["private_ip_ids"] is None:
             found = network.public_ips(params["compartment_id"])

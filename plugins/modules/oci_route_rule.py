@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: oci_route_rule
 short_description: Add, change and remove single rules of a route table in OCI
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Adds, changes and removes rules whose next hop is a private IP.
   - Keeps rules for other destinations, and the order of all rules. Adds new rules at the end.
@@ -95,6 +95,7 @@ from functools import partial
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._cloud.steps import Plan, Step, settle
+from ..module_utils._cloud_errors import reported
 from ..module_utils._oci import session
 from ..module_utils._oci.route_rule import merge, parse, shown
 from ..module_utils._unexpected import run_module
@@ -119,7 +120,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         ),
         supports_check_mode=True,
     )
-    with session.reported(module):
+    with reported(module):
         requests = parse(module.params["rules"], predict=module.check_mode)
         cloud, route_table_id = connect(module), module.params["route_table_id"]
 

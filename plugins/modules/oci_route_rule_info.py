@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: oci_route_rule_info
 short_description: Read the rules of a route table in OCI
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Returns all rules of a route table, whatever their next hop is.
 extends_documentation_fragment: [cloudvip.ha.oci, cloudvip.ha.attributes.info]
@@ -63,6 +63,7 @@ from dataclasses import asdict
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._cloud_errors import reported
 from ..module_utils._oci import session
 from ..module_utils._unexpected import run_module
 
@@ -73,7 +74,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         argument_spec=session.argument_spec(route_table_id={"type": "str", "required": True}),
         supports_check_mode=True,
     )
-    with session.reported(module):
+    with reported(module):
         table = connect(module).routing.route_table(module.params["route_table_id"])
         module.exit_json(changed=False, rules=[asdict(r) for r in table.rules])
 

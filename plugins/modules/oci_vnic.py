@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: oci_vnic
 short_description: Set the source/destination check of VNICs in OCI
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - By default, a VNIC drops packets that are neither from nor to one of its own addresses. The VNICs of a router must
     not.

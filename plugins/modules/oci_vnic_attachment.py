@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: oci_vnic_attachment
 short_description: Attach and detach secondary VNICs of instances in OCI
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Attaches a VNIC to each instance that has none in a subnet, and waits until it is attached. Any VNIC in the subnet
     counts, whatever its name and settings are.
@@ -151,6 +151,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._cloud.steps import Plan, Step, settle
+from ..module_utils._cloud_errors import reported
 from ..module_utils._oci import session
 from ..module_utils._oci.compute import Compute
 from ..module_utils._oci.errors import WaitError
@@ -241,7 +242,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         ),
         supports_check_mode=True,
     )
-    with session.reported(module):
+    with reported(module):
         requests = parse(module.params["attachments"], module.params["cluster"])
         cloud = connect(module)
         compute = cloud.compute

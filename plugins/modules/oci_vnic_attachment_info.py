@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: oci_vnic_attachment_info
 short_description: Read the VNICs of instances in OCI
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Returns the VNICs that are attached to instances. Waits for VNICs that the cloud is just attaching.
 extends_documentation_fragment: [cloudvip.ha.oci, cloudvip.ha.attributes.info]
@@ -77,6 +77,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._cloud_errors import reported
 from ..module_utils._oci import session
 from ..module_utils._oci.item import certain
 from ..module_utils._oci.vnic_attachment import AttachedVnic, cidr_of
@@ -106,7 +107,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
         ),
         supports_check_mode=True,
     )
-    with session.reported(module):
+    with reported(module):
         compute = connect(module).compute
         vnics = {
             instance_id: [

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: openstack_address_pair
 short_description: Permit nodes in OpenStack to use virtual addresses
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Neutron drops the packets that a port sends from an address that is not its own. An allowed address pair on the port
     is the exception for one more address.

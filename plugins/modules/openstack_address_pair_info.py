@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: openstack_address_pair_info
 short_description: Read which addresses the ports of nodes in OpenStack may use
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Returns the ports of nodes with their allowed address pairs, in the form in which
     M(cloudvip.ha.openstack_address_pair) does.

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: openstack_cluster
 short_description: Do a step for all that a cluster has in OpenStack (internal)
 version_added: "0.3.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
 extends_documentation_fragment: [cloudvip.ha.openstack, cloudvip.ha.attributes, cloudvip.ha.attributes.cluster]

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: openstack_credential_info
 short_description: Read the credential with which nodes in OpenStack fence each other
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Returns what a node needs to use an application credential of C(clouds.yaml), with its secret. So set C(no_log) on
     the task.

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: openstack_floating_ip
 short_description: Give virtual addresses in OpenStack a floating IP
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Assigns a floating IP to the port of a VIP, so that the address is reachable from outside, whichever node has it.
   - A floating IP that the VIP already has stays, whoever has assigned it. Otherwise, the module uses the unassigned one

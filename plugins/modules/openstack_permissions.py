@@ -6,7 +6,7 @@ DOCUMENTATION = r"""
 module: openstack_permissions
 short_description: Find out what the nodes of a cluster lack in OpenStack (internal)
 version_added: "0.3.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Delegate it to the controller. It needs no model, so it also works while nodes are down.

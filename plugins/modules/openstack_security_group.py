@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: openstack_security_group
 short_description: Let the nodes of a cluster in OpenStack talk to each other
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Creates, changes and deletes a security group, with its rules and the ports of the nodes in it.
   - A packet passes if a rule of one of the port's groups allows it. So this group can only add to what the others

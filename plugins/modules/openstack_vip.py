@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: openstack_vip
 short_description: Reserve and remove the virtual addresses of a cluster in OpenStack
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Reserves each address with a Neutron port that belongs to no device, so that no instance can get the address.
   - The port does not deliver packets. M(cloudvip.ha.openstack_address_pair) permits the nodes to use the address, and

@@ -9,7 +9,7 @@ DOCUMENTATION = r"""
 module: openstack_vip_info
 short_description: Read the virtual addresses of a cluster in OpenStack
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Returns the ports with which M(cloudvip.ha.openstack_vip) has reserved the addresses of a cluster, and their
     floating IPs.

@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: pacemaker_cib
 short_description: Change a Pacemaker cluster's configuration in one transaction
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Reads the cluster's configuration (CIB), changes it, lets Pacemaker check it, and writes the difference as one
     patch. The cluster sees either all changes or none.
@@ -473,7 +473,7 @@ class Cluster:
         return [] if new == said[-1:] else new
 
     def _check(self, path: str) -> Tuple[int, List[str]]:
-        rc, _, said = self.run("crm_verify", f"--xml-file={path}", "--verbose", good=(0, INVALID))
+        rc, _out, said = self.run("crm_verify", f"--xml-file={path}", "--verbose", good=(0, INVALID))
         return rc, [line.strip() for line in said.splitlines() if line.strip()]
 
     def simulate(self, path: Optional[str] = None, failed: Optional[str] = None) -> str:
@@ -486,7 +486,7 @@ class Cluster:
             return ""
         source = "--live-check" if path is None else f"--xml-file={path}"
         failure = [f"--node-fail={failed}"] if failed else []
-        rc, out, _ = self._module.run_command(
+        rc, out, _errors = self._module.run_command(
             [tool, source, "--simulate", *failure], environ_update={"LC_ALL": "C"}, handle_exceptions=False
         )
         return str(out) if rc == 0 else ""
@@ -495,7 +495,9 @@ class Cluster:
         """Return the patch between the configurations in two files. Empty if they are equal."""
         # Leave out the versions: the cluster increases them with every change of the status, and refuses a patch for an
         # older one.
-        _, patch, _ = self.run("crm_diff", f"--original={before}", f"--new={after}", "--no-version", good=(0, 1))
+        _rc, patch, _errors = self.run(
+            "crm_diff", f"--original={before}", f"--new={after}", "--no-version", good=(0, 1)
+        )
         return patch.strip()
 
     def patch(self, patch: str) -> None:

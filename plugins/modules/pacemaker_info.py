@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: pacemaker_info
 short_description: Read what a node knows about its Pacemaker cluster
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Reads the node's files, and asks a running corosync for its settings. Also works if nothing is installed or running.
   - Returns no secrets, only a hash of the cluster's key. Leaves keys in C(corosync.conf) out.

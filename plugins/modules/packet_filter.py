@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: packet_filter
 short_description: Open iptables, nftables or ufw for the nodes of a cluster
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Adds rules for a cluster's peers to the loaded rules and to the files that are loaded at boot. All other rules
     keep their text and place. The module recognises its own rules by their comment, C(cloudvip).

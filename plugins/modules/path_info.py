@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: path_info
 short_description: Find out how a node reaches the controller, its name servers and the cloud's API (internal)
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Only looks at IPv4. It asks the name servers for O(api_hosts), and sends nothing else.

@@ -6,7 +6,7 @@ DOCUMENTATION = r"""
 module: plan
 short_description: Decide which roles a run plays in each cluster (internal)
 version_added: "0.3.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Run it once, when each node has the result of M(cloudvip.ha.survey) in C(run_survey).

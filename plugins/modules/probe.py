@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: probe
 short_description: Measure for how long addresses do not answer
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - First sends at most eight pings to each address, within a minute, until somebody has written C(seen) into O(file).
     Write that only if the machine that is meant has seen them, which O(listen) finds out there.
@@ -122,7 +122,7 @@ _WAY_OUT = (
 
 def overhear(family: socket.AddressFamily) -> socket.socket:
     """Return a socket that gets every ping that reaches this machine, whomever it is for. Raises PermissionError."""
-    kind, position, protocol, _ = _PACKETS[family]
+    kind, position, protocol, _sender = _PACKETS[family]
     found = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(kind))
     # A router has too many packets to look at each of them here. So the kernel chooses: it loads the byte that says
     # what a packet carries, compares it, and passes on all of the packet or nothing.
@@ -139,7 +139,7 @@ def pinged(packet: bytes, family: socket.AddressFamily, addresses: Sequence[str]
     if data[:1] != bytes([sockets.REQUEST[family]]):
         return
     sender = socket.inet_ntop(family, packet[_PACKETS[family][3]])
-    named = [index for index, _ in sockets.numbers(data, sockets.REQUEST[family], token)]
+    named = [index for index, _number in sockets.numbers(data, sockets.REQUEST[family], token)]
     for index, address in enumerate(addresses):
         # A machine that pings its own address proves nothing.
         if sender != address and (index in named or program.has_signature(data[sockets.HEADER.size :], token, index)):

@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: record
 short_description: Note what a role is about to change on a node, or undo it (internal)
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - This module is internal to the collection, and may change in any release.
   - Keeps a record in C(/var/lib/cloudvip-record) of what was on a node before a role changed it. Only the first note of

@@ -6,7 +6,7 @@ DOCUMENTATION = r"""
 module: refusals
 short_description: Refuse a model that cannot work on a node (internal)
 version_added: "0.3.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Needs root.

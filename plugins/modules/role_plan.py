@@ -6,7 +6,7 @@ DOCUMENTATION = r"""
 module: role_plan
 short_description: Plan a role for a node, and compare the node with what the role declares (internal)
 version_added: "0.3.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Reads the role's inputs, and its variable C(__ROLE_declared). Gathers the facts of the platform if they are missing.

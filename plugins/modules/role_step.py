@@ -6,7 +6,7 @@ DOCUMENTATION = r"""
 module: role_step
 short_description: Try something on a node for a role, or wait for it (internal)
 version_added: "0.3.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - The other arguments are the keyword parameters of the step.

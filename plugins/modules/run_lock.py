@@ -6,7 +6,7 @@ DOCUMENTATION = r"""
 module: run_lock
 short_description: Let one run at a time change a cluster (internal)
 version_added: "0.3.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Run it as root, in a loop that delegates it to each node of a cluster in the order of their names. Check mode needs

@@ -6,7 +6,7 @@ DOCUMENTATION = r"""
 module: shared_addresses
 short_description: Refuse a VIP that two clusters of a run both have (internal)
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Compares the plans that the role of a cloud has registered for the clusters of the play. Run it once for all.

@@ -6,7 +6,7 @@ DOCUMENTATION = r"""
 module: survey
 short_description: Find out which roles have work on a node (internal)
 version_added: "0.3.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Run it as root, after the entry points that M(cloudvip.ha.refusals) has listed.

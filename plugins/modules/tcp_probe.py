@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: tcp_probe
 short_description: Hold TCP connections open, and count those that survive (internal)
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Run it with C(async) on two hosts, first as the server. Each writes C(open) into its O(file) when it is ready, or
@@ -116,7 +116,7 @@ def survivors(connections: Sequence[socket.socket], seconds: float = _PATIENCE) 
             # The first read takes what has piled up.
             waiting.register(connection, selectors.EVENT_READ, 3)
         while waiting.get_map() and time.monotonic() < end:
-            for key, _ in waiting.select(end - time.monotonic()):
+            for key, _events in waiting.select(end - time.monotonic()):
                 waiting.unregister(key.fd)
                 with contextlib.suppress(OSError):
                     if os.read(key.fd, 65536):

@@ -6,7 +6,7 @@ DOCUMENTATION = r"""
 module: templates
 short_description: Render the files that a role declares, and write them in one call (internal)
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Does for a list of templates what M(ansible.builtin.template) does for one, through M(cloudvip.ha.files).

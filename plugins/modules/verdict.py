@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: verdict
 short_description: Say whether clusters serve their VIPs and would fail over (internal)
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection's playbooks; it may change in any release.
   - Judges all clusters of a play by the results of M(cloudvip.ha.node_status). Run it once for the play.

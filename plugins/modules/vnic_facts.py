@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: vnic_facts
 short_description: Read a node's identity and network interfaces
 version_added: "0.1.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - In Oracle Cloud, asks version 2 of the instance metadata service for the node's identity and VNICs.
   - In OpenStack, reads the server's identity from the metadata service, the config drive or the firmware.

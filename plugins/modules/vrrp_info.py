@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 module: vrrp_info
 short_description: Find out on which other hosts a VRRP daemon runs
 version_added: "0.2.0"
-author: The cloudvip authors
+author: The cloudvip authors (!UNKNOWN)
 description:
   - Sends an empty packet of VRRP to each host. A host without a VRRP daemon, such as keepalived, says that it does not
     know the protocol. A daemon ignores the packet.
@@ -72,7 +72,7 @@ def speaks(address: str) -> bool:
         try:
             probe.connect((address, 0))
             # More than once, because a packet may be lost.
-            for _ in range(3):
+            for _attempt in range(3):
                 probe.send(bytes(_SHORTEST))
                 try:
                     probe.recv(1)

@@ -125,7 +125,7 @@ class Action(ActionBase):
         self.variables = task_vars or {}
         try:
             self.variables = with_own_python(self._task, self.variables)
-            _, arguments = self.validate_argument_spec(self.spec())
+            _validation, arguments = self.validate_argument_spec(self.spec())
             result |= self.act(arguments)
         except RefusalError as refusal:
             result |= {"failed": True, "msg": str(refusal)}

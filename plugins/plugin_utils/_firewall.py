@@ -93,7 +93,8 @@ def in_force(stored: str, fact: Mapping[str, Any], node: str) -> Opening:
 
 def _services(traffic: Iterable[Traffic]) -> list[dict[str, str]]:
     return [
-        {"protocol": protocol, **({"ports": ports} if ports else {})} for protocol, ports, _ in dict.fromkeys(traffic)
+        {"protocol": protocol, **({"ports": ports} if ports else {})}
+        for protocol, ports, _description in dict.fromkeys(traffic)
     ]
 
 

@@ -45,7 +45,7 @@ def marked(vpc: Vpc, cluster: str) -> dict[str, Marked]:
         if vpc.tags(key).get(CLUSTER_TAG) == cluster
     }
     for carrier, address, value in marks({**vpc.reservations, **vpc.interfaces}, ADDRESS_TAG):
-        owner, _, origin = value.partition(" ")
+        owner, _space, origin = value.partition(" ")
         if owner == cluster:
             found[address] = Marked(origin, sorted({carrier, *(found[address].carriers if address in found else ())}))
     return found

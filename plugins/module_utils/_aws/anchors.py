@@ -28,7 +28,7 @@ def marked(vpc: Vpc, cluster: str) -> dict[tuple[str, str], str]:
     """Return the anchors of a cluster, by the address of their VIP and their interface."""
     found = {}
     for elastic_ip, interface, anchor in marks(vpc.elastic_ips, ANCHOR_TAG):
-        owner, _, address = vpc.tags(elastic_ip).get(VIP_TAG, "").rpartition("/")
+        owner, _slash, address = vpc.tags(elastic_ip).get(VIP_TAG, "").rpartition("/")
         if owner == f"{vpc.id}/{cluster}":
             found[address, interface] = anchor
     for interface, address, value in marks(vpc.interfaces, ANCHOR_TAG):

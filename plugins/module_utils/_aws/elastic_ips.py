@@ -25,7 +25,7 @@ def marked(vpc: Vpc, cluster: str) -> list[tuple[str, Response]]:
     """Return the Elastic IPs of a cluster, each with the address of its VIP. Those in use come first."""
     ordered = sorted(vpc.elastic_ips.values(), key=lambda each: "AssociationId" not in each)
     tagged = ((tags_of(each).get(VIP_TAG, "").rpartition("/"), each) for each in ordered)
-    return [(address, _whole(each)) for (owner, _, address), each in tagged if owner == f"{vpc.id}/{cluster}"]
+    return [(address, _whole(each)) for (owner, _slash, address), each in tagged if owner == f"{vpc.id}/{cluster}"]
 
 
 def _whole(found: Response) -> Response:
@@ -56,7 +56,7 @@ def _is_on(found: Object, vip: Vip) -> bool:
 def _user(request: Request, vpc: Vpc, found: Object) -> str:
     """Return what an Elastic IP serves, unless that is a VIP of the cluster."""
     private, interface = found.get("PrivateIpAddress"), found.get("NetworkInterfaceId", "")
-    anchored = {(anchor, key) for (_, key), anchor in anchors.marked(vpc, request.cluster).items()}
+    anchored = {(anchor, key) for (_address, key), anchor in anchors.marked(vpc, request.cluster).items()}
     is_vip = private in addresses.marked(vpc, request.cluster) or any(private == vip.address for vip in request.vips)
     if not private or (private, interface) in anchored or (is_vip and request.owns(interface)):
         return ""

@@ -37,7 +37,7 @@ def holders(vpc: Vpc, cluster: str) -> Iterator[str]:
 
 def roles(vpc: Vpc, cluster: str) -> set[str]:
     """Return the roles of a person's to which the cluster has added its policy."""
-    return {role for _, role, value in marks(vpc.interfaces, _ROLE_TAG) if value == cluster}
+    return {role for _interface, role, value in marks(vpc.interfaces, _ROLE_TAG) if value == cluster}
 
 
 def plan_members(

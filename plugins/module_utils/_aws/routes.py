@@ -37,8 +37,8 @@ def marked(vpc: Vpc) -> dict[Route, Marked]:
     """Return the routes of all clusters."""
     found = {}
     for table, destination, value in marks(vpc.tables, ROUTE_TAG):
-        owner, _, origin = value.partition(" ")
-        cluster, _, address = owner.rpartition("/")
+        owner, _space, origin = value.partition(" ")
+        cluster, _slash, address = owner.rpartition("/")
         found[table, destination] = Marked(cluster, address, origin)
     return found
 
@@ -48,7 +48,7 @@ def wanted(request: Request, vpc: Vpc, vip: Vip) -> list[Route]:
     routes = [(route["table"], route["destination"]) for route in vip.routes]
     if vpc.subnet_of(vip):
         return routes
-    tables = request.route_tables or [*map(vpc.table_of, vip.interfaces), *(table for table, _ in routes)]
+    tables = request.route_tables or [*map(vpc.table_of, vip.interfaces), *(table for table, _destination in routes)]
     return list(dict.fromkeys([*((table, f"{vip.address}/32") for table in tables), *routes]))
 
 

@@ -10,11 +10,10 @@ from collections.abc import Iterator
 from typing import Any
 
 from .._cloud_errors import CloudError as AnyCloudError
-from .._cloud_errors import Kind
-from .._cloud_errors import ModuleError as ModuleError
-from .._cloud_errors import PlanError as PlanError
-from .._cloud_errors import WaitError as WaitError
+from .._cloud_errors import Kind, ModuleError, PlanError, WaitError
 from .grants import advice
+
+__all__ = ["PERMISSIONS", "CloudError", "ModuleError", "PlanError", "WaitError", "classify"]
 
 # The permissions for each operation, from Oracle's policy reference for the core services and IAM. The reference does
 # not list the detach; these are the permissions for unassigning in a deletion.

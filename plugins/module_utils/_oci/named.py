@@ -25,17 +25,14 @@ class Record(Protocol):
     @property
     def id(self) -> str:
         """Return its OCID."""
-        ...
 
     @property
     def name(self) -> str:
         """Return its name."""
-        ...
 
     @property
     def fields(self) -> Fields:
         """Return the fields that can be changed."""
-        ...
 
 
 T = TypeVar("T", bound=Record)
@@ -46,31 +43,24 @@ class Store(Protocol[T]):
 
     def all(self) -> list[T]:
         """Return all objects."""
-        ...
 
     def names(self) -> dict[str, str]:
         """Return the names of all objects by OCID. Unlike `all`, this never needs a call for each object."""
-        ...
 
     def find(self, name: str) -> T | None:
         """Return the object with this name."""
-        ...
 
     def latest(self, found: T) -> T:
         """Read an object again, with the ETag that guards its changes."""
-        ...
 
     def create(self, name: str, fields: Fields) -> T:
         """Create an object and wait until it is active."""
-        ...
 
     def update(self, current: T, changes: Fields) -> T:
         """Change some fields, unless somebody else has changed the object since it was read."""
-        ...
 
     def delete(self, current: T) -> None:
         """Delete an object, unless somebody else has changed it since it was read."""
-        ...
 
 
 def description_of(item: Item, name: str) -> str:

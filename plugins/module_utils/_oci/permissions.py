@@ -106,7 +106,7 @@ def statements(
             verb = next(v for v in VERBS if permissions_of(v, resource) >= set(permissions))
             tests = [f"request.permission='{p}'" for p in permissions]
             if permissions is limited:
-                key, _, value = tag.partition("=")
+                key, _equals, value = tag.partition("=")
                 tests.append(f"target.resource.tag.{key}='{value}'")
             condition = f" where {'all' if permissions is limited else 'any'} {{{', '.join(tests)}}}"
             if whole_verbs and resource != "instances":

@@ -14,7 +14,6 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule, env_fallback, missing_required_lib
 
 from .._authorities import accept_plain_authorities
-from .._cloud_errors import reported as reported
 from .._garbage import collect_rarely
 from .._retry import Patience
 from .._secrets import without_lines

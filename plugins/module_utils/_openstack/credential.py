@@ -59,7 +59,7 @@ class Credential:
         if require_access_rules and not access.application_credential_access_rules:
             text = "the credential has no access rules, so the nodes may do all that its user may"
             raise PlanError([f"{text}: {_EXPECTED}. {CREATE}. {_WITHOUT_RULES}"])
-        verify, _ = region.get_requests_verify_args()
+        verify, _certificate = region.get_requests_verify_args()
         if not verify:
             raise PlanError(
                 ["verify = false: expected cacert, a file with the certificate that the nodes are to trust"]

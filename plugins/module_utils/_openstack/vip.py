@@ -154,7 +154,7 @@ class Reservations:
                 plan.problems.append(f"{request}: {problem}")
             else:
                 plan.result[request.address] = result(self._keep(plan, request, port), request.address, self.subnets)
-        refusals = {subnet: self._refusal(subnet) for subnet in {subnet for _, subnet, _ in new}}
+        refusals = {subnet: self._refusal(subnet) for subnet in {subnet for _request, subnet, _port in new}}
         for request, subnet, port in new:
             create = partial(self._create, request, subnet, port)
             plan.steps.append(Step(f"the port of {request.address}", None, port.name, create))

@@ -32,8 +32,8 @@ def message(kind: int, token: bytes, index: int, number: int) -> bytes:
 def numbers(data: bytes, kind: int, token: bytes) -> Iterator[Tuple[int, int]]:
     """Yield the address's index and the ping's number if an ICMP message is of this kind and has the token."""
     body = data[HEADER.size :]
-    if data[:1] == bytes([kind]) and body[: -_NUMBERS.size] == token:
-        yield _NUMBERS.unpack(body[-_NUMBERS.size :])
+    if data[:1] == bytes([kind]) and len(body) == len(token) + _NUMBERS.size and body.startswith(token):
+        yield _NUMBERS.unpack_from(body, len(token))
 
 
 def without_ipv4_header(data: bytes) -> bytes:

@@ -85,7 +85,7 @@ class Record:
                 self._saved = data
         elif self.directory.exists():
             disk.delete(self._file)
-            for directory, _, _ in os.walk(self.directory, topdown=False):
+            for directory, _directories, _files in os.walk(self.directory, topdown=False):
                 # It may hold an original whose place somebody else's file has taken.
                 with suppress(OSError):
                     os.rmdir(directory)

@@ -20,7 +20,7 @@ def bound(group: Mapping[str, Any], node: str) -> list[tuple[Mapping[str, Any], 
 
 def vip_interfaces(model: Model, node: str) -> list[str]:
     """Return the interfaces on which a node can have VIPs."""
-    return sorted({binding["interface"] for group in model["groups"] for _, binding in bound(group, node)})
+    return sorted({binding["interface"] for group in model["groups"] for _vip, binding in bound(group, node)})
 
 
 def configured_interfaces(

@@ -50,7 +50,7 @@ def of_node(model: Model, node: str, vnics: Vnics) -> dict[str, Any]:
         "port": CONNTRACKD_PORTS[0],
         "last_port": CONNTRACKD_PORTS[-1],
     }
-    subnets = [subnet for subnet, _ in _subnets(model, node, vnics)]
+    subnets = [subnet for subnet, _interface in _subnets(model, node, vnics)]
     aliases = [
         {"vip": alias["vip"], "address": alias["addresses"][node], "inside": alias["inside"]}
         for alias in model["routing"].get("aliases", ())

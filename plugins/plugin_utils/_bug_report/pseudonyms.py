@@ -125,11 +125,11 @@ class Pseudonyms:
         return self._name("name", part)
 
     def _hostname(self, text: str) -> str:
-        prefix, _, address = text.partition("-")
+        prefix, _dash, address = text.partition("-")
         return f"{prefix}-{self._address(address.replace('-', '.')).replace('.', '-')}"
 
     def _variable(self, text: str) -> str:
-        kind, _, value = text.partition("_")
+        kind, _underscore, value = text.partition("_")
         usual = ":".join(re.findall("..", value)) if kind == "$mac" else value.replace("_", ".").replace("x", ":")
         return f"{kind}_{self.replace(usual)}"
 

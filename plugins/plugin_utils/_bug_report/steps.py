@@ -147,7 +147,7 @@ def _clusters(task: Action) -> list[contents.Cluster]:
         name = "(none)"
         # `check_inventory` says why a host has no cluster.
         with contextlib.suppress(ModelError):
-            name, _ = nodes_of(host, task.hostvars, groups)
+            name, _nodes = nodes_of(host, task.hostvars, groups)
         members.setdefault(name, []).append(host)
     return [
         _cluster(name, {node: task.hostvars[node] for node in nodes})

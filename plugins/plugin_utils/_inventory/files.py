@@ -132,10 +132,10 @@ def _no_yaml(path: str, hosts: bool) -> Iterator[str]:
 
 def _host_names(groups: yaml.Node | None) -> Iterator[yaml.Node]:
     """Find the names of the hosts in these groups and in their children."""
-    for _, group in _pairs(groups):
+    for _name, group in _pairs(groups):
         for key, part in _pairs(group):
             if key.value == "hosts":
-                yield from (name for name, _ in _pairs(part))
+                yield from (name for name, _value in _pairs(part))
             elif key.value == "children":
                 yield from _host_names(part)
 

@@ -62,7 +62,7 @@ def _parse_address(host: str, value: object, variable: str, problems: Problems) 
         problems.add(variable, value, expectation)
         return None
     if isinstance(address, IPv6Address) and address.scope_id:
-        plain, _, scope = str(address).partition("%")
+        plain, _percent, scope = str(address).partition("%")
         problems.add(variable, value, f"an address alone; write address: {plain} and interface: {scope}")
         return None
     return address

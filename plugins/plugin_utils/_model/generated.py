@@ -16,7 +16,7 @@ from .addresses import read_address
 
 def combine(generated: Entries, own: Entries) -> Entries:
     """Return the entries of both lists. An own entry replaces a generated one with the same name or address."""
-    taken = {key for _, entry in own for key in _identities(entry)}
+    taken = {key for _label, entry in own for key in _identities(entry)}
     return [*((label, entry) for label, entry in generated if taken.isdisjoint(_identities(entry))), *own]
 
 
@@ -24,5 +24,5 @@ def _identities(entry: object) -> list[object]:
     if not isinstance(entry, Mapping):
         return []
     # `parse_vip` reports an invalid address.
-    address, _ = read_address(entry, "", Problems())
+    address, _prefix_length = read_address(entry, "", Problems())
     return [key for key in (str(entry.get("name", "")), address) if key]

@@ -222,7 +222,7 @@ def check_capacity(
             for node, port in bindings[vip.name].items():
                 key = node, port, vip.address.version
                 held[key] = held.get(key, 0) + 1
-    for (_, port, version), count in held.items():
+    for (_node, port, version), count in held.items():
         most = cloud.most_vips.get(version, count) if cloud else count
         if count > most:
             subnet = port.subnet if version == 4 else port.ipv6_subnet

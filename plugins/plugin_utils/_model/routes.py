@@ -94,7 +94,7 @@ def _parse_route(entry: object, label: str, beginning: str, problems: Problems) 
 
 
 def parse_destination(value: object, variable: str, problems: Problems) -> IPv4Network | None:
-    address, slash, _ = str(value).partition("/")
+    address, slash, _length = str(value).partition("/")
     try:
         network = IPv4Network(str(value), strict=False)
     except ValueError:

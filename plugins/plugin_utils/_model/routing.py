@@ -48,7 +48,7 @@ def routing_of(
             "isolated": vip.behind.isolated,
             "networks": [
                 {"name": name, "destination": str(destination), **({"via": str(via)} if via else {})}
-                for _, name, destination, via in vip.behind.networks
+                for _label, name, destination, via in vip.behind.networks
             ],
         }
         for vip in special

@@ -178,7 +178,7 @@ def drill_result(
 
     def taken(at: float) -> float:
         """Return when a node had the group that says so at this time: it answers a moment before."""
-        ends = [stop for outages in measured["outages"].values() for _, stop in outages if stop is not None]
+        ends = [stop for outages in measured["outages"].values() for _start, stop in outages if stop is not None]
         return max((stop for stop in ends if at - 1 < stop <= at), default=at)
 
     lines = sorted(line for host in hosts for line in _lines(host, hostvars[host].get(journals) or {}))
@@ -186,9 +186,9 @@ def drill_result(
     claimed = re.compile(rf"operation=claim group={re.escape(group)} outcome=success")
     holders = [
         (-2000.0, plan["holder"]),
-        *((ms(taken(at)), host) for at, host, _, text in lines if claimed.match(text)),
+        *((ms(taken(at)), host) for at, host, _source, text in lines if claimed.match(text)),
     ]
-    ends = [*(at for at, _ in holders[1:]), end]
+    ends = [*(at for at, _host in holders[1:]), end]
     held = tuple(pages.Held(host, start, until) for (start, host), until in zip(holders, ends, strict=True))
     cluster = _cluster(hosts, hostvars, answers)
     problems = [f"{host} does not answer" for host in cluster.silent]

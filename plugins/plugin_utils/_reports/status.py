@@ -23,7 +23,7 @@ def cluster_status(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any
     """The lines of a table of all VIPs, and below it what is not well."""
     clusters: dict[str, Cluster] = {}
     for host in hosts:
-        name, _ = nodes_of(host, hostvars, hostvars[host].get("groups", {}))
+        name, _nodes = nodes_of(host, hostvars, hostvars[host].get("groups", {}))
         cluster = clusters.setdefault(name, Cluster(name, []))
         cluster.nodes.append(host)
         cluster.take(host, hostvars[host].get(answers) or {})

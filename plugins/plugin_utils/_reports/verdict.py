@@ -185,9 +185,9 @@ def _outdated_holder(cluster: Cluster, address: str) -> str:
     """Return the node that holds the group of an address without knowing the address, or an empty text."""
     groups = [(node, *each) for node, status in cluster.statuses.items() for each in status["groups"].items()]
     knowing = {(node, name) for node, name, group in groups if any(v["address"] == address for v in group["vips"])}
-    names = {name for _, name in knowing}
+    names = {name for _node, name in knowing}
     holders = (node for node, name, group in groups if name in names and group.get("claimed"))
-    return next((node for node in holders if node not in {other for other, _ in knowing}), "")
+    return next((node for node in holders if node not in {other for other, _name in knowing}), "")
 
 
 def _remedy_for_nobody(cluster: Cluster) -> str:

@@ -67,7 +67,7 @@ class Firewall(Role):
         units = [*(engine.units[0] for engine in ENGINES.values() if engine.traffic), _FIREWALLD]
         script = 'systemctl is-active "$@"; echo; test ! -e "$0" || cat "$0"'
         answer = self.task.command(["sh", "-c", script, self.internal("opening_path"), *units])
-        states, _, stored = answer["stdout"].partition("\n\n")
+        states, _blank_line, stored = answer["stdout"].partition("\n\n")
         if len(states.split()) != len(units):
             raise RefusalError(f"systemctl does not say whether the engines run: {answer['stderr']}")
         return dict(zip(units, states.split(), strict=True)), stored

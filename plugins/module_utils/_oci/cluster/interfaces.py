@@ -127,7 +127,7 @@ def _let_vnic_go(todo: Plan, seen: Survey, vnic: Vnic) -> bool:
             "state: absent into cloudvip_pods for one run."
         )
         return False
-    carried = [p for (key, _), p in seen.private_ips.items() if key == vnic.subnet_id and p.vnic_id == vnic.id]
+    carried = [p for (key, _address), p in seen.private_ips.items() if key == vnic.subnet_id and p.vnic_id == vnic.id]
     secondary = [p for p in carried if not p.is_primary]
     leaving = {key for key, p in seen.own.items() if (p.subnet_id, p.address) in seen.requests and mark_of(p.tags)}
     own_ips = {p.id for p in carried if p.is_primary}

@@ -21,7 +21,7 @@ _LONGEST_DESCRIPTION = 255
 def plan(seen: Survey) -> Plan:
     """Return the plan."""
     todo, rules = Plan(), {(rule.table_id, rule.destination): rule for rule in seen.routes}
-    listed = {table for table, _ in rules}
+    listed = {table for table, _destination in rules}
     for vip in seen.cluster.vips:
         for table in dict.fromkeys(route.table for route in vip.routes if route.table not in listed):
             listed.add(table)

@@ -12,6 +12,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..._cloud.steps import Plan, Settled, settle
+from ..._cloud_errors import reported
 from .. import session
 
 
@@ -53,6 +54,6 @@ class Work:
 def main(work: Work, connect: Callable[[AnsibleModule], session.Cloud]) -> None:
     """Run a module."""
     module = AnsibleModule(argument_spec=session.argument_spec(**work.options), supports_check_mode=True, **work.rules)
-    with session.reported(module):
+    with reported(module):
         task = Task(module.params, module.check_mode, lambda: connect(module), module.warn)
         module.exit_json(**work.run(task))

@@ -22,7 +22,7 @@ from . import Task, Work
 
 _MEMBERS = ("instance_ids", "member_compartment_id", "member_tag", "matching_rule")
 
-_TAG = {name: {"type": "str", "required": True} for name in ("namespace", "key", "value")}
+_TAG = {name: {"type": "str", "required": True, "no_log": False} for name in ("namespace", "key", "value")}
 
 
 def rule_of(params: Mapping[str, Any]) -> str:

@@ -20,7 +20,7 @@ def names_of(group: str | None) -> Collection[str]:
     """Return the names by which statements may refer to a dynamic group, besides its OCID."""
     if group is None:
         return ()
-    domain, _, name = group.rpartition("/")
+    domain, _slash, name = group.rpartition("/")
     return (name, f"{DEFAULT_DOMAIN}/{name}") if is_default(domain or None) else (group,)
 
 

@@ -39,7 +39,7 @@ def corosync_ids(
                 f"corosync.conf of {member} has the nodes {sorted(known)}: expected {member} among them. "
                 f"If it has been renamed, give it its name back. {RESIGN} if it is the copy of another node"
             )
-        for name, (_, number, address) in known.items():
+        for name, (_name, number, address) in known.items():
             if address != wanted.get(name, address) == own.get(name, wanted.get(name)):
                 # Of the machine that had the name before.
                 names.setdefault(number, name)

@@ -52,7 +52,7 @@ def _listening(local: Set[str], port: int) -> Set[str]:
     for table, family in (("tcp", socket.AF_INET), ("tcp6", socket.AF_INET6)) if local else ():
         with contextlib.suppress(OSError), open(f"/proc/net/{table}", encoding="ascii") as stream:
             for row in (line.split() for line in list(stream)[1:]):
-                host, _, number = row[1].partition(":")
+                host, _colon, number = row[1].partition(":")
                 if row[3] == _LISTEN and int(number, 16) == port:
                     words = [int(host[at : at + 8], 16) for at in range(0, len(host), 8)]
                     bound = socket.inet_ntop(family, struct.pack(f"={len(words)}I", *words))
@@ -73,7 +73,7 @@ def _open_files(pid: str) -> Set[str]:
 def _unit(pid: str) -> str:
     with contextlib.suppress(OSError), open(f"/proc/{pid}/cgroup", encoding="utf-8") as stream:
         for line in stream:
-            _, controller, path = line.strip().split(":", 2)
+            _hierarchy, controller, path = line.strip().split(":", 2)
             services = [part for part in path.split("/") if part.endswith(".service")]
             if services and controller in ("", "name=systemd"):
                 return services[-1][: -len(".service")]

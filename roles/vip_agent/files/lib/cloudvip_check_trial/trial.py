@@ -99,7 +99,7 @@ class Trial:
             Unit(unit, _CHANGE, self._run).do("stop")
         # A check that fails once by chance is not to refuse a run.
         broken = [check for check in self._checks if check.name not in before]
-        for _ in range(2):
+        for _attempt in range(2):
             reasons = checks.failing_later(broken)
             broken = [check for check in broken if check.name in reasons]
         return {"stopped": stop, "broken": reasons}

@@ -204,7 +204,7 @@ def _claim(observations: Sequence[Observation]) -> Decision:
     wanted = [s for s in observations if s.wanted]
     refused = tuple((s.vip, _link_fault(s)) for s in wanted if _link_fault(s))
     if refused:
-        return Decision(Outcome.FAILED, "; ".join(reason for _, reason in refused), refused=refused)
+        return Decision(Outcome.FAILED, "; ".join(reason for _vip, reason in refused), refused=refused)
     return Decision(
         Outcome.SUCCESS,
         # Every address is assigned, wherever the cloud has it: one PUT is cheaper than asking first, and idempotent.

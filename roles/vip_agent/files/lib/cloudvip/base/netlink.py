@@ -4,11 +4,12 @@
 import contextlib
 import select
 import socket
+from types import MappingProxyType
 from typing import List, Mapping
 
 NETLINK_NETFILTER = 12
 # The news of links, of IPv4's addresses, routes, rules and settings, and those of nftables.
-_GROUPS = {socket.NETLINK_ROUTE: 0x1 | 0x10 | 0x40 | 0x80 | 0x800000, NETLINK_NETFILTER: 0x40}
+_GROUPS = MappingProxyType({socket.NETLINK_ROUTE: 0x1 | 0x10 | 0x40 | 0x80 | 0x800000, NETLINK_NETFILTER: 0x40})
 # Only the events of IPv4 addresses.
 ADDRESSES: Mapping[int, int] = {socket.NETLINK_ROUTE: 0x10}
 

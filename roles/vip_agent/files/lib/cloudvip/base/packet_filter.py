@@ -225,7 +225,7 @@ def _iptables(program: str, text: str, packet: Packet) -> Iterator[Filter]:
                 chains[name] = []
                 policy = word if name == packet.hook.upper() else policy
             elif line.startswith("-A"):
-                _, name, *words = shlex.split(line)
+                _flag, name, *words = shlex.split(line)
                 chains[name].append(_iptables_rule(words, packet))
         if policy:
             yield Filter(program, table.split()[0], packet.hook.upper(), _VERDICTS[policy], chains)

@@ -116,7 +116,7 @@ def _run_with_spawn(argv: Sequence[str], timeout: float) -> Tuple[Optional[int],
             if not ready:
                 os.kill(child, signal.SIGKILL)
                 return None, b"", b""
-            for end_of_pipe, _ in ready:
+            for end_of_pipe, _events in ready:
                 part = os.read(end_of_pipe, _PIPE)
                 received[end_of_pipe] += part
                 if not part:

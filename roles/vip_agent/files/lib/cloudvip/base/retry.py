@@ -42,7 +42,7 @@ def at_once(work: Callable[[_T], None], items: Sequence[_T], deadline: Deadline)
             except Exception as error:
                 crashes.append(crash.report(error))
 
-    for thread in [crash.start_thread(run) for _ in range(min(_POOL, len(items)))]:
+    for thread in [crash.start_thread(run) for _number in range(min(_POOL, len(items)))]:
         thread.join(max(0.0, deadline.remaining()))
     return crashes[0] if crashes else ""
 

@@ -88,7 +88,7 @@ def parse(data: bytes, ended: bool) -> Optional[Response]:
         if not first.startswith("HTTP/1.") or " " not in first:
             raise ValueError("the answer is not HTTP")
         status = int(first.split(" ")[1])
-    headers = {name.strip().lower(): value.strip() for name, _, value in (line.partition(":") for line in lines)}
+    headers = {name.strip().lower(): value.strip() for name, _colon, value in (line.partition(":") for line in lines)}
     body: Optional[bytes] = rest if ended else None
     if headers.get("transfer-encoding", "").lower() == "chunked":
         body = _chunks(rest)

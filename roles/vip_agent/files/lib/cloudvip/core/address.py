@@ -90,7 +90,7 @@ def is_abandoned(driver: Driver, vips: Sequence[Vip], clock: Clock) -> bool:
     """
     if not all(vip.primary for vip in vips):
         return False
-    places = (place for _ in range(_PROBES) for place in driver.locate(vips, Deadline(clock, _SECONDS)).values())
+    places = (place for _probe in range(_PROBES) for place in driver.locate(vips, Deadline(clock, _SECONDS)).values())
     return all(place.presence is Presence.HERE and not place.contested and not place.rival for place in places)
 
 

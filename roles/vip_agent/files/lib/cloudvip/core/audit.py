@@ -178,7 +178,7 @@ class _Repair:
         """Name the VIPs that are elsewhere and have reached the limit of attempts; empty if there are none."""
         addresses = [
             address
-            for address, (count, _) in sorted(self._counts.items())
+            for address, (count, _last) in sorted(self._counts.items())
             if count >= RECLAIMS and address in not_again and address in self._taken(answer)
         ]
         return f"gave up taking back {', '.join(addresses)} after {RECLAIMS} attempts" if addresses else ""

@@ -455,7 +455,7 @@ class Mover:
         asked = decision.assign + again
         unmoved = self.move(decision._replace(assign=asked), interfaces, config, deadline, may_send, fields)
         gone = [vip for vip in decision.assign if vip.address in unmoved.failed]
-        left_out = {vip.address for vip in gone} | {vip.address for vip, _ in decision.refused}
+        left_out = {vip.address for vip in gone} | {vip.address for vip, _reason in decision.refused}
         pending = {**{vip.address: reason for vip, reason in decision.refused}, **unmoved.failed, **unmoved.missing}
         # What is not claimed goes off again. Only when all is as it should be the new claim is written: until then the
         # old one and the configuration together name every address that a release has to look for.

@@ -62,12 +62,12 @@ class VerdictChannel:
 def parse_reply(data: Any) -> Optional[Reply]:
     """Rebuild a Reply from decoded JSON; None if that is damaged. Fields of later versions are ignored."""
     try:
-        answered, reasons, pending, *_ = data
+        answered, reasons, pending, *_newer_fields = data
         return Reply(
             tuple(map(str, answered)),
             tuple(
                 Reason(str(text), str(remedy), bool(temporary), str(kind), tuple(map(str, groups)))
-                for text, remedy, temporary, kind, groups, *_ in reasons
+                for text, remedy, temporary, kind, groups, *_newer_fields in reasons
             ),
             tuple(map(str, pending)),
         )

@@ -24,7 +24,7 @@ def connections(mover: Mover, config: Config) -> Optional[Dict[str, Any]]:
     noted = mover.state.read(REPORT) or {}
     is_fresh = 0 <= mover.clock.monotonic() - noted.get("at", -_OLDEST) < _OLDEST
     found = {key: noted.get(key) if is_fresh else None for key in ("holder", "known", "of_holder", "commit_seconds")}
-    units = " ".join(["cloudvip-sync", *(f"cloudvip-conntrackd@{name}" for name, _ in sync.peers)])
+    units = " ".join(["cloudvip-sync", *(f"cloudvip-conntrackd@{name}" for name, _address in sync.peers)])
     problem, remedy = "", f"systemctl restart {units}; journalctl -n 20 -u cloudvip-sync -u 'cloudvip-conntrackd@*'"
     unknown = _why_unknown(mover, noted, is_fresh)
     if unknown:

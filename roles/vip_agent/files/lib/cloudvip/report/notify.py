@@ -116,7 +116,7 @@ class Sender:
     def _post(self, url: str, event: Mapping[str, Any]) -> None:
         from cloudvip.base.proxy import post
 
-        server, _, target = _split(url)
+        server, _host, target = _split(url)
         # Slack and Mattermost show the text and pass over the rest.
         body = json.dumps(dict(event, text=sentence(dict(event)))).encode("ascii")
         headers = {"content-type": "application/json", "content-length": str(len(body))}

@@ -81,7 +81,7 @@ class Comparison:
 
         newest: the groups of each peer with the newest generation, and the names of those that it holds.
         """
-        staying = {address for groups, _ in newest for address in groups.get(name, ())}
+        staying = {address for groups, _held in newest for address in groups.get(name, ())}
         served = {address for groups, held in newest for each in held for address in groups.get(each, ())}
         kept = staying | (self._claimed(name) - served)
         return [address for address in self._addresses[name] if address not in kept]

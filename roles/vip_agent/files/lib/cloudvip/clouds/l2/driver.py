@@ -197,7 +197,7 @@ class L2(Driver):
         for vip in vips:
             # An IPv6 address is sent from, so it alone may fail.
             links.setdefault((vip.interface, vip.mac, vip.address * vip.ipv6), []).append(vip.address)
-        for (interface, mac, _), addresses in links.items():
+        for (interface, mac, _source), addresses in links.items():
             try:
                 announce(interface, mac, addresses, self._router)
             except PermissionError:

@@ -55,10 +55,10 @@ class Nova(Instances):
         self._token = ""
         self._tasks: Set[str] = set()
 
-    def state(self, server_id: str, deadline: Deadline) -> str:
+    def state(self, instance_id: str, deadline: Deadline) -> str:
         """Show the server."""
-        answer: Any = self._send("GET", server_id, "", b"", deadline).json()
-        if required(answer, _SHOW, "server.id") != server_id:
+        answer: Any = self._send("GET", instance_id, "", b"", deadline).json()
+        if required(answer, _SHOW, "server.id") != instance_id:
             raise CloudError(ErrorKind.RETRYABLE, f"{_SHOW}: the answer is about another server")
         # Null means that there is no task. Without the field, a server that is starting would look switched off.
         if _TASK not in answer["server"]:
@@ -72,20 +72,22 @@ class Nova(Instances):
         """Only a status can be unknown: any task means that the server is not off."""
         return "" if state in _STATUSES or state in self._tasks else f"server.status in the response to {_SHOW}"
 
-    def act(self, server_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None) -> str:
+    def act(
+        self, instance_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
+    ) -> str:
         """Post an action."""
-        self._send("POST", server_id, "/action", json.dumps({action: None}).encode("ascii"), deadline, may_send)
+        self._send("POST", instance_id, "/action", json.dumps({action: None}).encode("ascii"), deadline, may_send)
         return "accepted"
 
-    def ask_to_stop(self, server_id: str, deadline: Deadline) -> None:
+    def ask_to_stop(self, instance_id: str, deadline: Deadline) -> None:
         """Try a start, which needs the same permission. Nova refuses it for a running server, or changes nothing."""
         try:
-            self.act(server_id, "os-start", deadline)
+            self.act(instance_id, "os-start", deadline)
         except CloudError as error:
             if error.kind is not ErrorKind.CONFLICT:
                 raise
             if "locked" in str(error):
-                text = f"{error}; only an administrator can stop it: openstack server unlock {server_id}"
+                text = f"{error}; only an administrator can stop it: openstack server unlock {instance_id}"
                 raise CloudError(ErrorKind.FATAL, text) from error
 
     def refused(self, subject: str, error: CloudError) -> Optional[Finding]:
@@ -100,11 +102,11 @@ class Nova(Instances):
             return failure(subject, str(error), remedy)
         return failure(subject, str(error), "create the credential again, as docs/fencing.md says; run the playbook")
 
-    def advice(self, server_id: str, state: str) -> str:
+    def advice(self, instance_id: str, state: str) -> str:
         """For a status in which Nova stops no server, and for a task that only the server's hypervisor can end."""
         confirm = "make sure that the server is off, and then: stonith_admin --confirm NODE"
         if state in _UNSTOPPABLE:
-            return f"Nova only stops it after: openstack server {_UNSTOPPABLE[state]} {server_id}"
+            return f"Nova only stops it after: openstack server {_UNSTOPPABLE[state]} {instance_id}"
         if state == "powering-off":
             return f"if that lasts for minutes, its hypervisor may be down: have the operator evacuate it, or {confirm}"
         return ""
@@ -112,14 +114,14 @@ class Nova(Instances):
     def _send(
         self,
         method: str,
-        server_id: str,
+        instance_id: str,
         path: str,
         body: bytes,
         deadline: Deadline,
         may_send: Optional[Callable[[], str]] = None,
     ) -> Response:
         """Call Nova, with another token if it refuses the first. Raises CloudError."""
-        what, target = f"{method} /servers/{server_id}{path}", f"/servers/{server_id}{path}"
+        what, target = f"{method} /servers/{instance_id}{path}", f"/servers/{instance_id}{path}"
         for is_new in (not self._token, True):
             if is_new:
                 self._token = self._authenticate(deadline)

@@ -35,7 +35,7 @@ class Conntrackd:
         found = re.findall(r"(?:current active connections|connections (?:created|updated)):\s+(\d+)", self._run("-s"))
         if len(found) != 6:
             raise process.ProcessError("the statistics of conntrackd are not understood")
-        own, _, _, cached, created, updated = map(int, found)
+        own, _own_created, _own_updated, cached, created, updated = map(int, found)
         return Counts(own, cached, created + updated)
 
     def commit(self) -> None:

@@ -129,7 +129,7 @@ def _rename(chains: Chains, alias: Alias, interface: str) -> None:
 
 def _protect(chains: Chains, sync: Sync, interfaces: Sequence[Interface]) -> None:
     """conntrackd believes whoever reaches its port, and a customer can forge the address of a node."""
-    ports, peers = f"udp dport {sync.port}-{sync.last_port}", _set(address for _, address in sync.peers)
+    ports, peers = f"udp dport {sync.port}-{sync.last_port}", _set(address for _peer, address in sync.peers)
     # Without a rule about connections, the kernel would track none.
     chains["input"] += [
         f'iifname "{interface.name}" ip saddr {peers} {ports} ct state != invalid accept'

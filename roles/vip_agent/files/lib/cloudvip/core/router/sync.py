@@ -61,7 +61,7 @@ class Synchronizer:
         self._mover = mover
         self._sync = sync
         self._send = send
-        self._daemons = {name: daemon(name) for name, _ in sync.peers}
+        self._daemons = {name: daemon(name) for name, _address in sync.peers}
         self._heard: Dict[str, Heard] = {}
         # By peer: why its daemon has failed in this round, or why its state is unknown.
         self._problems: Dict[str, str] = {}
@@ -266,7 +266,7 @@ def serve(mover: Mover, sync: Sync) -> NoReturn:
             os.read(changes, 65536)
         with contextlib.suppress(OSError):
             while True:
-                message, (address, _) = channel.recvfrom(512)
+                message, (address, _port) = channel.recvfrom(512)
                 synchronizer.hear(message, address)
 
 

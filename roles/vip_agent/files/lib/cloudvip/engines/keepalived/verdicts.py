@@ -45,8 +45,8 @@ class VerdictMessages(VerdictChannel):
         if is_running:
             self._open()
         found = {(node, payload.decode("ascii", "replace")) for node, payload in self._receive(_REQUEST)}
-        self._requesters = {node for node, _ in found}
-        return {token for _, token in found if TOKEN.fullmatch(token)}
+        self._requesters = {node for node, _token in found}
+        return {token for _node, token in found if TOKEN.fullmatch(token)}
 
     def publish(self, reply: Reply) -> None:
         """Send it to the nodes whose requests were read last."""
@@ -82,7 +82,7 @@ class VerdictMessages(VerdictChannel):
     def _receive(self, prefix: bytes) -> Iterator[Tuple[str, bytes]]:
         """The sender and the rest of each queued message that has the prefix."""
         for channel in [self._wire] if self._wire else self._sockets.values():
-            for _ in range(_BACKLOG):
+            for _number in range(_BACKLOG):
                 try:
                     packet = channel.recv(65535, socket.MSG_DONTWAIT)
                 except BlockingIOError:

@@ -55,7 +55,7 @@ class VrrpWorker(GroupWorker):
             return False
         mover.state.write(WEIGHT + name, FAULT)
         # A holder that stops is silent soon, and this node is the next one.
-        if all(mover.taken_by(name) for _ in range(_RELEASE_PROBES)):
+        if all(mover.taken_by(name) for _probe in range(_RELEASE_PROBES)):
             mover.log.warning(
                 f"vrrp {name}: {others} has the group and sends no adverts to this node, which stays in FAULT: "
                 "has it been removed from the cluster?"

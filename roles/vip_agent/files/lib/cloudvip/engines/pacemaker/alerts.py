@@ -63,7 +63,7 @@ def events(names: Sequence[str], before: Sequence[Dict[str, Any]], ask: Ask) -> 
     last = {about(event): event["event"] for event in before if about(event)}
     found = [match.groups() for match in map(_ALERT.match, names) if match]
     alerts = sorted((float(at), node, _KINDS[word]) for at, node, word in found)
-    fenced = {node for _, node, kind in alerts if kind == FENCED}
+    fenced = {node for _at, node, kind in alerts if kind == FENCED}
     new = []
     for at, node, alert in alerts:
         # Pacemaker also announces each member when it starts, and a fencing once for each node that has asked for it.

@@ -139,7 +139,7 @@ def _refuse_in_maintenance(name: str, by_cluster: bool) -> None:
 
 def _parameters(data: TextIO) -> Dict[str, str]:
     pairs = (line.strip().partition("=") for line in data)
-    return {name: value for name, _, value in pairs}
+    return {name: value for name, _equals, value in pairs}
 
 
 def _options(words: Sequence[str]) -> Dict[str, str]:

@@ -100,7 +100,7 @@ def examine(node: Node, routing: Routing, partners: Dict[str, List[str]]) -> Ite
         for path in paths(place, network)
     }
     broken = _broken(asked, " mark " + gate.MARK if routing.is_gated else "")
-    named = [entry.network for _, each in suspects for entry in each]
+    named = [entry.network for _place, each in suspects for entry in each]
     for place, each in suspects:
         causes = [entry for entry in each if _is_cause(place, entry, paths(place, entry.network), broken)]
         whole = paths(place, place.network)

@@ -54,9 +54,9 @@ def _misrouted(node: Node) -> Iterator[Finding]:
         interface = find(node.interfaces, vip)
         if interface is None or vip.address not in interface.addresses:
             continue
-        devices = (_device(client, vip.address) for client in _OUTSIDE[vip.ipv6])
-        device = next(devices)
-        if device not in ("", interface.name) and next(devices) not in ("", interface.name):
+        client, other_client = _OUTSIDE[vip.ipv6]
+        device = _device(client, vip.address)
+        if device not in ("", interface.name) and _device(other_client, vip.address) not in ("", interface.name):
             text = f"leave by {device} and not by {interface.name}, so the network may drop replies to other subnets"
             remedy = f"{PLAYBOOK}; if that does not help, `ip rule` shows what comes before {PRIORITY}"
             yield failure(f"answers of {vip.address}", text, remedy)
