@@ -1,0 +1,59 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verdicts of `make sanity`, and its exemptions."""
+
+import configparser
+
+import pytest
+
+from tools import sanity
+
+
+def test_the_exemptions_are_few_and_each_has_a_reason():
+    lines = (sanity.SETTINGS / "ignore.txt").read_text().splitlines()
+
+    assert len(lines) <= 30
+    assert [line for line in lines if not line.partition(" # ")[2]] == []
+
+
+@pytest.mark.parametrize(
+    ("name", "content", "result"),
+    [
+        ("pylint", "", "passed"),
+        ("pylint", "<failure>a finding</failure>", "FAILED"),
+        ("pylint", "<skipped>No tests applicable.</skipped>", "SKIPPED: No tests applicable."),
+        ("yamllint", "<skipped>no libyaml</skipped>", "SKIPPED: no libyaml"),
+        ("pslint-python-3.11", "<skipped>No tests applicable.</skipped>", "not applicable"),
+        ("pslint-python-3.11", "<skipped>no pwsh</skipped>", "SKIPPED: no pwsh"),
+    ],
+)
+def test_a_skipped_test_has_not_passed(tmp_path, name, content, result):
+    (tmp_path / "report.xml").write_text(f'<testsuite><testcase name="{name}">{content}</testcase></testsuite>')
+
+    assert sanity.read_reports(tmp_path) == {name: result}
+
+
+@pytest.mark.parametrize(
+    ("succeeded", "log", "result"),
+    [
+        (True, "Loading content\n", "passed"),
+        (False, "Loading content\n", "FAILED"),
+        (True, "Loading content\nWARNING: No changelog found.\n", "FAILED"),
+        (True, "Loading content\nERROR: Error running ansible-doc\n", "FAILED"),
+    ],
+)
+def test_a_finding_of_the_importer_fails_although_the_package_is_accepted(
+    monkeypatch, tmp_path, succeeded, log, result
+):
+    monkeypatch.setattr(sanity, "run", lambda *_: (succeeded, log))
+
+    assert sanity.galaxy_importer(tmp_path / "package.tar.gz") == result
+
+
+def test_the_mirror_in_the_environment_reaches_the_pip_of_ansible_test(tmp_path):
+    listing = ":env:.index-url='https://example.org/a%20b'\nglobal.index-url='https://example.com'\ninstall.pre='1'\n"
+    sanity.write_pip_settings(listing, tmp_path / "pip.conf")
+
+    settings = configparser.RawConfigParser()
+    settings.read(tmp_path / "pip.conf")
+    assert settings.items("global") == [("index-url", "https://example.org/a%20b")]
+    assert settings.items("install") == [("pre", "1")]
