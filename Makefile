@@ -7,7 +7,7 @@ export MOLECULE_GLOB := molecule/*/molecule.yml
 unexport PYTHONDONTWRITEBYTECODE
 SHELL := /bin/sh
 
-.PHONY: help setup demo down test test-all lint unit test-more first-half second-half lab-test molecule bench campaign reference format ee matrix
+.PHONY: help setup demo down test test-all lint unit test-more first-half second-half lab-test molecule bench campaign reference format ee matrix sanity
 .DEFAULT_GOAL := help
 
 # Which tests are run, by the markers of pyproject.toml.
@@ -32,7 +32,7 @@ help:
 	@echo 'make bench     against the OCI CLI, ocivip and a tutorial, in the lab (most of an hour; BENCH=--help for options)'
 	@echo 'make campaign  the long tests, many flaps and freezes, then random faults (hours; COUNT=50: so many, SEED=7: the same again)'
 	@echo 'make down      remove the lab'
-	@echo 'also: setup lint unit lab-test matrix ee reference format'
+	@echo 'also: setup lint unit lab-test sanity matrix ee reference format'
 
 setup:
 	@tools/bootstrap
@@ -122,6 +122,10 @@ campaign: setup
 	lab up
 	ansible-playbook site.yml -i inventory/lab
 	lab campaign --play '-i inventory/lab' --count $(COUNT) $(if $(SEED),--seed $(SEED))
+
+# ansible-test sanity, antsibull-docs and galaxy-importer, on the built package.
+sanity: setup
+	python -m tools.sanity
 
 # Every ansible-core that is supported, each with a Python that it runs on. Those that PATH lacks are left out.
 matrix:
