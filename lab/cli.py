@@ -22,7 +22,7 @@ from rich.markup import escape
 from rich.table import Table
 from typer.core import TyperGroup
 
-from lab import cli_campaign, cli_cloud, cli_drill, cli_sweep, host, network, paths, topology
+from lab import cli_campaign, cli_cloud, cli_drill, cli_sweep, host, network, paths, saved, topology
 from lab.cloud import pki
 from lab.control import Act, Control, FloatingIp, LabError, Status, parse_status
 from lab.nodes import image, podman
@@ -71,12 +71,15 @@ def choose(
     if not name or "--help" in itertools.takewhile(lambda word: word != "--", sys.argv):
         return
     network.check_name(name)
+    # All labs share the saved ones.
+    if context.invoked_subcommand in ("saved", "forget"):
+        return
     # Whoever has set LAB in a network of their own has it already.
     if name == paths.LAB and network.stands_apart():
         return
     if context.invoked_subcommand == "down":
         raise typer.Exit(network.down(name))
-    network.go(name, make=context.invoked_subcommand == "up")
+    network.go(name, make=context.invoked_subcommand in ("up", "restore"))
 
 
 def _step(title: str, work: Callable[[], object]) -> None:
@@ -87,12 +90,13 @@ def _step(title: str, work: Callable[[], object]) -> None:
 
 
 def _start_daemon(shape: str, nodes: int, node_image: str, cloud: Cloud) -> None:
+    _run_daemon(("--topology", shape, "--nodes", str(nodes)), node_image, cloud)
+
+
+def _run_daemon(origin: Sequence[str], node_image: str, cloud: str) -> None:
     with paths.LOG_FILE.open("ab") as log:
         daemon = subprocess.Popen(
-            [
-                sys.executable, "-m", "lab.server",
-                "--topology", shape, "--nodes", str(nodes), "--image", node_image, "--cloud", cloud,
-            ],
+            [sys.executable, "-m", "lab.server", *origin, "--image", node_image, "--cloud", cloud],
             stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True, cwd="/",
             env={**os.environ, "PYTHONPATH": str(Path(__file__).resolve().parent.parent)},
         )  # fmt: skip
@@ -140,7 +144,7 @@ def _install_openstack() -> None:
     seed()
 
 
-def _stands(wanted: topology.Topology, node_image: str, cloud: Cloud) -> bool:
+def _stands(wanted: topology.Topology, node_image: str, cloud: str) -> bool:
     """Whether a lab of that topology, image and cloud is up, with all its nodes or without some."""
     if host.daemon_pid() is None:
         return False
@@ -150,6 +154,11 @@ def _stands(wanted: topology.Topology, node_image: str, cloud: Cloud) -> bool:
         return False
     made_of = (raw.get("digest"), raw["image"], raw.get("cloud"))
     return bool(raw["ready"] and made_of == (wanted.digest, node_image, cloud))
+
+
+def _need_root() -> None:
+    if os.geteuid() != 0:
+        raise LabError("the lab needs root")
 
 
 def _power_on(nodes: Sequence[str]) -> None:
@@ -229,9 +238,8 @@ def up(
 def down(
     images: Annotated[bool, typer.Option("--images", help="Drop the cached node image too.")] = False,
 ) -> None:
-    """Take the lab away: containers, namespaces, links, rules, processes. Only the image cache and the keys stay."""
-    if os.geteuid() != 0:
-        raise LabError("the lab needs root")
+    """Take the lab away: containers, namespaces, links, rules, processes. Images, keys and saved labs stay."""
+    _need_root()
     _step("clean the host", host.tear_down)
     if images:
         _step("drop the images", image.remove_all)
@@ -321,6 +329,74 @@ def reset(
     control = Control()
     _step("reset", lambda: control.reset(fresh_cloud=not keep_cloud))
     _step("SSH", lambda: _wait_for_ssh(control.status()))
+
+
+@app.command()
+def save(name: str) -> None:
+    """Save the nodes' disks and the cloud's objects under a new name. The cluster keeps running."""
+    _need_root()
+    saved.check_free(name)
+    if Control().raw_status().get("saved_format") != saved.FORMAT:
+        raise LabError("this lab was started by another version, and cannot be saved: run `lab down` and `lab up`")
+    _step(f"save {name}", lambda: Control().save(name))
+
+
+def _restores_in_place(shape: topology.Topology, manifest: saved.Manifest) -> bool:
+    if not _stands(shape, manifest.image, manifest.cloud):
+        return False
+    raw = Control().raw_status()
+    return raw.get("saved_format") == saved.FORMAT and not raw["reshaped"]
+
+
+@app.command()
+def restore(name: str) -> None:
+    """Replace this lab, whether it is up or down, with a saved one. The nodes boot as after a power cut."""
+    if reason := host.missing():
+        raise LabError(reason)
+    with saved.in_use(name) as manifest:
+        shape, _ = saved.content(name)
+        if _restores_in_place(shape, manifest):
+            _step(f"restore {name}", lambda: Control().restore(name))
+        else:
+            _step("clean the host", host.tear_down)
+            if manifest.cloud == "openstack":
+                _step("Keystone and Neutron", _install_openstack)
+            _step("network", lambda: host.set_up(shape, manifest.cloud))
+            _step(f"restore {name}", lambda: _run_daemon(("--saved", name), manifest.image, manifest.cloud))
+    if running := [node for node, state in manifest.nodes.items() if state == "RUNNING"]:
+        _step("SSH", lambda: _wait_for_ssh(Control().status(), running))
+    _console.print(f"lab {shape.name} is up: {_nodes(manifest) or 'no nodes'}", highlight=False)
+
+
+def _nodes(manifest: saved.Manifest) -> str:
+    return ", ".join(node if state == "RUNNING" else f"{node} (off)" for node, state in manifest.nodes.items())
+
+
+@app.command(name="saved")
+def list_saved() -> None:
+    """List the saved labs."""
+    _need_root()
+    table = Table("name", "saved", "cloud", "topology", "nodes")
+    table.columns[0].overflow = "fold"
+    unusable = []
+    for name in saved.names():
+        try:
+            manifest = saved.manifest(name)
+        except LabError as error:
+            unusable.append(str(error))
+            continue
+        when = time.strftime("%Y-%m-%d %H:%M", time.localtime(manifest.time))
+        table.add_row(name, when, manifest.cloud, escape(manifest.topology), _nodes(manifest))
+    Console().print(table if table.rows else "no saved lab can be restored: `lab save NAME` saves one")
+    sys.stdout.writelines(f"{line}\n" for line in unusable)
+
+
+@app.command()
+def forget(names: Annotated[list[str], typer.Argument(metavar="NAME...")]) -> None:
+    """Delete saved labs. Labs that were restored from them keep running."""
+    _need_root()
+    for name in names:
+        _step(f"forget {name}", functools.partial(saved.delete, name))
 
 
 if __name__ == "__main__":

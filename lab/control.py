@@ -170,6 +170,14 @@ class Control:
         status: dict[str, Any] = self._call("POST", "/reset", json={"cloud": "fresh" if fresh_cloud else "keep"})
         return status
 
+    def save(self, name: str) -> None:
+        """Save the nodes' disks and the cloud under a new name."""
+        self._call("POST", "/save", json={"name": name})
+
+    def restore(self, name: str) -> None:
+        """Boot a saved lab of the same cloud, topology and image. The caller keeps it from being deleted."""
+        self._call("POST", "/restore", json={"name": name})
+
     def _call(self, method: str, path: str, **kwargs: Any) -> Any:
         try:
             response = self._client.request(method, path, **kwargs)

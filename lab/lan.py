@@ -137,6 +137,12 @@ class Lan:
     async def reset(self) -> None:
         self._known.clear()
 
+    async def export(self) -> Any:
+        return None
+
+    async def load(self, _: Any) -> None:
+        self._known.clear()
+
 
 def _port(vnic: VnicSpec) -> Port:
     # What a network knows an interface by.

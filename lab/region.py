@@ -158,3 +158,10 @@ class Region:
 
     async def reset(self) -> None:
         await self.cloud.reset()
+
+    async def export(self) -> dict[str, Any]:
+        self.cloud.power.refuse_if_waiting()
+        return self.cloud.export()
+
+    async def load(self, exported: dict[str, Any]) -> None:
+        await self.cloud.load(exported)

@@ -6,6 +6,7 @@ from __future__ import annotations
 import argparse
 import asyncio
 import logging
+import math
 import os
 import signal
 import socket
@@ -15,6 +16,7 @@ import time
 from collections import deque
 from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
+from pathlib import Path
 from typing import Any
 
 from starlette.applications import Starlette
@@ -22,12 +24,15 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse, Response
 from starlette.routing import Route
 
-from lab import echo, paths, topology
+from lab import echo, paths, saved, topology
+from lab.capture import capture
 from lab.cloud import gateway
 from lab.cloud.faults import Fault, Faults
 from lab.cloud.http import server
+from lab.control import LabError
+from lab.host import HostError
 from lab.lan import Lan
-from lab.nodes import podman
+from lab.nodes import disk, podman
 from lab.nodes.machine import Machine
 from lab.region import Region
 from lab.site import Host, PowerAction, Service, Site, State
@@ -72,6 +77,8 @@ class Lab:
         self.machines = {n.name: Machine(n, self.site, self._node_state) for n in shape.nodes}
         self.ready = False
         self._tasks: set[asyncio.Task[None]] = set()
+        # Held during a reset, a save or a restore.
+        self.exclusive = asyncio.Lock()
 
     # -- events ------------------------------------------------------------------------------------------------------
 
@@ -146,6 +153,41 @@ class Lab:
         await asyncio.gather(*(m.power_on() for m in self.machines.values()))
         self.ready = True
 
+    async def save(self, name: str) -> None:
+        """Raises LabError, HostError, NodeError and OSError, and has saved nothing then."""
+        if self.topology != self.first_shape:
+            raise LabError("a client has created subnets or instances in this tenancy, which cannot be saved")
+        if not self.ready:
+            raise LabError("the lab is not ready: run `lab up`")
+        with saved.Draft(name) as draft:
+            picture = await capture(self.site, self.machines, draft.disk, self._quiet_for)
+            await asyncio.to_thread(draft.publish, self.topology, self.cloud, picture.cloud, picture.power, self.image)
+
+    def _quiet_for(self) -> float:
+        last = next((e for e in reversed(self.events) if e["kind"] in ("moved", "nemesis", "power")), None)
+        return math.inf if last is None else (time.monotonic_ns() - int(last["t"])) / 1e9
+
+    async def restore(self, name: str) -> None:
+        """Replace the disks and the cloud, end all faults, and boot the nodes that were running. Raises as `save`."""
+        power = (await asyncio.to_thread(saved.manifest, name)).nodes
+        _, exported = saved.content(name)
+        self.ready = False
+        await asyncio.gather(*(m.power_off() for m in self.machines.values()))
+        self.faults.clear()
+        await self.site.load(exported)
+        # A reboot that a fence agent has requested would start its node in the middle of the restore.
+        await asyncio.gather(*self._tasks)
+        await asyncio.gather(*(self._restore_disk(m, saved.disk(name, node)) for node, m in self.machines.items()))
+        await self.site.fabric.cut([*self.machines], [*self.machines], cut=False)
+        for node in self.machines:
+            self.site.set_state(node, "STOPPED")
+        await asyncio.gather(*(m.power_on() for node, m in self.machines.items() if power[node] == "RUNNING"))
+        self.ready = True
+
+    async def _restore_disk(self, machine: Machine, copy: Path) -> None:
+        await machine.rebuild(self.image)
+        await asyncio.to_thread(disk.fill, await podman.layer(machine.node.name), copy)
+
     async def nemesis(self, act: str, node: str, interface: str | None, direction: str) -> None:
         """Do `act` to `node`. Raises KeyError for an unknown act, node or interface."""
         machine = self.machines[node]
@@ -192,6 +234,8 @@ class Lab:
             "digest": self.first_shape.digest,
             "image": self.image,
             "ready": self.ready,
+            "reshaped": self.topology != self.first_shape,
+            "saved_format": saved.FORMAT,
             "nodes": [
                 {"name": m.node.name, "instance_id": m.node.id, "state": m.state, "vnics": vnics(m.node.name)}
                 for m in self.machines.values()
@@ -250,8 +294,17 @@ def control_app(lab: Lab) -> Starlette:
     async def reset(request: Request) -> Response:
         if lab.topology != lab.first_shape:
             return JSONResponse({"error": "a client has built this tenancy: use lab down and lab up"}, status_code=409)
-        await lab.reset(fresh_cloud=(await request.json()).get("cloud") == "fresh")
+        async with lab.exclusive:
+            await lab.reset(fresh_cloud=(await request.json()).get("cloud") == "fresh")
         return JSONResponse(await lab.status())
+
+    async def by_name(work: Callable[[str], Awaitable[None]], request: Request) -> Response:
+        try:
+            async with lab.exclusive:
+                await work((await request.json())["name"])
+        except (LabError, HostError, podman.NodeError, OSError) as error:
+            return JSONResponse({"error": str(error)}, status_code=409)
+        return JSONResponse({})
 
     return Starlette(
         routes=[
@@ -261,6 +314,8 @@ def control_app(lab: Lab) -> Starlette:
             Route("/nemesis/{act}", nemesis, methods=["POST"]),
             Route("/faults", faults, methods=["GET", "POST", "DELETE"]),
             Route("/reset", reset, methods=["POST"]),
+            Route("/save", partial(by_name, lab.save), methods=["POST"]),
+            Route("/restore", partial(by_name, lab.restore), methods=["POST"]),
         ]
     )
 
@@ -306,8 +361,8 @@ async def vital(name: str, part: Awaitable[object], stop: asyncio.Event) -> None
         stop.set()
 
 
-async def serve(shape: topology.Topology, image: str, cloud: str) -> None:
-    """Run the lab until SIGTERM, or until a part of it fails."""
+async def serve(shape: topology.Topology, image: str, cloud: str, restored: str | None = None) -> None:
+    """Run the lab until SIGTERM, or until a part of it fails. It begins bare, or as the saved lab `restored`."""
     stop = asyncio.Event()
     stop_on_failure(stop)
     lab = Lab(shape, image, cloud)
@@ -316,7 +371,7 @@ async def serve(shape: topology.Topology, image: str, cloud: str) -> None:
     running = [asyncio.create_task(vital(s.name, s.run, stop)) for s in services]
     for number in (signal.SIGTERM, signal.SIGINT):
         asyncio.get_running_loop().add_signal_handler(number, stop.set)
-    boot = asyncio.create_task(lab.boot())
+    boot = asyncio.create_task(lab.restore(restored) if restored else lab.boot())
 
     def booted(task: asyncio.Task[None]) -> None:
         if not task.cancelled() and (error := task.exception()):
@@ -334,16 +389,21 @@ async def serve(shape: topology.Topology, image: str, cloud: str) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(prog="lab.server")
-    parser.add_argument("--topology", required=True)
-    parser.add_argument("--nodes", type=int, required=True)
+    origin = parser.add_mutually_exclusive_group(required=True)
+    origin.add_argument("--topology")
+    origin.add_argument("--saved")
+    parser.add_argument("--nodes", type=int)
     parser.add_argument("--image", required=True)
     parser.add_argument("--cloud", choices=SITES, required=True)
     options = parser.parse_args()
     logging.basicConfig(level=logging.INFO, format="%(asctime)s %(levelname)s %(name)s: %(message)s")
     logging.getLogger("pyroute2").setLevel(logging.WARNING)
     paths.PID_FILE.write_text(f"{os.getpid()}\n", encoding="ascii")
-    shape = topology.load(options.topology).with_nodes(options.nodes)
-    asyncio.run(serve(shape, options.image, options.cloud))
+    if options.saved:
+        shape, _ = saved.content(options.saved)
+    else:
+        shape = topology.load(options.topology).with_nodes(options.nodes)
+    asyncio.run(serve(shape, options.image, options.cloud, options.saved))
 
 
 if __name__ == "__main__":

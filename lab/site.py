@@ -92,3 +92,9 @@ class Site(Protocol):
 
     async def reset(self) -> None:
         """Back to what the topology says."""
+
+    async def export(self) -> Any:
+        """A comparable, picklable copy of the cloud's objects. Raises LabError while a power action is delayed."""
+
+    async def load(self, exported: Any) -> None:
+        """Replace the cloud's objects with an export of the same topology. All nodes are off. Raises LabError."""

@@ -25,6 +25,8 @@ from lab.openstack.process import url
 from lab.site import Host, Service, State
 
 IDENTITY_PORT, NETWORK_PORT, COMPUTE_PORT = 5000, 9696, 8774
+# The databases, the servers by address, and Neutron's last report to the fabric.
+Exported = tuple[dict[str, bytes], dict[str, Server], Mapping[str, Any]]
 
 
 class Tenancy(Lan):
@@ -42,7 +44,7 @@ class Tenancy(Lan):
         socket = paths.RUN / "neutron.sock"
         self._listener = await asyncio.start_unix_server(self._hear_neutron, socket)
         self._plane, self._servers = await asyncio.to_thread(self._begin, str(socket))
-        self._saved = self._told
+        self._first = await asyncio.to_thread(self._export)
         nodes = {node.name for node in self._shape.nodes}
         self._compute = Compute((s for s in self._servers.values() if s.name in nodes), self._host.power)
         self._compute.slow.delay = self._faults.power_delay
@@ -74,10 +76,24 @@ class Tenancy(Lan):
         self._compute.set_state(node, state)
 
     async def reset(self) -> None:
-        await super().reset()
+        await self.load(self._first)
+
+    async def export(self) -> Exported:
+        self._compute.slow.refuse_if_waiting()
+        return await asyncio.to_thread(self._export)
+
+    def _export(self) -> Exported:
+        return self._plane.dump(), dict(self._servers), self._told
+
+    async def load(self, exported: Exported) -> None:
+        databases, servers, told = exported
+        await super().load(None)
         self._compute.slow.forget()
-        await asyncio.to_thread(self._plane.restore)
-        await self._enforce(self._saved)
+        await asyncio.to_thread(self._plane.load, databases)
+        # Each lab has other IDs for its ports. The metadata service holds this dictionary.
+        self._servers.update(servers)
+        self._compute.know(server for server in servers.values() if self._shape.instance(server.name).is_node)
+        await self._enforce(told)
 
     # -- what Neutron says ---------------------------------------------------------------------------------------------
 
@@ -103,6 +119,4 @@ class Tenancy(Lan):
         clouds.write(installation.home() / "clouds.yaml", url(identity))
         plane = Plane(directory, identity, network, compute, CLOUDVIP_LAB_LISTENER=listener)
         plane.wait()
-        servers = furnish(plane, self._shape)
-        plane.save()
-        return plane, servers
+        return plane, furnish(plane, self._shape)

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import asyncio
+import copy
 import time
 from functools import partial
 from pathlib import Path
@@ -40,13 +41,13 @@ class Vpc:
         )
         self._ec2 = Ec2(History(furnish(shape)), faults, self._changed)
         self._in_effect = self._ec2.history.keep()
-        self._turns = asyncio.Queue[tuple[float, Account]]()
+        self._turns = asyncio.Queue[tuple[float, Account, History]]()
         self._names = {stable_id("i", instance.name): instance.name for instance in shape.instances}
         self._power = SlowPower()
         self._power.delay = faults.power_delay
 
     async def _changed(self, action: str, asked: Object, result: Object, account: Account) -> None:
-        self._turns.put_nowait((time.monotonic() + (self._faults.turn_delay() or TURN), account))
+        self._turns.put_nowait((time.monotonic() + (self._faults.turn_delay() or TURN), account, self._ec2.history))
         stop: PowerAction = "STOP" if asked.get("SkipOsShutdown") else "SOFTSTOP"
         for change in (*result.get("StoppingInstances", ()), *result.get("StartingInstances", ())):
             if change["CurrentState"] != change["PreviousState"]:
@@ -57,9 +58,12 @@ class Vpc:
 
     async def _turn(self) -> None:
         while True:
-            at, account = await self._turns.get()
-            await asyncio.sleep(at - time.monotonic())
-            await self._apply(account)
+            at, account, history = await self._turns.get()
+            # `load` replaces the history, and so cancels the changes that still wait.
+            while history is self._ec2.history and (left := at - time.monotonic()) > 0:
+                await asyncio.sleep(min(left, 0.1))
+            if history is self._ec2.history:
+                await self._apply(account)
 
     async def _apply(self, account: Account) -> None:
         self._in_effect = account
@@ -121,6 +125,13 @@ class Vpc:
         self._ec2.history.keep()
 
     async def reset(self) -> None:
+        await self.load(furnish(self._shape))
+
+    async def export(self) -> Account:
+        self._power.refuse_if_waiting()
+        return copy.deepcopy(self._ec2.history.now)
+
+    async def load(self, exported: Account) -> None:
         self._power.forget()
-        self._ec2.reset(History(furnish(self._shape)))
-        self._turns.put_nowait((0.0, self._ec2.history.keep()))
+        self._ec2.reset(History(exported))
+        await self._apply(self._ec2.history.keep())

@@ -114,8 +114,14 @@ class Iam:
 
     def reset(self) -> None:
         """No groups and no policies, everywhere at once. The controller has its documented permissions."""
-        self.granted = permissions.everything(permissions.OCI)
-        self._state = _State()
+        self.load((permissions.everything(permissions.OCI), _State()))
+
+    def export(self) -> tuple[tuple[str, ...], _State]:
+        return self.granted, self._state
+
+    def load(self, exported: tuple[tuple[str, ...], _State]) -> None:
+        """Put the exported permissions, groups and policies into force without a lag."""
+        self.granted, self._state = exported
         self._history = [(-math.inf, self._state)]
 
     # ---- permissions ----

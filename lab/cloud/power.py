@@ -7,6 +7,8 @@ import asyncio
 import time
 from collections.abc import Awaitable, Callable
 
+from lab.control import LabError
+
 _LOOK_AGAIN = 0.1
 
 
@@ -30,6 +32,11 @@ class SlowPower:
         while (left := began + self.delay(instance) - time.monotonic()) > 0:
             await asyncio.sleep(min(left, _LOOK_AGAIN))
         await act()
+
+    def refuse_if_waiting(self) -> None:
+        """Raises LabError if an accepted action has not been carried out yet."""
+        if self._waiting:
+            raise LabError("the cloud is still delaying a power action: wait for it, or run `lab api clear`")
 
     def forget(self) -> None:
         """Carry out nothing of what still waits."""

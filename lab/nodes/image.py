@@ -176,6 +176,12 @@ def exists(name: str) -> bool:
     return subprocess.run(["podman", "image", "exists", name], capture_output=True, check=False).returncode == 0
 
 
+def identifier(name: str) -> str:
+    """The ID of an image, which a rebuild changes; empty if there is no such image."""
+    inspect = ["podman", "image", "inspect", "--format", "{{.Id}}", name]
+    return subprocess.run(inspect, capture_output=True, text=True, check=False).stdout.strip()
+
+
 def _write(directory: Path, files: dict[str, bytes]) -> None:
     directory.mkdir()
     for name, content in files.items():

@@ -118,6 +118,14 @@ async def remove(node: str) -> None:
     await _podman("rm", "--force", "--time", "0", "--ignore", "--volumes", paths.container(node))
 
 
+async def layer(node: str) -> Path:
+    """The directory with the files by which a node's disk differs from its image."""
+    found = await _podman("inspect", paths.container(node), "--format", "{{.GraphDriver.Data.UpperDir}}")
+    if not found.startswith("/"):
+        raise NodeError("saving and restoring need podman's storage driver overlay: see `podman info`")
+    return Path(found)
+
+
 async def exit_code(node: str) -> int:
     """How a node ended whose conmon is gone: until then podman may not know yet."""
     return int(await _podman("inspect", paths.container(node), "--format", "{{.State.ExitCode}}"))

@@ -84,6 +84,10 @@ class Compute:
         self._power = power
         self.slow = SlowPower()
 
+    def know(self, servers: Iterable[Server]) -> None:
+        """Replace the records of these servers. Their power stays as it is."""
+        self._servers.update({server.id: server for server in servers})
+
     def set_state(self, name: str, state: State) -> None:
         """Hear what became of a machine."""
         self._states[name] = state

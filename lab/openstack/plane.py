@@ -7,7 +7,8 @@ import contextlib
 import shutil
 import socket
 import sqlite3
-from collections.abc import Iterator
+import tempfile
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from openstack.connection import Connection
@@ -16,6 +17,8 @@ from lab.openstack import clouds
 from lab.openstack.compute import VERSION, Gate
 from lab.openstack.process import Process, configure, listen, url
 from lab.openstack.seed import seed
+
+_DATABASES = ("keystone.sqlite", "neutron.sqlite")
 
 
 class Plane:
@@ -37,7 +40,7 @@ class Plane:
         origin = seed()
         endpoints = {"identity": f"{url(identity)}/v3", "network": url(network), "compute": url(compute) + VERSION}
         configure(directory, origin, endpoints["identity"])
-        for name in ("keystone.sqlite", "neutron.sqlite"):
+        for name in _DATABASES:
             shutil.copy(origin / name, directory)
         _set_endpoints(directory / "keystone.sqlite", endpoints)
         self.clouds = directory / "clouds.yaml"
@@ -75,6 +78,20 @@ class Plane:
     def restore(self, name: str = "first") -> None:
         """Have Neutron know what it knew at `save`, and nothing else."""
         _copy(self._saved(name), self._neutron_database)
+
+    def dump(self) -> dict[str, bytes]:
+        """The content of Keystone's and Neutron's databases."""
+        with tempfile.TemporaryDirectory() as scratch:
+            for name in _DATABASES:
+                _copy(self._neutron_database.with_name(name), Path(scratch, name))
+            return {name: Path(scratch, name).read_bytes() for name in _DATABASES}
+
+    def load(self, dumped: Mapping[str, bytes]) -> None:
+        """Replace both databases with the dump of a control plane at the same addresses."""
+        with tempfile.TemporaryDirectory() as scratch:
+            for name in _DATABASES:
+                Path(scratch, name).write_bytes(dumped[name])
+                _copy(Path(scratch, name), self._neutron_database.with_name(name))
 
     def _saved(self, name: str) -> Path:
         return self._neutron_database.with_name(f"neutron.{name}")

@@ -7,8 +7,10 @@ fail, the state is as it was before, and they carry that out.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import copy
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
+from typing import Any
 
 from lab.cloud.errors import incorrect_state, invalid
 from lab.cloud.records import Tags, added, changed, find
@@ -63,6 +65,8 @@ _FROM_STATE: dict[Action, tuple[str, str]] = {
     "RESET": ("RUNNING", "STOPPING"),
     "SOFTRESET": ("RUNNING", "STOPPING"),
 }
+# The attributes of Cloud that clients can change, apart from its State and its Iam.
+_EXPORTED = ("gateway_id", "given", "instances", "security_lists", "subnets", "vcn_etag", "vcn_id")
 
 
 class Cloud(Building):
@@ -137,3 +141,16 @@ class Cloud(Building):
         self.reserved_private_ips = True
         self.subnets = self._fresh_subnets()
         await self._commit(self._fresh())
+
+    def export(self) -> dict[str, Any]:
+        """A copy of all records."""
+        kept = {name: getattr(self, name) for name in _EXPORTED}
+        return copy.deepcopy({**kept, "state": self._state, "iam": self.iam.export()})
+
+    async def load(self, exported: Mapping[str, Any]) -> None:
+        """Replace all records with an export of the same topology."""
+        self.power.forget()
+        self.iam.load(exported["iam"])
+        for name in _EXPORTED:
+            setattr(self, name, exported[name])
+        await self._commit(exported["state"])

@@ -1,0 +1,86 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Copy the disks and the cloud of a running lab as they are at one instant, without disturbing its cluster.
+
+The disks are copied again and again, until a pass finds no change in them, and the cloud has been quiet meanwhile.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Callable, Mapping, Sequence
+from pathlib import Path
+from typing import NamedTuple
+
+from lab.control import LabError
+from lab.nodes import disk, inside, podman
+from lab.nodes.machine import Machine
+from lab.site import Site
+
+# A failover or a fencing takes several steps. It counts as finished when none has followed for this long.
+QUIET_SECONDS = 2.0
+_PATIENCE_SECONDS = 40.0
+# If this many passes in a row find changes, a program never stops writing, and the nodes have to be paused for one.
+_PASSES = 30
+
+
+class Picture(NamedTuple):
+    """The part of a lab that is not on a disk."""
+
+    cloud: object
+    power: dict[str, str]
+
+
+async def capture(
+    site: Site, machines: Mapping[str, Machine], target: Callable[[str], Path], quiet_for: Callable[[], float]
+) -> Picture:
+    """Copy each node's disk to `target(node)`. Raises LabError, HostError, NodeError and OSError.
+
+    :param quiet_for: returns the seconds since the last move of an address or change of a node's power
+    """
+    mirrors = [disk.Mirror(await podman.layer(name), target(name)) for name in machines]
+
+    async def picture() -> Picture:
+        return Picture(await site.export(), {name: machine.state for name, machine in machines.items()})
+
+    deadline = time.monotonic() + _PATIENCE_SECONDS
+    await _update(mirrors)
+    while time.monotonic() < deadline:
+        before = await picture()
+        if quiet_for() < QUIET_SECONDS or not {*before.power.values()} <= {"RUNNING", "STOPPED"}:
+            await asyncio.sleep(0.2)
+            continue
+        began = time.monotonic()
+        await _catch_up(mirrors, _running(machines))
+        if await picture() == before and quiet_for() > time.monotonic() - began:
+            return before
+    raise LabError(
+        f"the lab did not come to rest within {_PATIENCE_SECONDS:.0f} s: addresses keep moving, a node is starting or "
+        "stopping, or somebody is changing the cloud"
+    )
+
+
+def _running(machines: Mapping[str, Machine]) -> list[Machine]:
+    running = [machine for machine in machines.values() if machine.state == "RUNNING"]
+    for name in (machine.node.name for machine in running):
+        try:
+            inside.init(name)
+        except LabError as error:
+            raise LabError(f"{name} is frozen: wait for the drill to end, or run `lab power cut {name}`") from error
+    return running
+
+
+async def _update(mirrors: Sequence[disk.Mirror]) -> bool:
+    # One after the other, so that no thread goes on writing after a failure.
+    return any([await asyncio.to_thread(mirror.update) for mirror in mirrors])
+
+
+async def _catch_up(mirrors: Sequence[disk.Mirror], running: Sequence[Machine]) -> None:
+    for _ in range(_PASSES):
+        if not await _update(mirrors):
+            return
+    try:
+        await asyncio.gather(*(machine.hang() for machine in running))
+        await _update(mirrors)
+    finally:
+        await asyncio.gather(*(machine.unhang() for machine in running))

@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Copies of a node's writable layer: all that distinguishes its disk from the node image.
+
+`podman commit` cannot serve here. It is consistent only if the node is paused for seconds, which causes a failover, and
+it blocks every other lab's podman meanwhile.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import subprocess
+from pathlib import Path
+
+from lab import host
+
+# Overlayfs marks a replaced directory with an extended attribute, and programs have their capabilities in one.
+_TAR = ("tar", "--numeric-owner", "--xattrs", "--xattrs-include=*", "--blocking-factor=512")
+
+
+class Mirror:
+    """A copy of a directory that is in use. Each `update` transfers the differences since the previous one."""
+
+    def __init__(self, source: Path, target: Path) -> None:
+        self._source = source
+        self._target = target
+        self._copied: dict[str, tuple[int, int, int]] = {}
+        target.mkdir(parents=True)
+
+    def update(self) -> bool:
+        """Return whether anything had changed. If not, the copy is exact. Raises HostError."""
+        found = _scan(self._source)
+        removed = self._copied.keys() - found.keys()
+        changed = sorted(name for name, stamp in found.items() if stamp != self._copied.get(name))
+        # In reverse order, a directory follows its content.
+        for path in (self._target / name for name in sorted(removed, reverse=True)):
+            # A file that vanished before tar read it was never copied.
+            with contextlib.suppress(FileNotFoundError, NotADirectoryError):
+                path.rmdir() if path.is_dir() and not path.is_symlink() else path.unlink()
+        if changed:
+            self._transfer(changed)
+        self._copied = found
+        return bool(removed or changed)
+
+    def _transfer(self, names: list[str]) -> None:
+        # The reader's complaints about files that change or vanish do not matter: the next update finds those files.
+        read = [*_TAR, "-C", str(self._source), "--create", "--sparse", "--no-recursion", "--null", "--files-from=-"]
+        write = [*_TAR, "-C", str(self._target), "--extract", "--preserve-permissions", "--read-full-records"]
+        with (
+            subprocess.Popen(read, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as reader,
+            subprocess.Popen(write, stdin=reader.stdout, stderr=subprocess.PIPE, text=True) as writer,
+        ):
+            assert reader.stdin
+            assert reader.stdout
+            reader.stdout.close()
+            with contextlib.suppress(BrokenPipeError), reader.stdin:
+                reader.stdin.write(b"\0".join(map(os.fsencode, names)))
+            complaint = writer.communicate()[1]
+        if writer.returncode != 0:
+            raise host.HostError(f"cannot copy to {self._target}: {complaint.strip()[-500:]}")
+
+
+def _scan(root: Path) -> dict[str, tuple[int, int, int]]:
+    """Map the relative path of each entry to numbers that change with its content or its attributes."""
+    found = {}
+    for directory, directories, files in os.walk(root):
+        relative = "." + directory.removeprefix(str(root))
+        for name in (*directories, *files):
+            with contextlib.suppress(FileNotFoundError, NotADirectoryError):
+                status = os.lstat(f"{directory}/{name}")
+                found[f"{relative}/{name}"] = (status.st_ino, status.st_size, status.st_ctime_ns)
+    return found
+
+
+def fill(layer: Path, copy: Path) -> None:
+    """Put a copy into the empty layer of a node that has not booted yet. Raises HostError."""
+    host.run("cp", "--archive", "--reflink=auto", "--no-target-directory", str(copy), str(layer))

@@ -1,0 +1,197 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Saved labs. Each is a directory with a manifest, the cloud's state and the nodes' disks. All labs share them."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import hashlib
+import json
+import os
+import pickle
+import re
+import shutil
+import time
+from collections.abc import Iterator
+from dataclasses import asdict, dataclass
+from importlib import resources
+from pathlib import Path
+from typing import Any
+
+from lab import paths
+from lab.control import LabError
+from lab.nodes import image
+from lab.topology import Topology
+
+_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,99}")
+_MANIFEST, _CONTENT = "manifest.json", "content.pickle"
+_LAYOUT = b"1"
+# These files define the pickled classes, and the identities to which Neutron's database refers.
+_DEFINITIONS = (
+    "aws/account.py", "cloud/iam.py", "cloud/security.py", "cloud/state/network.py", "cloud/state/objects.py",
+    "openstack/clouds.py", "openstack/metadata.py", "openstack/requirements.txt", "topology.py",
+)  # fmt: skip
+FORMAT = hashlib.sha256(
+    b"\0".join([_LAYOUT, *(resources.files("lab").joinpath(name).read_bytes() for name in _DEFINITIONS)])
+).hexdigest()[:12]
+"""Only a lab with the same value can restore a saved one."""
+
+
+@dataclass(frozen=True)
+class Manifest:
+    """What the commands know of a saved lab without loading it."""
+
+    format: str
+    cloud: str
+    topology: str
+    nodes: dict[str, str]
+    """The power state of each node."""
+    image: str
+    image_id: str
+    keys: str
+    """A digest of the certificate authority and the SSH key that the nodes trust."""
+    time: float
+
+
+def _home() -> Path:
+    return paths.STATE / "saved"
+
+
+def _directory(name: str) -> Path:
+    if not _NAME.fullmatch(name):
+        raise LabError(f"name {name!r}: expected up to 100 letters, digits and . _ -, beginning with a letter or digit")
+    return _home() / name
+
+
+def _keys() -> str:
+    files = (paths.STATE / "pki/ca.pem", paths.SSH_KEY.with_suffix(".pub"), paths.SSH_HOST_KEY.with_suffix(".pub"))
+    return hashlib.sha256(b"".join(file.read_bytes() for file in files if file.exists())).hexdigest()[:12]
+
+
+def names() -> list[str]:
+    """The names of all saved labs, usable or not."""
+    return sorted(path.name for path in _home().glob("*") if _NAME.fullmatch(path.name))
+
+
+def last_used(name: str) -> float:
+    """When the lab was saved or last restored, in seconds since the epoch; 0 if it does not exist."""
+    try:
+        return _directory(name).stat().st_mtime
+    except FileNotFoundError:
+        return 0
+
+
+def disk(name: str, node: str) -> Path:
+    """The copy of a node's writable layer."""
+    return _directory(name) / "disks" / node
+
+
+def manifest(name: str) -> Manifest:
+    """Raises LabError, with the reason, if this lab cannot restore the saved one."""
+    if not _directory(name).exists():
+        raise _unknown(name)
+    remedy = f"Build it again, and delete this one with `lab forget {name}`"
+    try:
+        data = json.loads((_directory(name) / _MANIFEST).read_text(encoding="utf-8"))
+        if data["format"] != FORMAT:
+            raise LabError(f"{name} was saved by another version of the lab. {remedy}")
+        found = Manifest(**data)
+    except (OSError, ValueError, KeyError, TypeError) as error:
+        raise LabError(f"{name} is damaged ({error}). {remedy}") from error
+    if found.keys != _keys():
+        raise LabError(f"{name} was saved with other keys than those in {paths.STATE}. {remedy}")
+    if found.image_id != image.identifier(found.image):
+        raise LabError(f"{name} needs the node image {found.image}, which has been removed or rebuilt. {remedy}")
+    return found
+
+
+def content(name: str) -> tuple[Topology, Any]:
+    """The topology, and the result of `Site.export`. Call `manifest` first. Raises LabError."""
+    try:
+        shape, cloud = pickle.loads((_directory(name) / _CONTENT).read_bytes())
+    except (OSError, EOFError, pickle.UnpicklingError) as error:
+        raise LabError(f"{name} is damaged ({error}). Delete it with `lab forget {name}`") from error
+    return shape, cloud
+
+
+def _unknown(name: str) -> LabError:
+    return LabError(f"no lab is saved as {name}: `lab saved` lists the saved ones")
+
+
+def _taken(name: str) -> LabError:
+    return LabError(f"a lab is already saved as {name}: choose another name, or run `lab forget {name}` first")
+
+
+def check_free(name: str) -> None:
+    """Raises LabError for a name that is invalid or taken."""
+    if _directory(name).exists():
+        raise _taken(name)
+
+
+class Draft:
+    """A lab that is being saved. It is invisible until `publish`, and leaving the context without that discards it."""
+
+    def __init__(self, name: str) -> None:
+        check_free(name)
+        self._name = name
+        self._directory = _home() / f".draft-{paths.PREFIX}"
+
+    def __enter__(self) -> Draft:
+        # The disks contain the nodes' secrets, and a pickle must come from root only.
+        _home().mkdir(mode=0o700, exist_ok=True)
+        # A daemon that was killed may have left a draft.
+        self.__exit__()
+        self._directory.mkdir()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        shutil.rmtree(self._directory, ignore_errors=True)
+
+    def disk(self, node: str) -> Path:
+        return self._directory / "disks" / node
+
+    def publish(self, shape: Topology, cloud: str, state: object, nodes: dict[str, str], node_image: str) -> None:
+        """Raises LabError if another lab has taken the name meanwhile, and OSError."""
+        (self._directory / _CONTENT).write_bytes(pickle.dumps((shape, state)))
+        described = Manifest(
+            FORMAT, cloud, shape.name, nodes, node_image, image.identifier(node_image), _keys(), time.time()
+        )
+        (self._directory / _MANIFEST).write_text(json.dumps(asdict(described)), encoding="utf-8")
+        try:
+            self._directory.rename(_directory(self._name))
+        except OSError:
+            check_free(self._name)
+            raise
+
+
+@contextlib.contextmanager
+def _locked(name: str, mode: int) -> Iterator[None]:
+    try:
+        descriptor = os.open(_directory(name), os.O_RDONLY)
+    except FileNotFoundError as error:
+        raise _unknown(name) from error
+    try:
+        fcntl.flock(descriptor, mode)
+        # The previous holder of the lock may have deleted the directory.
+        if os.fstat(descriptor).st_nlink == 0:
+            raise _unknown(name)
+        yield
+    finally:
+        os.close(descriptor)
+
+
+@contextlib.contextmanager
+def in_use(name: str) -> Iterator[Manifest]:
+    """Keep a saved lab from being deleted. Any number of labs may use it at once. Raises as `manifest` does."""
+    with _locked(name, fcntl.LOCK_SH):
+        found = manifest(name)
+        os.utime(_directory(name))
+        yield found
+
+
+def delete(name: str) -> None:
+    """Delete a saved lab as soon as no restore reads it. Raises LabError if there is none."""
+    with _locked(name, fcntl.LOCK_EX):
+        # Without its manifest, the rest of an interrupted deletion counts as damaged.
+        (_directory(name) / _MANIFEST).unlink(missing_ok=True)
+        shutil.rmtree(_directory(name))
