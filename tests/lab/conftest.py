@@ -11,7 +11,7 @@ import socket
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, TypeVar
@@ -19,29 +19,17 @@ from typing import Any, TypeVar
 import oci
 import pytest
 
-from lab import network, paths
+from lab import host, network, paths
 from lab.cloud import admin
 from lab.control import Control, LabError, Status
 from lab.fabric import ns
 from lab.nodes import image, inside, podman
+from tests.lab import clusters
 
 ROOT = Path(__file__).resolve().parents[2]
 BIN = Path(sys.executable).parent
 ENVIRONMENT = {**os.environ, "PATH": f"{BIN}:{os.environ['PATH']}", "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")}
 T = TypeVar("T")
-# What needs bare nodes comes first, so that the cluster is built once.
-_ORDER = [
-    "lifecycle", "cloud_semantics", "adoption", "playbook", "permissions", "pods", "failover", "failures", "outages",
-    "campaign", "sdk_and_cli", "engine_switch", "keepalived", "network_managers", "upgrade", "openstack",
-    "fencing_openstack", "pair", "l2", "release", "collection", "checks", "drill", "fencing", "fence_agent",
-    "pair_failures", "services", "share", "fence_devices", "keepalived_pair", "external", "hosts", "ordinary_hosts",
-    "life", "quorum_device", "update",
-    "other_engines", "service_checks", "extending", "sabotage", "canary", "limits", "moves", "routers", "ipv6", "aws",
-    "sick_routers", "router_firewalls",
-    "giving_way", "automatic_actions", "foreign_routes", "out_of_date", "unfit_targets", "maintenance", "lease",
-    "new_address", "interruptions", "fenced_removal", "missing", "lived_in", "recipes",
-    "terraform", "tutorial",
-]  # fmt: skip
 # What the playbook is told beyond the lab's inventories, which are for Pacemaker.
 ENGINES = {"pacemaker": (), "keepalived": ("-e", "cloudvip_engine=keepalived")}
 KEEPALIVED = ENGINES["keepalived"]
@@ -68,10 +56,7 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    # Those of other directories may be among them: they come first, as they are.
-    here = Path(__file__).parent
     items[:] = filter(_is_for_its_engine, items)
-    items.sort(key=lambda i: _ORDER.index(i.path.stem.removeprefix("test_")) if i.path.parent == here else -1)
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -81,8 +66,9 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--splits", type=int, default=20, help="how many times two nodes with fencing lose each other")
     parser.addoption("--switchovers", type=int, default=4, help="how many times Patroni chooses another leader")
     parser.addoption("--seed", type=int, help="draw what is random from this seed (default: a new one each time)")
-    parser.addoption("--keep", action="store_true", help="leave the lab up, and reuse the routers of standing.py in it")
-    parser.addoption("--checkout", type=Path, default=ROOT, help="run this checkout's playbooks on those routers")
+    parser.addoption("--keep", action="store_true", help="leave the lab up")
+    parser.addoption("--refresh", action="store_true", help="update older saved clusters instead of building new ones")
+    parser.addoption("--checkout", type=Path, default=ROOT, help="run this checkout's playbooks on the fixture three")
 
 
 @pytest.fixture
@@ -186,15 +172,19 @@ class Play:
 class Lab:
     """The lab's command line and its cloud's admin, for tests."""
 
-    def __init__(self) -> None:
+    def __init__(self, *, refresh: bool = False) -> None:
         self.control = Control()
-        # What the playbook was given for the cluster that stands, as far as the tests know.
+        self._refresh = refresh
+        # The name and key of the cluster that is up and unspoilt; empty if there is none.
         self.standing = ""
 
     def run(self, *arguments: str, check: bool = True, stdin: str = "") -> subprocess.CompletedProcess[str]:
+        daemon = host.daemon_pid()
         done = subprocess.run(
             [str(BIN / "lab"), *arguments], input=stdin, capture_output=True, text=True, check=False, env=ENVIRONMENT
         )
+        if arguments[0] in ("reset", "restore") or host.daemon_pid() != daemon:
+            self.standing = ""
         if check and done.returncode != 0:
             pytest.fail(f"lab {' '.join(arguments)}: rc {done.returncode}\n{done.stdout}\n{done.stderr}")
         return done
@@ -204,21 +194,31 @@ class Lab:
         return self.control.status()
 
     def down(self) -> None:
-        self.standing = ""
         self.run("down")
 
     def reset(self) -> None:
-        self.standing = ""
         self.control.clear_faults()
         self.run("reset", "--fresh-cloud")
 
     def cluster(self, topology: str, inventory: str, engine: str = "pacemaker") -> None:
-        """The cluster of an inventory, built with that engine from bare nodes unless it stands already."""
-        wanted = " ".join([inventory, *ENGINES[engine]])
+        """The cluster of an inventory with that engine, as `built` provides it."""
+        self.built(
+            " ".join([inventory, *ENGINES[engine]]), topology, lambda: self.converge(inventory, *ENGINES[engine])
+        )
+
+    def built(
+        self, name: str, topology: str, converge: Callable[[], object], *, up: Sequence[str] = (), key: str = ""
+    ) -> None:
+        """Restore a saved cluster, unless it is up already, and wait until it could fail over.
+
+        If this state of the source has none yet, `converge` builds it on bare nodes.
+
+        :param up: further arguments of `lab up`
+        :param key: a text that changes with those settings of the cluster that are not in the checkout's inventories
+        """
+        wanted = f"{name} {key}".strip()
         if self.standing != wanted:
-            self.up(topology)
-            self.reset()
-            self.converge(inventory, *ENGINES[engine])
+            clusters.provide(self, clusters.Recipe(name, topology, converge, tuple(up), key), refresh=self._refresh)
             self.standing = wanted
 
     def suit_old_releases(self) -> None:
@@ -291,7 +291,7 @@ def lab(request: pytest.FixtureRequest) -> Iterator[Lab]:
     # Elsewhere, the addresses of its nodes lead out of this machine.
     if paths.LAB and not network.stands_apart():
         pytest.exit(f"LAB={paths.LAB}: run `lab up`, and then the tests in its network: `lab run -- pytest …`", 2)
-    lab = Lab()
+    lab = Lab(refresh=request.config.getoption("--refresh"))
     yield lab
     if not request.config.getoption("--keep"):
         lab.down()
