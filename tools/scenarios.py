@@ -18,14 +18,23 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import NamedTuple
 
+from lab import paths
 from lab.nodes.image import DEBIAN, RELEASES
 
 ROOT = Path(__file__).resolve().parent.parent
 LOGS = ROOT / ".cache" / "scenarios"
 PAGE = ROOT / "docs" / "support.md"
-# What a release is said to have passed has not been run on nodes of another image.
-ENVIRONMENT = {**os.environ, "NO_COLOR": "1", "CLOUDVIP_MOLECULE_IMAGE": ""}
+ENVIRONMENT = {
+    **os.environ,
+    "NO_COLOR": "1",
+    # A result for a release must not come from nodes of another image.
+    "CLOUDVIP_MOLECULE_IMAGE": "",
+    # Each lab needs a state of its own, so that two can run scenarios at once.
+    "MOLECULE_EPHEMERAL_DIRECTORY": str(LOGS / paths.PREFIX),
+}
 ENGINES = ("pacemaker", "keepalived")
+# These install the agent, and take longer than the others.
+_WITH_AGENT = (*ENGINES, "router", "external", "vip_agent")
 HEAD = f"| scenario | {' | '.join(RELEASES)} |\n|{'---|' * (1 + len(RELEASES))}\n"
 NOT_RUN = "-"
 # Molecule goes past what it does not find, and calls that a success.
@@ -48,8 +57,8 @@ class Outcome(NamedTuple):
 
 
 def scenarios() -> list[str]:
-    """All that test something."""
-    return sorted(file.parent.name for file in ROOT.glob("molecule/*/molecule.yml") if file.parent.name != "default")
+    """The names of all scenarios."""
+    return sorted(file.parent.name for file in ROOT.glob("molecule/*/molecule.yml"))
 
 
 def plan(named: Iterable[str], releases: Iterable[str]) -> list[Run]:
@@ -65,6 +74,18 @@ def plan(named: Iterable[str], releases: Iterable[str]) -> list[Run]:
 def default_plan() -> list[Run]:
     """All scenarios on the default release, and the engines on the other Debian releases."""
     return [*plan(scenarios(), DEBIAN[:1]), *plan(ENGINES, DEBIAN[1:])]
+
+
+def rotation(seed: int) -> list[Run]:
+    """The runs of `make test-all`: the default scenario, and one of each kind. Consecutive seeds cover all scenarios.
+
+    All runs have the same release, so at most one image has to be built. The variants for Debian fall back to the
+    default release.
+    """
+    firewalls = [name for name in scenarios() if name.startswith("firewall")]
+    others = [name for name in scenarios() if name not in ("default", *_WITH_AGENT, *firewalls)]
+    chosen = ["default", *(kind[seed % len(kind)] for kind in (_WITH_AGENT, firewalls, others))]
+    return [plan([name], (RELEASES[seed % len(RELEASES)], DEBIAN[0]))[0] for name in chosen]
 
 
 def judge(returncode: int, said: str) -> str:

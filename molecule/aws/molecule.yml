@@ -9,3 +9,6 @@ ansible:
 verifier:
   options:
     ansible-inventory: ${MOLECULE_PROJECT_DIRECTORY}/inventory/lab-aws
+scenario:
+  # The role leaves nothing that a reboot could undo.
+  test_sequence: [cleanup, check, converge, idempotence, verify]

@@ -1,6 +1,17 @@
 ---
-# Tests nothing: it makes and removes the machines that the other scenarios share.
+# Builds a pair with site.yml, and cuts the holder's power under a probe.
+# Its create and destroy also make and remove the machines of the other scenarios.
+ansible:
+  playbooks:
+    converge: ../shared/site.yml
+    side_effect: ../shared/kill.yml
 scenario:
   test_sequence:
     - create
+    - cleanup
+    - converge
+    - side_effect
+    - verify
     - destroy
+verifier:
+  directory: ../shared/tests

@@ -10,3 +10,6 @@ ansible:
     cleanup: ../firewall/cleanup.yml
 verifier:
   directory: ../firewall/tests_none
+scenario:
+  # The role leaves nothing that a reboot could undo.
+  test_sequence: [cleanup, check, converge, idempotence, verify]

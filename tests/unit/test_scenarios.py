@@ -79,27 +79,26 @@ class Scenario:
 
 
 SCENARIOS = [Scenario(file.parent) for file in sorted(ROOT.glob("molecule/*/molecule.yml"))]
-PLAYING = [scenario for scenario in SCENARIOS if str(scenario) != "default"]
+OF_ROLES = [scenario for scenario in SCENARIOS if str(scenario) != "default"]
 each = pytest.mark.parametrize("scenario", SCENARIOS, ids=str)
-each_playing = pytest.mark.parametrize("scenario", PLAYING, ids=str)
 
 
 def test_every_role_has_a_scenario_and_every_scenario_a_role() -> None:
     roles = {directory.name for directory in ROOT.glob("roles/*")}
 
     # What follows a hyphen is a variant.
-    assert {str(scenario).split("-")[0] for scenario in PLAYING} == roles
-    assert roles <= {str(scenario) for scenario in PLAYING}
+    assert {str(scenario).split("-")[0] for scenario in OF_ROLES} == roles
+    assert roles <= {str(scenario) for scenario in OF_ROLES}
 
 
-@each_playing
+@pytest.mark.parametrize("scenario", OF_ROLES, ids=str)
 def test_it_looks_at_what_was_played_and_played_again(scenario: Scenario) -> None:
     first = ["cleanup", "check", "converge", "idempotence", "verify"]
 
     assert scenario.actions[: len(first)] == first
 
 
-@each_playing
+@each
 def test_it_begins_with_bare_nodes(scenario: Scenario) -> None:
     playbook, reset = scenario.playbook("cleanup"), ROOT / "molecule/shared/reset.yml"
 
@@ -112,7 +111,7 @@ def test_it_begins_with_bare_nodes(scenario: Scenario) -> None:
     assert "prepare" not in scenario.actions
 
 
-@each_playing
+@each
 def test_it_plays_on_the_nodes_of_the_lab(scenario: Scenario) -> None:
     # A list of more arguments takes the place of the base's. On no nodes, every playbook is a success.
     cloud = scenario.config["ansible"]["env"].get("CLOUDVIP_MOLECULE_CLOUD", "pair")
@@ -137,7 +136,7 @@ def test_the_playbooks_that_it_names_are_there(scenario: Scenario) -> None:
     assert {name for name in named.values() if not scenario.path(name).is_file()} == set()
 
 
-@each_playing
+@each
 def test_every_verification_has_tests_wherever_it_looks_for_them(scenario: Scenario) -> None:
     for found in scenario.tests():
         for place, files in found.items():
@@ -146,12 +145,12 @@ def test_every_verification_has_tests_wherever_it_looks_for_them(scenario: Scena
                 assert re.search(r"^\s*def test_", file.read_text(encoding="utf-8"), re.MULTILINE), file
 
 
-@each_playing
+@each
 def test_it_looks_at_what_a_side_effect_has_left(scenario: Scenario) -> None:
-    assert scenario.actions[-1] == "verify"
+    assert [action for action in scenario.actions if action != "destroy"][-1] == "verify"
 
 
 def test_no_test_is_left_out() -> None:
-    run = {file for scenario in PLAYING for found in scenario.tests() for files in found.values() for file in files}
+    run = {file for scenario in SCENARIOS for found in scenario.tests() for files in found.values() for file in files}
 
     assert set(ROOT.glob("molecule/**/test_*.py")) - run == set()

@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 
 from lab.nodes.image import DEBIAN, RELEASES
-from tools.scenarios import HEAD, NOT_RUN, PAGE, Run, choose, default_plan, judge, plan, scenarios, table
+from tools.scenarios import HEAD, NOT_RUN, PAGE, Run, choose, default_plan, judge, plan, rotation, scenarios, table
 
 
 def test_by_default_all_run_on_one_release_and_the_engines_on_every_debian() -> None:
@@ -16,6 +16,14 @@ def test_by_default_all_run_on_one_release_and_the_engines_on_every_debian() -> 
     assert {run for run in runs if run.release != DEBIAN[0]} == {
         Run(engine, release) for engine in ("pacemaker", "keepalived") for release in DEBIAN[1:]
     }
+
+
+def test_the_rotation_covers_every_scenario_soon_and_every_combination_in_the_end() -> None:
+    soon = [run for seed in range(7, 13) for run in rotation(seed)]
+
+    assert {run.scenario for run in soon} == set(scenarios())
+    assert {run.release for run in soon} == set(RELEASES)
+    assert {run for seed in range(7, 37) for run in rotation(seed)} == set(plan(scenarios(), RELEASES))
 
 
 def test_a_release_is_done_with_before_the_next_one() -> None:
