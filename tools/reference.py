@@ -13,6 +13,7 @@ import itertools
 import re
 import sys
 from collections.abc import Iterable, Mapping
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -116,6 +117,7 @@ def text(value: str | list[str]) -> str:
     return MARKUP.sub(r"`\1`", joined).replace("|", "\\|")
 
 
+@cache
 def load(path: Path) -> dict[str, Any]:
     data: dict[str, Any] = yaml.safe_load(path.read_text(encoding="utf-8")) or {}
     return data
