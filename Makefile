@@ -7,18 +7,14 @@ export MOLECULE_GLOB := molecule/*/molecule.yml
 unexport PYTHONDONTWRITEBYTECODE
 SHELL := /bin/sh
 
-.PHONY: help setup demo down test test-all lint unit test-more first-half second-half lab-test molecule bench campaign reference format ee matrix sanity
+.PHONY: help setup demo down test test-all lint unit test-tools test-more lab-test molecule bench campaign reference format ee matrix sanity
 .DEFAULT_GOAL := help
 
-# Which tests are run, by the markers of pyproject.toml.
+# Which tests `make unit` and `make lab-test` run, by the markers of pyproject.toml.
 SELECT ?= not thorough and not long
-# Those in the lab that may fail on a busy machine.
-TIMED = ((smoke or timed or thorough) and not life)
 
 # How many processes share the unit tests; with 0, pytest runs them itself.
 PROCESSES = 2
-
-LAB_TESTS = pytest --tb=short -ra --no-fold-skipped --durations 20 tests/lab
 
 # How many random faults a campaign has. SEED, if set, says which.
 COUNT ?= 200
@@ -27,8 +23,8 @@ help:
 	@echo 'make demo      build a cluster on an emulated cloud, move its VIPs without a gap, and cut the power of their holder'
 	@echo 'make test      lint, unit tests, and a cluster in the lab that survives a power cut'
 	@echo 'make test-more integration tests, the life of a cluster with each engine, an upgrade, the other clouds; CI runs both'
+	@echo 'make test-all  these, the thorough tests, some scenarios, and the checks of Ansible (an afternoon; resumes; SEED=7: other variants)'
 	@echo 'make molecule  the scenarios of the roles; SCENARIOS=--help for options'
-	@echo 'make test-all  these, the known failures one by one, and every scenario on every release (over twelve hours)'
 	@echo 'make bench     against the OCI CLI, ocivip and a tutorial, in the lab (most of an hour; BENCH=--help for options)'
 	@echo 'make campaign  the long tests, many flaps and freezes, then random faults (hours; COUNT=50: so many, SEED=7: the same again)'
 	@echo 'make down      remove the lab'
@@ -53,31 +49,21 @@ demo: setup
 
 down: setup
 	lab down
-	lab --name life down
+	lab --name test1 down
+	lab --name test2 down
 
-# The tests in the lab measure outages, so nothing runs beside them.
+# The suites have two labs of their own. A third one would disturb the tests that measure outages.
 test: setup
-	$(MAKE) --no-print-directory --jobs 2 --output-sync=target lint unit SELECT='($(SELECT)) and not integration'
-	$(MAKE) --no-print-directory lab-test SELECT='($(SELECT)) and smoke'
+	@lab down >/dev/null
+	python -m tools.suite quick
 
-# One lab leaves most of a core idle, so the tests that measure no time run in two.
-test-more: setup
-	lab --name life up --topology pair
-	$(MAKE) --no-print-directory --jobs 2 first-half second-half
-	$(MAKE) --no-print-directory lab-test SELECT='($(SELECT)) and $(TIMED) and not smoke'
+test-more: setup test-tools
+	@lab down >/dev/null
+	python -m tools.suite more
 
-first-half:
-	lab --name life run -- $(LAB_TESTS) -m '($(SELECT)) and not $(TIMED)' -k 'not pacemaker'
-	lab --name life down
-
-second-half:
-	$(LAB_TESTS) -m '($(SELECT)) and not $(TIMED)' -k pacemaker
-	tools/scenarios.py $(or $(SCENARIOS),node)
-	$(MAKE) --no-print-directory unit SELECT='($(SELECT)) and integration' PROCESSES=0
-
-test-all: export SELECT = not long
-test-all: export SCENARIOS = --every
-test-all: test test-more
+test-all: setup test-tools
+	@lab down >/dev/null
+	python -m tools.suite all $(if $(SEED),--seed $(SEED))
 
 lint:
 	ruff check .
@@ -94,9 +80,12 @@ lint:
 	shellcheck tools/bootstrap tools/opentofu tools/picture .ci/run lab/nodes/rootfs/*.sh lab/nodes/enterprise/*.sh
 	codespell
 
-unit: $(if $(shell command -v promtool),,.cache/prometheus)
-	@tools/bootstrap --browser
+unit: test-tools
 	pytest --numprocesses $(PROCESSES) --dist worksteal --durations 20 -m '$(SELECT)' tests/unit tests/collection
+
+# Some integration tests need a browser or promtool.
+test-tools: $(if $(shell command -v promtool),,.cache/prometheus)
+	@tools/bootstrap --browser
 
 # The tests of the alerts need promtool. Its package is only unpacked: installed, it would start a server.
 .cache/prometheus:
@@ -106,7 +95,7 @@ unit: $(if $(shell command -v promtool),,.cache/prometheus)
 	  || { rm -rf $(CURDIR)/$@.partial; echo 'no promtool: the tests of the alerts are left out'; }
 
 lab-test:
-	$(LAB_TESTS) -m '$(SELECT)'
+	pytest --tb=short --no-fold-skipped --durations 20 -m '$(SELECT)' tests/lab
 
 # All on the default release, and those of the engines on every Debian release.
 molecule: setup

@@ -11,6 +11,7 @@ from pathlib import PurePath
 
 import pytest
 
+from lab.nodes.image import DEBIAN
 from tools import scenarios
 from tools.source_state import ROOT
 
@@ -50,7 +51,7 @@ def plan(suite: str, seed: int) -> list[Job]:
     jobs = [] if suite == "more" else [Job("lint", ("make", "--no-print-directory", "lint"))]
     jobs += unit_jobs(unit, seed) + lab_jobs(_collect(lab, seed))
     if suite == "more":
-        jobs.append(_scenario(scenarios.Run("node", scenarios.DEBIAN[0])))
+        jobs.append(_scenario(scenarios.Run("node", DEBIAN[0])))
     if suite == "all":
         jobs += [Job("sanity", ("make", "--no-print-directory", "sanity")), *map(_scenario, scenarios.rotation(seed))]
     return jobs
