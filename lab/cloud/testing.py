@@ -36,10 +36,11 @@ class Running:
 
     `url` is the base of every service, `events` what was asked of it (see lab.cloud.http.Events). `sdk_config` is the
     administrator's. In `sdk_config_file`, the default profile is the controller's, and `admin` the administrator's.
-    With tls, clients must trust `pki.ca_file` (REQUESTS_CA_BUNDLE).
+    With tls, clients must trust `pki.ca_file` (REQUESTS_CA_BUNDLE). `plain_port` serves the same API without TLS.
     """
 
     url: str
+    plain_port: int
     cloud: Cloud
     pki: Pki
     authenticator: Authenticator
@@ -131,14 +132,16 @@ def running(
     authenticator = Authenticator(cloud, pki, token_ttl=token_ttl)
     faults = Faults()
     certificate = (pki.server_certificate_file, pki.server_key_file) if tls else (None, None)
-    listeners = {name: _listener() for name in ("", *(i.name for i in topology.instances))}
-    servers = {"": server(create_api(cloud, authenticator, faults), *certificate)}
+    listeners = {name: _listener() for name in ("", "plain", *(i.name for i in topology.instances))}
+    api = create_api(cloud, authenticator, faults)
+    servers = {"": server(api, *certificate), "plain": server(api)}
     for instance in topology.instances:
         imds = create_imds(cloud, pki, faults, _always(instance.name))
         servers[instance.name] = server(imds)
     urls = {name: f"127.0.0.1:{listener.getsockname()[1]}" for name, listener in listeners.items()}
     lab = Running(
         url=f"{'https' if tls else 'http'}://{urls['']}",
+        plain_port=listeners["plain"].getsockname()[1],
         cloud=cloud,
         pki=pki,
         authenticator=authenticator,

@@ -12,12 +12,12 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 import pytest
-import yaml
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cloudvip.ha.plugins.filter import compat
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._action import argument_spec
 
 from tests.unit.interpreter import ENVIRONMENT, ROOT, interpreter
+from tests.unit.sources import parse_yaml
 
 pytestmark = pytest.mark.ansible
 
@@ -166,14 +166,14 @@ def test_the_documentation_is_complete(name: str, documented: dict[str, Any]) ->
 @pytest.mark.parametrize("name", NAMES)
 def test_the_examples_use_options_that_exist(name: str, documented: dict[str, Any]) -> None:
     options = set(documented[name]["doc"].get("options", {}))
-    tasks = [task for task in yaml.safe_load(documented[name]["examples"]) if f"cloudvip.ha.{name}" in task]
+    tasks = [task for task in parse_yaml(documented[name]["examples"]) if f"cloudvip.ha.{name}" in task]
 
     assert tasks
     assert all(set(task[f"cloudvip.ha.{name}"] or {}) <= options for task in tasks)
 
 
 def test_one_group_has_the_modules_that_reach_the_cloud_alike(documented: dict[str, Any]) -> None:
-    groups = yaml.safe_load((ROOT / "meta/runtime.yml").read_text())["action_groups"]
+    groups = parse_yaml((ROOT / "meta/runtime.yml").read_text())["action_groups"]
     membership = {n: documented[n]["doc"]["attributes"].get("action_group", {}).get("membership") for n in NAMES}
 
     assert groups == {cloud: [n for n in NAMES if n.startswith(f"{cloud}_")] for cloud in ("aws", "oci", "openstack")}
@@ -189,7 +189,7 @@ def test_the_documentation_of_a_filter_is_complete(name: str, documented_filters
     if "The documentation of release 0.2.0 says more" in str(found["doc"]["description"]):
         return
     assert f"cloudvip.ha.{name}" in found["examples"]
-    assert yaml.safe_load(found["examples"])
+    assert parse_yaml(found["examples"])
     assert found["return"]["_value"].keys() >= {"description", "type"}
 
 
@@ -226,7 +226,7 @@ def test_the_documentation_of_a_role_is_complete(name: str, documented_roles: di
 
 
 def test_the_changelog_lists_no_internal_plugin():
-    releases = yaml.safe_load((ROOT / "changelogs/changelog.yaml").read_text())["releases"].values()
+    releases = parse_yaml((ROOT / "changelogs/changelog.yaml").read_text())["releases"].values()
     listed = [
         ROOT / f"plugins/modules/{each['name']}.py" for release in releases for each in release.get("modules", ())
     ]
@@ -239,4 +239,4 @@ def test_the_changelog_lists_no_internal_plugin():
 def test_a_file_that_names_the_version_has_that_of_the_collection(file):
     named = re.findall(r'(?im)(?:^version = "|describe version )(\d+\.\d+\.\d+)', (ROOT / file).read_text())
 
-    assert named == [yaml.safe_load((ROOT / "galaxy.yml").read_text())["version"]]
+    assert named == [parse_yaml((ROOT / "galaxy.yml").read_text())["version"]]

@@ -19,7 +19,6 @@ from typing import Any, NoReturn
 
 import pytest
 import typer
-import yaml
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.inputs import settings_of
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import review, vip_problems
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._settings import TABLE
@@ -33,11 +32,12 @@ from lab import cli as lab
 from lab.cloud.testing import running
 from lab.topology import Topology
 from tests.unit.roles.vip_agent.emulated import Node, allow, reserve
+from tests.unit.sources import parse_yaml
 from tests.unit.test_documentation import NAMES, PLUGINS, below, spec
 from tools import reference
 
 ROOT = Path(__file__).parents[2]
-RELEASED: dict[str, Any] = yaml.safe_load((Path(__file__).parent / "released.yml").read_text(encoding="utf-8"))
+RELEASED: dict[str, Any] = parse_yaml((Path(__file__).parent / "released.yml").read_text(encoding="utf-8"))
 
 
 def inputs(options: Mapping[str, Any] | None, nested: str) -> dict[str, bool]:
@@ -122,7 +122,7 @@ def test_a_released_module_takes_the_same_options(name: str, monkeypatch: pytest
 
 @pytest.mark.parametrize("name", RELEASED["modules"])
 def test_a_released_module_returns_the_same_keys(name):
-    today = dict(below(yaml.safe_load(importlib.import_module(f"{PLUGINS}.modules.{name}").RETURN), "contains"))
+    today = dict(below(parse_yaml(importlib.import_module(f"{PLUGINS}.modules.{name}").RETURN), "contains"))
 
     assert [key for key in RELEASED["modules"][name]["returns"] if key not in today] == []
 
@@ -136,7 +136,7 @@ def test_a_released_plugin_is_there(name):
 def test_a_released_filter_takes_the_same_parameters(name: str) -> None:
     page = ROOT / "plugins/filter" / f"{name}.yml"
     assert page.exists(), f"the filter {name} was released and is gone"
-    today = yaml.safe_load(page.read_text(encoding="utf-8"))["DOCUMENTATION"]
+    today = parse_yaml(page.read_text(encoding="utf-8"))["DOCUMENTATION"]
     released = RELEASED["filters"][name]
 
     assert broken(released, inputs(today["options"], "suboptions")) == []
@@ -152,7 +152,7 @@ def test_a_released_playbook_is_there(name: str) -> None:
 def test_a_released_playbook_reads_the_same_variables(name):
     files = [ROOT / "playbooks" / name, *ROOT.glob("playbooks/tasks/*.yml")]
     # Without the comments, which may name a variable that nothing reads.
-    words = set(re.findall(r"\w+", str([yaml.safe_load(file.read_text(encoding="utf-8")) for file in files])))
+    words = set(re.findall(r"\w+", str([parse_yaml(file.read_text(encoding="utf-8")) for file in files])))
 
     assert [variable for variable in RELEASED["extra_variables"][name] if variable not in words] == []
 
@@ -239,7 +239,7 @@ def test_the_released_metrics_of_the_token_are_there(holder, monkeypatch):
 
 
 def test_the_released_alerts_are_there():
-    groups = yaml.safe_load((ROOT / "docs/monitoring/alerts.yml").read_text(encoding="utf-8"))["groups"]
+    groups = parse_yaml((ROOT / "docs/monitoring/alerts.yml").read_text(encoding="utf-8"))["groups"]
 
     assert set(RELEASED["alerts"]) - {rule.get("alert") for group in groups for rule in group["rules"]} == set()
 

@@ -12,7 +12,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.settings import CHOICES
@@ -22,6 +21,8 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._settings import TABLE
 from jinja2 import Environment, StrictUndefined, TemplateError, nodes
 from jinja2.nativetypes import NativeEnvironment
 
+from tests.unit.sources import parse_yaml
+
 ROOT = Path(__file__).parents[3]
 ROLES = sorted(p.name for p in ROOT.glob("roles/*"))
 # What Ansible evaluates without braces.
@@ -29,7 +30,7 @@ CONDITIONS = ("when", "until", "changed_when", "failed_when", "that")
 
 
 def load(path: Path) -> Any:
-    return yaml.safe_load(path.read_text(encoding="utf-8"))
+    return parse_yaml(path.read_text(encoding="utf-8"))
 
 
 @cache
@@ -82,6 +83,13 @@ def templates(value: Any, key: str = "") -> Iterator[str]:
         yield f"{{{{ {value} }}}}" if key in CONDITIONS and "{{" not in value else value
 
 
+@cache
+def parsed(text: str) -> nodes.Template:
+    # Backslashes are doubled as Ansible does it.
+    return Environment().parse(text.replace("\\", "\\\\"))
+
+
+@cache
 def published(role: str) -> set[str]:
     """The facts and results that the role sets for whoever comes after it."""
 
@@ -128,8 +136,7 @@ def used(role: str, entry: str, *, optional: bool) -> set[str]:
             for name in re.findall(r'(?:import|include)_tasks: "?(.+\.yml)', item.read_text(encoding="utf-8")):
                 queue += folder.glob("tasks/" + re.sub(r"{{.*?}}", "*", name))
         for text in texts:
-            # Backslashes are doubled as Ansible does it.
-            tree = Environment().parse(text.replace("\\", "\\\\"))
+            tree = parsed(text)
             defaulted = {id(node.node) for node in tree.find_all(nodes.Filter) if node.name == "default"}
             queue += {node.name for node in tree.find_all(nodes.Name) if optional or id(node) not in defaulted}
             for name in re.findall(r"[\w.-]+\.j2", text):
@@ -166,13 +173,13 @@ def test_an_entry_point_declares_what_it_uses(role: str, entry: str) -> None:
     assert used(role, entry, optional=False) <= set(specs(role)[entry])
 
 
-@pytest.mark.parametrize("role", ROLES)
-def test_every_input_is_used(role: str) -> None:
+def test_every_input_is_used() -> None:
     """By a task or a template, by an action that reads it by its name, or as a row of the table of settings."""
     python = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("plugins/**/*.py"))
     read = {*re.findall(r'(?:inputs|variable)\("(\w+)"\)', python), *(f"node_{name}" for name in TABLE)}
 
-    assert set(inputs(role)) <= read.union(*(used(role, entry, optional=True) for entry in specs(role)))
+    for role in ROLES:
+        assert set(inputs(role)) <= read.union(*(used(role, entry, optional=True) for entry in specs(role)))
 
 
 @pytest.mark.parametrize("role", ROLES)
@@ -181,7 +188,7 @@ def test_a_switch_may_be_given_as_text(role: str) -> None:
     switches = {name for name, option in inputs(role).items() if option["type"] == "bool"}
     for path in (ROOT / "roles" / role / "tasks").iterdir():
         for text in templates(load(path)):
-            tree = Environment().parse(text.replace("\\", "\\\\"))
+            tree = parsed(text)
             used = [node for node in tree.find_all(nodes.Name) if node.name in switches]
             converted = {id(node.node) for node in tree.find_all(nodes.Filter) if node.name == "bool"}
             assert {id(node) for node in used} <= converted, f"{path.name}: {text}"
@@ -229,7 +236,7 @@ def test_the_example_of_the_readme_uses_inputs_that_exist(role: str) -> None:
     readme = (ROOT / "roles" / role / "README.md").read_text(encoding="utf-8")
     (example,) = re.findall(r"^## Example\n.*?```yaml\n(.*?)```", readme, re.MULTILINE | re.DOTALL)
 
-    assert f"cloudvip.ha.{role}" in str(yaml.safe_load(example))
+    assert f"cloudvip.ha.{role}" in str(parse_yaml(example))
     assert set(re.findall(rf"\b{role}_\w+(?=:)", example)) <= set(inputs(role))
 
 

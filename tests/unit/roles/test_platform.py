@@ -2,10 +2,10 @@
 """What the roles call things on each platform."""
 
 import pytest
-import yaml
 from ansible_collections.cloudvip.ha.plugins.filter.cluster import for_platform
 
 from tests.unit.interpreter import ROOT
+from tests.unit.sources import parse_yaml
 
 DEBIAN, UBUNTU = ("Debian", "Debian", "12"), ("Debian", "Ubuntu", "24")
 ENTERPRISE = [("RedHat", name, major) for name in ("AlmaLinux", "OracleLinux", "RedHat", "Rocky") for major in "89"]
@@ -16,7 +16,7 @@ def called(role, table, platform):
     facts = dict(zip(("os_family", "distribution", "distribution_major_version"), platform, strict=True))
     text = (ROOT / f"roles/{role}/vars/main.yml").read_text()
     text = text.replace("{{ __pacemaker_platform['distribution_major_version'] }}", platform[2])
-    return for_platform(yaml.safe_load(text)[f"__{role}_{table}_of"], facts)
+    return for_platform(parse_yaml(text)[f"__{role}_{table}_of"], facts)
 
 
 def test_debian_has_its_own_names():

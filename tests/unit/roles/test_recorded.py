@@ -9,9 +9,9 @@ from pathlib import PurePosixPath
 from typing import Any
 
 import pytest
-import yaml
 
 from tests.unit.interpreter import ROOT
+from tests.unit.sources import parse_yaml
 
 ROLES = sorted(path.name for path in ROOT.glob("roles/*"))
 # The modules of Ansible that leave nothing on a node, or only packages.
@@ -59,12 +59,12 @@ def tasks(value: Any) -> Iterator[tuple[str, str, dict[str, Any]]]:
 
 def of_role(role: str) -> list[tuple[str, str, dict[str, Any]]]:
     files = [*ROOT.glob(f"roles/{role}/tasks/*.yml"), *ROOT.glob(f"roles/{role}/handlers/*.yml")]
-    return [task for file in sorted(files) for task in tasks(yaml.safe_load(file.read_text()))]
+    return [task for file in sorted(files) for task in tasks(parse_yaml(file.read_text()))]
 
 
 def expanded(role: str, text: str) -> PurePosixPath:
     """A path with the role's own variables in their places, as far as they begin it."""
-    variables = yaml.safe_load((ROOT / f"roles/{role}/vars/main.yml").read_text())
+    variables = parse_yaml((ROOT / f"roles/{role}/vars/main.yml").read_text())
     while (first := re.match(r"{{ (\w+)(\.dest)?( \| dirname)? }}", text)) and first[1] in variables:
         value = variables[first[1]]["dest"] if first[2] else variables[first[1]]
         if not isinstance(value, str) or value.startswith("{{ ["):
@@ -75,7 +75,7 @@ def expanded(role: str, text: str) -> PurePosixPath:
 
 def is_in_a_noted_list(role: str, name: str, notes: list[dict[str, Any]]) -> bool:
     """Whether a note names a unit or a user, or a variable of the role that does."""
-    variables = yaml.safe_load((ROOT / f"roles/{role}/vars/main.yml").read_text())
+    variables = parse_yaml((ROOT / f"roles/{role}/vars/main.yml").read_text())
     noted = str([note.get(kind) for note in notes for kind in ("units", "lasting_units", "users")])
     return name.strip("{ }") in noted + str([value for variable, value in variables.items() if variable in noted])
 
@@ -128,7 +128,7 @@ def test_all_else_that_a_role_leaves_on_a_node_is_noted(role: str) -> None:
 
 @pytest.mark.parametrize("role", ["firewall", "keepalived", "node", "pacemaker", "vip_agent"])
 def test_a_role_is_removed_by_its_record_and_never_by_a_search(role: str) -> None:
-    removal = list(tasks(yaml.safe_load((ROOT / f"roles/{role}/tasks/remove.yml").read_text())))
+    removal = list(tasks(parse_yaml((ROOT / f"roles/{role}/tasks/remove.yml").read_text())))
     searching = {"ansible.builtin.find", "ansible.builtin.file", "ansible.builtin.user", "cloudvip.ha.files"}
 
     assert {"role": role, "state": "absent"} in [options for _, _, options in removal]

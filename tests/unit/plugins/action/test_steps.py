@@ -4,11 +4,11 @@
 from types import SimpleNamespace
 
 import pytest
-import yaml
 from ansible.module_utils.common.parameters import DEFAULT_TYPE_VALIDATORS
 
 from tests.unit.interpreter import ROOT
 from tests.unit.plugins.action.acting import action
+from tests.unit.sources import parse_yaml
 
 
 def calls(value, name):
@@ -22,7 +22,7 @@ def calls(value, name):
 @pytest.mark.parametrize("name", ["operation", "role_step"])
 def test_each_step_is_called_and_only_with_its_parameters(name, monkeypatch):
     files = [*ROOT.glob("playbooks/**/*.yml"), *ROOT.glob("roles/*/tasks/*.yml")]
-    found = list(calls([yaml.safe_load(path.read_text()) for path in files], f"cloudvip.ha.{name}"))
+    found = list(calls([parse_yaml(path.read_text()) for path in files], f"cloudvip.ha.{name}"))
     made = action(name, monkeypatch, None)
 
     assert {call["step"] for call in found} == {step.__name__ for step in made.steps}

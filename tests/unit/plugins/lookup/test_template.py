@@ -8,6 +8,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).resolve().parents[4]
 PLAYBOOK = """
 - hosts: localhost
@@ -24,6 +26,7 @@ PLAYBOOK = """
 """
 
 
+@pytest.mark.integration
 def test_the_text_is_that_of_ansible_s_lookup_and_unused_variables_are_not_read(tmp_path: Path) -> None:
     (tmp_path / "play.yml").write_text(PLAYBOOK)
     (tmp_path / "inner.j2").write_text("typed {{ typed }}")

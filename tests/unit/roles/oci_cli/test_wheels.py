@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import re
+from functools import cache
 from importlib import metadata
 from pathlib import Path
 from typing import Any
@@ -20,6 +21,13 @@ NODES = [(python, machine) for python in PYTHONS for machine in MACHINES]
 PIN = re.compile(r"^(?P<pin>\S.*?)(?P<hashes>(?: \\\n    --hash=sha256:[0-9a-f]{64})+)\n", re.MULTILINE)
 
 
+@cache
+def installed() -> list[tuple[str, str, list[str]]]:
+    """The name, version and requirements of each package in this environment."""
+    return [(canonicalize_name(d.name), d.version, d.requires or []) for d in metadata.distributions()]
+
+
+@cache
 def listed() -> list[Requirement]:
     return [Requirement(found["pin"]) for found in PIN.finditer(WHEELS.read_text(encoding="utf-8"))]
 
@@ -45,8 +53,7 @@ def test_every_node_gets_all_that_the_tested_release_needs(python: str, machine:
 
     assert pins["oci-cli"] == version()
     # What a package needs is known where the release that is installed here is the one of the list.
-    installed = [(canonicalize_name(d.name), d) for d in metadata.distributions()]
-    known = {name: d.requires or [] for name, d in installed if pins.get(name) == d.version}
+    known = {name: needs for name, release, needs in installed() if pins.get(name) == release}
     assert known.keys() >= {"oci", "oci-cli"}
     for name, needs in known.items():
         for need in map(Requirement, needs):

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import socket
 from collections.abc import Callable, Iterator
 from functools import cache
 from itertools import cycle
@@ -14,6 +15,7 @@ import pytest
 from cloudvip.base.model import Outcome
 from cloudvip.base.netdev import Netdev
 from cloudvip.base.state import State
+from cloudvip.base.transport import Endpoint
 from cloudvip.clouds.oci.signing import run_openssl
 from cloudvip.core.audit import audit
 from cloudvip.core.mover import Mover
@@ -113,9 +115,27 @@ def keys_of_tokens(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
-def cloud(served: Running, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[TappedCloud]:
-    tapped = TappedCloud(served, tmp_path)
-    monkeypatch.setattr(served.authenticator, "clock", tapped.now)
+def without_tls(served: Running, monkeypatch: pytest.MonkeyPatch) -> Running:
+    """The cloud, which a node reaches without a TLS handshake: that takes longer than the rest of a call.
+
+    A node with another URL, or without a file of authorities, still uses TLS. test_transport.py tests TLS itself.
+    """
+    real_open = vars(Endpoint)["_open"]
+
+    def open_connection(endpoint: Endpoint, addresses: list[str], end: float) -> socket.socket:
+        authorities = vars(endpoint)["_ca_bundle"]
+        if served.url == f"https://{endpoint.netloc}" and authorities and Path(authorities).is_file():
+            return socket.create_connection(("127.0.0.1", served.plain_port), 10)
+        return real_open(endpoint, addresses, end)
+
+    monkeypatch.setattr(Endpoint, "_open", open_connection)
+    return served
+
+
+@pytest.fixture
+def cloud(without_tls: Running, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[TappedCloud]:
+    tapped = TappedCloud(without_tls, tmp_path)
+    monkeypatch.setattr(without_tls.authenticator, "clock", tapped.now)
     monkeypatch.setattr("cloudvip.base.transport.Endpoint.call", lambda *arguments: tapped.send(*arguments))
     yield tapped
     # Without it, the threads that the test leaves behind cannot reach the cloud of the next one.
@@ -134,11 +154,11 @@ def served(topology: Topology, keys: Path) -> Iterator[Running]:
 
 
 @pytest.fixture
-def lab(served: Running) -> Running:
+def lab(without_tls: Running) -> Running:
     """The lab's cloud with the objects of the VIPs; nobody has been allowed anything."""
-    served.reset()
-    reserve(served)
-    return served
+    without_tls.reset()
+    reserve(without_tls)
+    return without_tls
 
 
 @pytest.fixture

@@ -78,6 +78,8 @@ def test_a_router_that_never_stops_changing_is_repaired_at_the_documented_rate(b
     times, call = times_of_calls(bench, 4)
     monkeypatch.setattr(watch, "repair", call)
     monkeypatch.setattr(watch, "Changes", Mock)
+    # The service's handler would keep SIGTERM from ending pytest.
+    monkeypatch.setattr(watch, "signal", Mock())
 
     with pytest.raises(StopError):
         watch.watch(bench.mover)

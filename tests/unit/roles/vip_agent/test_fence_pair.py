@@ -190,8 +190,11 @@ def test_the_holder_stays_while_the_api_answers(directory: Path, monkeypatch: py
         assert left(split, directory, monkeypatch) == {holder}
 
 
-def test_one_node_stays_whenever_the_api_comes_back(directory: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    for seed in range(400):
+@pytest.mark.parametrize("seeds", [range(80), pytest.param(range(80, 400), marks=pytest.mark.thorough)], ids=str)
+def test_one_node_stays_whenever_the_api_comes_back(
+    directory: Path, monkeypatch: pytest.MonkeyPatch, seeds: range
+) -> None:
+    for seed in seeds:
         chance = random.Random(seed)
         since = chance.choice([0.0, chance.uniform(0, 20)])
         until = since + chance.choice([chance.uniform(0, 30), chance.uniform(0, 400)])

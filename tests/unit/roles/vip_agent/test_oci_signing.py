@@ -235,11 +235,11 @@ def pages_after(keys):
     with open("/proc/self/statm") as file:
         return int(file.read().split()[1])
 
-before = pages_after(range(100))
-print(pages_after(range(100, 1100)) - before)
+before = pages_after(range(50))
+print(pages_after(range(50, 350)) - before)
 """
 
 
 def test_the_keys_of_old_tokens_do_not_stay_in_memory() -> None:
     # It would be a page or more for each.
-    assert int(run_alone(GROWTH, PEM)) < 500
+    assert int(run_alone(GROWTH, PEM)) < 150

@@ -89,7 +89,12 @@ def stage(directory, library):
 
 
 @pytest.mark.parametrize(
-    "module", [None, "engines/pacemaker/ocf.py", "engines/keepalived/consumer.py", "core/mover.py"]
+    "module",
+    [
+        None,
+        "engines/keepalived/consumer.py",
+        *(pytest.param(name, marks=pytest.mark.thorough) for name in ("engines/pacemaker/ocf.py", "core/mover.py")),
+    ],
 )
 def test_a_program_with_a_module_that_does_not_load_fails(tmp_path, module):
     library = shutil.copytree(ROOT / "roles/vip_agent/files/lib/cloudvip", tmp_path / "library")
