@@ -115,11 +115,16 @@ def keys_of_tokens(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
-def without_tls(served: Running, monkeypatch: pytest.MonkeyPatch) -> Running:
-    """The cloud, which a node reaches without a TLS handshake: that takes longer than the rest of a call.
+def needs_tls() -> bool:
+    """Modules that test TLS override this."""
+    return False
 
-    A node with another URL, or without a file of authorities, still uses TLS. test_transport.py tests TLS itself.
-    """
+
+@pytest.fixture
+def reachable(served: Running, needs_tls: bool, monkeypatch: pytest.MonkeyPatch) -> Running:
+    """The cloud. Nodes skip the TLS handshake, which takes half of a call, unless their URL or CA file is wrong."""
+    if needs_tls:
+        return served
     real_open = vars(Endpoint)["_open"]
 
     def open_connection(endpoint: Endpoint, addresses: list[str], end: float) -> socket.socket:
@@ -133,9 +138,9 @@ def without_tls(served: Running, monkeypatch: pytest.MonkeyPatch) -> Running:
 
 
 @pytest.fixture
-def cloud(without_tls: Running, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[TappedCloud]:
-    tapped = TappedCloud(without_tls, tmp_path)
-    monkeypatch.setattr(without_tls.authenticator, "clock", tapped.now)
+def cloud(reachable: Running, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[TappedCloud]:
+    tapped = TappedCloud(reachable, tmp_path)
+    monkeypatch.setattr(reachable.authenticator, "clock", tapped.now)
     monkeypatch.setattr("cloudvip.base.transport.Endpoint.call", lambda *arguments: tapped.send(*arguments))
     yield tapped
     # Without it, the threads that the test leaves behind cannot reach the cloud of the next one.
@@ -154,11 +159,11 @@ def served(topology: Topology, keys: Path) -> Iterator[Running]:
 
 
 @pytest.fixture
-def lab(without_tls: Running) -> Running:
+def lab(reachable: Running) -> Running:
     """The lab's cloud with the objects of the VIPs; nobody has been allowed anything."""
-    without_tls.reset()
-    reserve(without_tls)
-    return without_tls
+    reachable.reset()
+    reserve(reachable)
+    return reachable
 
 
 @pytest.fixture

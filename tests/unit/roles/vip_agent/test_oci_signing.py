@@ -37,6 +37,11 @@ ENCRYPTED = PRIVATE.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, BestAvailab
 NOW = 1795246917.0
 
 
+@pytest.fixture
+def needs_tls() -> bool:
+    return True
+
+
 def verify(headers: dict[str, str], text: str) -> None:
     match = re.search(r'signature="([^"]+)"', headers["authorization"])
     assert match

@@ -20,6 +20,11 @@ from cloudvip.base.transport import Endpoint, Response, check, parse
 from tests.unit.roles.vip_agent.tapped import TappedCloud
 
 
+@pytest.fixture
+def needs_tls() -> bool:
+    return True
+
+
 def get(endpoint: Endpoint, timeout: float = 5) -> Response:
     return endpoint.call("GET", "/20160918/privateIps/x", {"host": endpoint.netloc}, b"", timeout)
 
