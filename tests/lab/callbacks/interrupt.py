@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A callback that kills the run after the first task that changes something and is not yet in a file of tasks."""
+"""A callback that stops a run between two tasks, until the test resumes or kills it. See ../interruptions.py."""
 
+import json
 import multiprocessing
 import os
 import signal
-from pathlib import Path
+import socket
 
 from ansible.plugins.callback import CallbackBase
 
@@ -14,22 +15,29 @@ class CallbackModule(CallbackBase):
     CALLBACK_TYPE = "aggregate"
     CALLBACK_NAME = "interrupt"
 
-    task, has_changed = "", False
-    spared = int(os.environ.get("SPARED_STEPS", "0"))
+    changed_by, task, phases = "", "", 0
 
     def v2_runner_on_ok(self, result):
-        self.has_changed |= result.is_changed()
+        if result.is_changed():
+            self.changed_by = self.task
 
     def v2_playbook_on_task_start(self, task, **_):
-        file = Path(os.environ["INTERRUPTED_AFTER"])
-        if self.has_changed and self.task not in file.read_text().splitlines():
-            file.write_text(f"{file.read_text()}{self.task}\n")
-            self.spared -= 1
-        if self.spared < 0:
-            for worker in multiprocessing.active_children():
-                worker.kill()
-            os.kill(os.getpid(), signal.SIGKILL)
-        self.task, self.has_changed = task.get_name(), False
+        # A run renews its lock between two phases.
+        ends_phase = task.action == "cloudvip.ha.run_lock" and task.get_vars()["lock_state"] == "renewed"
+        self.phases += ends_phase
+        if self.changed_by or ends_phase:
+            self._stop(step=self.changed_by, boundary=self.phases if ends_phase else 0)
+        self.changed_by, self.task = "", task.get_name()
 
     def v2_playbook_on_handler_task_start(self, task):
         self.v2_playbook_on_task_start(task)
+
+    def _stop(self, **where):
+        # The linear strategy calls this before it starts the next task's workers, so none is left after the join.
+        for worker in multiprocessing.active_children():
+            worker.join()
+        with socket.socket(socket.AF_UNIX) as test:
+            test.connect(os.environ["INTERRUPTING_TEST"])
+            test.sendall(json.dumps(where).encode())
+            if not test.recv(1):
+                os.kill(os.getpid(), signal.SIGKILL)
