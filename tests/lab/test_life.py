@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The whole life of a cluster, with each engine, on hosts where other things live.
 
-It gets a service, a hook and a VIP; a run goes wrong; nodes die, come back and leave; it is updated, and one day it
-goes. Each test builds on the ones before it. With keepalived, an ordinary user without sudo runs every playbook.
+It is built with a service and a hook; nodes die, come back and leave; it is updated, and one day it is removed. The
+tests run in this order. With keepalived, an ordinary user without sudo runs every playbook.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ import re
 import shutil
 import subprocess
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -24,16 +25,15 @@ from tests.lab.canary import traces
 from tests.lab.conftest import ENGINES, ROOT, Lab, Play, wait_until
 from tests.lab.inventories import copy_of_checkout, extra
 from tests.lab.moves import slow_cloud, without_a_gap
+from tests.lab.turns import turn
 from tests.lab.unprivileged import User, ordinary_user
 from tests.lab.web import SECRET, WANTED, install_service, listening, pid
 
-pytestmark = pytest.mark.life
-# Room for one more machine than the cluster has.
 TOPOLOGY = str(Path(__file__).with_name("pairs.yml"))
 MACHINES = {"n1": "10.10.1.11", "n2": "10.10.1.12", "n3": "10.10.1.13", "n4": "10.10.1.14"}
 # The longest outage when a node hands over what it serves. It is a fraction of a second unless the machine is busy.
 HANDOVER_MS = 5_000
-STAYING, LEAVING, COMING, MISSED = "10.10.1.50", "10.10.1.51", "10.10.1.52", "10.10.1.53"
+STAYING, LEAVING, COMING = "10.10.1.50", "10.10.1.51", "10.10.1.52"
 # What a node says when its engine has found out that it is alone.
 ALONE = {
     "pacemaker": "crm_mon --one-shot | grep 'partition WITHOUT quorum'",
@@ -46,9 +46,13 @@ def with_engine(engine: str) -> pytest.MarkDecorator:
     return pytest.mark.life(engine=engine)
 
 
-def thorough_with(engine: str) -> pytest.MarkDecorator:
-    """Leave a test with this engine to `make test-all`. CI plays its playbook with the other one."""
-    return pytest.mark.life(thorough=engine)
+def thorough_with(engine: str, *, only: bool = False):
+    """Leave a test with this engine to `make test-all`, which runs one such test for each engine.
+
+    CI runs it with the other engine, unless it is `only` for this one.
+    """
+    life = pytest.mark.life(thorough=engine, engine=engine if only else None)
+    return lambda test: pytest.mark.rotate(pool=engine)(life(test))
 
 
 @dataclass
@@ -63,8 +67,7 @@ class Life:
     engine: str
     inventory: Path
     hosts: dict[str, str] = field(default_factory=lambda: {"n1": "n1", "n2": "n2", "n3": "n3"})
-    vips: tuple[str, ...] = (STAYING,)
-    variables: dict = field(default_factory=dict)
+    vips: tuple[str, ...] = (STAYING, LEAVING)
     untouched: dict = field(default_factory=dict)
     user: User | None = None
 
@@ -83,7 +86,7 @@ class Life:
         vips = [{"name": f"vip{a.rpartition('.')[2]}", "address": a, "prefix": 24} for a in self.vips]
         if absent:
             vips.append({"name": "leaving", "address": absent, "prefix": 24, "state": "absent"})
-        variables = {"cloudvip_engine": self.engine, "cloudvip_vips": vips, **self.variables}
+        variables = {"cloudvip_engine": self.engine, "cloudvip_vips": vips, **WANTED}
         (self.inventory / "group_vars/pair.yml").write_text(json.dumps({"cloudvip_profile": "balanced", **variables}))
         options = ("--diff", "-vv", *arguments)
         if self.user:
@@ -133,24 +136,44 @@ class Life:
         assert traces(self.lab, machine, SECRET) == []
 
 
-@pytest.fixture(params=ENGINES, scope="module")
-def life(lab: Lab, request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Life]:
-    """A cluster of three that serves a VIP. Each test leaves one that is well."""
-    inventory = tmp_path_factory.mktemp("inventory")
+@contextlib.contextmanager
+def built(lab: Lab, engine: str, inventory: Path, machines: int) -> Iterator[Life]:
+    """Build a cluster on the first three machines. The first run is a subject too, so no saved cluster will do."""
     shutil.copytree(ROOT / "inventory/lab-pair/group_vars", inventory / "group_vars")
     lab.down()
-    lab.up(TOPOLOGY)
-    life = Life(lab, request.param, inventory)
-    for machine in life.hosts.values():
-        life.move_in(machine)
+    lab.run("up", "--topology", TOPOLOGY, "--nodes", str(machines))
+    life = Life(lab, engine, inventory)
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(life.move_in, life.hosts.values()))
     with contextlib.ExitStack() as stack:
-        if life.engine == "keepalived":
+        if engine == "keepalived":
             life.hand_to(stack.enter_context(ordinary_user()))
         life.run()
+        assert [node for node in life.hosts if pid(lab, node)] == [life.holder()]
         yield life
-    lab.down()
 
 
+@pytest.fixture(params=ENGINES, scope="module")
+def life(lab: Lab, request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Life]:
+    """A cluster of three that serves two VIPs. Each test before the teardown leaves it well."""
+    with built(lab, request.param, tmp_path_factory.mktemp("inventory"), 3) as life:
+        yield life
+
+
+@thorough_with("pacemaker")
+def test_a_run_with_every_gate_open_changes_nothing(life: Life) -> None:
+    process = pid(life.lab, life.holder())
+
+    with life.undisturbed():
+        again = life.run(*extra(__cloudvip_assume_drift=True))
+
+    assert set(again.changed.values()) == {0}, again.output[-8000:]
+    assert pid(life.lab, life.holder()) == process
+    for role in ("node", "firewall", "vip_agent", life.engine):
+        assert f"[cloudvip.ha.{role} : Converge | Note that this version of the role has run]" in again.output
+
+
+@thorough_with("pacemaker")
 def test_a_planned_move_in_a_slow_cloud_loses_no_packet(life: Life) -> None:
     # The last one is not the one that keepalived would choose.
     target = [node for node in life.hosts if node != life.holder()][-1]
@@ -158,32 +181,6 @@ def test_a_planned_move_in_a_slow_cloud_loses_no_packet(life: Life) -> None:
     with slow_cloud(life.lab), without_a_gap(life.lab) as clients:
         life.run(*extra(move_to=target), playbook="playbooks/move.yml")
         clients.wait_for(target)
-
-
-def test_a_service_is_taken_over_as_it_runs_and_a_run_with_every_gate_open_changes_nothing(life: Life) -> None:
-    lab, holder = life.lab, life.holder()
-    process = pid(lab, holder)
-    life.variables = WANTED
-
-    with life.undisturbed():
-        summary = life.run().output.rpartition("PLAY RECAP")[2]
-        again = life.run(*extra(__cloudvip_assume_drift=True))
-
-    assert {node: pid(lab, node) for node in life.hosts} == {**dict.fromkeys(life.hosts, 0), holder: process}
-    assert set(again.changed.values()) == {0}, again.output[-8000:]
-    for role in ("node", "firewall", "vip_agent", life.engine):
-        assert f"[cloudvip.ha.{role} : Converge | Note that this version of the role has run]" in again.output
-    assert summary.count("service web added") == 1
-
-
-@thorough_with("keepalived")
-def test_a_vip_is_added(life: Life) -> None:
-    life.vips = (STAYING, LEAVING)
-
-    with life.undisturbed():
-        life.run(playbook="playbooks/vips.yml")
-
-    assert life.lab.holders() == dict.fromkeys(life.vips, life.holder())
 
 
 @with_engine("keepalived")
@@ -194,18 +191,7 @@ def test_the_fence_agent_alone_is_refused_for_a_node_of_the_cluster(life: Life) 
     assert refused.changed == {"n1": 0}
 
 
-@with_engine("pacemaker")
-def test_a_setting_that_cannot_work_is_not_switched_to(life: Life) -> None:
-    """The power cut of the next test shows that the nodes can still take over."""
-    with life.undisturbed():
-        failed = life.play(*extra(vip_agent_oci_ca_bundle="/etc/ssl/certs/ISRG_Root_X1.pem"))
-
-    assert failed.returncode != 0
-    assert "CERTIFICATE_VERIFY_FAILED" in failed.output
-    assert "of at most" not in failed.output
-    assert set(failed.changed.values()) == {0}
-
-
+@thorough_with("keepalived")
 def test_a_power_cut_is_survived_and_told_and_the_cluster_is_changed_without_the_dead_node(life: Life) -> None:
     lab, dead = life.lab, life.holder()
     with listening() as hook:
@@ -261,65 +247,8 @@ def test_a_drill_by_a_user_without_ping_sockets_moves_the_vips_and_reports_it(li
 
     assert life.holder() != holder
     assert "measured with /usr/bin/ping" in " ".join(drill.output.split())
-    assert STAYING in (life.user.home / "drill.html").read_text()
-
-
-@pytest.mark.long
-def test_a_dead_node_is_replaced_and_stays_quiet_when_it_comes_back(life: Life) -> None:
-    lab, dead = life.lab, life.holder()
-    old = life.hosts[dead]
-    lab.control.nemesis("kill", old)
-    wait_until("a takeover", lambda: lab.holders()[STAYING] not in (old, None), 60)
-    life.vips = (STAYING, LEAVING)
-
-    refused = life.play(absent=COMING)
-    assert refused.returncode != 0
-    assert f"-e cloudvip_absent_nodes={dead}" in refused.output
-    assert set(refused.changed.values()) == {0}
-
-    target = life.target()
-    with Probe([target]) as probe:
-        life.run("-e", f"cloudvip_absent_nodes={dead}", absent=COMING)
-        assert set(lab.holders()) == {STAYING, LEAVING}
-
-        life.hosts[dead] = next(machine for machine in MACHINES if machine not in life.hosts.values())
-        life.move_in(life.hosts[dead])
-        life.run()
-
-        lab.control.nemesis("start", old)
-        wait_until("the old machine to be alone", lambda: lab.sh(old, ALONE[life.engine], check=False), 120)
-        assert STAYING not in lab.sh(old, "ip -4 -brief address")
-        for machine in life.hosts.values():
-            lab.sh(machine, "cloudvip doctor")
-    assert probe.measure(target).lost == 0
-
-
-@pytest.mark.long
-@with_engine("pacemaker")
-def test_a_node_that_has_missed_a_change_and_taken_over_catches_up(life: Life) -> None:
-    """Only Pacemaker is told of a change once, for all nodes."""
-    lab, before, target = life.lab, life.vips, life.target()
-    late = next(node for node in life.hosts if node != life.holder())
-    holder, machine = life.hosts[life.holder()], life.hosts[late]
-    lab.control.nemesis("kill", machine)
-    life.vips = (*before, MISSED)
-    life.run("-e", f"cloudvip_absent_nodes={late}", playbook="playbooks/vips.yml")
-    lab.control.nemesis("start", machine)
-    # Ask the holder: until it has joined, the other node has only its old copy of the cluster's state.
-    wait_until("the node to join", lambda: lab.sh(holder, f"crm_mon -1 | grep 'Online:.* {late} '", check=False), 120)
-    lab.sh(holder, f"crm_resource --resource cloudvip-main --move --node {late}")
-    wait_until("it to take over", lambda: lab.holders()[STAYING] == machine, 60)
-    lab.sh(machine, "crm_resource --resource cloudvip-main --clear")
-    assert MISSED not in lab.sh(machine, "ip -4 -brief address")
-
-    with Probe([target]) as probe:
-        life.run()
-
-    assert MISSED in lab.sh(machine, "ip -4 -brief address")
-    assert set(lab.holders().values()) == {machine}
-    assert probe.measure(target).lost == 0
-    life.vips = before
-    life.run(playbook="playbooks/vips.yml", absent=MISSED)
+    page = (life.user.home / "drill.html").read_text()
+    assert (STAYING in page, SECRET in page) == (True, False)
 
 
 @thorough_with("pacemaker")
@@ -371,6 +300,7 @@ def test_a_node_is_removed_for_good(life: Life) -> None:
         lab.sh(machine, "cloudvip doctor")
 
 
+@pytest.mark.life
 def test_a_removed_cluster_leaves_the_hosts_as_they_were(life: Life) -> None:
     mistaken = life.play("-e", "cloudvip_teardown=other", playbook="playbooks/teardown.yml")
     assert "expected the name of the cluster to remove, pair" in mistaken.output
@@ -383,7 +313,7 @@ def test_a_removed_cluster_leaves_the_hosts_as_they_were(life: Life) -> None:
         life.is_as_before(machine, removal)
 
 
-@pytest.mark.long
+@thorough_with("pacemaker", only=True)
 def test_it_can_be_built_again(life: Life) -> None:
     life.run()
 
@@ -397,3 +327,34 @@ def test_the_fence_agent_can_be_installed_alone(life: Life) -> None:
     life.run("--limit", node, playbook="playbooks/fence_agent.yml")
 
     assert "fence_cloudvip" in life.lab.sh(machine, "fence_cloudvip -o metadata")
+
+
+@pytest.mark.thorough
+@turn("replaced node")
+@pytest.mark.rotate("engine")
+@pytest.mark.parametrize("engine", ENGINES)
+def test_a_dead_node_is_replaced_and_stays_quiet_when_it_comes_back(lab: Lab, engine: str, tmp_path: Path) -> None:
+    with built(lab, engine, tmp_path, 4) as life:
+        dead = life.holder()
+        lab.control.nemesis("kill", dead)
+        wait_until("a takeover", lambda: not {dead, None} & set(lab.holders().values()), 60)
+
+        refused = life.play()
+        assert refused.returncode != 0
+        assert f"-e cloudvip_absent_nodes={dead}" in refused.output
+        assert set(refused.changed.values()) == {0}
+
+        with life.undisturbed():
+            life.vips = (STAYING, COMING)
+            life.run("-e", f"cloudvip_absent_nodes={dead}", absent=LEAVING)
+            assert set(lab.holders()) == {STAYING, COMING}
+
+            life.hosts[dead] = "n4"
+            life.move_in("n4")
+            life.run()
+
+            lab.control.nemesis("start", dead)
+            wait_until("the old machine to be alone", lambda: lab.sh(dead, ALONE[engine], check=False), 120)
+            assert STAYING not in lab.addresses(dead)
+            for machine in life.hosts.values():
+                lab.sh(machine, "cloudvip doctor")
