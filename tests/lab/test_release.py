@@ -14,64 +14,46 @@ import pytest
 
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.probe import Probe, plan_targets
-from tests.lab.conftest import ROOT, Lab, other, wait_until
+from tests.lab.conftest import ENGINES, ROOT, Lab, other, wait_until
 from tests.lab.inventories import extra
 from tests.lab.routers import OURS, Routers, with_the_vendor
 from tests.lab.test_aws import Pair, ask
 from tests.lab.web import WANTED, install_service, listening, pid
 from tests.unit.test_released import paths
 
-TOPOLOGY = str(Path(__file__).with_name("pairs.yml"))
-# One cluster for each engine, with some of everything that leaves something on nodes and in the cloud. On a busy
-# machine, a node may be silent for a while, and the released version's check may start late: neither counts here.
-CLUSTERS = """
-cloudvip:
-  vars:
-    cloudvip_profile: tolerant
-    cloudvip_checks:
-      - {name: ssh, type: tcp, port: 22, interval: 10, timeout: 10}
-  children:
-    shop:
-      hosts:
-        n1: {ansible_host: 10.10.1.11}
-        n2: {ansible_host: 10.10.1.12}
-      vars:
-        cloudvip_engine: pacemaker
-        cloudvip_vips:
-          - {name: web, address: 10.10.1.50, prefix: 24, public_ip: true, tags: {team: shop}}
-          - {name: api, address: 10.10.1.51, prefix: 24}
-          - {name: db, address: 10.10.1.52, prefix: 24, group: db, preferred_node: n2}
-    mail:
-      hosts:
-        n3: {ansible_host: 10.10.1.13}
-        n4: {ansible_host: 10.10.1.14}
-      vars:
-        cloudvip_engine: keepalived
-        cloudvip_vips:
-          - {name: smtp, address: 10.10.1.60, prefix: 24, public_ip: true}
-          - {name: imap, address: 10.10.1.61, prefix: 24, group: lists, preferred_node: n4}
-"""
-
-
-# What 766c948 can do beyond that.
-LATER = {"shop": {**WANTED, "cloudvip_fencing": "oci"}, "mail": WANTED}
-NODES = ("n1", "n2", "n3", "n4")
-# The VIP with which the service of each cluster runs.
-SERVED = ("10.10.1.50", "10.10.1.60")
+NODES = ("n1", "n2")
+# The VIP with which the service runs.
+SERVED = "10.10.1.50"
+# One upgrade a seed, because each builds a cluster.
+in_rotation = pytest.mark.rotate(pool="releases")
 
 
 def unpack(commit: str, checkout: Path) -> None:
     """Put a released version into a directory."""
     done = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=False)
-    if done.returncode != 0:
-        pytest.skip(f"the released version, commit {commit}, is not in this clone: {done.stderr.decode().strip()}")
+    assert done.returncode == 0, f"this clone lacks the released commit {commit}: {done.stderr.decode()}"
     subprocess.run(["tar", "--extract", "--directory", checkout], input=done.stdout, check=True)
 
 
-def released(commit: str, checkout: Path) -> str:
-    """Unpack a released version, and return its inventory for the lab, with these clusters."""
+def released(lab: Lab, commit: str, checkout: Path, engine: str, cloud: str = "oci", **variables) -> str:
+    """Unpack a released version and start two bare nodes. Return the inventory of a pair with two VIP groups."""
     unpack(commit, checkout)
-    (checkout / "inventory/lab-pair/hosts.yml").write_text(CLUSTERS, encoding="utf-8")
+    public = {"public_ip": True, "tags": {"team": "shop"}} if cloud == "oci" else {}
+    variables |= {
+        "cloudvip_engine": engine,
+        "cloudvip_cloud": cloud,
+        # On a busy machine, a node may be silent for a while, and the released version's check may start late.
+        "cloudvip_profile": "tolerant",
+        "cloudvip_checks": [{"name": "ssh", "type": "tcp", "port": 22, "interval": 10, "timeout": 10}],
+        "cloudvip_vips": [
+            {"name": "web", "address": SERVED, "prefix": 24, **public},
+            {"name": "api", "address": "10.10.1.51", "prefix": 24},
+            {"name": "db", "address": "10.10.1.52", "prefix": 24, "group": "db", "preferred_node": "n2"},
+        ],
+    }
+    (checkout / "inventory/lab-pair/group_vars/pair.yml").write_text(json.dumps(variables))
+    lab.down()
+    lab.run("up", "--cloud", cloud, "--topology", "pair")
     return str(checkout / "inventory/lab-pair")
 
 
@@ -88,8 +70,8 @@ def objects(lab: Lab) -> set[str]:
     return set(re.findall(r"ocid1\.[\w.-]+", str(listed)))
 
 
-def take_over(lab: Lab, inventory: str, in_cloud: bool = True, vips: int = 5) -> None:
-    """Run today's version twice, and insist that no VIP moves or loses a packet. in_cloud: in that of Oracle."""
+def take_over(lab: Lab, inventory: str, in_cloud: bool = True, vips: int = 3) -> None:
+    """Run today's version twice, and insist that no VIP moves or loses a packet. in_cloud: in Oracle Cloud."""
     lab.control.clear_faults()
     holders, since = lab.holders(), time.monotonic_ns()
     before = objects(lab) if in_cloud else set()
@@ -116,61 +98,52 @@ def history(lab: Lab, node: str) -> list[dict]:
 
 
 @pytest.mark.thorough
-def test_the_clusters_of_the_first_release_are_taken_over(lab: Lab, tmp_path: Path) -> None:
-    inventory = released("d1d1889", tmp_path)
-    lab.down()
-    lab.up(TOPOLOGY)
+@in_rotation
+@pytest.mark.rotate("commit", "cloud", "engine")
+@pytest.mark.parametrize("engine", ENGINES)
+# In a plain network, the claims of 766c948 identify interfaces by their MAC address.
+@pytest.mark.parametrize(("commit", "cloud"), [("d1d1889", "oci"), ("766c948", "none")])
+def test_a_pair_of_an_early_release_is_taken_over(lab, tmp_path, commit, cloud, engine):
+    inventory = released(lab, commit, tmp_path, engine, cloud)
     lab.converge(inventory, checkout=tmp_path)
 
-    take_over(lab, inventory)
+    take_over(lab, inventory, in_cloud=cloud == "oci")
 
 
-@pytest.mark.thorough
-def test_so_are_those_in_a_plain_network_whose_claims_know_interfaces_by_their_mac_address(
-    lab: Lab, tmp_path: Path
-) -> None:
-    inventory = released("766c948", tmp_path)
-    plain = re.sub(r", public_ip: true[^}]*}*", "}", CLUSTERS).replace("tolerant", "tolerant\n    cloudvip_cloud: none")
-    (Path(inventory) / "hosts.yml").write_text(plain)
-    lab.down()
-    lab.run("up", "--cloud", "none", "--topology", TOPOLOGY)
-    lab.converge(inventory, checkout=tmp_path)
-
-    take_over(lab, inventory, in_cloud=False)
-
-
-@pytest.mark.life
-@pytest.mark.parametrize("commit", [pytest.param("766c948", marks=pytest.mark.thorough), "41aa3d85"])
-def test_so_are_those_with_a_service_a_hook_fencing_and_a_history(lab: Lab, tmp_path: Path, commit: str) -> None:
-    inventory = released(commit, tmp_path)
-    for cluster, variables in LATER.items():
-        services = [{**service, "group": "main"} for service in variables["cloudvip_services"]]
-        (Path(inventory) / f"group_vars/{cluster}.yml").write_text(
-            json.dumps({**variables, "cloudvip_services": services})
-        )
-    lab.down()
-    lab.up(TOPOLOGY)
+@in_rotation
+@pytest.mark.rotate("commit", "engine")
+@pytest.mark.parametrize(
+    ("commit", "engine"),
+    [
+        ("41aa3d85", "pacemaker"),
+        pytest.param("41aa3d85", "keepalived", marks=pytest.mark.thorough),
+        *(pytest.param("766c948", engine, marks=pytest.mark.thorough) for engine in ENGINES),
+    ],
+)
+def test_a_pair_with_a_service_a_hook_fencing_and_a_history_is_taken_over(lab, tmp_path, commit, engine):
+    fencing = {"cloudvip_fencing": "oci"} if engine == "pacemaker" else {}
+    services = [{**service, "group": "main"} for service in WANTED["cloudvip_services"]]
+    inventory = released(lab, commit, tmp_path, engine, **{**WANTED, **fencing, "cloudvip_services": services})
     for node in NODES:
         install_service(lab, node)
     lab.suit_old_releases()
     with listening() as hook:
         lab.converge(inventory, checkout=tmp_path)
+        old = lab.holders()[SERVED]
         processes = {node: pid(lab, node) for node in NODES}
         events = {node: history(lab, node) for node in NODES}
-        assert {node for node in NODES if processes[node]} == {lab.holders()[address] for address in SERVED}
-        assert all(events[lab.holders()[address]] for address in SERVED)
+        assert [node for node in NODES if processes[node]] == [old]
+        assert events[old]
 
         take_over(lab, inventory)
 
         assert {node: pid(lab, node) for node in NODES} == processes
         assert {node: history(lab, node) for node in NODES} == events
-        assert "allowed" in lab.sh("n1", "cloudvip doctor --verbose | grep 'fencing of n2'")
-        old = lab.holders()[SERVED[0]]
-        new = "n2" if old == "n1" else "n1"
+        assert not fencing or "allowed" in lab.sh("n1", "cloudvip doctor --verbose | grep 'fencing of n2'")
         hook.told.clear()
         lab.control.nemesis("kill", old)
-        wait_until("the service on the other node", lambda: pid(lab, new), 90)
-        wait_until("the hook to hear of it", lambda: f"moved {new}" in hook.words())
+        wait_until("the service on the other node", lambda: pid(lab, other(old)), 90)
+        wait_until("the hook to be called", lambda: f"moved {other(old)}" in hook.words())
 
 
 @contextlib.contextmanager
@@ -193,10 +166,12 @@ def leftovers(lab, nodes):
 
 
 @pytest.mark.thorough
+@in_rotation
+@pytest.mark.rotate("commit", "engine")
 @pytest.mark.parametrize(
     ("commit", "engine"), [("00ddd675", "keepalived"), ("41aa3d85", "keepalived"), ("41aa3d85", "pacemaker")]
 )
-def test_so_are_routers_with_customers_routes_and_a_public_ip(lab, tmp_path, commit, engine):
+def test_routers_with_customers_routes_and_a_public_ip_are_taken_over(lab, tmp_path, commit, engine):
     unpack(commit, tmp_path)
     routers = Routers(lab, tmp_path / "own", 2, engine, tmp_path)
     routers.settings["cloudvip_vips"][0]["public_ip"] = True
@@ -221,7 +196,7 @@ def test_so_are_routers_with_customers_routes_and_a_public_ip(lab, tmp_path, com
     with routers.held(100) as connections:
         routers.wait_until_known(100)
         with answers_keep_their_keys(lab, routers.nodes):
-            take_over(lab, str(routers.inventory), vips=3)
+            take_over(lab, str(routers.inventory))
             routers.wait_until_known(100)
         assert routers.reached() == everybody
         old = routers.cut_the_power()
@@ -242,9 +217,10 @@ def test_so_are_routers_with_customers_routes_and_a_public_ip(lab, tmp_path, com
 
 
 @pytest.mark.thorough
-def test_so_is_a_pair_in_aws_with_fencing_an_elastic_ip_and_a_routed_vip(lab, tmp_path):
+@in_rotation
+def test_a_pair_in_aws_with_fencing_an_elastic_ip_and_a_routed_vip_is_taken_over(lab, tmp_path):
     unpack("00ddd675", tmp_path)
-    pair, nodes = Pair(lab, tmp_path / "own", "address", "pacemaker", tmp_path), ("n1", "n2")
+    pair = Pair(lab, tmp_path / "own", "address", "pacemaker", tmp_path)
     pair.settings["cloudvip_fencing"] = "aws"
     pair.vips[0]["public_ip"] = True
     pair.vips.append({"name": "far", "address": "198.18.7.7/32"})
@@ -267,7 +243,7 @@ def test_so_is_a_pair_in_aws_with_fencing_an_elastic_ip_and_a_routed_vip(lab, tm
     old, made, elastic = pair.holder, ids(), elastic_ips()
     assert ([address for _, address in elastic], answering()) == (["10.10.1.50"], {old})
 
-    with answers_keep_their_keys(lab, nodes):
+    with answers_keep_their_keys(lab, NODES):
         take_over(lab, str(pair.inventory), in_cloud=False, vips=2)
     assert made - ids() == set()
     assert "allowed" in lab.sh("n1", "cloudvip doctor --verbose | grep 'fencing of n2'")
@@ -280,4 +256,4 @@ def test_so_is_a_pair_in_aws_with_fencing_an_elastic_ip_and_a_routed_vip(lab, tm
     pair.run("playbooks/teardown.yml", *extra(cloudvip_teardown=pair.cluster))
 
     wait_until("an account as it was", lambda: pair.everything() == at_first)
-    assert leftovers(lab, nodes) == ""
+    assert leftovers(lab, NODES) == ""
