@@ -1,5 +1,5 @@
 ---
-# Room for three clusters of two nodes, and a witness for all. The subnet's security list is that of the topology `pair`,
+# Room for two clusters of two nodes, and a witness for both. The subnet's security list is that of the topology `pair`,
 # and lets everybody ask the witness.
 name: pairs
 cidrs: [10.10.0.0/16]
@@ -28,14 +28,6 @@ nodes:
     availability_domain: AD-2
     vnics:
       ens3: {subnet: app, address: 10.10.1.14}
-  n5:
-    availability_domain: AD-1
-    vnics:
-      ens3: {subnet: app, address: 10.10.1.16}
-  n6:
-    availability_domain: AD-2
-    vnics:
-      ens3: {subnet: app, address: 10.10.1.17}
   witness:
     availability_domain: AD-3
     vnics:

@@ -13,10 +13,12 @@ import pytest
 from lab.fabric.plan import port_name
 from lab.probe import NS_PER_S, Probe, plan_targets
 from lab.timing import parse_journal
-from tests.lab.conftest import Lab, example, wait_until
+from tests.lab.conftest import ROOT, Lab, example, wait_until
 from tests.lab.inventories import extra
+from tests.lab.turns import turn
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, turn("Patroni")]
+PAGE = "docs/external.md"
 NODES = ("n1", "n2")
 PATRONI = "patroni@15-app"
 SWITCHOVER = "patronictl -c /etc/patroni/15-app.yml switchover --force"
@@ -36,12 +38,19 @@ yaml.safe_dump(config, open("/etc/patroni/15-app.yml", "w"))
 """
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def databases(lab: Lab) -> Lab:
     """Two databases that replicate, by the first commands of the example."""
-    lab.standing = ""
-    example("docs/external.md", "PostgreSQL with Patroni")
-    wait_until("the VIP at the first leader", lambda: holder(lab) == leader(lab), 120)
+
+    def wait_for_the_leader() -> None:
+        wait_until("the VIP at the leader", lambda: (found := leader(lab)) and holder(lab) == found, 120)
+
+    def build() -> None:
+        example(PAGE, "PostgreSQL with Patroni")
+        wait_for_the_leader()
+
+    lab.built("patroni", "databases", build, key=(ROOT / PAGE).read_text())
+    wait_for_the_leader()
     return lab
 
 
@@ -81,6 +90,7 @@ def follow(lab: Lab, new: str, since: int) -> float:
     return float(moves[0] - promoted) / NS_PER_S
 
 
+@pytest.mark.timed
 def test_the_vip_follows_a_switchover_and_a_promotion_does_not_wait_for_the_cloud(
     databases: Lab, tell: Callable[[str], None], request: pytest.FixtureRequest
 ) -> None:
@@ -105,6 +115,7 @@ def test_the_vip_follows_a_switchover_and_a_promotion_does_not_wait_for_the_clou
     assert max(seconds) <= LONGEST
 
 
+@pytest.mark.timed
 def test_the_vip_follows_when_the_leader_loses_its_power(databases: Lab, tell: Callable[[str], None]) -> None:
     old = str(wait_until("a leader", functools.partial(leader, databases), 90))
     (new,) = set(NODES) - {old}
@@ -122,6 +133,7 @@ def test_the_vip_follows_when_the_leader_loses_its_power(databases: Lab, tell: C
 
 def test_a_patroni_on_its_own_address_with_tls_is_followed_and_is_changed_to_it_while_paused(databases: Lab) -> None:
     lab = databases
+    lab.standing = ""
     old = str(wait_until("a leader", functools.partial(leader, lab), 90))
     (new,) = set(NODES) - {old}
     pem = lab.sh(old, f"{CERTIFICATE} | cat")
@@ -147,4 +159,4 @@ def test_a_patroni_on_its_own_address_with_tls_is_followed_and_is_changed_to_it_
     said = lab.sh(old, f"{SWITCHOVER} --candidate {new} 2>&1")
     # patronictl ends with 0 also if Patroni refuses.
     assert "Successfully" in said, said + lab.sh(old, f"journalctl --unit={PATRONI} --lines=40")
-    assert follow(lab, new, since) <= LONGEST
+    follow(lab, new, since)

@@ -11,12 +11,13 @@ import pytest
 
 from lab.cloud.names import COMPARTMENT_ID, COMPARTMENT_NAME, TENANCY_ID
 from tests.lab.conftest import ROOT, Lab, wait_until
+from tests.lab.test_fence_devices import ended
+from tests.lab.test_fencing import SLOW
+from tests.lab.turns import turn
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.thorough, turn("other uses of fencing")]
 NODES = {"n1": "10.10.1.11", "n2": "10.10.1.12"}
 PACKAGES = "corosync pacemaker pacemaker-cli-utils pcs resource-agents"
-# Seconds from an accepted STOP to the end of a node. Longer than the loser of a split waits before it does the same.
-SLOW = 15
 
 
 def documented() -> list[str]:
@@ -56,11 +57,6 @@ def permit(lab: Lab, statement: str) -> None:
             compartment_id=COMPARTMENT_ID, name="fence", description="All", statements=[statement]
         )
     )
-
-
-def ended(lab: Lab, since: int) -> list[str]:
-    """The nodes whose power went off."""
-    return [e["node"] for e in lab.control.events(since) if e["kind"] == "power" and e["state"] == "STOPPED"]
 
 
 def test_a_split_of_a_cluster_built_by_pcs_ends_with_one_node_off(cluster: Lab) -> None:

@@ -14,8 +14,9 @@ from tests.lab.conftest import example, other, wait_until
 from tests.lab.inventories import extra
 from tests.lab.scene import FORGET_FAILURES
 from tests.lab.test_share import remove_disk, smb
+from tests.lab.turns import turn
 
-pytestmark = pytest.mark.thorough
+pytestmark = turn("fence devices")
 NODES, VIP = ("n1", "n2"), "10.20.1.50"
 VARIABLES = Path("/var/tmp/cloudvip-share.yml")
 SHARE = ("inventory/lab-l2", "-e", f"@{VARIABLES}", "--diff", "-vv")
@@ -25,7 +26,6 @@ OPTIONS = {"ip": "{{ bmc_address }}", "username": bmc.USER, "password": bmc.PASS
 @pytest.fixture(scope="module")
 def share(lab):
     """The cluster of the example, with a file on the share."""
-    lab.standing = ""
     lab.down()
     try:
         example("docs/fencing.md", "a file share with IPMI")
@@ -76,6 +76,7 @@ def split(lab):
     return serving
 
 
+@pytest.mark.thorough
 def test_a_split_ends_with_the_other_node_off_and_the_holder_untouched(share):
     split(share)
 
@@ -93,6 +94,7 @@ def test_so_does_each_of_many_splits(share, splits, tell):
     tell(f"{len(holders)} splits, each with one node off; the holders: {' '.join(holders)}")
 
 
+@pytest.mark.thorough
 def test_a_wrong_password_is_refused_before_anything_changes_and_the_right_one_is_shown_nowhere(share):
     device = {"agent": "fence_ipmilan", "options": {**OPTIONS, "password": "canary-wrong"}}
 
@@ -106,6 +108,8 @@ def test_a_wrong_password_is_refused_before_anything_changes_and_the_right_one_i
     assert [traces(share, node, secret) for node in NODES for secret in (bmc.PASSWORD, "canary-wrong")] == [[]] * 4
 
 
+@pytest.mark.thorough
+@pytest.mark.rotate(pool="failures")
 def test_the_disk_moves_only_when_a_holder_that_hangs_is_off(share):
     wait_for_standby(share)
     old, since = holder(share), time.monotonic_ns()
@@ -116,6 +120,8 @@ def test_the_disk_moves_only_when_a_holder_that_hangs_is_off(share):
     assert ended(share, since) == [old]
 
 
+@pytest.mark.thorough
+@pytest.mark.rotate(pool="failures")
 def test_when_the_devices_answer_again_in_a_split_only_one_node_is_switched_off(share):
     wait_for_standby(share)
     serving, since = holder(share), time.monotonic_ns()
@@ -137,6 +143,7 @@ def test_when_the_devices_answer_again_in_a_split_only_one_node_is_switched_off(
     assert ended(share, since) == [off]
 
 
+@pytest.mark.thorough
 def test_teardown_switches_nothing_off_and_leaves_no_password(share):
     since = time.monotonic_ns()
 

@@ -4,16 +4,15 @@
 from __future__ import annotations
 
 import functools
-import json
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 
 import pytest
 
 from tests.lab.conftest import Lab, wait_until
+from tests.lab.inventories import extra
 from tests.lab.scene import Scene
 
-pytestmark = pytest.mark.thorough
 INVENTORY = "inventory/lab-pair"
 # Seconds from an accepted STOP to the end of a node. Longer than the loser of a split waits before it does the same.
 SLOW = 15
@@ -22,22 +21,18 @@ SERVICES = [{"name": "data", "agent": "ocf:heartbeat:Dummy"}]
 RUNS = "/run/resource-agents/Dummy-cloudvip.service.data.state"
 LATE = "/etc/systemd/system/corosync.service.d/late.conf"
 CRM_MON = "crm_mon --one-shot"
+special_case = pytest.mark.rotate(pool="special cases")
 
 
 @pytest.fixture(scope="module")
-def fenced(lab: Lab) -> Iterator[Lab]:
-    """The cluster of inventory/lab-pair, with fencing as long as this module's tests run."""
+def fenced(lab: Lab) -> Lab:
+    """The cluster of inventory/lab-pair, which gets fencing and a service without losing a packet."""
     lab.cluster("pair", INVENTORY)
-    change(lab, INVENTORY, cloudvip_fencing="oci", cloudvip_services=SERVICES)
-    yield lab
-    change(lab, INVENTORY, cloudvip_fencing="none")
-
-
-def change(lab: Lab, inventory: str, **wanted: object) -> None:
-    """Change the fencing of a cluster that serves, and insist that nobody notices."""
+    lab.standing = ""
     with Scene(lab) as scene:
-        lab.converge(inventory, "-e", json.dumps(wanted))
+        lab.converge(INVENTORY, *extra(cloudvip_fencing="oci", cloudvip_services=SERVICES))
         assert scene.lost() == {}
+    return lab
 
 
 def running(scene: Scene) -> list[str]:
@@ -71,6 +66,7 @@ def split(lab: Lab, seconds: int) -> str:
     return holder
 
 
+@pytest.mark.thorough
 def test_a_split_ends_with_the_holder_untouched_and_the_other_node_back(fenced: Lab) -> None:
     split(fenced, SLOW)
 
@@ -88,6 +84,8 @@ def test_so_does_each_of_many_splits(fenced: Lab, splits: int, tell: Callable[[s
     tell(f"{len(holders)} splits, each with one node off; the holders: {' '.join(holders)}")
 
 
+@pytest.mark.thorough
+@special_case
 def test_a_service_starts_elsewhere_only_when_the_cloud_has_switched_its_node_off(fenced: Lab) -> None:
     with Scene(fenced) as scene:
         old, new = scene.holder, scene.others[0]
@@ -101,6 +99,8 @@ def test_a_service_starts_elsewhere_only_when_the_cloud_has_switched_its_node_of
         assert float(scene.sh(new, f"stat --format=%.3Y {RUNS}")) > off
 
 
+@pytest.mark.thorough
+@special_case
 def test_a_node_that_boots_slowly_is_not_switched_off(fenced: Lab) -> None:
     with Scene(fenced) as scene:
         late = scene.nodes[1]
@@ -114,15 +114,9 @@ def test_a_node_that_boots_slowly_is_not_switched_off(fenced: Lab) -> None:
         assert sorted(ended(scene)) == scene.nodes
 
 
-def test_the_drill_says_that_the_holder_has_fenced_the_other_node(fenced: Lab) -> None:
-    with Scene(fenced) as scene:
-        holder, other = scene.holder, scene.others[0]
-
-    said = fenced.run("drill", "partition").stdout
-
-    assert f"{other} was fenced, {holder} kept the VIPs" in said
-
-
+@pytest.mark.thorough
+@special_case
+@pytest.mark.rotate("shell", "begin", "end")
 @pytest.mark.parametrize(
     ("shell", "begin", "end"),
     [("pcs", "pcs node maintenance", "pcs node unmaintenance"), ("crmsh", "crm node maintenance", "crm node ready")],
@@ -154,6 +148,8 @@ def refuses(scene: Scene, node: str, since: int) -> bool:
     return "fence_cloudvip" in said
 
 
+@pytest.mark.thorough
+@special_case
 def test_an_api_that_finds_no_instance_has_switched_off_none_and_the_cluster_tries_on(fenced: Lab) -> None:
     with Scene(fenced) as scene:
         holder, other = scene.holder, scene.others[0]

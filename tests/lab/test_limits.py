@@ -12,8 +12,9 @@ import pytest
 
 from lab import paths
 from tests.lab.conftest import ENGINES, Asker, wait_until
+from tests.lab.turns import turn
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.thorough, turn("limits")]
 NODES = ("n1", "n2")
 SUBNET = ipaddress.ip_network("10.30.0.0/22")
 ADDRESSES = [str(SUBNET[20 + number]) for number in range(1000)]
@@ -42,9 +43,9 @@ def client(lab):
     subprocess.run(["ip", "-n", netns, "address", "add", "10.30.0.2/22", "dev", "eth0"], check=True)
     with contextlib.closing(Asker("neighbour")) as asker:
         yield asker
-    lab.down()
 
 
+@pytest.mark.rotate("engine")
 @pytest.mark.parametrize("engine", ENGINES)
 def test_the_longest_lists_are_served_and_survive_a_power_cut(lab, client, engine, tmp_path, tell):
     def answers(node):

@@ -9,8 +9,9 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from tests.lab.conftest import ENGINES, KEEPALIVED, Lab, wait_until
+from tests.lab.turns import turn
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, turn("other people's programs")]
 INVENTORY = "inventory/lab-l2"
 NODES = {"n1": "10.20.1.11", "n2": "10.20.1.12"}
 RESOLVER = "10.20.1.53"
@@ -56,9 +57,8 @@ def serving(lab: Lab) -> list[str]:
 @pytest.fixture(scope="module")
 def hosts(lab: Lab) -> Lab:
     """A pair of hypervisors, whose keepalived serves the address of a resolver."""
-    lab.standing = ""
+    lab.down()
     lab.run("up", "--cloud", "none")
-    lab.reset()
     install = "apt-get update && apt-get install --yes --no-install-recommends corosync keepalived"
     with ThreadPoolExecutor() as pool:
         list(pool.map(lambda node: lab.sh(node, install), NODES))

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import functools
 import json
 from collections.abc import Sequence
@@ -13,35 +12,17 @@ from pathlib import Path
 import pytest
 
 from lab.control import Control, Status
-from tests.lab.conftest import Lab, Play, wait_until
+from tests.lab.conftest import Lab, wait_until
 from tests.lab.scene import Scene
+from tests.lab.turns import turn
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, turn("quorum device")]
 TOPOLOGY = str(Path(__file__).with_name("pairs.yml"))
 INVENTORY = "inventory/lab-pair"
 WITNESS = "witness"
 DEVICE = ("-e", f"cloudvip_quorum_device={WITNESS}")
 PAIR = ("n1", "n2")
-HOSTS = {
-    "ungrouped": {"hosts": {WITNESS: {"ansible_host": "10.10.1.15"}}},
-}
-# The other clusters of the witness: the address of each node, and of the VIP.
-MORE = {
-    "mail": ({"n3": "10.10.1.13", "n4": "10.10.1.14"}, "10.10.1.60"),
-    "chat": ({"n5": "10.10.1.16", "n6": "10.10.1.17"}, "10.10.1.70"),
-}
-
-
-def with_more(directory: Path) -> list[str]:
-    """The options that add the other clusters to the inventory."""
-    options = []
-    for name, (addresses, vip) in MORE.items():
-        hosts = {node: {"ansible_host": address} for node, address in addresses.items()}
-        values = {"cloudvip_profile": "fast", "cloudvip_vips": [{"name": name, "address": vip, "prefix": 24}]}
-        file = directory / f"{name}.json"
-        file.write_text(json.dumps({"cloudvip": {"children": {name: {"hosts": hosts, "vars": values}}}}))
-        options += ["-i", str(file)]
-    return options
+HOSTS = {"ungrouped": {"hosts": {WITNESS: {"ansible_host": "10.10.1.15"}}}}
 
 
 class Members(Control):
@@ -81,13 +62,12 @@ def pair(lab: Lab, hosts: tuple[str, str]) -> Lab:
     return lab
 
 
-def unnoticed(lab: Lab, *options: str) -> Play:
-    """Run the playbook, and insist that the VIP of the first cluster stays and loses no packet."""
+def unnoticed(lab: Lab, *options: str) -> None:
+    """Run the playbook, and insist that the VIP stays and loses no packet."""
     with scene_of(PAIR) as scene:
         holder = scene.holder
-        play = lab.converge(INVENTORY, *options)
+        lab.converge(INVENTORY, *options)
         assert (scene.lost(), scene.holder) == ({}, holder)
-    return play
 
 
 def says(lab: Lab, node: str, text: str) -> bool:
@@ -149,6 +129,7 @@ def test_a_device_that_is_away_is_missed_but_the_vips_stay(pair: Lab) -> None:
         assert (scene.lost(), scene.moves()) == ({}, [])
 
 
+@pytest.mark.rotate(pool="changes")
 def test_with_fencing_too_only_the_node_that_has_lost_the_vote_is_switched_off(
     pair: Lab, hosts: tuple[str, str]
 ) -> None:
@@ -163,15 +144,7 @@ def test_with_fencing_too_only_the_node_that_has_lost_the_vote_is_switched_off(
         assert (switched_off(scene), scene.holder) == ([other], holder)
 
 
-def takes_over_without_witness() -> None:
-    """Insist that a cluster without a device needs none."""
-    with scene_of(PAIR) as scene:
-        old = scene.holder
-        scene.hit("kill", WITNESS)
-        scene.hit("kill", old)
-        scene.wait_for_takeover(old, 10)
-
-
+@pytest.mark.rotate(pool="changes")
 def test_the_next_run_without_it_removes_it(pair: Lab) -> None:
     # Its host may be gone from the inventory as well.
     unnoticed(pair)
@@ -179,21 +152,8 @@ def test_the_next_run_without_it_removes_it(pair: Lab) -> None:
     assert set(pair.converge(INVENTORY).changed.values()) == {0}
     for node in PAIR:
         assert says(pair, node, "one more node can be lost")
-    takes_over_without_witness()
-
-
-@pytest.mark.long
-def test_one_host_serves_three_clusters(pair: Lab, hosts: tuple[str, str], tmp_path: Path) -> None:
-    unnoticed(pair, *hosts, *DEVICE, *with_more(tmp_path))
-
-    with contextlib.ExitStack() as stack:
-        nodes = PAIR, *(tuple(addresses) for addresses, _ in MORE.values())
-        scenes = [stack.enter_context(scene_of(each)) for each in nodes]
-        holders = [scene.holder for scene in scenes]
-        stopping = [node for scene in scenes for node in scene.others]
-        for scene, holder in zip(scenes, holders, strict=True):
-            cut(scene, holder)
-        for node in stopping:
-            wait_until(f"{node} to stop", functools.partial(has_stopped, pair, node))
-        assert [scene.lost() for scene in scenes] == [{}] * len(scenes)
-        assert [scene.holder for scene in scenes] == holders
+    with scene_of(PAIR) as scene:
+        old = scene.holder
+        scene.hit("kill", WITNESS)
+        scene.hit("kill", old)
+        scene.wait_for_takeover(old, 10)

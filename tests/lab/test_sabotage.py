@@ -26,18 +26,10 @@ WRONG = [
     ("vip_agent_private_ips", {"10.10.1.50": {"id": "ocid1.privateip.oc1..x", "subnet_id": "ocid1.subnet.oc1..x"}}, ""),
     ("vip_agent_oci_notification_endpoint", f"https://{CLOSED}", None),
     ("vip_agent_absent_nodes", ["n2"], None),
-    ("vip_agent_metrics", "perhaps", "true or false"),
     ("vip_agent_metrics_directory", "/proc/metrics", None),
     ("vip_agent_notify", [{"url": 5}], None),
     ("vip_agent_fencing_credential", {"id": "x"}, None),
-    ("vip_agent_secure_logging", "perhaps", "true or false"),
-    ("vip_agent_prove_timeout", "soon", "whole number"),
-    ("vip_agent_verify_timeout", "soon", "whole number"),
-    ("vip_agent_examine_cluster", "perhaps", "true or false"),
     ("vip_agent_missing_permissions", {"a": 1}, "a list"),
-    ("pacemaker_token", 3, "milliseconds"),
-    ("pacemaker_consensus", 1, "milliseconds"),
-    ("pacemaker_dc_deadtime", 20000, "seconds"),
     ("pacemaker_properties", {"symmetric-cluster": False}, "would stop"),
     ("pacemaker_properties", {"stonith-enabled": True}, ""),
     ("pacemaker_resource_defaults", {"is-managed": False}, "no node would take over"),
@@ -48,72 +40,65 @@ WRONG = [
     ("pacemaker_leaving_node", "n1", None),
     ("pacemaker_model", {"groups": []}, ""),
     ("pacemaker_revisions", {"main": "wrong"}, None),
-    ("pacemaker_profile", "quick", "fast or balanced"),
     ("pacemaker_quorum_address", "127.0.0.1", None),
-    ("pacemaker_shell", "bash", "pcs or crmsh"),
     ("pacemaker_pcs_password", ["a"], None),
-    ("pacemaker_wait_timeout", "soon", "whole number"),
-    ("pacemaker_secure_logging", "perhaps", "true or false"),
-    ("keepalived_advert_int", 100, "seconds"),
-    ("keepalived_down_timer_adverts", 1, "adverts"),
     ("keepalived_startup_delay", -1, "seconds"),
     ("keepalived_preempt_delay", 5000, "seconds"),
     ("keepalived_nodes", ["n1"], "the nodes of the cluster"),
     ("keepalived_absent_nodes", ["n2"], None),
     ("keepalived_model", {"groups": []}, ""),
-    ("keepalived_profile", "quick", "fast or balanced"),
-]
-BROKEN = ("program", "import only_in_newer_pythons\n", "only_in_newer_pythons")
-# The role vip_agent does the same with either engine. With each, the broken program comes last.
-CASES = [
-    pytest.param(engine, name, value, said, id=f"{engine}-{name}")
-    for engine in ENGINES
-    for name, value, said in (*WRONG, BROKEN)
-    if name == "program" or name.startswith("keepalived") == (engine == "keepalived")
 ]
 
 
-def survives_a_power_cut(scene):
-    holder = scene.holder
-    scene.hit("kill", holder)
-    scene.wait_for_takeover(holder)
-    wait_until("an answer from every target", scene.answers)
+def test_every_input_whose_type_does_not_limit_it_has_a_wrong_value():
+    """tests/unit/plugins/plugin_utils/_inventory/test_role_inputs.py tests the refusal of types, choices and ranges."""
+    unlimited = set()
+    for role in ("vip_agent", *ENGINES):
+        specs = yaml.safe_load((ROOT / f"roles/{role}/meta/argument_specs.yml").read_text())["argument_specs"]
+        options = {name: option for spec in specs.values() for name, option in spec.get("options", {}).items()}
+        for name in yaml.safe_load((ROOT / f"roles/{role}/defaults/main.yml").read_text()):
+            if options[name]["type"] not in ("bool", "int", "float") and "choices" not in options[name]:
+                unlimited.add(name)
+
+    assert unlimited - {name for name, _, _ in WRONG} == set()
 
 
-def test_every_input_has_a_wrong_value():
-    roles = ("vip_agent", *ENGINES)
-    inputs = {name for role in roles for name in yaml.safe_load((ROOT / f"roles/{role}/defaults/main.yml").read_text())}
-
-    assert inputs == {name for name, _, _ in WRONG}
-
-
-def change(lab, engine, *arguments, checkout=ROOT):
-    """Run the playbook on the pair, and insist that no client notices and that it could still fail over."""
+def sabotage(lab, engine, *arguments, checkout=ROOT, cut_the_power=False):
+    """Run the playbook on the pair, and assert that no client notices, and that a changed pair still fails over."""
+    lab.cluster("pair", INVENTORY, engine)
+    standing, lab.standing = lab.standing, ""
     with Scene(lab) as scene:
         play = lab.play(INVENTORY, *ENGINES[engine], *arguments, checkout=checkout)
-        assert (scene.lost(), scene.moves()) == ({}, []), play.output[-4000:]
-        # The runs that report no change have one power cut together, at the end.
-        if any(play.changed.values()):
-            survives_a_power_cut(scene)
-    if any(play.changed.values()):
-        lab.converge(INVENTORY, *ENGINES[engine])
+        assert (scene.lost(), scene.moves()) == ({}, []), play.story
+        if cut_the_power or any(play.changed.values()):
+            holder = scene.holder
+            scene.hit("kill", holder)
+            scene.wait_for_takeover(holder)
+            wait_until("an answer from every target", scene.answers)
+        else:
+            lab.standing = standing
     return play
 
 
-@pytest.mark.parametrize(("engine", "name", "value", "said"), CASES)
-def test_a_wrong_input_does_no_harm(lab, engine, name, value, said, tmp_path):
-    lab.cluster("pair", INVENTORY, engine)
+@pytest.mark.rotate("name", "value", "said", keep=2)
+@pytest.mark.parametrize(("name", "value", "said"), WRONG, ids=[name for name, _, _ in WRONG])
+def test_a_wrong_input_does_no_harm(lab, name, value, said):
+    # The role vip_agent does the same with either engine.
+    engine = "keepalived" if name.startswith("keepalived") else "pacemaker"
 
-    if name == "program":
-        checkout = copy_of_checkout(tmp_path)
-        with (checkout / "roles/vip_agent/files/lib/cloudvip/base/netdev.py").open("a") as source:
-            source.write(value)
-        play = change(lab, engine, checkout=checkout)
-        with Scene(lab) as scene:
-            survives_a_power_cut(scene)
-    else:
-        play = change(lab, engine, *extra(**{"vip_agent_prove_timeout": 0, name: value}))
+    play = sabotage(lab, engine, *extra(**{"vip_agent_prove_timeout": 0, name: value}))
 
     if said is not None:
         assert play.returncode != 0
-        assert said in " ".join(play.output.split()), play.output[-4000:]
+        assert said in " ".join(play.output.split()), play.story
+
+
+def test_a_program_that_does_not_load_is_not_installed(lab, tmp_path):
+    checkout = copy_of_checkout(tmp_path)
+    with (checkout / "roles/vip_agent/files/lib/cloudvip/base/netdev.py").open("a") as source:
+        source.write("import only_in_newer_pythons\n")
+
+    play = sabotage(lab, "pacemaker", checkout=checkout, cut_the_power=True)
+
+    assert play.returncode != 0
+    assert "only_in_newer_pythons" in play.output, play.story

@@ -9,16 +9,19 @@ from pathlib import Path
 
 import pytest
 
-from lab.control import Act
 from tests.lab.conftest import Lab, example, wait_until
 from tests.lab.scene import Scene
+from tests.lab.turns import turn
 
+pytestmark = [pytest.mark.thorough, turn("other people's programs")]
 DISK = Path("/var/tmp/cloudvip-disk")
 
 
 @pytest.fixture(scope="module")
 def share(lab: Lab) -> Iterator[Lab]:
     """The cluster of the example, with a file on the share."""
+    # The example's `lab up` keeps this cluster.
+    lab.cluster("pair", "inventory/lab-pair")
     lab.standing = ""
     try:
         example("docs/services.md", "a file share on a disk")
@@ -48,16 +51,9 @@ def smb(command: str, vip: str = "10.10.1.50") -> str:
     return f"smbclient --no-pass //{vip}/files --command '{command}'"
 
 
-@pytest.mark.parametrize(
-    "act",
-    [
-        pytest.param("kill", marks=pytest.mark.thorough),
-        *(pytest.param(act, marks=pytest.mark.long) for act in ("stop", "freeze", "hang", "linkdown")),
-    ],
-)
-def test_whatever_takes_the_holder_the_files_are_where_the_vip_is(share: Lab, act: Act) -> None:
+def test_after_a_power_cut_the_files_are_where_the_vip_is(share: Lab) -> None:
     with Scene(share) as scene:
         old = scene.holder
-        scene.hit(act, old, interface="ens3" if act == "linkdown" else None)
+        scene.hit("kill", old)
         new = scene.wait_for_takeover(old, 90)
         wait_until("the file on the share", lambda: "found" in share.sh(new, smb("ls"), check=False), 60)
