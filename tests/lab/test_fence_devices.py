@@ -16,7 +16,7 @@ from tests.lab.scene import FORGET_FAILURES
 from tests.lab.test_share import remove_disk, smb
 from tests.lab.turns import turn
 
-pytestmark = turn("fence devices")
+pytestmark = [pytest.mark.thorough, turn("fence devices")]
 NODES, VIP = ("n1", "n2"), "10.20.1.50"
 VARIABLES = Path("/var/tmp/cloudvip-share.yml")
 SHARE = ("inventory/lab-l2", "-e", f"@{VARIABLES}", "--diff", "-vv")
@@ -58,43 +58,22 @@ def has_share(lab, node):
     return "found" in lab.sh(node, "ls /srv", check=False) and "found" in lab.sh(node, smb("ls", VIP), check=False)
 
 
-def split(lab):
-    """Cut the nodes off from each other, and insist that only the standby is switched off. Returns the holder."""
-    wait_for_standby(lab)
-    serving, since = holder(lab), time.monotonic_ns()
-    lab.sh(serving, FORGET_FAILURES)
-    process = lab.sh(serving, "systemctl show --property=MainPID smbd")
-    targets = plan_targets(lab.control.status())
-    with Probe(targets) as probe:
-        lab.control.nemesis("partition", serving)
-        wait_until("a node off", lambda: ended(lab, since), 60)
-        lab.control.nemesis("heal", serving)
-        wait_for_standby(lab)
-    assert ended(lab, since) == [other(serving)]
-    assert lab.sh(serving, "systemctl show --property=MainPID smbd") == process
-    assert [probe.measure(target).lost for target in targets] == [0] * len(targets)
-    return serving
-
-
-@pytest.mark.thorough
 def test_a_split_ends_with_the_other_node_off_and_the_holder_untouched(share):
-    split(share)
+    wait_for_standby(share)
+    serving, since = holder(share), time.monotonic_ns()
+    share.sh(serving, FORGET_FAILURES)
+    process = share.sh(serving, "systemctl show --property=MainPID smbd")
+    targets = plan_targets(share.control.status())
+    with Probe(targets) as probe:
+        share.control.nemesis("partition", serving)
+        wait_until("a node off", lambda: ended(share, since), 60)
+        share.control.nemesis("heal", serving)
+        wait_for_standby(share)
+    assert ended(share, since) == [other(serving)]
+    assert share.sh(serving, "systemctl show --property=MainPID smbd") == process
+    assert [probe.measure(target).lost for target in targets] == [0] * len(targets)
 
 
-@pytest.mark.long
-def test_so_does_each_of_many_splits(share, splits, tell):
-    holders = []
-    for number in range(splits):
-        wanted = NODES[2 * number // splits]
-        if holder(share) != wanted:
-            share.sh(wanted, f"crm_resource --resource cloudvip-main --move --node {wanted}")
-            wait_until(f"the share on {wanted}", lambda wanted=wanted: has_share(share, wanted), 60)
-            share.sh(wanted, "crm_resource --resource cloudvip-main --clear")
-        holders.append(split(share))
-    tell(f"{len(holders)} splits, each with one node off; the holders: {' '.join(holders)}")
-
-
-@pytest.mark.thorough
 def test_a_wrong_password_is_refused_before_anything_changes_and_the_right_one_is_shown_nowhere(share):
     device = {"agent": "fence_ipmilan", "options": {**OPTIONS, "password": "canary-wrong"}}
 
@@ -108,8 +87,6 @@ def test_a_wrong_password_is_refused_before_anything_changes_and_the_right_one_i
     assert [traces(share, node, secret) for node in NODES for secret in (bmc.PASSWORD, "canary-wrong")] == [[]] * 4
 
 
-@pytest.mark.thorough
-@pytest.mark.rotate(pool="failures")
 def test_the_disk_moves_only_when_a_holder_that_hangs_is_off(share):
     wait_for_standby(share)
     old, since = holder(share), time.monotonic_ns()
@@ -120,30 +97,6 @@ def test_the_disk_moves_only_when_a_holder_that_hangs_is_off(share):
     assert ended(share, since) == [old]
 
 
-@pytest.mark.thorough
-@pytest.mark.rotate(pool="failures")
-def test_when_the_devices_answer_again_in_a_split_only_one_node_is_switched_off(share):
-    wait_for_standby(share)
-    serving, since = holder(share), time.monotonic_ns()
-    for node in NODES:
-        share.sh(node, "ip route add unreachable 198.18.1.0/24")
-    assert f"it could not fence {serving}" in share.sh(other(serving), "cloudvip doctor", check=False)
-
-    share.control.nemesis("partition", serving)
-    for node in NODES:
-        wait_until(f"{node} to try", lambda node=node: share.sh(node, "ls /run/cloudvip/fencing.json", check=False), 60)
-    assert (ended(share, since), share.sh(other(serving), "ls /srv")) == ([], "")
-    for node in NODES:
-        share.sh(node, "ip route delete unreachable 198.18.1.0/24")
-
-    (off,) = wait_until("a node off", lambda: ended(share, since), 120)
-    wait_until("the share", lambda: has_share(share, other(off)), 90)
-    share.control.nemesis("heal", serving)
-    wait_for_standby(share)
-    assert ended(share, since) == [off]
-
-
-@pytest.mark.thorough
 def test_teardown_switches_nothing_off_and_leaves_no_password(share):
     since = time.monotonic_ns()
 

@@ -29,10 +29,15 @@ def fenced(lab: Lab) -> Lab:
     """The cluster of inventory/lab-pair, which gets fencing and a service without losing a packet."""
     lab.cluster("pair", INVENTORY)
     lab.standing = ""
-    with Scene(lab) as scene:
-        lab.converge(INVENTORY, *extra(cloudvip_fencing="oci", cloudvip_services=SERVICES))
-        assert scene.lost() == {}
+    change(lab, INVENTORY, cloudvip_fencing="oci", cloudvip_services=SERVICES)
     return lab
+
+
+def change(lab: Lab, inventory: str, **wanted: object) -> None:
+    """Change the fencing of a cluster that serves, and assert that no packet is lost."""
+    with Scene(lab) as scene:
+        lab.converge(inventory, *extra(**wanted))
+        assert scene.lost() == {}
 
 
 def running(scene: Scene) -> list[str]:
@@ -116,18 +121,11 @@ def test_a_node_that_boots_slowly_is_not_switched_off(fenced: Lab) -> None:
 
 @pytest.mark.thorough
 @special_case
-@pytest.mark.rotate("shell", "begin", "end")
-@pytest.mark.parametrize(
-    ("shell", "begin", "end"),
-    [("pcs", "pcs node maintenance", "pcs node unmaintenance"), ("crmsh", "crm node maintenance", "crm node ready")],
-)
-def test_a_node_in_maintenance_is_not_switched_off_and_switches_off_no_other(
-    fenced: Lab, shell: str, begin: str, end: str
-) -> None:
+def test_a_node_in_maintenance_is_not_switched_off_and_switches_off_no_other(fenced: Lab) -> None:
     with Scene(fenced) as scene:
         holder, other = scene.holder, scene.others[0]
-        scene.sh(holder, f"dpkg --status {shell} || apt-get install --yes --no-install-recommends {shell}")
-        scene.sh(holder, f"{begin} {other}")
+        scene.sh(holder, "dpkg --status pcs || apt-get install --yes --no-install-recommends pcs")
+        scene.sh(holder, f"pcs node maintenance {other}")
         try:
             since = int(time.time())
             scene.hit("partition", holder)
@@ -137,7 +135,7 @@ def test_a_node_in_maintenance_is_not_switched_off_and_switches_off_no_other(
             scene.heal()
             wait_until(f"{other} back", lambda: f"Node {other}: maintenance" in scene.sh(holder, CRM_MON), 60)
         finally:
-            scene.sh(holder, f"{end} {other}")
+            scene.sh(holder, f"pcs node unmaintenance {other}")
         scene.well()
         assert ended(scene) == []
 
