@@ -144,6 +144,13 @@ def _install_openstack() -> None:
     seed()
 
 
+def _build_image(source: str | image.Base, name: str, ca: Path) -> None:
+    # A second build would give the name to another image, and the labs saved from the first would become unusable.
+    with host.alone("images"):
+        if not image.exists(name):
+            image.build(source, name, ca)
+
+
 def _stands(wanted: topology.Topology, node_image: str, cloud: str) -> bool:
     """Whether a lab of that topology, image and cloud is up, with all its nodes or without some."""
     if host.daemon_pid() is None:
@@ -208,8 +215,9 @@ def up(
     if not wanted.subnets and cloud != "oci":
         raise LabError(f"--cloud {cloud}: only Oracle Cloud can begin without a network")
     paths.STATE.mkdir(mode=0o755, exist_ok=True)
-    keys = pki.ensure(paths.STATE, wanted)
-    image.ensure_ssh_keys()
+    with host.alone("keys"):
+        keys = pki.ensure(paths.STATE, wanted)
+        image.ensure_ssh_keys()
     source = image.pull(reference) if reference is not None else release or image.RELEASES[0]
     name = image.tag(source, keys.ca_file)
     if _stands(wanted, name, cloud):
@@ -219,7 +227,7 @@ def up(
         return
     _step("clean the host", host.tear_down)
     if not image.exists(name):
-        _step(f"build the node image of {source} (once)", lambda: image.build(source, name, keys.ca_file))
+        _step(f"build the node image of {source} (once)", lambda: _build_image(source, name, keys.ca_file))
     if cloud == "openstack":
         _step("Keystone and Neutron", _install_openstack)
     _step("network", lambda: host.set_up(wanted, cloud))

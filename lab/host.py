@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import fcntl
 import json
 import os
 import re
@@ -12,10 +13,10 @@ import shutil
 import signal
 import subprocess
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
-from lab import paths
+from lab import paths, trees
 from lab.fabric import ns
 from lab.fabric.kernel import MTU
 from lab.fabric.links import UPLINK, UPLINK_ADDRESS, UPLINK_HOST, UPLINK_HOST_ADDRESS, UPLINK_PREFIX
@@ -35,6 +36,8 @@ _FORWARD = Path("/proc/sys/net/ipv4/ip_forward")
 _RT_CGROUP = Path("/sys/fs/cgroup/cpu") / paths.PREFIX
 # How long processes of the nodes may take to end after they were killed.
 _DYING_SECONDS = 60
+LAYER = "{{.GraphDriver.Data.UpperDir}}"
+"""The format with which `podman inspect` prints the directory of a container's writable layer."""
 NODE_RT_RUNTIME_US = 80000
 """A node's real-time budget, in µs per second. All labs of a machine may not exceed 950000 in sum."""
 
@@ -63,6 +66,14 @@ def run(*argv: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
     if done.returncode != 0:
         raise HostError(f"{' '.join(argv)}: {(done.stderr or done.stdout).strip()}")
     return done
+
+
+@contextlib.contextmanager
+def alone(work: str) -> Iterator[None]:
+    """Wait until no other lab does this work on the files and images that all labs share."""
+    with (paths.STATE / f"{work}.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
 
 
 def set_up(topology: Topology, cloud: str) -> None:
@@ -179,6 +190,11 @@ def remove_containers() -> None:
     while listed := run(podman, "ps", "--all", "--quiet", "--filter", f"label={paths.PREFIX}").stdout.split():
         # A paused container cannot be killed on cgroup v1.
         subprocess.run([podman, "unpause", *listed], capture_output=True, check=False)
+        subprocess.run([podman, "kill", *listed], capture_output=True, check=False)
+        inspect = [podman, "container", "inspect", "--format", LAYER, *listed]
+        for layer in subprocess.run(inspect, capture_output=True, text=True, check=False).stdout.splitlines():
+            if layer.startswith("/"):
+                trees.empty(Path(layer))
         try:
             run(podman, "rm", "--force", "--time", "0", "--volumes", *listed)
         except HostError:

@@ -18,7 +18,7 @@ from importlib import resources
 from pathlib import Path
 from typing import Any
 
-from lab import paths
+from lab import paths, trees
 from lab.control import LabError
 from lab.nodes import image
 from lab.topology import Topology
@@ -194,4 +194,5 @@ def delete(name: str) -> None:
     with _locked(name, fcntl.LOCK_EX):
         # Without its manifest, the rest of an interrupted deletion counts as damaged.
         (_directory(name) / _MANIFEST).unlink(missing_ok=True)
+        trees.empty(_directory(name))
         shutil.rmtree(_directory(name))

@@ -15,7 +15,7 @@ import signal
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-from lab import host, paths
+from lab import host, paths, trees
 from lab.fabric import links, ns
 
 # How systemd in a container tells its runtime what it wants: the exit status of its reboot(2) and poweroff(2).
@@ -115,12 +115,15 @@ async def unpause(node: str) -> None:
 
 
 async def remove(node: str) -> None:
+    """Remove the container of a node that is off, if it has one."""
+    with contextlib.suppress(NodeError):
+        await asyncio.to_thread(trees.empty, await layer(node))
     await _podman("rm", "--force", "--time", "0", "--ignore", "--volumes", paths.container(node))
 
 
 async def layer(node: str) -> Path:
     """The directory with the files by which a node's disk differs from its image."""
-    found = await _podman("inspect", paths.container(node), "--format", "{{.GraphDriver.Data.UpperDir}}")
+    found = await _podman("container", "inspect", paths.container(node), "--format", host.LAYER)
     if not found.startswith("/"):
         raise NodeError("saving and restoring need podman's storage driver overlay: see `podman info`")
     return Path(found)
