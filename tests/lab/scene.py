@@ -30,7 +30,7 @@ CONFIG = "/etc/cloudvip/config.json"
 AUDIT = f"/run/cloudvip/audit-{GROUP}.json"
 # Flap damping would count the failures of earlier tests. Older releases lack the command.
 FORGET_FAILURES = "cloudvip reset-damping"
-_AGENT = "/usr/lib/ocf/resource.d/cloudvip/vips"
+AGENT = "/usr/lib/ocf/resource.d/cloudvip/vips"
 
 
 class Answer(NamedTuple):
@@ -112,6 +112,15 @@ class Scene:
         where = f" --node {to}" if to else ""
         self.sh(holder, f"crm_resource --resource {RESOURCE} --move{where}")
 
+    def move_with_one_start(self, seconds: float = 10) -> str:
+        """Have Pacemaker move the group, insist that the first start succeeds, and return the new holder."""
+        old, new = self.holder, self.others[0]
+        self.move(new)
+        assert self.wait_for_takeover(old, seconds) == new
+        wait_until("the start to end", lambda: new in self.sh(new, f"crm_resource --resource {RESOURCE} --locate"))
+        assert "start" not in self.failures(new)
+        return new
+
     def settle(self) -> None:
         """Take back what a move has told Pacemaker about where the group is to be."""
         if not self._moved:
@@ -145,7 +154,7 @@ class Scene:
         }
         words = " ".join(f"{k}={v}" for k, v in settings.items())
         began = time.monotonic()
-        text = self.sh(node, f"{wrapper} env {words} {_AGENT} {action} 2>&1; echo code $?")
+        text = self.sh(node, f"{wrapper} env {words} {AGENT} {action} 2>&1; echo code $?")
         code = re.search(r"code (\d+)\s*$", text)
         assert code is not None
         return Answer(int(code[1]), text[: code.start()], time.monotonic() - began)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Addresses that something else has served so far are taken over: the same objects, on the node that serves them."""
+"""The first run: in check mode, and on nodes whose addresses another program has served so far."""
 
 from __future__ import annotations
 
@@ -8,13 +8,13 @@ import pytest
 
 from lab.cloud.names import COMPARTMENT_ID, COMPARTMENT_NAME, TENANCY_ID
 from lab.probe import Probe, plan_targets
-from tests.lab.conftest import Lab
+from tests.lab.conftest import ENGINES, Lab
 from tests.lab.inventories import extra
-from tests.lab.test_playbook import INVENTORY, VIPS, ids, interfaces_with
+from tests.lab.test_playbook import INVENTORY, NODES, VIPS, ids, interfaces_with
 from tests.lab.web import WANTED, install_service, pid
 
 pytestmark = pytest.mark.thorough
-NODES, OWNER = ("vr1", "vr2", "vr3"), "vr2"
+OWNER = "vr2"
 EVERYBODY = f"ANY {{instance.compartment.id = '{COMPARTMENT_ID}'}}"
 WIDE = f"allow dynamic-group OCIVIP to manage virtual-network-family in compartment {COMPARTMENT_NAME}"
 INTERFACES = {"transit": "ens3", "pod1": "ens5", "pod2": "ens6"}
@@ -49,11 +49,29 @@ def served(bare: Lab) -> Lab:
     return bare
 
 
+@pytest.mark.rotate("engine")
+@pytest.mark.parametrize("engine", ENGINES)
+def test_check_mode_changes_nothing_and_shows_the_configuration_but_not_the_program(lab: Lab, engine: str) -> None:
+    lab.up("pair")
+    lab.reset()
+
+    play = lab.converge("inventory/lab-pair", *ENGINES[engine], "--check", "--diff")
+
+    assert all(play.changed.values())
+    assert ids(lab) == {}
+    assert lab.sh("n1", "command -v corosync; command -v keepalived", check=False) == ""
+    assert len(play.output.splitlines()) < 1000
+    assert '+          "address": "10.10.1.50",' in play.output
+    assert "+import " not in play.output
+
+
 def test_a_cluster_of_the_tutorials_make_is_adopted_without_the_loss_of_a_packet(served: Lab) -> None:
     before = ids(served)
     targets = plan_targets(served.control.status())
     for node in NODES:
         install_service(served, node)
+        # A new machine has no package lists, unlike the lab's image.
+        served.sh(node, "find /var/lib/apt/lists -type f -delete")
     process, services = pid(served, OWNER), extra(cloudvip_services=WANTED["cloudvip_services"])
     with Probe(targets) as probe:
         served.converge(INVENTORY, *services, "-e", "oci_dynamic_group=OCIVIP", "-e", "oci_policy=OCIVIP_policy")

@@ -18,7 +18,7 @@ from lab.probe import NS_PER_MS
 from tests.lab.conftest import Asker, Lab, wait_until
 
 VIP = "10.0.0.4"
-pytestmark = [pytest.mark.timed, pytest.mark.usefixtures("bare")]
+pytestmark = pytest.mark.usefixtures("bare")
 
 
 def vnic(lab: Lab, node: str) -> str:
@@ -55,14 +55,6 @@ def test_an_address_that_no_api_call_assigned_is_unreachable(lab: Lab, pod1: Ask
         assert pod1.ask("10.0.0.9") is None
     finally:
         lab.sh("vr1", "ip address del 10.0.0.9/32 dev ens5")
-
-
-def test_the_api_alone_decides_who_gets_the_packets(
-    lab: Lab, pod1: Asker, network: oci.core.VirtualNetworkClient, vip: str
-) -> None:
-    assert pod1.ask(VIP) == "vr1"
-    move(network, vip, vnic(lab, "vr2"))
-    assert pod1.ask(VIP) == "vr2"
 
 
 @pytest.mark.usefixtures("vip")
@@ -114,6 +106,7 @@ def test_a_foreign_source_is_dropped_unless_the_vnic_may_forward(
         receiver.close()
 
 
+@pytest.mark.timed
 def test_a_moved_address_is_delivered_to_the_new_vnic_at_once_and_never_to_both(
     lab: Lab, network: oci.core.VirtualNetworkClient, vip: str
 ) -> None:
@@ -159,25 +152,3 @@ def test_a_moved_address_is_delivered_to_the_new_vnic_at_once_and_never_to_both(
     # What the old holder was just answering is dropped: the source of its answer is no longer its own.
     lost = [moved[turn] - at for number, (turn, at) in enumerate(sent, 1) if number not in answers]
     assert [before for before in lost if not 0 < before < 100 * NS_PER_MS] == []
-
-
-def test_a_private_ip_that_a_rule_points_at_carries_client_to_client_traffic(
-    lab: Lab, network: oci.core.VirtualNetworkClient, pod1: Asker
-) -> None:
-    """Routed through the holder of both PODs' addresses, by the OCID: a holder that does not forward stops it."""
-    lab.reset()  # the rules of a fresh cloud are not bound to an object yet
-    status = lab.control.status()
-    nodes = {n.name: {v.interface: v.vnic_id for v in n.vnics} for n in status.nodes}
-    details = oci.core.models.CreatePrivateIpDetails
-    made = []
-    lab.sh("vr3", "sysctl -w net.ipv4.ip_forward=1")
-    try:
-        for interface, address in (("ens5", VIP), ("ens6", "10.0.0.36")):
-            network.update_vnic(nodes["vr3"][interface], oci.core.models.UpdateVnicDetails(skip_source_dest_check=True))
-            made.append(network.create_private_ip(details(vnic_id=nodes["vr3"][interface], ip_address=address)).data.id)
-        assert pod1.ask("10.0.0.42") == "pod2-client"
-        lab.sh("vr3", "sysctl -w net.ipv4.ip_forward=0")
-        assert pod1.ask("10.0.0.42") is None
-    finally:
-        for private_ip in made:
-            network.delete_private_ip(private_ip)

@@ -19,7 +19,7 @@ pytestmark = pytest.mark.thorough
 INVENTORY = "inventory/lab-pair"
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def pair(lab: Lab) -> Lab:
     lab.cluster("pair", INVENTORY)
     return lab
@@ -27,25 +27,6 @@ def pair(lab: Lab) -> Lab:
 
 def drill(pair: Lab, report: Path, *options: str) -> Play:
     return pair.play(INVENTORY, "-e", f"drill_report={report}", *options, playbook="playbooks/drill.yml")
-
-
-def test_it_measures_what_the_lab_does(pair: Lab, tmp_path: Path) -> None:
-    report = tmp_path / "drill.html"
-    # So that there is an outage to measure.
-    pair.converge(INVENTORY, "-e", "cloudvip_linger=false")
-    pair.standing = ""
-    with Scene(pair) as scene:
-        holder, began = scene.holder, time.monotonic_ns()
-        play = drill(pair, report)
-        assert play.returncode == 0, play.output
-        assert scene.holder != holder
-        (seen,) = scene.outages(began).values()
-
-    found = re.search(rf"moved from {holder} to \w+, and clients got no answer for (\d+) ms", report.read_text())
-    assert found, play.output
-    assert int(found[1]) == pytest.approx(seen, abs=30)
-    # The times of the decisions are those since the move.
-    assert re.search(r"<time>\d{1,5} ms</time> <b>\w+</b> <span>cloudvip</span>", report.read_text())
 
 
 def test_nothing_is_moved_for_a_prober_that_reaches_somebody_else(pair: Lab, tmp_path: Path) -> None:
@@ -62,3 +43,23 @@ def test_nothing_is_moved_for_a_prober_that_reaches_somebody_else(pair: Lab, tmp
     assert play.returncode != 0
     assert f"has seen no ping from client to {vip}" in " ".join(play.output.split())
     assert pair.holders() == before
+
+
+@pytest.mark.timed
+def test_the_drill_reports_the_outage_that_the_lab_measures(pair: Lab, tmp_path: Path) -> None:
+    report = tmp_path / "drill.html"
+    # So that there is an outage to measure.
+    pair.standing = ""
+    pair.converge(INVENTORY, "-e", "cloudvip_linger=false")
+    with Scene(pair) as scene:
+        holder, began = scene.holder, time.monotonic_ns()
+        play = drill(pair, report)
+        assert play.returncode == 0, play.output
+        assert scene.holder != holder
+        (seen,) = scene.outages(began).values()
+
+    found = re.search(rf"moved from {holder} to \w+, and clients got no answer for (\d+) ms", report.read_text())
+    assert found, play.output
+    assert int(found[1]) == pytest.approx(seen, abs=30)
+    # The times of the decisions are those since the move.
+    assert re.search(r"<time>\d{1,5} ms</time> <b>\w+</b> <span>cloudvip</span>", report.read_text())

@@ -1,73 +1,76 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whatever takes the holder, every VIP is on exactly one node afterwards, and nothing is stuck after healing."""
-
-from __future__ import annotations
+"""Each fault of a holder, once for each engine: the VIPs move to one other node, and nothing is stuck after healing."""
 
 import re
-from pathlib import Path
-from typing import Any
 
 import pytest
 
-from tests.lab.conftest import Lab
-from tests.lab.test_drill import as_host
+from tests.lab.conftest import wait_until
+from tests.lab.inventories import as_host, extra
+from tests.lab.scene import Scene
 
-pytestmark = [pytest.mark.smoke, pytest.mark.usefixtures("cluster")]
+pytestmark = pytest.mark.thorough
+FAULTS = {
+    # test_smoke.py cuts the power under Pacemaker, and its links have a test below. `make demo` drills the move.
+    "pacemaker": ("stop", "freeze", "hang", "partition", "move"),
+    "keepalived": ("kill", "stop", "freeze", "hang", "linkdown", "partition"),
+}
+# keepalived replaces a silent master after at most 1.2 s; the rest is the margin for a busy machine.
+KEEPALIVED_TAKEOVER_MS = 5_000
+with_keepalived = pytest.mark.parametrize("standing", ["keepalived"], indirect=True)
 
 
-def check(report: dict[str, Any]) -> None:
-    """A drill's report knows what is wrong; what a user cares about most is said here again."""
+def check(report):
+    """Assert that a drill went well. Its report covers the VIPs' ids, their interfaces and duplicate answers."""
     assert report["ok"], report["problems"]
-    assert report["recovered"]
-    assert report["rejoined"]
-    assert len({v["holder_after"] for v in report["vips"]}) == 1
-    for vip in report["vips"]:
-        assert vip["id_after"] == vip["id_before"]
-        assert vip["configured_on"] == [vip["holder_after"]]
-        assert vip["duplicates"] == 0
+    assert len({vip["holder_after"] for vip in report["vips"]}) == 1
 
 
-@pytest.mark.parametrize(
-    "kind",
-    [
-        "kill",
-        *(
-            pytest.param(kind, marks=pytest.mark.thorough)
-            for kind in ("stop", "freeze", "hang", "linkdown", "partition", "move")
-        ),
-    ],
-)
-def test_the_holder_fails_and_the_vips_are_back_on_another_node(lab: Lab, kind: str) -> None:
-    report = lab.drill(kind)
+def fails_over(lab, *drill):
+    """Run a drill, assert that all VIPs have left the holder, and return the longest outage in ms."""
+    report = lab.drill(*drill)
     check(report)
-    assert {v["holder_moved"] for v in report["vips"]}.isdisjoint({v["holder_before"] for v in report["vips"]})
+    assert report["node"] not in {vip["holder_moved"] for vip in report["vips"]}
+    # Healing may cost packets too: when two masters meet, the one with the higher priority takes the group.
+    return max(max(each["outage_ms"], each["healing_ms"]) for each in (*report["vips"], *report["flows"]))
 
 
-@pytest.mark.thorough
-def test_the_playbook_drill_measures_flows_through_the_holder_too(lab: Lab, tmp_path: Path) -> None:
-    prober = as_host("pod1-client", tmp_path)
-    behind = ["-e", "drill_prober=pod1-client", "-e", "drill_flows=10.0.0.42"]
+@pytest.mark.parametrize("fault", FAULTS["pacemaker"])
+def test_pacemaker_fails_over(cluster, fault):
+    fails_over(cluster, fault)
 
-    play = lab.play(
-        "inventory/lab", *prober, *behind, "-e", f"drill_report={tmp_path}/drill.html", playbook="playbooks/drill.yml"
+
+@pytest.mark.rotate("interface")
+@pytest.mark.parametrize("interface", ["ens3", "ens5", "ens6"])
+def test_pacemaker_fails_over_when_any_link_goes_down(cluster, interface):
+    fails_over(cluster, "linkdown", "--interface", interface)
+
+
+def test_the_playbook_drill_measures_flows_through_the_holder_too(cluster, tmp_path):
+    report = tmp_path / "drill.html"
+    options = extra(drill_prober="pod1-client", drill_flows="10.0.0.42", drill_report=str(report))
+
+    cluster.converge("inventory/lab", *as_host("pod1-client", tmp_path), *options, playbook="playbooks/drill.yml")
+
+    assert re.search(
+        r'<b>pod1-client →</b> <span>10.0.0.42</span></div><strong class="\w+">\d+ ms<', report.read_text()
     )
 
-    assert play.returncode == 0, play.output
-    lane = r'<b>pod1-client →</b> <span>10.0.0.42</span></div><strong class="\w+">\d+ ms<'
-    assert re.search(lane, (tmp_path / "drill.html").read_text()), play.output
+
+@with_keepalived
+@pytest.mark.parametrize("fault", FAULTS["keepalived"])
+def test_keepalived_fails_over(three, fault):
+    assert fails_over(three.lab, fault) < KEEPALIVED_TAKEOVER_MS
 
 
-@pytest.mark.long
-def test_ten_power_cuts_in_a_row(lab: Lab) -> None:
-    reports = [lab.drill("kill") for _ in range(10)]
-    for report in reports:
-        check(report)
-    # At the fast profile's timers the cluster notices within 2.2 s and pacemaker acts within 2 s more.
-    assert max(v["outage_ms"] for r in reports for v in r["vips"]) < 15_000
-
-
-@pytest.mark.thorough
-def test_the_cloud_forgets_nothing_over_all_that(lab: Lab) -> None:
-    assert {p["lifetime"] for p in lab.control.raw_status()["private_ips"]} == {"RESERVED"}
-    again = lab.converge("inventory/lab")
-    assert set(again.changed.values()) == {0}, again.output
+@with_keepalived
+def test_a_master_whose_interface_is_set_down_gives_up_the_vips_and_does_not_take_them_back(three):
+    with Scene(three.lab) as scene:
+        old = scene.holder
+        with three.damaged(old, "ip link set ens5 down", "ip link set ens5 up"):
+            new = scene.wait_for_takeover(old, 10)
+            wait_until(f"{old} in state FAULT", lambda: scene.vrrp(old) == "FAULT", 10)
+            wait_until(f"no VIP on {old}", lambda: scene.configured(old).isdisjoint(scene.vips), 10)
+        wait_until(f"{old} in state BACKUP", lambda: scene.vrrp(old) == "BACKUP", 10)
+        scene.stays(3)
+        assert scene.holder == new

@@ -8,7 +8,6 @@ each in its own way. `--flaps` says how often, `--seed` draws the same ones agai
 
 from __future__ import annotations
 
-import json
 import math
 import random
 import subprocess
@@ -22,10 +21,12 @@ import pytest
 from lab.fabric import ns
 from lab.nodes import image
 from tests.lab.conftest import KEEPALIVED, Lab
+from tests.lab.inventories import extra
 from tests.lab.scene import Scene, Watch
-from tests.lab.test_failover import check
 
+pytestmark = pytest.mark.timed
 INVENTORY = "inventory/lab-pair"
+DEFAULT_RELEASE, *OTHER_RELEASES = image.DEBIAN
 # Half of the groups prefer the one node, half the other.
 GROUPS = [
     {
@@ -37,7 +38,6 @@ GROUPS = [
     }
     for n in range(10)
 ]
-TAKEOVER_MS = 5_000
 # What a person may be without an address for after the nodes see each other again: almost always, and ever.
 USUAL_SECONDS, LONGEST_SECONDS = 3.0, 10.0
 API_FAULTS: list[dict[str, Any]] = [
@@ -60,23 +60,23 @@ class Step(NamedTuple):
 Upset = Callable[[Scene, random.Random, float], Step | None]
 
 
-@pytest.fixture(scope="module")
-def pair(lab: Lab) -> Lab:
-    """The cluster of inventory/lab-pair, with keepalived."""
-    lab.cluster("pair", INVENTORY, "keepalived")
+@pytest.fixture(
+    scope="module",
+    params=[
+        pytest.param(DEFAULT_RELEASE, marks=pytest.mark.thorough),
+        *(pytest.param(release, marks=pytest.mark.long) for release in OTHER_RELEASES),
+    ],
+)
+def groups(lab: Lab, request: pytest.FixtureRequest) -> Lab:
+    """A pair with ten groups. `make campaign` also tries the keepalived of the other Debian releases."""
+    if request.param == DEFAULT_RELEASE:
+        lab.cluster("pair", INVENTORY, "keepalived")
+    else:
+        lab.down()
+        lab.up("pair", request.param)
+    lab.standing = ""
+    lab.converge(INVENTORY, *KEEPALIVED, *extra(cloudvip_vips=GROUPS))
     return lab
-
-
-@pytest.fixture(scope="module")
-def groups(pair: Lab) -> Lab:
-    """The same with ten groups."""
-    pair.standing = ""
-    pair.converge(INVENTORY, *KEEPALIVED, *many())
-    return pair
-
-
-def many() -> list[str]:
-    return ["-e", json.dumps({"cloudvip_vips": GROUPS})]
 
 
 class Deafness:
@@ -141,8 +141,8 @@ def flap(scene: Scene, seed: int, count: int, upset: Upset) -> list[float]:
             ]
             longest = max(seconds for seconds, _, _ in flaps)
             steps = [Step(longest - seconds, partial(deafness.add, *of)) for seconds, *of in flaps]
-            extra = upset(scene, chance, longest)
-            play([*steps, extra] if extra else steps, longest)
+            more = upset(scene, chance, longest)
+            play([*steps, more] if more else steps, longest)
             deafness.end()
             scene.heal()
             took += watch.agreed(what, LONGEST_SECONDS)
@@ -193,15 +193,6 @@ def break_the_api(scene: Scene, chance: random.Random, _seconds: float) -> Step:
 # -- the tests ---------------------------------------------------------------------------------------------------------
 
 
-@pytest.mark.thorough
-@pytest.mark.parametrize("kind", ["kill", "linkdown"])
-def test_the_other_node_takes_over(pair: Lab, kind: str) -> None:
-    report = pair.drill(kind)
-    check(report)
-    assert max(v["outage_ms"] for v in report["vips"]) < TAKEOVER_MS
-
-
-@pytest.mark.thorough
 def test_after_each_random_one_way_flap_of_adverts_all_agree_soon(
     groups: Lab, flaps: int, seed: int, tell: Tell
 ) -> None:
@@ -211,7 +202,7 @@ def test_after_each_random_one_way_flap_of_adverts_all_agree_soon(
     assert percentile(took, 99) <= USUAL_SECONDS, sorted(took)[-5:]
 
 
-@pytest.mark.thorough
+@pytest.mark.rotate("upset")
 @pytest.mark.parametrize("upset", [kill_a_consumer, break_the_api])
 def test_so_they_do_when_something_else_breaks_at_the_same_time(
     groups: Lab, flaps: int, seed: int, tell: Tell, upset: Upset
@@ -221,7 +212,8 @@ def test_so_they_do_when_something_else_breaks_at_the_same_time(
     tell(summary(f"flaps with {upset.__name__}", seed, took))
 
 
-@pytest.mark.thorough
+@pytest.mark.long
+@pytest.mark.parametrize("groups", [DEFAULT_RELEASE], indirect=True)
 def test_a_node_that_stood_still_leaves_one_owner_and_no_fight(
     groups: Lab, freezes: int, seed: int, tell: Tell
 ) -> None:
@@ -238,18 +230,3 @@ def test_a_node_that_stood_still_leaves_one_owner_and_no_fight(
             took.append(max(watch.agreed(what, LONGEST_SECONDS)))
             scene.stays(5)
     tell(summary("freezes", seed, took))
-
-
-# The last ones: they leave another lab behind.
-@pytest.mark.long
-@pytest.mark.parametrize("release", image.DEBIAN[1:])
-def test_another_release_of_keepalived_does_so_too(lab: Lab, release: str, seed: int, tell: Tell) -> None:
-    lab.down()
-    lab.up("pair", release)
-    lab.converge(INVENTORY, *KEEPALIVED)
-    check(lab.drill("kill"))
-    lab.converge(INVENTORY, *KEEPALIVED, *many())
-    assert lab.converge(INVENTORY, *KEEPALIVED, *many()).changed == {"n1": 0, "n2": 0}
-    with Scene(lab, interval_ms=50) as scene:
-        took = flap(scene, seed, 20, nothing_else)
-    tell(summary(f"flaps on {release}", seed, took))

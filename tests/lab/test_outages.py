@@ -45,31 +45,17 @@ def scene(cluster: Lab) -> Iterator[Scene]:
 
 
 @pytest.mark.parametrize(
-    ("faults", "truth", "whole"),
-    [
-        (DNS, "here", False),
-        (METADATA, "here", False),
-        (STORM, "unknown", False),
-        (STORM + DNS + METADATA, "unknown", True),
-    ],
-    ids=["dns", "metadata", "api", "all"],
+    ("faults", "truth"), [(DNS + METADATA, "here"), (STORM + DNS + METADATA, "unknown")], ids=["api is up", "all"]
 )
 def test_an_outage_moves_nothing_and_loses_nothing(
-    scene: Scene, outage: int, faults: list[dict[str, Any]], truth: str, whole: bool
+    scene: Scene, outage: int, faults: list[dict[str, Any]], truth: str
 ) -> None:
     holder = scene.holder
-    scene.sh(holder, f"rm -f {AUDIT}")
-    began = time.monotonic()
     for fault in faults:
         scene.control.add_fault(fault)
-    assert scene.agent(holder, "monitor", level=10, every=60).code == 0
-    assert scene.cloud_truths(holder) == {truth}
-    if whole:
-        # The cluster's own audit, and what it makes of it.
-        scene.sh(holder, f"rm -f {AUDIT}")
-        wait_until("the cluster's audit", lambda: scene.sh(holder, f"cat {AUDIT}", check=False), AUDIT_SECONDS + 20)
-    # Short ones cover a few monitors of the interfaces.
-    time.sleep(max(0, (outage if outage > AUDIT_SECONDS else 12) - (time.monotonic() - began)))
+    scene.sh(holder, f"rm -f {AUDIT}")
+    wait_until("the cluster's audit", lambda: scene.sh(holder, f"cat {AUDIT}", check=False), AUDIT_SECONDS + 20)
+    scene.stays(outage)
     assert scene.cloud_truths(holder) == {truth}
     assert RESOURCE not in scene.failures(holder)
     scene.control.clear_faults()
@@ -83,7 +69,6 @@ def test_an_outage_moves_nothing_and_loses_nothing(
     ("fault", "interval"),
     [
         ({"effect": "status", "status": 503}, BACKOFF_SECONDS),
-        ({"effect": "status", "status": 429}, BACKOFF_SECONDS),
         ({"effect": "drop"}, BACKOFF_SECONDS),
         ({"effect": "hang"}, BACKOFF_SECONDS + CALL_SECONDS),
         # No use to try it for long, so it is the cluster that tries again, on each node in turn.

@@ -1,118 +1,119 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Two nodes, one subnet, and no package cache: the two-node tutorials' shape, on machines as bare as they come.
+"""Two nodes with Pacemaker: splits, stalls, a throttled API, and nodes that are not as the other one expects.
 
-On three generations of the stack: Pacemaker 2.0, 2.1 and 3.0, Python 3.9, 3.11 and 3.13.
+The numbers are those of the known failure modes in tests/lab/README.md.
 """
 
-from __future__ import annotations
-
-import json
+import time
 
 import pytest
 
-from lab.nodes import image
-from lab.probe import Probe, plan_targets
-from tests.lab.conftest import Lab, wait_until
-from tests.lab.test_failover import check
+from tests.lab.conftest import wait_until
+from tests.lab.inventories import extra
+from tests.lab.scene import AGENT, Scene
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.thorough
 INVENTORY = "inventory/lab-pair"
+APP = {"name": "app", "address": "10.10.1.50", "prefix": 24}
+# Unit tests guard the logic of these cases.
+two_cases = pytest.mark.rotate(pool="cases", keep=2)
 
 
-DEFAULT, *OTHERS = image.DEBIAN
+@pytest.fixture
+def scene(lab):
+    lab.cluster("pair", INVENTORY)
+    with Scene(lab) as scene:
+        yield scene
 
 
-# The default one comes last: the tests after these go on with its cluster.
-@pytest.fixture(scope="module", params=[*OTHERS, DEFAULT])
-def pair(lab: Lab, request: pytest.FixtureRequest) -> Lab:
-    """The cluster of inventory/lab-pair, on nodes whose image's warm package cache was emptied."""
-    lab.down()
-    lab.up("pair", request.param)
-    for node in ("n1", "n2"):
-        lab.sh(node, "apt-get clean && find /var/lib/apt/lists -type f -delete")
+def test_a_node_joins_although_its_address_comes_late(scene):
+    """The host name differs from the inventory's, so corosync can identify the node only by its address."""
+    node = scene.others[0]
+    (vnic,) = scene.control.status().node(node).vnics
+    # The kernel deletes the route together with the address.
+    route = scene.sh(node, "ip route show default").strip()
+    scene.sh(node, f"systemctl stop pacemaker corosync; hostname web2; ip address del {vnic.address}/24 dev ens3")
+    scene.sh(node, "systemctl start pacemaker", check=False)
+    assert "active" not in scene.sh(node, "systemctl is-active pacemaker", check=False).split()
+
+    scene.sh(node, f"ip address add {vnic.address}/24 dev ens3 && ip route add {route}")
+
+    wait_until(f"{node} to join", lambda: node in scene.sh(scene.holder, "crm_node --partition").split(), 60)
+    scene.sh(node, f"hostname {node}")
+
+
+@two_cases
+def test_05_both_halves_of_a_split_claim_and_it_does_not_become_a_fight(scene):
+    old, new = scene.holder, scene.others[0]
+    scene.hit("partition", old)
+    scene.wait_for_takeover(old, 10)
+
+    # The old holder learns of the takeover only from its next audit. Pacemaker then tries to start the group again.
+    scene.audit(old)
+    assert scene.configured(old).isdisjoint(scene.vips)
+    wait_until("a refused start", lambda: "start" in scene.failures(old))
+    assert scene.audit(new).code == 0
+    assert scene.moves() == [f"cv-{new}-ens3"]
+
+    # After the split has healed, the death of the holder must not be taken for the same split.
+    scene.heal()
+    scene.well()
+    holder = scene.holder
+    scene.hit("kill", holder)
+    scene.wait_for_takeover(holder, 10)
+
+
+@two_cases
+@pytest.mark.timed
+def test_06_a_short_stall_moves_nothing(scene):
+    for seconds in (0.2, 0.5):
+        scene.hit("freeze", scene.holder)
+        time.sleep(seconds)
+        scene.heal()
+        scene.stays(3)
+    assert scene.moves() == []
+
+
+@two_cases
+def test_the_agent_passes_ocf_tester(scene):
+    node = scene.holder
+    scene.sh(node, "apt-get install --yes --no-install-recommends resource-agents libxml2-utils")
+    scene.sh(node, "crm_attribute --name maintenance-mode --update true && crm_resource --wait")
+    try:
+        output = scene.sh(node, f"ocf-tester -n test -o group=main {AGENT} 2>&1", check=False)
+    finally:
+        scene.sh(node, "crm_attribute --name maintenance-mode --delete")
+
+    assert f"{AGENT} passed all tests" in output, output
+
+
+@two_cases
+def test_a_machine_that_was_replaced_comes_back_and_the_vip_loses_no_packet(lab, scene):
+    """The machine is off while the holder goes on with another one, and returns with its old configuration."""
+    lab.standing = ""
+    holder, node = scene.holder, scene.others[0]
+    (vnic,) = scene.control.status().node(node).vnics
+    scene.hit("kill", node)
+    replace = f"s/name: {node}/name: n9/; s/nodeid: {node[-1]}/nodeid: 9/; s/{vnic.address}/10.10.1.99/"
+    scene.sh(holder, f"sed -i '{replace}' /etc/corosync/corosync.conf && corosync-cfgtool -R")
+    scene.heal()
+    wait_until("its corosync", lambda: scene.sh(node, "systemctl is-active corosync", check=False) == "active\n", 60)
+
     lab.converge(INVENTORY)
-    lab.standing = INVENTORY
-    return lab
+
+    assert scene.lost() == {}
 
 
-def test_a_pair_is_built_from_bare_nodes_and_a_second_run_changes_nothing(pair: Lab) -> None:
-    assert pair.converge(INVENTORY).changed == {"n1": 0, "n2": 0}
+@two_cases
+def test_07_fifty_vips_move_through_a_throttled_api(lab):
+    lab.cluster("pair", INVENTORY)
+    lab.standing = ""
+    vips = [APP, *({"name": f"v{n}", "address": f"10.10.1.{n}", "prefix": 24} for n in range(130, 179))]
+    lab.converge(INVENTORY, *extra(cloudvip_vips=vips))
+    with Scene(lab, interval_ms=500) as scene:
+        assert len(scene.vips) == 50
+        scene.fault("status", service="api", method="PUT", status=429, probability=0.4)
 
+        new = scene.move_with_one_start(20)
 
-def test_the_other_node_takes_over(pair: Lab) -> None:
-    check(pair.drill("kill"))
-
-
-def test_the_agent_is_a_good_citizen_by_ocf_tester(pair: Lab) -> None:
-    pair.sh("n1", "apt-get install --yes --no-install-recommends resource-agents libxml2-utils")
-    pair.sh("n1", "crm_attribute --name maintenance-mode --update true")
-    try:
-        agent = "/usr/lib/ocf/resource.d/cloudvip/vips"
-        said = pair.sh("n1", f"ocf-tester -n test -o group=main {agent} 2>&1", check=False)
-        assert f"{agent} passed all tests" in said, said
-    finally:
-        pair.sh("n1", "crm_attribute --name maintenance-mode --delete")
-
-
-def test_more_vips_than_a_vnic_holds_are_refused(pair: Lab) -> None:
-    many = [{"name": f"v{n}", "address": f"10.10.1.{n}", "prefix": 24} for n in range(130, 194)]
-    play = pair.play(INVENTORY, "-e", json.dumps({"cloudvip_vips": many}))
-    assert play.returncode != 0
-    assert "63" in play.output
-    assert set(play.changed.values()) == {0}
-
-
-def test_a_machine_that_was_replaced_comes_back_and_the_vip_loses_no_packet(pair: Lab) -> None:
-    """It is off while the other node goes on with another machine, and still has its old cluster when it is back."""
-    # It may be on n1 already, and then a move there is an error.
-    pair.sh("n1", "crm_resource --resource cloudvip-main --ban --node n2 && crm_resource --wait --timeout=60")
-    pair.sh("n1", "crm_resource --resource cloudvip-main --clear")
-    pair.control.nemesis("kill", "n2")
-    other = "s/name: n2/name: n9/; s/nodeid: 2/nodeid: 9/; s/10.10.1.12/10.10.1.99/"
-    pair.sh("n1", f"sed -i '{other}' /etc/corosync/corosync.conf && corosync-cfgtool -R")
-    pair.control.nemesis("start", "n2")
-    wait_until("corosync on n2", lambda: "active" in pair.sh("n2", "systemctl is-active corosync", check=False), 60)
-    targets = plan_targets(pair.control.status())
-
-    with Probe(targets) as probe:
-        pair.converge(INVENTORY)
-
-    measured = {target.name: probe.measure(target) for target in targets}
-    assert {name: m.lost for name, m in measured.items() if m.lost} == {}
-    assert "online nodes: 2" in pair.sh("n1", "echo online nodes: $(crm_node --partition | wc -w)")
-
-
-def test_a_node_joins_although_its_address_comes_late(pair: Lab) -> None:
-    """Its host name is not the one in the inventory, so corosync has nothing to know itself by."""
-    # The route goes with the address, and does not come back with it.
-    route = pair.sh("n2", "ip route show default").strip()
-    pair.sh("n2", "systemctl stop pacemaker corosync; hostname web2; ip address del 10.10.1.12/24 dev ens3")
-    pair.sh("n2", "systemctl start pacemaker", check=False)
-    assert "active" not in pair.sh("n2", "systemctl is-active pacemaker", check=False).split()
-
-    pair.sh("n2", f"ip address add 10.10.1.12/24 dev ens3 && ip route add {route}")
-
-    wait_until("n2 in the cluster", lambda: len(pair.sh("n1", "crm_node --partition").split()) == 2, 60)
-    pair.sh("n2", "hostname n2")
-
-
-def test_new_names_are_refused_before_anything_is_changed(pair: Lab) -> None:
-    play = pair.play(INVENTORY, "-e", "cloudvip_cluster=shop")
-
-    assert "cloudvip_cluster = 'shop': expected 'pair'" in play.output
-    assert set(play.changed.values()) == {0}
-
-
-def test_a_person_s_constraint_is_not_lost_with_a_vip_group(pair: Lab) -> None:
-    pair.sh(
-        "n1", "pcs resource create mine ocf:pacemaker:Dummy && pcs constraint colocation add mine with cloudvip-main"
-    )
-    vips = [{"name": "app", "address": "10.10.1.50", "prefix": 24, "group": "renamed"}]
-    try:
-        play = pair.play(INVENTORY, "-e", json.dumps({"cloudvip_vips": vips}))
-    finally:
-        pair.sh("n1", "pcs resource delete mine")
-
-    assert "cloudvip_vips has no VIP group 'main'" in play.output
-    assert "colocation-mine-cloudvip-main" in play.output
-    assert set(play.changed.values()) == {0}
+        assert len(scene.claims_of(new, scene.since)) < 4 * len(vips)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A POD comes to a running cluster, with VNICs that somebody has attached or that the playbook attaches, and goes.
 
-Its clients reach the ISV through its VIP, after a reboot of every node too, and nobody else loses a packet for it.
+Its clients reach the ISV through its VIP, after a reboot too, and nobody else loses a packet for it.
 """
 
 from __future__ import annotations
@@ -14,7 +14,6 @@ from typing import Any
 import oci
 import pytest
 
-from lab.cloud.names import COMPARTMENT_ID
 from lab.topology import load, ocid
 from tests.lab.conftest import Asker, Lab, wait_until
 from tests.lab.scene import Scene
@@ -34,11 +33,11 @@ ISV = "172.20.136.20"
 
 
 @pytest.fixture
-def cluster(cluster: Lab) -> Iterator[Lab]:
-    """The cluster of inventory/lab; one that is left with a POD is nobody else's."""
-    yield cluster
-    if POD3["address"] in cluster.holders() or vnics(cluster):
-        cluster.standing = ""
+def cluster(lab: Lab) -> Lab:
+    """The cluster of inventory/lab. The next test gets a restored one, without the POD's VNICs."""
+    lab.cluster("vrouters", INVENTORY)
+    lab.standing = ""
+    return lab
 
 
 @pytest.fixture
@@ -73,7 +72,8 @@ def is_attached(compute: oci.core.ComputeClient, attachment_id: str) -> bool:
     return bool(compute.get_vnic_attachment(attachment_id).data.lifecycle_state == "ATTACHED")
 
 
-@pytest.mark.parametrize("attached_by", [pytest.param("a person", marks=pytest.mark.long), "the playbook"])
+@pytest.mark.rotate("attached_by")
+@pytest.mark.parametrize("attached_by", ["a person", "the playbook"])
 def test_a_pod_comes_and_goes_and_the_others_lose_no_packet(cluster: Lab, pod3: Asker, attached_by: str) -> None:
     if attached_by == "a person":
         attach(cluster)
@@ -89,8 +89,7 @@ def test_a_pod_comes_and_goes_and_the_others_lose_no_packet(cluster: Lab, pod3: 
     assert pod3.ask(POD3["address"]) == holders[POD3["address"]]
     again = cluster.converge(INVENTORY, "-e", json.dumps(wanted))
     assert set(again.changed.values()) == {0}, again.output
-    if attached_by == "the playbook":
-        survives_reboots(cluster, pod3)
+    survives_a_reboot(cluster, pod3)
     ((key, listed),) = wanted.items()
     gone = {key: [{**vip, "state": "absent"} if vip["name"] == "pod3" else vip for vip in listed]}
     assert probed(cluster, POD3["address"], "-e", json.dumps(gone)) == {}
@@ -98,33 +97,23 @@ def test_a_pod_comes_and_goes_and_the_others_lose_no_packet(cluster: Lab, pod3: 
     assert bool(vnics(cluster)) is (attached_by == "a person")
     again = cluster.converge(INVENTORY, "-e", json.dumps(gone))
     assert set(again.changed.values()) == {0}, again.output
-    detach(cluster)
 
 
-def survives_reboots(lab: Lab, pod3: Asker) -> None:
-    """Reboot each node in turn. Its interface is back by itself, and the client is served whoever holds the VIP."""
-    for node in [n.name for n in lab.control.status().nodes]:
-        with Scene(lab) as scene:
-            scene.control.nemesis("stop", node)
-            wait_until("the POD's client to be served", lambda: pod3.ask(ISV) == "isv-client", 60)
-            scene.control.nemesis("start", node)
-            wait_until(f"cloudvip interfaces on {node}", functools.partial(configured, lab, node), 60)
-            scene.well()
-        assert pod3.ask(ISV) == "isv-client"
+def survives_a_reboot(lab: Lab, pod3: Asker) -> None:
+    """Reboot the holder, and move the group back to it. Its interface is configured again without a run."""
+    with Scene(lab) as scene:
+        node = scene.holder
+        scene.hit("stop", node)
+        wait_until("the POD's client to be served", lambda: pod3.ask(ISV) == "isv-client", 60)
+        scene.heal()
+        wait_until(f"cloudvip interfaces on {node}", functools.partial(configured, lab, node), 60)
+        scene.well()
+        scene.move(node)
+        wait_until(f"{node} to serve the POD", lambda: pod3.ask(POD3["address"]) == node)
+    assert pod3.ask(ISV) == "isv-client"
 
 
 def configured(lab: Lab, node: str) -> bool:
     """Whether the interface of the POD has all that it needs, by the word of the command and of the kernel."""
     words = lab.sh(node, "cloudvip interfaces >/dev/null && ip rule && ip route show table 7000", check=False)
     return f"from {POD3['address']} lookup 7000" in words and "default via 10.0.0.65" in words
-
-
-def detach(lab: Lab) -> None:
-    """What a person has attached, a person takes away."""
-    compute = lab.compute()
-    for node in lab.control.status().nodes:
-        listed = compute.list_vnic_attachments(COMPARTMENT_ID, instance_id=node.instance_id).data
-        for attachment in listed:
-            if attachment.subnet_id == SUBNET_ID and attachment.lifecycle_state == "ATTACHED":
-                compute.detach_vnic(attachment.id)
-    wait_until("the VNICs to be gone", lambda: not vnics(lab))

@@ -1,112 +1,120 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A service that follows a VIP group, a web hook that hears of its moves, and what the nodes remember of them."""
+"""A service that follows a VIP group, its health check, and the notifications and history of its moves."""
 
-from __future__ import annotations
-
-import functools
 import json
-import time
-from collections.abc import Iterator
-from typing import Any
 
 import pytest
 
-from tests.lab.conftest import ENGINES, Lab, wait_until
+from tests.lab.conftest import ENGINES, wait_until
 from tests.lab.inventories import extra
 from tests.lab.scene import Scene
-from tests.lab.web import WANTED, Hook, install_service, listening, pid
+from tests.lab.web import WANTED, listening, pid
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, pytest.mark.rotate("engine")]
 INVENTORY = "inventory/lab-pair"
-BROKEN = "/etc/systemd/system/web.service.d"
-NO_START = "[Service]\\nExecStart=\\nExecStart=/bin/false\\n"
-SPOOL = "/var/lib/cloudvip-notify"
+NODES = ("n1", "n2")
+# systemd reports the unit as running three seconds before it answers.
+UNIT = (
+    "[Service]\\nExecStart=/bin/sh -c 'sleep 3; exec python3 -m http.server 8088 --directory /srv/web'\\n"
+    "[Install]\\nWantedBy=multi-user.target\\n"
+)
+PAGE = {"type": "http", "url": "http://127.0.0.1:8088/page"}
+SCRIPT = {"type": "script", "command": "/usr/bin/pgrep -f directory./srv/web"}
 
 
-@pytest.fixture
-def hook() -> Iterator[Hook]:
+@pytest.fixture(scope="module", params=ENGINES)
+def engine(lab, request):
+    """The engine of a pair. Both nodes run a service that the cluster does not know yet."""
+    lab.cluster("pair", INVENTORY, request.param)
+    lab.standing = ""
+    for node in NODES:
+        lab.sh(node, f'printf "{UNIT}" >/etc/systemd/system/web.service; mkdir -p /srv/web; touch /srv/web/page')
+        lab.sh(node, "systemctl enable --now web")
+    for node in NODES:
+        wait_until("the service to answer", lambda node=node: lab.sh(node, "ss -Hltn sport = 8088"))
+    return request.param
+
+
+def options(engine, **service):
+    return extra(**WANTED | {"cloudvip_services": [{"name": "site", "unit": "web", **service}]}, cloudvip_engine=engine)
+
+
+@pytest.fixture(scope="module")
+def hook(lab, engine):
+    """The web hook of the pair, which has got the service and then its check, without a restart or a lost packet."""
     with listening() as hook:
+        with Scene(lab) as scene:
+            before = pid(lab, scene.holder)
+            for service in ({}, {"check": {**PAGE, "start_period": 20}}):
+                lab.converge(INVENTORY, *options(engine, **service), playbook="playbooks/vips.yml")
+            assert (pid(lab, scene.holder), pid(lab, scene.others[0])) == (before, 0)
+            assert (scene.lost(), scene.moves(), hook.told) == ({}, [], [])
         yield hook
 
 
-@pytest.fixture(params=["pacemaker", pytest.param("keepalived", marks=pytest.mark.long)])
-def engine(lab: Lab, request: pytest.FixtureRequest) -> str:
-    """The engine of a cluster on whose nodes a service runs that the cluster does not know yet."""
-    name = str(request.param)
-    lab.cluster("pair", INVENTORY, name)
-    for node in ("n1", "n2"):
-        install_service(lab, node)
-    return name
-
-
-def events(lab: Lab, node: str) -> list[dict[str, Any]]:
-    found: list[dict[str, Any]] = json.loads(lab.sh(node, "cloudvip history --json"))
-    return found
-
-
-def has_told_all(lab: Lab, node: str) -> bool:
-    # A node that never had anything to tell has no such directory.
-    return not lab.sh(node, f"test ! -d {SPOOL} || ls {SPOOL}")
-
-
-def history(lab: Lab, node: str) -> list[str]:
-    return [f"{event['event']} {event.get('peer') or event['node']}" for event in events(lab, node)]
-
-
-def test_a_service_is_taken_over_as_it_runs_and_follows_its_vips(lab: Lab, engine: str, hook: Hook) -> None:
-    options = ENGINES[engine]
+@pytest.fixture
+def scene(lab, hook):
+    hook.told.clear()
     with Scene(lab) as scene:
-        old, new = scene.holder, scene.others[0]
-        before = pid(lab, old)
-        lab.converge(INVENTORY, *options, *extra(**WANTED))
+        yield scene
+
+
+@pytest.mark.rotate("check", "refusal")
+@pytest.mark.parametrize(
+    ("check", "refusal"),
+    [(PAGE, "{name: site, unit: web, check: {type: http,"), (SCRIPT, "without web")],
+    ids=["port", "script"],
+)
+def test_a_check_of_the_cluster_that_needs_the_service_is_refused(lab, engine, check, refusal):
+    with Scene(lab) as scene:
+        before = pid(lab, scene.holder)
+
+        refused = lab.play(INVENTORY, *options(engine), *extra(cloudvip_checks=[{"name": "runs", **check}]))
+
+        assert refused.returncode != 0
+        assert refusal in refused.output
+        assert pid(lab, scene.others[0])
+        assert pid(lab, scene.holder) == before
         assert scene.lost() == {}
-    assert (pid(lab, old), pid(lab, new)) == (before, 0)
-    assert lab.converge(INVENTORY, *options, *extra(**WANTED)).changed == {"n1": 0, "n2": 0}
-    assert hook.told == []
 
-    with Scene(lab) as scene:
-        scene.hit("kill", old)
-        scene.wait_for_takeover(old)
-        expected = [f"lost {old}"] * (engine == "pacemaker") + [f"moved {new}"]
-        wait_until("the hook to hear of it", lambda: hook.words() == expected, 5)
-        wait_until("the service to run", lambda: pid(lab, new), 5)
-    # The node that was killed is back. Its unit is enabled, but systemd leaves it to the cluster.
+
+def test_the_service_follows_a_power_cut_and_the_hook_and_the_history_get_each_event(lab, engine, hook, scene):
+    old, new = scene.holder, scene.others[0]
+    # Only Pacemaker knows the cluster's members.
+    expected = [f"lost {old}", f"moved {new}", f"returned {old}"] if engine == "pacemaker" else [f"moved {new}"]
+
+    scene.hit("kill", old)
+    wait_until("the service to follow", lambda: pid(lab, new))
+    scene.heal()
+    scene.well()
+
+    # The unit is enabled, but systemd leaves it to the cluster.
     assert pid(lab, old) == 0
-    expected += [f"returned {old}"] * (engine == "pacemaker")
-    wait_until("the hook to hear of the return", lambda: hook.words() == expected, 5)
-    assert history(lab, new)[-len(expected) :] == expected
-
-    with Scene(lab) as scene:
-        after = pid(lab, new)
-        lab.converge(INVENTORY, *options)
-        assert scene.lost() == {}
-    assert after
-    assert pid(lab, new) == 0
+    wait_until("the notifications", lambda: hook.words() == expected)
+    events = json.loads(lab.sh(new, "cloudvip history --json"))
+    assert [f"{event['event']} {event.get('peer') or event['node']}" for event in events[-len(expected) :]] == expected
 
 
-@pytest.mark.long
-def test_a_service_that_is_broken_everywhere_moves_its_vips_twice_and_a_hook_that_was_down_is_told_once(
-    lab: Lab, engine: str
-) -> None:
-    lab.converge(INVENTORY, *ENGINES[engine], *extra(**WANTED))
-    with Scene(lab) as scene:
-        for node in scene.nodes:
-            lab.sh(node, f"mkdir -p {BROKEN} && printf '{NO_START}' >{BROKEN}/broken.conf && systemctl daemon-reload")
-        since = time.time()
-        lab.sh(scene.holder, "systemctl kill --signal=KILL web")
-        # For so long the hook is down. It is also long enough for all moves that there will be.
-        time.sleep(60)
-        moved = {
-            e["id"] for node in scene.nodes for e in events(lab, node) if e["event"] == "moved" and e["at"] > since
-        }
-        assert 1 <= len(moved) <= 2
-        with listening() as hook:
-            for node in scene.nodes:
-                wait_until(f"{node} to have told all", functools.partial(has_told_all, lab, node), 90)
-        assert sorted(event["id"] for event in hook.told if event["at"] > since) == sorted(moved)
-        assert max(scene.lost().values(), default=0) < 300
+def test_a_service_whose_check_fails_moves_with_its_vips_and_gets_time_to_start(lab, engine, scene):
+    old, new = scene.holder, scene.others[0]
 
-        for node in scene.nodes:
-            lab.sh(node, f"rm -r {BROKEN}/broken.conf && systemctl daemon-reload && systemctl reset-failed web")
-        if engine == "pacemaker":
-            lab.sh(scene.nodes[0], "crm_resource --cleanup")
+    lab.sh(old, "rm /srv/web/page")
+
+    started = wait_until("the service to start on the other node", lambda: pid(lab, new), 120)
+    health = "cat /run/cloudvip/health-web.service.json"
+    wait_until("its check to pass", lambda: '"passed": true' in lab.sh(new, health, check=False))
+    assert pid(lab, new) == started
+    scene.wait_for_takeover(old)
+    wait_until("the service to stop on the first node", lambda: not pid(lab, old))
+    lab.sh(old, "touch /srv/web/page")
+    if engine == "pacemaker":
+        lab.sh(old, "crm_resource --cleanup")
+
+
+def test_a_service_that_leaves_the_inventory_is_stopped_without_a_lost_packet(lab, engine, scene):
+    assert pid(lab, scene.holder)
+
+    lab.converge(INVENTORY, *ENGINES[engine], playbook="playbooks/vips.yml")
+
+    assert pid(lab, scene.holder) == 0
+    assert scene.lost() == {}
