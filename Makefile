@@ -106,8 +106,9 @@ bench: setup
 
 # The tests come first: they build clusters of their own, and take the lab away at their end.
 campaign: setup
-	pytest --tb=short -ra -m long tests/lab --outage 300
-	pytest --tb=short -ra tests/lab/test_keepalived_pair.py -k 'flap or breaks or still' --flaps 1000 --freezes 100
+	pytest --tb=short -m long tests/unit
+	pytest --tb=short -m long tests/lab --outage 300
+	pytest --tb=short tests/lab/test_keepalived_pair.py -k 'flap or breaks or still' --flaps 1000 --freezes 100
 	lab up
 	ansible-playbook site.yml -i inventory/lab
 	lab campaign --play '-i inventory/lab' --count $(COUNT) $(if $(SEED),--seed $(SEED))

@@ -22,7 +22,7 @@ MARKERS = {
     "more": (f"{_CI} and integration", f"{_CI} and not smoke"),
     "all": ("not long", "not long"),
 }
-# Each part is a job, without the parts that lie inside it. The tests of a part share their expensive fixtures.
+# Each part is a job, without the parts that lie inside it.
 _UNIT_PARTS = (
     "tests/unit/roles/vip_agent", "tests/unit/roles", "tests/unit/plugins", "tests/unit/contract", "tests/unit",
     "tests/collection",
@@ -49,7 +49,7 @@ def plan(suite: str, seed: int) -> list[Job]:
     """The jobs of a suite. Only thorough tests and the scenarios of `all` depend on the seed."""
     unit, lab = MARKERS[suite]
     jobs = [] if suite == "more" else [Job("lint", ("make", "--no-print-directory", "lint"))]
-    jobs += unit_jobs(unit, seed) + lab_jobs(_collect(lab, seed))
+    jobs += _unit_jobs(unit, seed, with_neutron=suite != "quick") + _lab_jobs(_collect(lab, seed))
     if suite == "more":
         jobs.append(_scenario(scenarios.Run("node", DEBIAN[0])))
     if suite == "all":
@@ -57,16 +57,21 @@ def plan(suite: str, seed: int) -> list[Job]:
     return jobs
 
 
-def unit_jobs(markers: str, seed: int) -> list[Job]:
+def _unit_jobs(markers: str, seed: int, *, with_neutron: bool) -> list[Job]:
     """The tests outside of the lab that match the markers, each in exactly one job."""
+    command: tuple[str, ...] = "pytest", "-m", markers, f"--rotation={seed}"
     jobs = []
+    if with_neutron:
+        # Neutron is slow to start, so the tests that may need it share a job.
+        jobs.append(Job("unit: OpenStack", (*command, "-k", "openstack")))
+        command += "-k", "not openstack"
     for part in _UNIT_PARTS:
         inner = [f"--ignore={other}" for other in _UNIT_PARTS if other.startswith(f"{part}/")]
-        jobs.append(Job(part.removeprefix("tests/"), ("pytest", "-m", markers, f"--rotation={seed}", *inner, part)))
+        jobs.append(Job(part.removeprefix("tests/"), (*command, *inner, part)))
     return jobs
 
 
-def lab_jobs(items: list[pytest.Item]) -> list[Job]:
+def _lab_jobs(items: list[pytest.Item]) -> list[Job]:
     """A job for each file. A file's timed tests are another job, and so is the life of a cluster with each engine."""
     groups = defaultdict(list)
     for item in items:
