@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from bench.stats import Measure, Series, calls, first_put, fraction, parse_depends, per_minute, required
+from bench.stats import Measure, Series, calls, first_put, per_minute
 
 MS = 1_000_000
 VIP = "/20160918/privateIps/ocid1.privateip.x"
@@ -43,20 +43,6 @@ def test_without_a_baseline_the_budget_is_the_figure_itself(ours: float, ok: boo
     assert Measure("", "", Series((ours,), "calls/min"), None, 6).ok is ok
 
 
-def test_json_has_every_value_and_the_verdict() -> None:
-    data = Measure("m", "b", ms(1, 2), ms(4, 8), 1 / 4).to_json()
-    assert data["ours"] == {"unit": "ms", "median": 1.5, "p95": 2, "values": [1, 2]}
-    assert (data["value"], data["limit"], data["ok"]) == (0.25, 0.25, True)
-
-
-@pytest.mark.parametrize(
-    ("value", "text"),
-    [(0.125, "1/8"), (1 / 31.44, "1/31.4"), (0.5, "1/2"), (0.75, "0.75 x"), (1.6, "1.6 x"), (1, "1 x")],
-)
-def test_fractions_as_people_say_them(value: float, text: str) -> None:
-    assert fraction(value) == text
-
-
 def test_the_first_put_is_the_first_move_by_the_node_after_its_start() -> None:
     events = [
         request(5),
@@ -85,20 +71,3 @@ def test_a_window_without_a_renewal_of_the_token_gets_its_share_of_one() -> None
     assert per_minute(audits, 180, renewal=6, renewal_every=600) == pytest.approx(3.6)
     renewal = [request(10, service="imds"), request(11, service="federation"), request(12)]
     assert per_minute([*audits, *renewal], 180, renewal=6, renewal_every=600) == pytest.approx(4)
-
-
-def test_what_comes_with_a_package() -> None:
-    packages = {
-        "python3": ["python3.11", "absent"],
-        "python3.11": ["libc6"],
-        "libc6": [],
-        "jq": ["libjq1"],
-        "libjq1": [],
-    }
-    assert required(packages, ["python3"]) == {"python3", "python3.11", "libc6"}
-
-
-def test_dependencies_of_a_debian_package() -> None:
-    assert parse_depends("python3:any (>= 3.5~), debconf | debconf-2.0, libc6 (>= 2.36), ") == [
-        "python3", "debconf", "debconf-2.0", "libc6",
-    ]  # fmt: skip

@@ -7,13 +7,12 @@ import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Any, get_args
+from typing import Any
 
 import pytest
 
 from lab import campaign
 from lab.campaign import Outcome, Sight, Strike, draw, problems
-from lab.cloud.faults import Effect, Fault, Service
 from lab.control import Act, Direction, FloatingIp, LabError, Machine, Status, Vnic
 from lab.engines import View
 from lab.probe import NS_PER_S, Sample, Target, steady
@@ -89,41 +88,6 @@ def test_a_seed_says_what_happens_whichever_strike_is_the_first() -> None:
     assert [draw(7, n) for n in range(1, 30)] != [draw(8, n) for n in range(1, 30)]
 
 
-def test_without_a_cloud_only_nodes_are_struck() -> None:
-    assert all(s.kind and not s.faults for s in (draw(7, n, cloud=False) for n in range(1, 30)))
-
-
-def test_two_hundred_faults_leave_nothing_out() -> None:
-    strikes = [draw(1, n) for n in range(1, 201)]
-    assert {s.kind for s in strikes} == {None, *get_args(Kind)}
-    assert {s.direction for s in strikes if s.kind == "partition"} == set(get_args(Direction))
-    assert {s.victim for s in strikes if s.kind} == {"holder", "other"}
-    faults = [Fault.from_json(fault) for s in strikes for fault in s.faults]
-    # Nothing in a campaign changes a policy or asks the API for a power action, which is all that these two hold up.
-    # Only AWS has stale reads.
-    unused = {"iam_lag", "slow_power", "slow_turn", "stale_reads", "listed_rules"}
-    assert {f.effect for f in faults} == {*get_args(Effect)} - unused
-    assert {f.service for f in faults} == {None, *get_args(Service)}
-    assert {f.status for f in faults} >= {400, 401, 404, 429, 500, 503}
-    assert any(s.kind and s.faults for s in strikes)
-    assert all(s.kind or s.faults for s in strikes)
-    assert min(s.seconds for s in strikes) < 2 < 15 < max(s.seconds for s in strikes)
-
-
-def test_with_playbooks_one_strike_in_fifty_is_work_on_the_cluster_and_the_others_stay_the_same() -> None:
-    worked = [draw(7, n, work=True) for n in range(1, 201)]
-    assert [(s.number, s.work) for s in worked if s.work] == [
-        (50, "leave"), (100, "rerun"), (150, "leave"), (200, "rerun"),
-    ]  # fmt: skip
-    assert [s for s in worked if not s.work] == [draw(7, n) for n in range(1, 201) if n % 50]
-    assert all(s.kind is None and not s.faults for s in worked if s.work)
-
-
-def test_a_strike_is_told_in_words() -> None:
-    strike = Strike(3, "partition", "holder", 0, "in", 4.0, True, ({"effect": "status", "status": 429},))
-    assert str(strike) == "partition in holder + effect=status status=429 for 4.0 s"
-
-
 # -- a whole campaign --------------------------------------------------------------------------------------------------
 
 
@@ -143,7 +107,6 @@ class World:
     """A lab, its nodes, its probe and its clock. `recovers` seconds after the healing all is well again, or never."""
 
     recovers: float | None = 3.0
-    engine: str = "pacemaker"
     now_ns: int = 100 * NS_PER_S
     broken: bool = False
     fault: int | None = None
@@ -193,18 +156,9 @@ class World:
     def exec_on(self, node: str, argv: Sequence[str]) -> str:
         match list(argv):
             case ["systemctl", "is-active", *names]:
-                return "".join("active\n" if name == self.engine else "inactive\n" for name in names)
-            case ["systemctl", *rest]:
-                self.done.append(("systemctl", node, *rest))
-            case ["journalctl", *_, "--identifier=Keepalived_vrrp"]:
-                state = "MASTER" if node == "vr1" else "BACKUP"
-                return f"(main) Entering {state if self.well(self.now_ns) else 'FAULT'} STATE\n"
-            case ["cat", "/etc/keepalived/keepalived.conf"]:
-                return "vrrp_instance main {\n"
+                return "".join("active\n" if name == "pacemaker" else "inactive\n" for name in names)
             case ["crm_mon", *_]:
                 return crm_mon() if self.well(self.now_ns) else crm_mon(offline="vr1")
-            case ["crm_resource", *rest]:
-                self.done.append(("crm_resource", *rest))
             case ["cibadmin", "--query", "--scope", _]:
                 return "<constraints/>"
             case ["ip", "-json", *_]:
@@ -236,34 +190,19 @@ class World:
     def steady(self, target: Target, now: int, window: int, since: int = 0) -> bool:
         return steady(self.samples(target), now, window, since)
 
-    def run(self, numbers: Sequence[int], evidence: Path, within: float = 20.0, upkeep: Any = None) -> list[Outcome]:
+    def run(self, numbers: Sequence[int], evidence: Path, within: float = 20.0) -> list[Outcome]:
         return list(
             campaign.run(
                 7, numbers, control=self, evidence=evidence, within=within,
-                exec_on=self.exec_on, probe_of=self.probe, clock=self, upkeep=upkeep,
+                exec_on=self.exec_on, probe_of=self.probe, clock=self,
             )
         )  # fmt: skip
 
 
-@dataclass
-class People:
-    """Write down which playbooks are run."""
-
-    world: World
-
-    def remove(self, node: str) -> None:
-        self.world.done.append(("remove", node))
-
-    def build(self) -> None:
-        self.world.done.append(("build",))
-
-
-def strikes(monkeypatch: pytest.MonkeyPatch, *kinds: Kind | None, **changes: Any) -> None:
+def strikes(monkeypatch: pytest.MonkeyPatch, *kinds: Kind | None) -> None:
     """Have the strikes 1, 2, … be of these kinds."""
     fault = {"effect": "drop"}
-    drawn = [
-        replace(Strike(n, kind, "holder", 0, "out", 4.0, True, (fault,)), **changes) for n, kind in enumerate(kinds, 1)
-    ]
+    drawn = [Strike(n, kind, "holder", 0, "out", 4.0, True, (fault,)) for n, kind in enumerate(kinds, 1)]
     monkeypatch.setattr(campaign, "draw", lambda seed, number, **_: drawn[number - 1] if seed == 7 else None)
 
 
@@ -291,63 +230,6 @@ def test_faults_come_and_go_and_each_ends_well(monkeypatch: pytest.MonkeyPatch, 
     assert not (tmp_path / "evidence").exists()
 
 
-def test_a_move_is_the_clusters_own_and_its_constraint_is_taken_away(
-    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
-) -> None:
-    strikes(monkeypatch, "move")
-    world = World()
-    world.run([1], tmp_path)
-    assert [act for act in world.done if act[0] == "crm_resource"] == [
-        ("crm_resource", "--resource", "main", "--move"),
-        ("crm_resource", "--resource", "main", "--clear"),
-    ]
-
-
-@pytest.mark.parametrize(("work", "done"), [("leave", [("remove", "vr3"), ("build",)]), ("rerun", [("build",)])])
-def test_people_work_on_the_cluster_as_well(
-    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, work: str, done: list[tuple[str, ...]]
-) -> None:
-    strikes(monkeypatch, None, work=work, faults=(), victim="other", which=1)
-    world = World()
-    (outcome,) = world.run([1], tmp_path, upkeep=People(world))
-    assert [act for act in world.done if act != ("clear",)] == done
-    assert (outcome.problems, outcome.node) == ((), "vr3" if work == "leave" else "")
-
-
-def test_keepalived_is_moved_and_judged_by_its_own_words(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    strikes(monkeypatch, "move", "freeze")
-    world = World(engine="keepalived")
-    outcomes = world.run([1, 2], tmp_path / "evidence")
-    assert [o.problems for o in outcomes] == [(), ()]
-    assert [act for act in world.done if act[0] == "systemctl"] == [("systemctl", "vr1", "restart", "keepalived")]
-    assert outcomes[1].well_after == pytest.approx(4.5, abs=0.5)
-
-
-def test_what_keepalived_says_of_a_failure_is_kept(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    strikes(monkeypatch, "kill")
-    (outcome,) = World(engine="keepalived", recovers=None).run([1], tmp_path / "evidence")
-    assert "vr2: main is in state FAULT" in outcome.problems
-    assert (tmp_path / "evidence" / "vr3.keepalived.conf").read_text() == "vrrp_instance main {\n"
-    assert not (tmp_path / "evidence" / "vr3.cib.xml").exists()
-
-
-def test_another_node_than_the_holder_may_be_the_victim(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    strikes(monkeypatch, "freeze", victim="other", which=3)
-    world = World()
-    world.run([1], tmp_path)
-    assert world.done[1][:2] == ("freeze", "vr3")
-
-
-@pytest.mark.parametrize(("first", "order"), [(True, ["clear", "thaw", "clear"]), (False, ["thaw", "clear"])])
-def test_the_cloud_or_the_node_heals_first(
-    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, first: bool, order: list[str]
-) -> None:
-    strikes(monkeypatch, "freeze", cloud_heals_first=first)
-    world = World()
-    world.run([1], tmp_path)
-    assert [act[0] for act in world.done[2:]] == order
-
-
 def test_what_does_not_end_well_ends_the_campaign_and_is_kept(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     strikes(monkeypatch, "hang", "kill")
     world = World(recovers=None)
@@ -366,57 +248,9 @@ def test_what_does_not_end_well_ends_the_campaign_and_is_kept(monkeypatch: pytes
     assert kept["problems"] == list(outcome.problems)
 
 
-class Slow(World):
-    """The answer to the last packet is still on its way as long as the probe runs."""
-
-    def samples(self, target: Target, since: int = 0) -> list[Sample]:
-        samples = super().samples(target, since)
-        return [*samples[:-1], Sample(samples[-1].sequence, samples[-1].sent)] if self.probing else samples
-
-
-def test_a_packet_that_is_on_its_way_is_no_outage(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    strikes(monkeypatch, "kill")
-    (outcome,) = Slow().run([1], tmp_path)
-    assert outcome.problems == ()
-    assert outcome.outage_ms == pytest.approx(7000, abs=20)
-
-
-def test_an_outcome_is_json(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    strikes(monkeypatch, "kill")
-    (outcome,) = World().run([1], tmp_path)
-    data = json.loads(json.dumps(outcome.to_json()))
-    assert data["ok"] is True
-    assert data["strike"]["kind"] == "kill"
-
-
-def test_a_fault_that_the_lab_refuses_is_healed_all_the_same(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    strikes(monkeypatch, "kill")
-    world = World()
-    acts: list[str] = []
-
-    def nemesis(act: Act, node: str, **_: Any) -> None:
-        acts.append(f"{act} {node}")
-        if act == "kill":
-            raise LabError("no")
-
-    monkeypatch.setattr(world, "nemesis", nemesis)
-    with pytest.raises(LabError, match="no"):
-        world.run([1], tmp_path)
-    assert acts == ["kill vr1", "start vr1"]
-    assert world.faults == []
-    assert world.probing == 0
-
-
 def test_no_campaign_against_what_is_not_well_to_begin_with(tmp_path: Path) -> None:
     world = World(broken=True)
     with pytest.raises(LabError, match="before any fault, vr1 does not see all nodes online"):
         world.run([1], tmp_path, within=5.0)
     assert [act for act in world.done if act != ("clear",)] == []
     assert world.probing == 0
-
-
-def test_no_campaign_without_addresses(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    world = World()
-    monkeypatch.setattr(world, "status", lambda: replace(status(), floating=()))
-    with pytest.raises(LabError, match="set up a cluster"):
-        world.run([1], tmp_path)

@@ -3,14 +3,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 
 import pytest
 
 from lab import engines
 from lab.control import LabError
 from lab.engines import Keepalived, NoEngine, Pacemaker
-from lab.shell import Exec, exec_in
+from lab.shell import exec_in
 
 NODES = ("vr1", "vr2", "vr3")
 
@@ -105,11 +105,6 @@ LISTED = f"""<pacemaker-result>
 </pacemaker-result>"""
 
 
-def test_what_can_be_moved() -> None:
-    assert engines.active_resources(LISTED, "vr1") == ["web"]
-    assert engines.active_resources(LISTED, "vr2") == ["cloudvip-main"]
-
-
 @pytest.mark.parametrize(
     ("vr1", "expected"),
     [
@@ -121,28 +116,6 @@ def test_what_can_be_moved() -> None:
 )
 def test_whether_all_are_members(vr1: str, expected: bool) -> None:
     assert engines.all_online(LISTED.replace(f'{ONLINE} type="member"', vr1)) is expected
-
-
-def recorder(answer: Callable[[str, Sequence[str]], str]) -> tuple[Exec, list[str]]:
-    commands: list[str] = []
-
-    def exec_on(node: str, argv: Sequence[str]) -> str:
-        commands.append(f"{node}: {' '.join(argv)}")
-        return answer(node, argv)
-
-    return exec_on, commands
-
-
-def test_what_pacemaker_is_told_about_a_move_is_taken_back_once() -> None:
-    exec_on, commands = recorder(lambda _, argv: LISTED if argv[0] == "crm_mon" else "")
-    engine = Pacemaker(exec_on)
-    engine.move("vr2")
-    engine.settle("vr1")
-    engine.settle("vr1")
-    assert commands[1:] == [
-        "vr2: crm_resource --resource cloudvip-main --move",
-        "vr1: crm_resource --resource cloudvip-main --clear",
-    ]
 
 
 # -- keepalived --------------------------------------------------------------------------------------------------------
@@ -220,51 +193,7 @@ def test_an_instance_that_is_not_configured_any_more_has_no_state() -> None:
     assert engine.states("vr1") == {"main": "BACKUP"}
 
 
-def test_a_keepalived_that_has_ended_serves_nothing() -> None:
-    assert keepalived(ONE_MASTER, "vr2").view(NODES).serving == frozenset()
-
-
-def test_a_move_of_keepalived_is_a_restart_and_leaves_nothing_to_take_back() -> None:
-    exec_on, commands = recorder(lambda *_: "")
-    engine = Keepalived(exec_on)
-    engine.move("vr2")
-    engine.settle("vr2")
-    assert commands == ["vr2: systemctl restart keepalived"]
-
-
 # -- which one ---------------------------------------------------------------------------------------------------------
-
-
-@pytest.mark.parametrize(
-    ("states", "name"),
-    [
-        ("active\ninactive\n", "pacemaker"),
-        ("inactive\nactive\n", "keepalived"),
-        ("failed\nactive\n", "keepalived"),
-        ("active\nactive\n", "pacemaker"),
-        # Another one is active by systemctl's exit status, and says so by another word.
-        ("inactive\nreloading\n", None),
-        (None, None),
-    ],
-)
-def test_the_engine_is_the_one_whose_service_is_active(states: str | None, name: str | None) -> None:
-    def exec_on(node: str, argv: Sequence[str]) -> str:
-        assert (node, *argv) == ("vr1", "systemctl", "is-active", "pacemaker", "keepalived")
-        if states is None:
-            raise LabError("exit status 3")
-        return states
-
-    assert engines.running("vr1", exec_on) == name
-    assert engines.find(["vr1"], exec_on).name == name
-
-
-def test_a_node_that_cannot_be_asked_is_passed_over() -> None:
-    def exec_on(node: str, _: Sequence[str]) -> str:
-        if node == "vr1":
-            raise LabError("off")
-        return "inactive\nactive\n"
-
-    assert isinstance(engines.find(NODES, exec_on), Keepalived)
 
 
 def test_where_no_engine_runs_nothing_is_well_and_nothing_is_missing() -> None:

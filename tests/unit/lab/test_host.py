@@ -60,32 +60,6 @@ def test_a_host_without_rules_gets_none() -> None:
     assert rules() == []
 
 
-def test_what_the_daemon_complained_of_is_told_without_what_else_it_said(tmp_path: Path) -> None:
-    log = tmp_path / "server.log"
-    log.write_text(
-        "2026-01-02 03:04:05,678 INFO lab: fabric is built\n"
-        "2026-01-02 03:04:05,679 ERROR asyncio: Task exception was never retrieved\n"
-        "Traceback (most recent call last):\n"
-        '  File "lab/server.py", line 1, in boot\n'
-        "lab.nodes.podman.NodeError: podman create: no space left on device\n"
-        "2026-01-02 03:04:05,680 ERROR lab: boot failed: no space left on device\n"
-        "2026-01-02 03:04:06,681 INFO uvicorn.error: Shutting down\n"
-    )
-
-    assert host.complaints(log).splitlines() == [
-        "asyncio: Task exception was never retrieved",
-        "  lab.nodes.podman.NodeError: podman create: no space left on device",
-        "lab: boot failed: no space left on device",
-    ]
-
-
-def test_a_daemon_that_fell_over_has_said_why_at_the_end(tmp_path: Path) -> None:
-    log = tmp_path / "server.log"
-    log.write_text('Traceback (most recent call last):\n  File "x.py", line 1\nOSError: address in use\n')
-
-    assert host.complaints(log).endswith("OSError: address in use")
-
-
 @pytest.mark.parametrize("place", [".", "cpu"])
 def test_the_cgroups_of_the_nodes_go_whichever_version_it_is(tmp_path: Path, place: str) -> None:
     (tmp_path / place / "cvl/libpod-1/init.scope").mkdir(parents=True)

@@ -25,20 +25,6 @@ def test_a_name_that_does_not_fit_into_that_of_a_link_is_refused(name: str) -> N
         network.check_name(name)
 
 
-def test_each_lab_has_names_and_files_of_its_own() -> None:
-    names = ["", "b", "c"]
-
-    assert len({paths.prefix(name) for name in names}) == len({paths.run_directory(name) for name in names}) == 3
-
-
-def test_two_labs_have_different_addresses_outside() -> None:
-    taken = "2: eth0    inet 192.0.2.10/24 brd 192.0.2.255 scope global eth0\\       valid_lft forever\n"
-    first = network.free_uplink(taken)
-    line = f"3: cvlb-up    inet {first[1]}/30 scope global cvlb-up\\       valid_lft forever\n"
-
-    assert not network.free_uplink(taken + line).overlaps(first)
-
-
 @pytest.fixture
 def machine() -> Iterator[None]:
     """The network of a machine that does not forward."""

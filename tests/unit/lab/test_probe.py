@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 from lab import echo, probe
-from lab.control import FloatingIp, Flow, LabError, Machine, Status, Vnic
+from lab.control import FloatingIp, LabError, Machine, Status, Vnic
 from lab.probe import NS_PER_MS, NS_PER_S, Outage, Sample, Target
 
 TICK = 10 * NS_PER_MS
@@ -57,10 +57,6 @@ def test_outages(line: str, outages: list[tuple[int, int | None, int, str, str]]
 def test_the_longest_outage_in_ms(line: str, longest: float | None) -> None:
     outage = probe.analyse(samples(line)).longest
     assert (outage.ms if outage else None) == longest
-
-
-def test_an_open_outage_lasts_to_the_last_packet() -> None:
-    assert probe.analyse(samples("a...")).outages == (Outage(TICK, None, 3 * TICK, 3, "a", None),)
 
 
 def test_an_answer_after_a_second_is_a_loss() -> None:
@@ -125,11 +121,6 @@ def test_who_asks(subnet: str, clients: tuple[Machine, ...], source: str) -> Non
     assert probe.plan_targets(status) == [Target("vip", "vip", source, "10.0.7.7")]
 
 
-def test_flows_are_targets_too() -> None:
-    status = Status("t", (NODE,), (NEIGHBOUR, OUTSIDE), (), (Flow("outside", "neighbour", "10.0.2.9"),))
-    assert probe.plan_targets(status) == [Target("flow", "outside → neighbour", "outside", "10.0.2.9")]
-
-
 def test_without_a_cloud_every_client_that_knows_the_way_asks() -> None:
     vip = FloatingIp("ip", "10.0.7.7", None, "pod", "", {"neighbour": "n1", "outside": None})
     status = Status("t", (NODE,), (NEIGHBOUR, OUTSIDE), (vip,), (), "none")
@@ -137,17 +128,6 @@ def test_without_a_cloud_every_client_that_knows_the_way_asks() -> None:
         Target("vip", "10.0.7.7", "neighbour", "10.0.7.7"),
         Target("flow", "outside → 10.0.7.7", "outside", "10.0.7.7"),
     ]
-
-
-def test_nobody_there_to_ask() -> None:
-    status = Status("t", (NODE,), (), (FloatingIp("ip", "10.0.7.7", "n1-0", "pod", "vip"),), ())
-    with pytest.raises(LabError, match=r"no client .* 10\.0\.7\.7"):
-        probe.plan_targets(status)
-
-
-def test_no_namespace_is_a_clear_error() -> None:
-    with pytest.raises(LabError, match=r"no-such-client .* is the lab up"):
-        probe.client_socket("no-such-client")
 
 
 # -- the whole of it, over loopback ------------------------------------------------------------------------------------

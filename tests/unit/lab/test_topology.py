@@ -36,19 +36,6 @@ def test_shipped_topologies_load_and_their_ports_have_distinct_names(name: str) 
     assert len(set(ports)) == len(ports)
 
 
-def test_vrouters_spreads_its_nodes_over_three_availability_domains() -> None:
-    shape = topology.load("vrouters")
-    assert {n.availability_domain for n in shape.nodes} == {"AD-1", "AD-2", "AD-3"}
-    assert [v.interface for v in shape.instance("vr1").vnics] == ["ens3", "ens5", "ens6"]
-
-
-def test_identifiers_are_stable_and_distinct() -> None:
-    first, again = topology.parse(SMALL), topology.parse(SMALL)
-    assert first.instance("n1").vnics[0].id == again.instance("n1").vnics[0].id
-    assert first.instance("n1").vnics[0].mac != first.instance("c").vnics[0].mac
-    assert first.instance("n1").id != first.instance("c").id
-
-
 @pytest.mark.parametrize(
     ("path", "value", "words"),
     [

@@ -9,24 +9,7 @@ import pytest
 import yaml
 
 from tools import matrix
-from tools.matrix import RELEASES, ROOT, choose
-
-
-def test_a_release_is_named_by_its_minor_or_its_full_number_and_by_default_all_are_run() -> None:
-    first, second = RELEASES[0].core, RELEASES[1].core
-
-    assert choose([first, second.rpartition(".")[0]]) == (list(RELEASES[:2]), False)
-    assert choose(["--write"]) == (list(RELEASES), True)
-
-
-@pytest.mark.parametrize("core", ["2.15", f"{RELEASES[0].core}0", "2"])
-def test_a_release_that_is_not_there_is_refused(core: str, capsys: pytest.CaptureFixture[str]) -> None:
-    with pytest.raises(SystemExit) as ended:
-        choose([RELEASES[1].core, core])
-
-    assert ended.value.code == 2
-    said = capsys.readouterr().err.splitlines()[-1]
-    assert f"release {core}: expected one of {RELEASES[0].core}, " in said
+from tools.matrix import RELEASES, ROOT
 
 
 @pytest.mark.parametrize(

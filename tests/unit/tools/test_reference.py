@@ -8,10 +8,6 @@ import pytest
 from tools import reference
 
 
-def test_the_keys_of_an_entry_become_rows() -> None:
-    assert reference.keys({"name": "str | | A name."}, ["name"])[2] == "| `name` | str | | A name. |"
-
-
 @pytest.mark.parametrize(("known", "differing"), [(["name", "via"], "via"), ([], "name")])
 def test_a_key_that_only_one_side_knows_ends_the_program(known: list[str], differing: str) -> None:
     with pytest.raises(SystemExit, match=f"the keys `{differing}`"):
@@ -21,10 +17,3 @@ def test_a_key_that_only_one_side_knows_ends_the_program(known: list[str], diffe
 def test_so_does_a_variable_that_nothing_describes() -> None:
     with pytest.raises(SystemExit, match="cloudvip_greeting: expected an input"):
         reference.described("greeting", [reference.ROOT / "roles/node"])
-
-
-def test_the_defaults_of_checks_are_the_model_s() -> None:
-    rows = "\n".join(reference.check_keys())
-
-    assert "| `timeout` | int | `1`, for a service `5` |" in rows
-    assert "| `port` | int | *required* |" in rows

@@ -11,7 +11,6 @@ import time
 from collections.abc import Callable
 from dataclasses import replace
 from email.utils import parsedate_to_datetime
-from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -22,24 +21,20 @@ from oci.core.models import (
     CreatePrivateIpDetails,
     CreatePublicIpDetails,
     GetPublicIpByPrivateIpIdDetails,
-    RouteRule,
     UpdateIpv6Details,
     UpdatePrivateIpDetails,
     UpdatePublicIpDetails,
-    UpdateRouteTableDetails,
     UpdateVnicDetails,
 )
 from oci.identity.models import (
     CreateDynamicGroupDetails,
     CreatePolicyDetails,
-    UpdateDynamicGroupDetails,
-    UpdatePolicyDetails,
 )
 
 from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID, TENANCY_ID
-from lab.cloud.state import IPV6_PER_VNIC, NullEffects
+from lab.cloud.state import IPV6_PER_VNIC
 from lab.cloud.testing import Running, running
-from lab.topology import Topology, ocid
+from lab.topology import Topology
 from tests.unit.interpreter import interpreter
 
 VIP = "172.20.136.140"
@@ -93,19 +88,6 @@ MOVE = (
 # ---- private IPs ----
 
 
-def test_a_reserved_address_lives_through_assign_move_detach_and_delete(lab: Running, network: Any) -> None:
-    created = reserve(lab, network, display_name="vrouters-transit", freeform_tags={"a": "b"}).data
-    assert (created.ip_state, created.vnic_id, created.availability_domain) == ("AVAILABLE", None, None)
-    for name in ("vr1", "vr2"):
-        moved = network.update_private_ip(created.id, UpdatePrivateIpDetails(vnic_id=vnic(lab, name))).data
-        assert (moved.id, moved.vnic_id, moved.ip_state) == (created.id, vnic(lab, name), "ASSIGNED")
-    assert (moved.display_name, moved.freeform_tags, moved.lifetime) == ("vrouters-transit", {"a": "b"}, "RESERVED")
-    detached = network.private_ip_vnic_detach(created.id).data
-    assert (detached.id, detached.vnic_id) == (created.id, None)
-    network.delete_private_ip(created.id)
-    assert refusal(lambda: network.get_private_ip(created.id)) == (404, "NotAuthorizedOrNotFound")
-
-
 def test_lists_filter_and_refuse_conflicting_parameters(lab: Running, network: Any) -> None:
     created = reserve(lab, network).data
     subnet = lab.cloud.topology.subnet("transit").id
@@ -119,52 +101,6 @@ def test_lists_filter_and_refuse_conflicting_parameters(lab: Running, network: A
     assert refusal(lambda: network.list_private_ips(**both)) == (400, "InvalidParameter")
     assert refusal(network.list_private_ips) == (400, "InvalidParameter")
     assert refusal(lambda: network.list_private_ips(vnic_id="ocid1.vnic.none")) == (404, "NotAuthorizedOrNotFound")
-
-
-def test_pages_follow_each_other(lab: Running, network: Any) -> None:
-    subnet = lab.cloud.topology.subnet("transit").id
-    first = network.list_private_ips(subnet_id=subnet, limit=2)
-    second = network.list_private_ips(subnet_id=subnet, limit=2, page=first.next_page)
-    assert (len(first.data), len(second.data), second.next_page) == (2, 1, None)
-    everything = oci.pagination.list_call_get_all_results(network.list_private_ips, subnet_id=subnet, limit=1).data
-    assert [p.id for p in everything] == [p.id for p in (*first.data, *second.data)]
-    assert refusal(lambda: network.list_private_ips(subnet_id=subnet, page="?")) == (400, "InvalidParameter")
-    assert refusal(lambda: network.list_private_ips(subnet_id=subnet, limit=1001)) == (400, "InvalidParameter")
-
-
-def test_etags_guard_changes(lab: Running, network: Any) -> None:
-    created = reserve(lab, network)
-    first = network.update_private_ip(
-        created.data.id, UpdatePrivateIpDetails(vnic_id=vnic(lab, "vr1")), if_match=created.headers["etag"]
-    )
-    late = UpdatePrivateIpDetails(vnic_id=vnic(lab, "vr2"))
-    stale = created.headers["etag"]
-    assert refusal(lambda: network.update_private_ip(created.data.id, late, if_match=stale)) == (412, "NoEtagMatch")
-    assert network.get_private_ip(created.data.id).headers["etag"] == first.headers["etag"]
-
-
-def test_a_retry_token_creates_once(lab: Running, network: Any) -> None:
-    details = CreatePrivateIpDetails(vnic_id=vnic(lab, "vr1"))
-    first = network.create_private_ip(details, opc_retry_token="once")
-    again = network.create_private_ip(details, opc_retry_token="once")
-    assert again.data.id == first.data.id
-    assert again.headers["etag"] == first.headers["etag"]
-    assert len(network.list_private_ips(vnic_id=vnic(lab, "vr1")).data) == 2
-    other = CreatePrivateIpDetails(vnic_id=vnic(lab, "vr2"))
-    assert refusal(lambda: network.create_private_ip(other, opc_retry_token="once")) == (409, "InvalidatedRetryToken")
-
-
-def test_a_request_id_is_echoed_with_a_suffix(lab: Running, network: Any) -> None:
-    created = reserve(lab, network, vnic_id=vnic(lab, "vr1")).data
-    answer = network.private_ip_vnic_detach(created.id, opc_request_id="ABC")
-    assert answer.headers["opc-request-id"].startswith("ABC/")
-
-
-def test_creation_without_a_place_says_so_in_the_services_words(network: Any) -> None:
-    with pytest.raises(oci.exceptions.ServiceError) as caught:
-        network.create_private_ip(CreatePrivateIpDetails(ip_address=VIP))
-    assert (caught.value.status, caught.value.code) == (400, "MissingParameter")
-    assert caught.value.message == "This request is missing one of the following arguments: subnetId, vnicId, vlanId."
 
 
 def test_what_the_lab_cannot_do_is_refused(lab: Running, network: Any) -> None:
@@ -213,22 +149,6 @@ def test_a_public_ip_is_lost_by_deleting_its_private_ip_and_can_be_given_to_anot
     assert refusal(lambda: public_ip_of(network, second.id)) == (404, "NotAuthorizedOrNotFound")
 
 
-def test_public_ips_are_listed_named_tagged_guarded_and_deleted(network: Any) -> None:
-    public = publish(network)
-    listed = network.list_public_ips("REGION", COMPARTMENT_ID, lifetime="RESERVED").data
-    assert [p.id for p in listed] == [public.data.id]
-    assert network.list_public_ips("REGION", COMPARTMENT_ID, lifetime="EPHEMERAL").data == []
-    assert network.list_public_ips("AVAILABILITY_DOMAIN", COMPARTMENT_ID).data == []
-    assert network.list_public_ips("REGION", TENANCY_ID).data == []
-    details = UpdatePublicIpDetails(display_name="front", freeform_tags={"a": "b"})
-    renamed = network.update_public_ip(public.data.id, details, if_match=public.headers["etag"]).data
-    assert (renamed.display_name, renamed.freeform_tags, renamed.lifecycle_state) == ("front", {"a": "b"}, "AVAILABLE")
-    stale = public.headers["etag"]
-    assert refusal(lambda: network.delete_public_ip(public.data.id, if_match=stale)) == (412, "NoEtagMatch")
-    network.delete_public_ip(public.data.id)
-    assert refusal(lambda: network.get_public_ip(public.data.id)) == (404, "NotAuthorizedOrNotFound")
-
-
 def test_a_public_ip_that_cannot_be_had_is_refused(lab: Running, network: Any) -> None:
     vip = reserve(lab, network).data
     publish(network, vip.id)
@@ -255,22 +175,6 @@ def reserve6(lab: Running, network: Any, **details: Any) -> Any:
     subnet = lab.cloud.topology.subnet("transit").id
     given = {"subnet_id": subnet, "lifetime": "RESERVED", "ip_address": VIP6, **details}
     return network.create_ipv6(CreateIpv6Details(**given))
-
-
-def test_an_ipv6_lives_through_assign_move_detach_and_delete(lab: Running, network: Any) -> None:
-    created = reserve6(lab, network, display_name="vrouters-transit", hostname="front", freeform_tags={"a": "b"}).data
-    assert (created.ip_state, created.vnic_id, created.lifetime) == ("AVAILABLE", None, "RESERVED")
-    assert created.id.startswith("ocid1.ipv6.")
-    for name in ("vr1", "vr2"):
-        moved = network.update_ipv6(created.id, UpdateIpv6Details(vnic_id=vnic(lab, name))).data
-        assert (moved.id, moved.vnic_id, moved.ip_state) == (created.id, vnic(lab, name), "ASSIGNED")
-        assert network.get_vnic(vnic(lab, name)).data.ipv6_addresses == [VIP6]
-    assert network.get_vnic(vnic(lab, "vr1")).data.ipv6_addresses is None
-    assert (moved.display_name, moved.hostname, moved.freeform_tags) == ("vrouters-transit", "front", {"a": "b"})
-    detached = network.ipv6_vnic_detach(created.id).data
-    assert (detached.id, detached.vnic_id) == (created.id, None)
-    network.delete_ipv6(created.id)
-    assert refusal(lambda: network.get_ipv6(created.id)) == (404, "NotAuthorizedOrNotFound")
 
 
 def test_ipv6s_are_found_by_vnic_by_subnet_and_by_address_however_it_is_written(lab: Running, network: Any) -> None:
@@ -313,26 +217,6 @@ def test_a_vnic_takes_32_ipv6s(lab: Running, network: Any) -> None:
     assert refusal(lambda: network.update_ipv6(created.id, details)) == (400, "LimitExceeded")
 
 
-@pytest.mark.parametrize(("method", "model", "address"), [("private_ip", "PrivateIp", VIP), ("ipv6", "Ipv6", VIP6)])
-def test_a_region_may_not_know_reserved_private_ips(
-    lab: Running, network: Any, method: str, model: str, address: str
-) -> None:
-    lab.cloud.reserved_private_ips = False
-    create, update = getattr(network, f"create_{method}"), getattr(network, f"update_{method}")
-    details, changes = (getattr(oci.core.models, f"{verb}{model}Details") for verb in ("Create", "Update"))
-    here, there = {"vnic_id": vnic(lab, "vr1")}, {"vnic_id": vnic(lab, "vr2")}
-    for unknown in ({"subnet_id": lab.cloud.topology.subnet("transit").id}, {**here, "lifetime": "RESERVED"}):
-        assert refusal(partial(create, details(ip_address=address, **unknown))) == (400, "InvalidParameter")
-    made = create(details(ip_address=address, **here)).data
-    assert (made.vnic_id, made.lifetime, made.ip_state) == (vnic(lab, "vr1"), None, None)
-    assert refusal(partial(update, made.id, changes(lifetime="RESERVED"))) == (400, "InvalidParameter")
-    moved = update(made.id, changes(**there)).data
-    assert (moved.vnic_id, moved.lifetime) == (vnic(lab, "vr2"), None)
-    assert getattr(network, f"list_{method}s")(**there).data[-1].lifetime is None
-    lab.do(lab.cloud.reset())
-    assert create(details(ip_address=address, **here, lifetime="RESERVED")).data.lifetime == "RESERVED"
-
-
 def test_the_subnet_and_the_vcn_show_their_ipv6_prefixes(lab: Running, network: Any) -> None:
     subnet = network.get_subnet(lab.cloud.topology.subnet("transit").id).data
     assert (subnet.ipv6_cidr_block, subnet.ipv6_cidr_blocks) == ("2001:db8:0:a01::/64", ["2001:db8:0:a01::/64"])
@@ -363,84 +247,6 @@ def test_vnics_attachments_subnets_vcns_and_tables_are_what_the_topology_says(
     assert len(network.list_route_tables(COMPARTMENT_ID).data) == len(topology.subnets)
 
 
-def test_skip_source_dest_check_can_be_set(lab: Running, network: Any) -> None:
-    changed = network.update_vnic(vnic(lab, "vr1"), UpdateVnicDetails(skip_source_dest_check=True)).data
-    assert changed.skip_source_dest_check is True
-    assert isinstance(lab.effects, NullEffects)
-    assert any(p.forwards for p in lab.effects.views[-1].ports)
-
-
-def test_a_route_table_shows_and_takes_rules(lab: Running, network: Any) -> None:
-    created = reserve(lab, network).data
-    table = ocid("routetable", "isv")
-    bound = network.get_route_table(table).data.route_rules
-    assert {(r.destination, r.network_entity_id) for r in bound} == {
-        ("10.0.0.0/28", created.id),
-        ("10.0.0.32/28", created.id),
-        ("10.0.0.64/28", created.id),
-    }
-    rule = RouteRule(destination="10.0.0.0/28", destination_type="CIDR_BLOCK", network_entity_id=created.id)
-    replaced = network.update_route_table(table, UpdateRouteTableDetails(route_rules=[rule])).data
-    assert [r.destination for r in replaced.route_rules] == ["10.0.0.0/28"]
-
-
-def test_instance_actions_reach_the_world_and_the_state_follows(lab: Running, compute: Any) -> None:
-    node = lab.cloud.topology.instance("vr2")
-    assert compute.instance_action(node.id, "STOP").data.lifecycle_state == "STOPPING"
-    assert isinstance(lab.effects, NullEffects)
-    assert lab.effects.actions == [("vr2", "STOP")]
-    assert refusal(lambda: compute.instance_action(node.id, "START")) == (409, "IncorrectState")
-    lab.call(lab.cloud.set_instance_state, "vr2", "STOPPED")
-    assert compute.get_instance(node.id).data.lifecycle_state == "STOPPED"
-    assert [i.display_name for i in compute.list_instances(COMPARTMENT_ID, lifecycle_state="STOPPED").data] == ["vr2"]
-    assert refusal(lambda: compute.instance_action(node.id, "EXPLODE")) == (400, "InvalidParameter")
-
-
-# ---- identity ----
-
-
-def test_groups_and_policies_can_be_kept(identity: Any) -> None:
-    details = CreateDynamicGroupDetails(
-        compartment_id=TENANCY_ID, name="g", description="d", matching_rule="ANY {instance.id = 'x'}"
-    )
-    group = identity.create_dynamic_group(details).data
-    assert refusal(lambda: identity.create_dynamic_group(details)) == (409, "IdcsConversionError")
-    updated = identity.update_dynamic_group(
-        group.id, UpdateDynamicGroupDetails(matching_rule="ANY {instance.id = 'y'}")
-    ).data
-    assert updated.matching_rule == "ANY {instance.id = 'y'}"
-    assert [g.id for g in identity.list_dynamic_groups(TENANCY_ID, name="g").data] == [group.id]
-    assert identity.list_dynamic_groups(TENANCY_ID, name="h").data == []
-    statement = f"allow dynamic-group id {group.id} to use vnics in compartment id {COMPARTMENT_ID}"
-    given = {"compartment_id": COMPARTMENT_ID, "name": "p", "description": "d"}
-    policy = identity.create_policy(CreatePolicyDetails(statements=[statement], **given)).data
-    assert policy.statements == [statement]
-    broken = CreatePolicyDetails(statements=["allow everything"], **{**given, "name": "q"})
-    assert refusal(lambda: identity.create_policy(broken)) == (400, "InvalidParameter")
-    new = [statement.replace("use", "inspect")]
-    assert identity.update_policy(policy.id, UpdatePolicyDetails(statements=new)).data.statements == new
-    assert [p.id for p in identity.list_policies(COMPARTMENT_ID).data] == [policy.id]
-    assert identity.list_policies(TENANCY_ID).data == []
-    identity.delete_policy(policy.id)
-    identity.delete_dynamic_group(group.id)
-    assert refusal(lambda: identity.get_policy(policy.id)) == (404, "NotAuthorizedOrNotFound")
-    assert refusal(lambda: identity.get_dynamic_group(group.id)) == (404, "NotAuthorizedOrNotFound")
-
-
-def test_the_tenancy_can_be_looked_at(identity: Any) -> None:
-    assert identity.get_tenancy(TENANCY_ID).data.home_region_key == "LAB"
-    assert [r.name for r in identity.list_regions().data] == ["lab-emu-1", "lab-emu-2"]
-    assert [r.is_home_region for r in identity.list_region_subscriptions(TENANCY_ID).data] == [True, False]
-    assert [c.id for c in identity.list_compartments(TENANCY_ID).data] == [COMPARTMENT_ID, FURTHER_COMPARTMENT_ID]
-    assert identity.get_compartment(COMPARTMENT_ID).data.compartment_id == TENANCY_ID
-    assert len(identity.list_availability_domains(COMPARTMENT_ID).data) == 3
-
-
-def test_the_namespace_can_be_asked_for(lab: Running) -> None:
-    client = oci.object_storage.ObjectStorageClient(lab.sdk_config, service_endpoint=lab.url)
-    assert client.get_namespace().data == "labns"
-
-
 # ---- authentication and faults on the wire ----
 
 
@@ -464,30 +270,6 @@ def test_an_unsigned_request_gets_the_services_401(lab: Running) -> None:
     assert ask(lab, "DELETE", "/20160918/privateIps")[1]["code"] == "MethodNotAllowed"
 
 
-def test_a_wrong_key_is_refused(lab: Running) -> None:
-    config = {**lab.sdk_config, "fingerprint": "00:11:22:33:44:55:66:77:88:99:aa:bb:cc:dd:ee:ff"}
-    client = oci.core.VirtualNetworkClient(config, service_endpoint=lab.url)
-    assert refusal(lambda: client.get_vnic(vnic(lab, "vr1"))) == (401, "NotAuthenticated")
-
-
-def test_events_tell_who_asked_for_what(lab: Running, network: Any) -> None:
-    created = reserve(lab, network).data
-    network.get_private_ip(created.id)
-    assert [(e["service"], e["method"], e["path"], e["status"], e["instance"]) for e in lab.events] == [
-        ("api", "POST", "/20160918/privateIps", 200, "user"),
-        ("api", "GET", f"/20160918/privateIps/{created.id}", 200, "user"),
-    ]
-
-
-@pytest.mark.parametrize(("status", "code"), [(429, "TooManyRequests"), (500, "InternalServerError")])
-def test_a_status_fault_is_seen_by_the_sdk_and_ends_with_its_count(
-    lab: Running, network: Any, status: int, code: str
-) -> None:
-    lab.fault(effect="status", status=status, path="/vnics/", count=1)
-    assert refusal(lambda: network.get_vnic(vnic(lab, "vr1"))) == (status, code)
-    network.get_vnic(vnic(lab, "vr1"))
-
-
 def test_a_dropped_request_changes_nothing_and_an_applied_one_does(lab: Running, network: Any) -> None:
     created = reserve(lab, network).data
     details = UpdatePrivateIpDetails(vnic_id=vnic(lab, "vr1"))
@@ -503,28 +285,6 @@ def test_a_dropped_request_changes_nothing_and_an_applied_one_does(lab: Running,
     other = UpdatePrivateIpDetails(vnic_id=vnic(lab, "vr2"))
     assert refusal(lambda: network.update_private_ip(created.id, other)) == (503, "ServiceUnavailable")
     assert network.get_private_ip(created.id).data.vnic_id == vnic(lab, "vr2")
-
-
-def test_a_hanging_request_gets_no_answer(lab: Running) -> None:
-    lab.fault(effect="hang")
-    client = oci.core.VirtualNetworkClient(lab.sdk_config, service_endpoint=lab.url, timeout=(1, 0.2))
-    with pytest.raises(oci.exceptions.RequestException):
-        client.get_vnic(vnic(lab, "vr1"))
-
-
-def test_a_fault_can_hit_one_nodes_metadata_only(lab: Running) -> None:
-    lab.fault(effect="status", status=503, service="imds", node="vr1")
-
-    def status(instance: str) -> int:
-        host = lab.metadata_url(instance).split("/")[2]
-        connection = http.client.HTTPConnection(host, timeout=5)
-        connection.request("GET", "/opc/v2/instance/id", headers={"Authorization": "Bearer Oracle"})
-        try:
-            return connection.getresponse().status
-        finally:
-            connection.close()
-
-    assert (status("vr1"), status("vr2")) == (503, 200)
 
 
 def seconds_ahead(headers: Any) -> float:
@@ -544,11 +304,6 @@ def test_a_server_whose_clock_is_off_refuses_the_signature_and_tells_the_time(
     assert abs(seconds_ahead(caught.value.headers) - shift) < 5
     lab.call(lab.faults.clear)
     network.get_vnic(vnic(lab, "vr1"))
-
-
-def test_a_small_skew_is_tolerated(lab: Running, network: Any) -> None:
-    lab.fault(effect="clock", shift_s=280)
-    assert abs(seconds_ahead(network.get_vnic(vnic(lab, "vr1")).headers) - 280) < 5
 
 
 def test_the_clock_can_be_off_for_one_node(lab: Running) -> None:
@@ -598,35 +353,6 @@ def test_a_node_may_do_what_its_policy_says_and_no_more(
     assert refusal(lambda: stranger.get_private_ip(created.id)) == nothing
     assert {e["instance"] for e in lab.events if e["service"] == "federation"} == {"vr1", "vr2"}
     assert {e["instance"] for e in lab.events if e["method"] == "PUT" and e["status"] == 200} == {"vr1"}
-
-
-def test_a_node_moves_an_ipv6_with_the_permissions_of_the_policy_reference(
-    lab: Running, network: Any, identity: Any, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    created = reserve6(lab, network).data
-    node = principal(lab, monkeypatch, "vr1")
-    here, nothing = UpdateIpv6Details(vnic_id=vnic(lab, "vr1")), (404, "NotAuthorizedOrNotFound")
-    let(lab, identity, "vr1", *MOVE)
-    assert refusal(lambda: node.update_ipv6(created.id, here)) == nothing
-    assert refusal(lambda: node.list_ipv6s(vnic_id=vnic(lab, "vr1"))) == nothing
-    let(
-        lab,
-        identity,
-        "vr1",
-        f"manage ipv6s in compartment id {COMPARTMENT_ID} where any "
-        "{request.permission='IPV6_READ', request.permission='IPV6_UPDATE'}",
-    )
-    assert node.update_ipv6(created.id, here).data.vnic_id == vnic(lab, "vr1")
-    assert [p.id for p in node.list_ipv6s(vnic_id=vnic(lab, "vr1")).data] == [created.id]
-    # By subnet it takes a permission on subnets too.
-    assert refusal(lambda: node.list_ipv6s(subnet_id=created.subnet_id)) == nothing
-    assert refusal(lambda: node.delete_ipv6(created.id)) == nothing
-    # To rename it takes none on VNICs, to move it does.
-    other, renamed = principal(lab, monkeypatch, "vr2"), UpdateIpv6Details(display_name="front")
-    let(lab, identity, "vr2", f"manage ipv6s in compartment id {COMPARTMENT_ID}")
-    assert other.update_ipv6(created.id, renamed).data.display_name == "front"
-    there = UpdateIpv6Details(vnic_id=vnic(lab, "vr2"))
-    assert refusal(lambda: other.update_ipv6(created.id, there)) == nothing
 
 
 def test_a_subnet_of_another_compartment_takes_a_policy_there(

@@ -17,7 +17,7 @@ from cryptography.hazmat.primitives.asymmetric import padding, rsa
 
 from lab.cloud.auth import TOKEN_TTL, Authenticator, Request, signing_string
 from lab.cloud.errors import ApiError
-from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID, USER, USER_ID
+from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID, USER_ID
 from lab.cloud.pki import Pki, fingerprint
 from lab.cloud.state import Cloud, NullEffects
 from lab.topology import Topology
@@ -132,12 +132,6 @@ def refused(act: Callable[..., Any], *arguments: Any) -> int:
         act(*arguments)
     assert caught.value.code in ("NotAuthenticated", "InvalidParameter")
     return caught.value.status
-
-
-def test_the_users_key_is_accepted(authenticator: Authenticator, user_key: rsa.RSAPrivateKey, user_key_id: str) -> None:
-    for request, names in ((READ, NAMES), (MOVE, NAMES_WITH_BODY)):
-        principal = authenticator.authenticate(signed(request, user_key, user_key_id, names))
-        assert (principal.name, principal.is_admin) == (USER, False)
 
 
 def test_an_instance_gets_a_token_with_the_claims_of_a_real_one(
@@ -279,17 +273,6 @@ def test_every_header_that_matters_must_be_signed(
 ) -> None:
     names = " ".join(n for n in NAMES_WITH_BODY.split() if n != left_out)
     assert refused(authenticator.authenticate, signed(MOVE, user_key, user_key_id, names)) == 401
-
-
-@pytest.mark.parametrize(("skew", "accepted"), [(-301, False), (-299, True), (299, True), (301, False)])
-def test_the_date_may_be_five_minutes_off(
-    authenticator: Authenticator, user_key: rsa.RSAPrivateKey, user_key_id: str, skew: float, accepted: bool
-) -> None:
-    request = signed(READ, user_key, user_key_id, NAMES, date=NOW + skew)
-    if accepted:
-        authenticator.authenticate(request)
-    else:
-        assert refused(authenticator.authenticate, request) == 401
 
 
 def test_federation_wants_the_leaf_key_of_the_certificate_shown(

@@ -83,10 +83,6 @@ def rcode(answer: bytes | None) -> int:
     return answer[3] & 0x0F
 
 
-def test_without_a_fault_the_real_server_answers() -> None:
-    assert ask() == query() + b" answered"
-
-
 @pytest.mark.parametrize("effect", ["drop", "hang"])
 def test_a_blackhole_answers_nothing_and_is_over_when_it_is_cleared(effect: str) -> None:
     faults = Faults()

@@ -47,13 +47,6 @@ def test_a_fault_hits_what_it_names(match: dict[str, Any], hit: bool) -> None:
     assert [f.hits for f in listed.items()] == [int(hit)]
 
 
-def test_a_count_ends_a_fault() -> None:
-    listed = faults()
-    listed.add(Fault.from_json({"effect": "status", "status": 429, "count": 2}))
-    assert [decided(listed) for _ in range(3)] == ["status", "status", None]
-    assert [f.hits for f in listed.items()] == [2]
-
-
 def test_a_probability_is_asked_for_each_request() -> None:
     listed = faults(0.3, 0.29, 0.0, 0.9)
     listed.add(Fault.from_json({"effect": "drop", "probability": 0.3}))

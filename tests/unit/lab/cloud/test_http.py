@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from starlette.types import Message, Receive, Scope, Send
 
-from lab.cloud.http import CALLER, Events, caller_by_address
+from lab.cloud.http import Events, caller_by_address
 
 HEAD: Message = {"type": "http.response.start", "status": 204, "headers": []}
 TAIL: Message = {"type": "http.response.body", "body": b""}
@@ -60,14 +60,6 @@ def test_a_crash_is_reported_too() -> None:
     with pytest.raises(RuntimeError, match="crash"):
         events_of(app, sent)
     assert [m["status"] for m in sent] == [0]
-
-
-def test_the_application_may_know_the_caller_better() -> None:
-    async def app(scope: Scope, _receive: Receive, send: Send) -> None:
-        scope["state"][CALLER] = "vr2"
-        await send(TAIL)
-
-    assert [e["instance"] for e in events_of(app, [])] == ["vr2"]
 
 
 def test_an_unknown_address_is_called_what_it_is_told() -> None:

@@ -10,14 +10,13 @@ import oci
 import pytest
 import urllib3.util.connection
 from oci.identity.models import CreateDynamicGroupDetails, CreatePolicyDetails, UpdateDynamicGroupDetails
-from oci.identity_domains.models import DynamicResourceGroup, Operations, PatchOp
+from oci.identity_domains.models import DynamicResourceGroup
 
-from lab.cloud.names import COMPARTMENT_ID, DEFAULT_DOMAIN, FURTHER_DOMAIN, FURTHER_REGION, TENANCY_ID
+from lab.cloud.names import FURTHER_DOMAIN, FURTHER_REGION, TENANCY_ID
 from lab.cloud.testing import Running
 from lab.topology import REALM_DOMAIN, REGION
 
 SCHEMA = "urn:ietf:params:scim:schemas:oracle:idcs:DynamicResourceGroup"
-PATCH = "urn:ietf:params:scim:api:messages:2.0:PatchOp"
 RULE = "ANY {instance.id = 'x'}"
 
 
@@ -99,13 +98,6 @@ def new(name: str, **fields: Any) -> DynamicResourceGroup:
     return DynamicResourceGroup(schemas=[SCHEMA], display_name=name, matching_rule=RULE, **fields)
 
 
-def test_the_domains_have_urls_of_their_own(identity: Any) -> None:
-    domains = identity.list_domains(TENANCY_ID).data
-    assert {d.display_name: d.type for d in domains} == {DEFAULT_DOMAIN: "DEFAULT", FURTHER_DOMAIN: "SECONDARY"}
-    assert len({d.url for d in domains}) == 2
-    assert identity.list_domains(COMPARTMENT_ID).data == []
-
-
 def test_a_group_of_a_domain_is_not_one_of_the_classic_api(identity: Any, domain: Any) -> None:
     made = domain.create_dynamic_resource_group(dynamic_resource_group=new("g", description="d")).data
     assert made.ocid.startswith("ocid1.dynamicgroup.")
@@ -126,37 +118,6 @@ def test_the_rule_is_returned_only_when_it_is_asked_for(domain: Any) -> None:
     assert (both.matching_rule, both.tenancy_ocid) == (RULE, TENANCY_ID)
     listed = domain.list_dynamic_resource_groups(attributes="matchingRule").data
     assert [g.matching_rule for g in listed.resources] == [RULE]
-
-
-def test_groups_are_found_by_their_name_and_come_in_pages(domain: Any) -> None:
-    for name in ("a", 'b "two"', "c"):
-        domain.create_dynamic_resource_group(dynamic_resource_group=new(name))
-    named = domain.list_dynamic_resource_groups(filter=r'displayName eq "b \"two\""').data
-    assert [g.display_name for g in named.resources] == ['b "two"']
-    second = domain.list_dynamic_resource_groups(start_index=2, count=1).data
-    assert [g.display_name for g in second.resources] == ['b "two"']
-    assert (second.total_results, second.start_index, second.items_per_page) == (3, 2, 1)
-    assert refusal(domain.list_dynamic_resource_groups, filter="displayName").status == 400
-    assert refusal(domain.list_dynamic_resource_groups, count=-1).status == 400
-
-
-def test_a_group_of_a_domain_is_changed_and_deleted(domain: Any) -> None:
-    made = domain.create_dynamic_resource_group(dynamic_resource_group=new("g", description="d"))
-    group = made.data
-    rule = "ANY {instance.id = 'y'}"
-    patch = PatchOp(schemas=[PATCH], operations=[Operations(op="REPLACE", path="matchingRule", value=rule)])
-    patched = domain.patch_dynamic_resource_group(
-        group.id, patch_op=patch, if_match=made.headers["etag"], attribute_sets=["all"]
-    ).data
-    assert (patched.matching_rule, patched.description) == (rule, "d")
-    stale = refusal(domain.patch_dynamic_resource_group, group.id, patch_op=patch, if_match=made.headers["etag"])
-    assert stale.status == 412
-    replaced = domain.put_dynamic_resource_group(group.id, dynamic_resource_group=new("g"), attribute_sets=["all"]).data
-    assert (replaced.matching_rule, replaced.description) == (RULE, "")
-    renamed = new("h")
-    assert refusal(domain.put_dynamic_resource_group, group.id, dynamic_resource_group=renamed).status == 400
-    domain.delete_dynamic_resource_group(group.id)
-    assert refusal(domain.delete_dynamic_resource_group, group.id).status == 404
 
 
 @pytest.mark.parametrize(

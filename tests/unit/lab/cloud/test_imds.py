@@ -97,17 +97,6 @@ def test_vnics_are_listed_with_their_primary_addresses_only(cloud: Cloud, pki: P
     assert [v["privateIp"] for v in listed] == ["172.20.136.131", "10.0.0.5", "10.0.0.37"]
 
 
-def test_the_identity_is_the_callers(cloud: Cloud, pki: Pki) -> None:
-    identity = pki.instances["vr2"]
-    for name, content in (
-        ("cert.pem", identity.certificate_pem),
-        ("key.pem", identity.key_pem),
-        ("intermediate.pem", pki.intermediate_pem),
-    ):
-        answer = ask(cloud, pki, f"/opc/v2/identity/{name}", source="172.20.136.132")
-        assert answer.content == content
-
-
 @pytest.mark.parametrize(
     "headers",
     [

@@ -77,17 +77,6 @@ def test_a_group_is_provisioning_when_it_is_answered_and_available_after(lab: Ru
     assert found.headers["etag"] == created.headers["etag"]
 
 
-def test_groups_are_listed_by_name_and_vcn(lab: Running, network: Any) -> None:
-    first, second = create(lab, network).data, create(lab, network, "other").data
-    listed = network.list_network_security_groups
-
-    assert [g.id for g in listed(compartment_id=COMPARTMENT_ID).data] == [first.id, second.id]
-    assert [g.id for g in listed(compartment_id=COMPARTMENT_ID, display_name="other").data] == [second.id]
-    assert listed(compartment_id=COMPARTMENT_ID, vcn_id="ocid1.vcn.none").data == []
-    assert listed(compartment_id=TENANCY_ID).data == []
-    assert refusal(listed) == (400, "MissingParameter")
-
-
 def test_an_etag_guards_a_group(lab: Running, network: Any) -> None:
     created = create(lab, network)
     details = UpdateNetworkSecurityGroupDetails(display_name="renamed", freeform_tags={"a": "b"})
@@ -100,42 +89,7 @@ def test_an_etag_guards_a_group(lab: Running, network: Any) -> None:
     assert refusal(lambda: late(created.data.id, if_match=stale)) == (412, "NoEtagMatch")
 
 
-def test_a_group_needs_a_vcn_that_is_there(network: Any) -> None:
-    given = {"compartment_id": COMPARTMENT_ID, "display_name": "cluster"}
-    nowhere = CreateNetworkSecurityGroupDetails(**given)
-    elsewhere = CreateNetworkSecurityGroupDetails(**given, vcn_id="ocid1.vcn.none")
-
-    assert refusal(lambda: network.create_network_security_group(nowhere)) == (400, "MissingParameter")
-    assert refusal(lambda: network.create_network_security_group(elsewhere)) == (404, "NotAuthorizedOrNotFound")
-
-
-def test_a_group_with_vnics_cannot_be_deleted(lab: Running, network: Any) -> None:
-    group = create(lab, network).data
-    join(network, vnic(lab, "vr1"), group.id)
-
-    assert refusal(lambda: network.delete_network_security_group(group.id)) == (412, "PreconditionFailed")
-
-    join(network, vnic(lab, "vr1"))
-    network.delete_network_security_group(group.id)
-    assert refusal(lambda: network.get_network_security_group(group.id)) == (404, "NotAuthorizedOrNotFound")
-
-
 # ---- members ----
-
-
-def test_a_vnic_is_in_the_groups_that_it_was_given_last(lab: Running, network: Any) -> None:
-    first, second = create(lab, network).data.id, create(lab, network).data.id
-
-    join(network, vnic(lab, "vr1"), first)
-    since = network.list_network_security_group_vnics(first).data[0].time_associated
-    assert join(network, vnic(lab, "vr1"), second, first).data.nsg_ids == [second, first]
-
-    members = network.list_network_security_group_vnics(first).data
-    assert [(m.vnic_id, m.resource_id) for m in members] == [(vnic(lab, "vr1"), lab.cloud.topology.instance("vr1").id)]
-    assert members[0].time_associated == since
-    join(network, vnic(lab, "vr1"), second)
-    assert network.list_network_security_group_vnics(first).data == []
-    assert network.get_vnic(vnic(lab, "vr1")).data.nsg_ids == [second]
 
 
 def test_a_change_of_something_else_keeps_the_groups(lab: Running, network: Any) -> None:

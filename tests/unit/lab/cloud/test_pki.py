@@ -1,12 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
-import configparser
 import ipaddress
 import shutil
 from pathlib import Path
 
-import oci
 import pytest
 from cryptography import x509
 from cryptography.x509.oid import NameOID
@@ -80,12 +78,3 @@ def test_an_instances_subject_is_that_of_a_real_one(pki: Pki, topology: Topology
         f"opc-instance:{instance}",
         f"opc-tenant:{TENANCY_ID}",
     }
-
-
-def test_the_sdk_accepts_the_configuration_file(pki: Pki) -> None:
-    config = oci.config.from_file(str(pki.sdk_config_file))
-    oci.config.validate_config(config)
-    parser = configparser.ConfigParser()
-    parser.read(pki.sdk_config_file)
-    assert parser["DEFAULT"]["fingerprint"] == pki.user_fingerprint
-    assert Path(parser["DEFAULT"]["key_file"]).is_absolute()

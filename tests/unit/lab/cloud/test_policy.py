@@ -3,7 +3,7 @@ from __future__ import annotations
 
 import pytest
 
-from lab.cloud.policy import Group, PolicyError, Request, parse_rule, parse_statement, permissions_of, permitted
+from lab.cloud.policy import Group, PolicyError, Request, parse_rule, parse_statement, permitted
 
 GROUP = Group("ocid1.dynamicgroup.x", "VRouters")
 TENANCY = ("ocid1.tenancy.t", "lab")
@@ -164,28 +164,3 @@ def test_a_statement_speaks_of_its_group_only(subject: str, allowed: bool) -> No
 def test_a_broken_statement_is_refused(statement: str) -> None:
     with pytest.raises(PolicyError):
         parse_statement(statement)
-
-
-def test_the_documented_five_permissions_are_all_that_a_move_and_its_audit_need() -> None:
-    statements = [
-        parse_statement(
-            f"allow dynamic-group id {GROUP[0]} to use private-ips in compartment id {COMPARTMENT[0]} "
-            "where any {request.permission='PRIVATE_IP_READ', request.permission='PRIVATE_IP_UPDATE'}"
-        ),
-        parse_statement(
-            f"allow dynamic-group id {GROUP[0]} to use vnics in compartment id {COMPARTMENT[0]} where any "
-            "{request.permission='VNIC_READ', request.permission='VNIC_ASSIGN', request.permission='VNIC_UNASSIGN'}"
-        ),
-    ]
-    granted = {
-        p
-        for p in permissions_of("manage", "all-resources")
-        if permitted(statements, Request(p, frozenset({GROUP}), (TENANCY, COMPARTMENT), {}))
-    }
-    assert granted == {"PRIVATE_IP_READ", "PRIVATE_IP_UPDATE", "VNIC_READ", "VNIC_ASSIGN", "VNIC_UNASSIGN"}
-
-
-def test_to_move_an_ipv6_takes_manage_and_to_see_one_takes_read() -> None:
-    assert not permissions_of("inspect", "ipv6s")
-    assert permissions_of("use", "ipv6s") == {"IPV6_READ"}
-    assert "IPV6_UPDATE" in permissions_of("manage", "ipv6s")

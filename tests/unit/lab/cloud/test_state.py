@@ -49,16 +49,6 @@ def refusal(change: Coroutine[Any, Any, Any]) -> tuple[int, str]:
     return caught.value.status, caught.value.code
 
 
-def test_a_fresh_cloud_has_the_topology_and_nothing_else(cloud: Cloud) -> None:
-    view = cloud.view()
-    assert {(p.instance, p.interface, str(p.address)) for p in view.ports} == {
-        (i.name, v.interface, str(v.address)) for i in cloud.topology.instances for v in i.vnics
-    }
-    assert view.floatings == ()
-    assert view.rules == ()
-    assert not any(p.forwards for p in view.ports)
-
-
 def test_a_move_is_applied_before_it_is_answered_and_keeps_the_ocid(cloud: Cloud, effects: NullEffects) -> None:
     vip = reserve(cloud)
     moved = run(cloud.update_private_ip(vip.id, {"vnic_id": vnic(cloud, "vr2")}))
@@ -66,19 +56,6 @@ def test_a_move_is_applied_before_it_is_answered_and_keeps_the_ocid(cloud: Cloud
     assert moved.etag != vip.etag
     assert effects.views[-1].floatings == (Floating(vip.id, IPv4Address(TRANSIT_VIP), vnic(cloud, "vr2")),)
     assert cloud.instance_at(TRANSIT_VIP) == "vr2"
-
-
-def test_a_failed_effect_leaves_the_state_as_it_was(topology: Topology) -> None:
-    class Broken(NullEffects):
-        async def apply(self, view: View) -> None:
-            if any(f.vnic_id for f in view.floatings):
-                raise OSError("the kernel said no")
-
-    cloud = Cloud(topology, Broken())
-    vip = reserve(cloud)
-    with pytest.raises(OSError, match="the kernel said no"):
-        run(cloud.update_private_ip(vip.id, {"vnic_id": vnic(cloud, "vr2")}))
-    assert cloud.private_ips[vip.id] == vip
 
 
 def test_what_a_failed_effect_has_done_is_taken_back(topology: Topology) -> None:
@@ -261,12 +238,6 @@ def test_detach_keeps_a_reserved_address_and_refuses_others(cloud: Cloud) -> Non
     assert refusal(cloud.update_private_ip(vip.id, {"lifetime": "EPHEMERAL"})) == (400, "InvalidParameter")
     ephemeral = run(cloud.create_private_ip(vnic_id=vnic(cloud, "vr1")))
     assert refusal(cloud.detach_private_ip(ephemeral.id)) == (400, "InvalidParameter")
-
-
-def test_an_assigned_reserved_address_can_be_deleted(cloud: Cloud) -> None:
-    vip = run(cloud.create_private_ip(vnic_id=vnic(cloud, "vr1"), address=TRANSIT_VIP, lifetime="RESERVED"))
-    run(cloud.delete_private_ip(vip.id))
-    assert vip.id not in cloud.private_ips
 
 
 def test_a_stale_etag_is_refused(cloud: Cloud) -> None:

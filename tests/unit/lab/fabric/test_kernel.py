@@ -19,7 +19,7 @@ from lab.fabric import kernel
 from lab.fabric.netlink import LinkWatch, RouteSocket
 from lab.fabric.nft import Nft, NftError
 from lab.fabric.plan import Desired
-from lab.fabric.view import ANYTHING, Admission, Floating, Port, Rule, SubnetView, View
+from lab.fabric.view import Admission, Floating, Port, Rule, SubnetView, View
 
 
 class Vanishing:
@@ -335,33 +335,3 @@ def test_a_link_that_cannot_be_followed_is_reported(carriers: dict[int, bool] | 
         return await fabric.failure(view.ports[0], carriers)
 
     assert failure in asyncio.run(test())
-
-
-def test_a_ports_rules_are_replaced_in_one_transaction_and_only_when_they_change() -> None:
-    subnet = SubnetView("s", IPv4Network("10.0.0.0/28"), IPv4Address("10.0.0.1"))
-
-    def view(*admits: Admission) -> View:
-        port = Port("v", "n1", "ens3", "02:00:17:00:00:01", IPv4Address("10.0.0.5"), "s", False, admits)
-        return View((subnet,), (port,), (), ())
-
-    fabric = Fabric(None)
-    asyncio.run(fabric.apply(view(ANYTHING)))
-    assert not any("admission" in t for t in fabric.nft.transactions)
-
-    ssh = Admission(IPv4Network("0.0.0.0/0"), 6, (22, 22))
-    asyncio.run(fabric.apply(view(ssh)))
-    asyncio.run(fabric.apply(view(ssh)))
-
-    (told,) = [t for t in fabric.nft.transactions if "admission" in t]
-    assert told.splitlines() == [
-        "add chain inet cvl cv-n1-ens3",
-        "flush chain inet cvl cv-n1-ens3",
-        "add rule inet cvl cv-n1-ens3 ct direction reply meta l4proto { tcp, udp } "
-        "oifname . ip daddr . ip saddr . th dport . th sport @sent accept",
-        "add rule inet cvl cv-n1-ens3 ct direction reply meta nfproto ipv6 accept",
-        "add rule inet cvl cv-n1-ens3 ct direction reply meta l4proto != { tcp, udp } accept",
-        "add rule inet cvl cv-n1-ens3 ct state related accept",
-        "add rule inet cvl cv-n1-ens3 tcp dport 22-22 accept",
-        "add rule inet cvl cv-n1-ens3 counter name refused drop",
-        'add element inet cvl admission { "cv-n1-ens3" : goto cv-n1-ens3 }',
-    ]

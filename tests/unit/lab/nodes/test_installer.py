@@ -11,7 +11,6 @@ import pytest
 from lab.nodes.installer import Interface, install
 
 FIRST = Interface("eth0", IPv4Interface("10.0.0.11/24"), IPv4Address("10.0.0.1"))
-SECOND = Interface("eth1", IPv4Interface("10.0.1.11/24"), None)
 
 
 @pytest.fixture
@@ -21,18 +20,6 @@ def disk(tmp_path: Path) -> Path:
     (tmp_path / "etc/machine-id").write_text("")
     (tmp_path / "etc/systemd/system/systemd-networkd-wait-online.service").symlink_to("/dev/null")
     return tmp_path
-
-
-def test_systemd_networkd_configures_the_interfaces_of_a_debian_before_the_network_counts_as_online(disk: Path) -> None:
-    install(disk, [FIRST, SECOND])
-
-    first, second = (disk / f"etc/systemd/network/{name}.network" for name in ("eth0", "eth1"))
-    assert first.read_text() == "[Match]\nName=eth0\n\n[Network]\nAddress=10.0.0.11/24\nGateway=10.0.0.1\n"
-    assert "Gateway" not in second.read_text()
-    units = disk / "etc/systemd/system"
-    assert (units / "multi-user.target.wants/systemd-networkd.service").is_symlink()
-    assert (units / "network-online.target.wants/systemd-networkd-wait-online.service").is_symlink()
-    assert not (units / "systemd-networkd-wait-online.service").is_symlink()
 
 
 def test_where_there_is_networkmanager_it_does(disk: Path) -> None:

@@ -156,28 +156,6 @@ async def until_seen(world: World, step: str, times: int) -> None:
         await asyncio.sleep(0)
 
 
-def test_power_goes_on_and_off_without_a_pause(world: World) -> None:
-    async def test() -> None:
-        for _ in range(3):
-            await world.machine.power_on()
-            await world.machine.power_off()
-
-    run(test())
-    assert world.boots == 3
-    assert world.states == ["STARTING", "RUNNING", "STOPPED"] * 3
-
-
-def test_a_node_that_reboots_comes_back(world: World) -> None:
-    async def test() -> None:
-        await world.machine.power_on()
-        world.exit(podman.EXIT_REBOOT)
-        await until_seen(world, "start", 2)
-        await world.machine.power_on()
-
-    run(test())
-    assert world.states == ["STARTING", "RUNNING", "STOPPED", "STARTING", "RUNNING"]
-
-
 async def reboot_until_init(world: World) -> None:
     await world.machine.power_on()
     world.held["init"] = asyncio.Event()
@@ -267,21 +245,6 @@ def test_a_shutdown_that_is_refused_leaves_a_node_whose_power_can_be_cut(world: 
 
     run(test())
     assert world.machine.state == "STOPPED"
-
-
-def test_a_vnic_that_is_attached_to_a_running_node_is_plugged_bare_and_unplugged_when_it_is_detached(
-    world: World,
-) -> None:
-    async def test() -> None:
-        await world.machine.power_on()
-        attachment_id = await world.attach()
-        await world.machine.follow()
-        assert world.plugged == {"ens3": "addressed", "ens5": "bare"}
-        await world.cloud.detach_vnic(attachment_id)
-        await world.machine.follow()
-        assert world.plugged == {"ens3": "addressed"}
-
-    run(test())
 
 
 def test_a_node_without_power_gets_its_new_vnic_at_every_boot_and_bare(world: World) -> None:

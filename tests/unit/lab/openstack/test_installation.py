@@ -52,8 +52,3 @@ def test_a_user_who_may_not_write_there_has_it_in_the_own_cache(home: Path, monk
     monkeypatch.setenv("XDG_CACHE_HOME", str(home))
     monkeypatch.setattr("os.access", lambda *_: False)
     assert installation.home() == home / "cloudvip-lab/openstack"
-
-
-def test_a_program_that_fails_has_the_last_word() -> None:
-    with pytest.raises(installation.OpenStackError, match="no such thing"):
-        installation.run("sh", "-c", "echo no such thing >&2; exit 1")

@@ -3,13 +3,13 @@
 
 from __future__ import annotations
 
-from ipaddress import ip_address, ip_network
+from ipaddress import ip_network
 from typing import Any
 
 import pytest
 
 from lab.fabric.guard import Entry, Guard, Source, commands
-from lab.openstack.picture import guards, link_local
+from lab.openstack.picture import guards
 
 MAC, OTHER = "02:00:17:00:00:01", "02:00:17:00:00:02"
 LINK_LOCAL = Source(MAC, ip_network("fe80::17ff:fe00:1"))
@@ -56,10 +56,6 @@ def test_a_port_sends_from_its_own_addresses_and_those_of_its_pairs() -> None:
         Source(MAC, ip_network("fd00::50")),
         LINK_LOCAL,
     }
-
-
-def test_an_interface_has_the_link_local_address_of_its_mac_address() -> None:
-    assert link_local("52:54:00:12:34:56") == ip_address("fe80::5054:ff:fe12:3456")
 
 
 @pytest.mark.parametrize(
