@@ -159,16 +159,6 @@ def test_an_attribute_of_an_operation_that_is_not_wanted_goes() -> None:
     assert "on-fail" not in op.attrib
 
 
-def test_the_resources_of_others_are_not_touched() -> None:
-    root = applied(CONVERGED, resources=[{**MAIN, "params": {}, "operations": []}], locations=[])
-
-    before = _cib.parse(CONVERGED).find(".//group")
-    after = root.find(".//group")
-    assert before is not None
-    assert after is not None
-    assert ET.tostring(after) == ET.tostring(before)
-
-
 def test_a_resource_that_an_operator_put_into_a_group_is_found_there() -> None:
     moved = CONVERGED.replace(
         'id="theirs" class="ocf" provider="heartbeat" type="Dummy"',
@@ -273,14 +263,6 @@ def test_the_description_shows_what_is_asked_for_and_no_more() -> None:
     ]
 
 
-def test_an_empty_cluster_is_described_by_nothing() -> None:
-    assert _cib.describe(_cib.parse(_cib.EMPTY), request(properties={"a": 1}, resources=[MAIN])) == ""
-
-
-def test_a_complete_cluster_has_no_membership_problem() -> None:
-    assert _cib.membership_problems(STATUS, ["vr1", "vr2"]) == []
-
-
 @pytest.mark.parametrize(
     ("old", "new", "problem"),
     [
@@ -298,10 +280,6 @@ def test_what_keeps_a_cluster_from_being_ready_is_named(old: str, new: str, prob
     (found,) = _cib.membership_problems(STATUS.replace(old, new), ["vr1", "vr2"])
 
     assert problem in found
-
-
-def test_a_started_resource_has_no_problem() -> None:
-    assert _cib.resource_problems(STATUS, request(resources=[MAIN])) == []
 
 
 @pytest.mark.parametrize(

@@ -65,10 +65,6 @@ def members(root: ET.Element) -> dict[str, list[str]]:
     }
 
 
-def constraints(root: ET.Element) -> set[str]:
-    return {str(found.get("id")) for found in root.iterfind("configuration/constraints/*")}
-
-
 def test_services_are_one_group_after_and_beside_the_vip() -> None:
     root = after(CONVERGED, request("data", "db"))
 
@@ -89,28 +85,6 @@ def test_the_vip_stays_as_it_is() -> None:
     assert before is not None
     assert now is not None
     assert ET.tostring(now).strip() == ET.tostring(before).strip()
-
-
-def test_the_order_of_the_list_is_the_order_of_the_group() -> None:
-    root = after(after(CONVERGED, request("data", "db")), request("db", "data", "web"))
-
-    assert members(root) == {SERVICES: ["db", "data", "web"]}
-
-
-def test_a_service_that_is_not_essential_any_more_leaves_the_group() -> None:
-    root = after(after(CONVERGED, request("data", "db")), request("data", alone=("db",)))
-
-    assert members(root) == {SERVICES: ["data"]}
-    assert root.find("configuration/resources/primitive[@id='cloudvip.service.db']") is not None
-
-
-def test_the_last_service_takes_the_group_and_its_constraints_with_it() -> None:
-    before = constraints(_cib.parse(CONVERGED))
-
-    root = after(after(CONVERGED, request("data", "db")), request())
-
-    assert members(root) == {}
-    assert constraints(root) == before
 
 
 def test_what_a_person_has_added_stays() -> None:

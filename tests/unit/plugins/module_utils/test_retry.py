@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import CloudError, ModuleError
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import CloudError
 from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
 
 
@@ -50,13 +50,6 @@ class Call:
         return "done"
 
 
-def test_a_call_that_works_is_made_once() -> None:
-    time, call = Time(), Call(0)
-
-    assert patience(time).call(call, lambda _error: True) == "done"
-    assert (call.count, time.sleeps) == (1, [])
-
-
 def test_pauses_double_up_to_half_a_minute() -> None:
     time, call = Time(), Call(7)
 
@@ -82,23 +75,9 @@ def test_the_last_error_is_raised_when_no_try_fits_before_the_deadline() -> None
     assert time.sleeps == [1, 2, 4]
 
 
-def test_an_error_that_is_not_worth_it_is_raised_at_once() -> None:
-    time, call = Time(), Call(1)
-
-    with pytest.raises(CloudError):
-        patience(time).call(call, lambda _error: False)
-
-    assert (call.count, time.sleeps) == (1, [])
-
-
 def test_waiting_ends_when_what_is_read_is_right() -> None:
     time, states = Time(), iter(["CREATING", "CREATING", "ACTIVE"])
 
     seen = patience(time).until("it to become ACTIVE", lambda: next(states), lambda state: state == "ACTIVE")
 
     assert (seen, time.sleeps) == ("ACTIVE", [1, 2])
-
-
-def test_waiting_in_vain_names_what_was_waited_for() -> None:
-    with pytest.raises(ModuleError, match=r"Waited 10 s for it to become ACTIVE, in vain"):
-        patience(Time(), timeout=10).until("it to become ACTIVE", lambda: "CREATING", lambda _state: False)

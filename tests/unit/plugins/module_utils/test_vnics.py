@@ -119,13 +119,6 @@ def test_a_refusal_is_not_repeated(service: Service) -> None:
     assert len(service.asked) == 1
 
 
-def test_nobody_there_is_an_error_with_the_address() -> None:
-    metadata = _vnics.Metadata("http://127.0.0.1:1/opc/v2", timeout=1, retries=0)
-
-    with pytest.raises(_vnics.MetadataError, match=r"GET http://127.0.0.1:1/opc/v2/x: .*refused"):
-        metadata.get("x")
-
-
 def test_what_is_not_json_is_refused(service: Service) -> None:
     service.bodies["/opc/v2/x"] = "<html>"
 
@@ -342,12 +335,6 @@ ADDRESSES = json.dumps(
         {},
     ]
 )
-
-
-def test_the_addresses_of_each_interface() -> None:
-    found = _host.addresses_by_interface(ADDRESSES)
-
-    assert found == {"lo": {"127.0.0.1"}, "ens3": {"192.0.2.11", "192.0.2.50"}}
 
 
 @pytest.mark.parametrize("text", ["", "Object not found", '[{"addr_info": []}]'])

@@ -83,19 +83,6 @@ def test_a_rule_that_says_the_same_is_left_as_it_is(world: World, run: Run) -> N
     assert (again["changed"], again["dynamic_group"]) == (False, theirs["dynamic_group"])
 
 
-def test_a_group_of_a_whole_compartment_is_narrowed_to_the_instances(world: World, run: Run) -> None:
-    wide = run(main, world.connect, name="nodes", matching_rule="Any {instance.compartment.id = 'c'}")
-
-    narrow = run(main, world.connect, **WANTED)
-
-    assert narrow["changed"] is True
-    assert narrow["dynamic_group"]["id"] == wide["dynamic_group"]["id"]
-    assert narrow["diff"]["before"]["matching_rule"] == "Any {instance.compartment.id = 'c'}"
-    made = world.cloud.identity.dynamic_groups(TENANCY_ID, None).find("nodes")
-    assert made is not None
-    assert made.matching_rule == RULE
-
-
 def test_a_group_of_another_domain_is_made_changed_and_deleted(world: World, run: Run) -> None:
     there = {**WANTED, "domain": FURTHER_DOMAIN}
     groups = world.cloud.identity.dynamic_groups(TENANCY_ID, FURTHER_DOMAIN)

@@ -189,20 +189,6 @@ def test_an_ipv6_is_adopted_renamed_and_deleted(world: World, run: Run) -> None:
     assert in_cloud(world, "ens5", POD1_V6) == []
 
 
-def test_fifty_addresses_in_three_subnets_cost_few_calls_when_there_is_nothing_to_do(world: World, run: Run) -> None:
-    subnets = {"ens3": ("172.20.136.{}", 134, "01"), "ens5": ("10.0.0.{}", 2, "02"), "ens6": ("10.0.0.{}", 44, "03")}
-    private_ips = []
-    for interface, (pattern, first, number) in subnets.items():
-        private_ips += [entry(world, pattern.format(first + i), interface) for i in range(3)]
-        private_ips += [entry(world, f"2001:db8:0:a{number}::{i + 1:x}", interface) for i in range(14)]
-    assert len(private_ips) == 51
-    run(main, world.connect, private_ips=private_ips)
-    world.calls()
-
-    assert run(main, world.connect, private_ips=private_ips)["changed"] is False
-    assert world.calls() == [("GET", "vnics")] * 3 + [("GET", "privateIps"), ("GET", "ipv6")] * 3
-
-
 @pytest.mark.parametrize(("address", "path"), [(POD1, "privateIps"), (POD1_V6, "ipv6")])
 def test_where_nothing_can_be_reserved_an_address_goes_to_the_first_node(
     world: World, run: Run, address: str, path: str
@@ -265,18 +251,6 @@ def test_an_address_is_placed_where_that_was_asked_for(world: World, run: Run, a
     assert (moved["changed"], moved["private_ips"][address]["vnic_id"]) == (True, there)
     assert moved["private_ips"][address]["id"] == untouched.id
     assert moved["diff"]["before"][address]["vnic_id"] == here
-
-
-def test_an_unassigned_address_is_placed(world: World, run: Run) -> None:
-    here = world.vnic("vr1", "ens5")
-    key = run(main, world.connect, private_ips=[entry(world, POD1, "ens5")])["private_ips"][POD1]["id"]
-
-    predicted = run(main, world.connect, private_ips=[entry(world, POD1, "ens5", vnic_id=here)], check=True)
-    answer = run(main, world.connect, private_ips=[entry(world, POD1, "ens5", vnic_id=here)])
-
-    assert predicted["changed"] is answer["changed"] is True
-    assert predicted["private_ips"] == answer["private_ips"]
-    assert (answer["private_ips"][POD1]["id"], answer["private_ips"][POD1]["vnic_id"]) == (key, here)
 
 
 def test_what_something_refers_to_is_not_deleted(

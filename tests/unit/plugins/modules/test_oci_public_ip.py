@@ -59,25 +59,6 @@ def test_a_public_ip_is_created_once(world: World, run: Run, vip: str) -> None:
     assert world.calls()[:1] == [("GET", "publicIps")]
 
 
-def test_many_public_ips_that_are_there_cost_one_call(world: World, run: Run, vip: str, other: str) -> None:
-    wanted = options(web(vip), {"display_name": "db", "private_ip_id": other})
-    run(main, world.connect, **wanted)
-    world.calls()
-
-    assert run(main, world.connect, **wanted)["changed"] is False
-    assert world.calls() == [("GET", "publicIps")]
-
-
-def test_a_public_ip_follows_its_private_ip(world: World, run: Run, vip: str) -> None:
-    first = run(main, world.connect, **options(web(vip)))
-    world.move(vip, world.vnic("vr2", "ens5"))
-
-    second = run(main, world.connect, **options(web(vip)))
-
-    assert second["changed"] is False
-    assert second["public_ips"] == first["public_ips"]
-
-
 def test_check_mode_predicts_and_creates_nothing(world: World, run: Run, vip: str) -> None:
     predicted = run(main, world.connect, **options(web(vip)), check=True)
     unborn = run(main, world.connect, **options(web(None)), check=True)

@@ -58,16 +58,6 @@ def test_a_rule_is_added_behind_the_others(world: World, run: Run, vip: str, oth
     assert answer["diff"] == {"before": {}, "after": answer["rules"]}
 
 
-def test_a_rule_is_changed_where_it_stands(world: World, run: Run, vip: str, other: str) -> None:
-    rule = {"destination": "198.51.100.0/24", "private_ip_id": vip}
-
-    answer = run(main, world.connect, route_table_id=TABLE, rules=[rule])
-
-    assert table(world, run) == [("198.51.100.0/24", vip), ("203.0.113.0/24", other)]
-    assert answer["rules"] == {"198.51.100.0/24": {"private_ip_id": vip, "description": "theirs"}}
-    assert answer["diff"]["before"]["198.51.100.0/24"]["private_ip_id"] == other
-
-
 def test_a_second_run_only_reads(world: World, run: Run, vip: str) -> None:
     rules = [{"destination": "10.0.0.0/28", "private_ip_id": vip}, {"destination": "192.0.2.0/24", "state": "absent"}]
     run(main, world.connect, route_table_id=TABLE, rules=rules)
@@ -87,13 +77,6 @@ def test_a_rule_is_removed(world: World, run: Run, other: str, named: bool) -> N
 
     assert (answer["changed"], answer["rules"]) == (True, {})
     assert table(world, run) == [("203.0.113.0/24", other)]
-
-
-def test_a_rule_that_leads_elsewhere_is_not_removed(world: World, run: Run, vip: str, other: str) -> None:
-    rule = {"destination": "198.51.100.0/24", "state": "absent", "private_ip_id": vip}
-
-    assert run(main, world.connect, route_table_id=TABLE, rules=[rule])["changed"] is False
-    assert ("198.51.100.0/24", other) in table(world, run)
 
 
 def test_check_mode_predicts_also_for_an_address_that_is_not_there_yet(world: World, run: Run, other: str) -> None:

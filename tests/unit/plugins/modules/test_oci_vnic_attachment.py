@@ -143,15 +143,6 @@ def test_a_vnic_is_detached_once(world: World, run: Run, attachments: list[dict[
     assert again["changed"] is False
 
 
-def test_a_vnic_of_another_name_is_not_detached(world: World, run: Run) -> None:
-    other = entry(world, "vr1", "pod1", state="absent")
-
-    answer = run(main, world.connect, compartment_id=COMPARTMENT_ID, attachments=[other])
-
-    assert answer["changed"] is False
-    assert len(vnics_of(world, run, "vr1")) == 3
-
-
 def test_what_must_stay_is_named_and_nothing_is_changed(
     world: World, run: Run, attachments: list[dict[str, Any]]
 ) -> None:

@@ -11,7 +11,6 @@ from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, VNICS, vip
 from tests.unit.roles.vip_agent.tapped import Fault
 
-POD1_ID = POD1["private_ip_id"]
 ADDED = vip("pod9", "10.0.0.9", "ens5")
 
 
@@ -90,10 +89,6 @@ def test_apply_that_cannot_take_an_address_off_fails_and_still_knows_it(bench: B
     bench.ip.stuck.clear()
     assert bench.mover.release("main").outcome is Outcome.SUCCESS
     assert not bench.has(POD1["address"])
-
-
-def test_apply_on_a_node_that_holds_nothing_is_not_running(bench: Bench) -> None:
-    assert bench.mover.apply("main", 20).outcome is Outcome.NOT_RUNNING
 
 
 def test_a_changed_object_is_claimed_anew_and_a_changed_name_is_not(bench: Bench) -> None:

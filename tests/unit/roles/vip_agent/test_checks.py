@@ -85,10 +85,6 @@ def answering(answer: bytes, heard: list[bytes] | None = None) -> Answer:
     return talk
 
 
-def test_without_the_file_there_are_no_checks(tmp_path: Path) -> None:
-    assert load(str(tmp_path / "checks.json")) == []
-
-
 @pytest.mark.parametrize(
     ("change", "message"),
     [

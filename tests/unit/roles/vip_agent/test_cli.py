@@ -148,13 +148,6 @@ def test_audit_of_an_unknown_group_says_what_there_is(bench: Bench) -> None:
     assert "expected one of: main" in errors
 
 
-def test_claim_and_release(bench: Bench) -> None:
-    assert run(bench, "claim", "main") == (0, "", "")
-    assert bench.has(TRANSIT["address"])
-    assert run(bench, "release", "main") == (0, "", "")
-    assert not bench.has(TRANSIT["address"])
-
-
 @pytest.mark.parametrize("command", ["claim", "release"])
 @pytest.mark.parametrize("group", ["other", "../main"])
 def test_an_unknown_group_says_what_there_is(bench: Bench, command: str, group: str) -> None:

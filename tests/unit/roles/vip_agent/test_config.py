@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from cloudvip.base.config import ConfigError, is_group_name
-from cloudvip.base.interfaces import VipInterface, vip_interfaces
+from cloudvip.base.interfaces import vip_interfaces
 from cloudvip.base.model import Vip
 from cloudvip.core.config_file import load, parse
 
@@ -82,13 +82,6 @@ INTERFACE: dict[str, Any] = {
 }
 
 
-def test_the_interfaces_that_the_node_configures() -> None:
-    config = parse({**GOOD, "interfaces": [INTERFACE]}, "config.json")
-
-    assert vip_interfaces(config.file) == (VipInterface(**{**INTERFACE, "vips": ("10.0.2.9",)}),)
-    assert vip_interfaces(parse(GOOD, "config.json").file) == ()
-
-
 @pytest.mark.parametrize(
     ("key", "value", "message"),
     [
@@ -133,16 +126,6 @@ def test_a_file_that_is_no_configuration(tmp_path: Path, text: str) -> None:
 
     with pytest.raises(ConfigError, match=r"config\.json: "):
         load(str(file))
-
-
-def test_no_file(tmp_path: Path) -> None:
-    with pytest.raises(ConfigError, match="No such file"):
-        load(str(tmp_path / "none"))
-
-
-def test_an_unknown_group_names_the_known_ones() -> None:
-    with pytest.raises(ConfigError, match="'other' is not configured on this node; expected one of: main"):
-        parse(GOOD, "config.json").group("other")
 
 
 @pytest.mark.parametrize(

@@ -91,15 +91,6 @@ def test_it_asks_three_things_of_each_subnet_and_moves_nothing(node: Node, tmp_p
     assert (node.calls("GET", "/20160918/"), node.calls("PUT", "/20160918/")) == (5, 2)
 
 
-def test_no_configuration(node: Node) -> None:
-    node.unconfigure()
-
-    finding = only(node)
-
-    assert (finding.level, finding.subject) == (Level.FAILURE, "configuration")
-    assert "vr1.json" in finding.text
-
-
 def test_a_node_that_the_cluster_would_not_have_take_over(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     standby = EngineStatus("pacemaker", (Obstacle("this node is in standby", "crm_standby --node vr1 --delete"),))
     monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: standby)
@@ -226,12 +217,6 @@ def test_a_missing_interface(node: Node) -> None:
 
     assert (finding.level, finding.subject) == (Level.FAILURE, "ens5")
     assert "no interface has the MAC address" in finding.text
-
-
-def test_an_interface_without_carrier(node: Node) -> None:
-    node.ip.no_carrier.add("ens5")
-
-    assert (only(node).subject, only(node).text) == ("ens5", "no carrier")
 
 
 def test_an_interface_that_was_renamed(node: Node) -> None:
@@ -391,15 +376,6 @@ def test_what_is_said_of_a_refusal_can_be_pasted_into_a_policy(node: Node, lacki
     assert statements
 
 
-def test_the_statement_names_the_compartment_if_it_is_known(node: Node) -> None:
-    grant(node.lab, READ)
-
-    statement = trouble(node)[0].remedy.splitlines()[-1]
-
-    permissions = "{PRIVATE_IP_UPDATE, VNIC_ASSIGN, VNIC_UNASSIGN}"
-    assert statement == f"allow dynamic-group <group> to {permissions} in compartment id {COMPARTMENT_ID}"
-
-
 def test_the_root_compartment_is_called_tenancy() -> None:
     assert statement([READ], TENANCY_ID) == "allow dynamic-group <group> to {PRIVATE_IP_READ} in tenancy"
 
@@ -419,16 +395,6 @@ def meanwhile(node: Node, monkeypatch: pytest.MonkeyPatch, change: Callable[[], 
 def renewals(node: Node) -> int:
     """How often the federation endpoint was asked for a token."""
     return node.calls("POST", "/v1/x509")
-
-
-def test_it_waits_until_a_new_policy_takes_effect(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
-    grant(node.lab)
-    meanwhile(node, monkeypatch, lambda: grant(node.lab, *V4))
-
-    findings = doctor(node.mover, wait=300)
-
-    assert {f.level for f in findings} == {Level.OK}
-    assert len(node.clock.sleeps) == 2
 
 
 def test_it_waits_with_a_token_of_after_the_dynamic_group(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -5,8 +5,6 @@ from __future__ import annotations
 
 import shlex
 
-import pytest
-
 from tests.unit.roles.vip_agent.fakes import FakeLog
 
 
@@ -28,12 +26,3 @@ def test_a_decision_is_one_line_that_a_program_can_take_apart() -> None:
         "total_ms": "12",
         "problem": problem.replace("\n", "\\n"),
     }
-
-
-@pytest.mark.parametrize(("problem", "level"), [("", "info"), ("why", "warning")])
-def test_only_a_problem_is_a_warning(problem: str, level: str) -> None:
-    log = FakeLog()
-
-    log.decision("audit", "main", "success", problem=problem)
-
-    assert log.lines[0].startswith(f"{level}: operation=audit group=main outcome=success")

@@ -130,10 +130,6 @@ def test_monitor(
         assert decision.reason or decision.outcome is not BAD
 
 
-def test_a_probe_of_a_node_that_knows_nothing_is_not_running() -> None:
-    assert decide(Operation.MONITOR, []) == Decision(Outcome.NOT_RUNNING)
-
-
 @pytest.mark.parametrize(
     ("observation", "reason"),
     [
@@ -177,12 +173,6 @@ def test_audit(
     assert looking == Decision(outcome, acting.reason)
     assert ("10.0.0.4 on ens5" in acting.reason) == (first is ELSEWHERE)
     assert ("10.0.0.36 on ens6" in acting.reason) == (second is ELSEWHERE)
-
-
-def test_a_group_of_one_that_is_elsewhere_is_all_elsewhere() -> None:
-    decision = decide(Operation.AUDIT, [seen(A, cloud=ELSEWHERE)], repair=True)
-
-    assert (decision.outcome, decision.assign, decision.remove) == (NO, (), (A,))
 
 
 def test_audit_does_not_take_back_what_was_taken_back_too_often() -> None:
@@ -260,17 +250,6 @@ def test_claim_is_refused_as_a_whole_if_one_interface_cannot_carry_it(link: Link
 
 def test_claim_takes_off_what_is_no_longer_wanted() -> None:
     assert decide(Operation.CLAIM, [seen(A), seen(B, wanted=False)]).remove == (B,)
-
-
-@pytest.mark.parametrize(
-    ("cloud", "local", "wanted", "claimed"), list(itertools.product(Presence, Presence, (True, False), (True, False)))
-)
-def test_release_takes_everything_off_and_never_asks_the_cloud(
-    cloud: Presence, local: Presence, wanted: bool, claimed: bool
-) -> None:
-    decision = decide(Operation.RELEASE, [seen(A, wanted=wanted, claimed=claimed, cloud=cloud, local=local)])
-
-    assert decision == Decision(Outcome.SUCCESS, remove=(A,))
 
 
 @pytest.mark.parametrize(

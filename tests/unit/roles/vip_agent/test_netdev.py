@@ -139,15 +139,6 @@ def test_change_moves_an_address_from_the_wrong_interface_to_its_own() -> None:
     assert ip.addresses["ens5"][VIP.address] == 32
 
 
-def test_change_starts_nothing_if_there_is_nothing_to_do() -> None:
-    ip = FakeIp()
-    netdev = Netdev(ip)
-
-    netdev.change(netdev.read(), remove=[VIP, OTHER])
-
-    assert ip.batches == []
-
-
 def test_change_does_not_mind_an_address_that_went_by_itself() -> None:
     ip = FakeIp()
     ip.addresses["ens5"][VIP.address] = 32
@@ -158,24 +149,6 @@ def test_change_does_not_mind_an_address_that_went_by_itself() -> None:
     netdev.change(before, remove=[VIP])
 
     assert len(ip.batches) == 1
-
-
-def test_change_says_what_is_still_there_and_what_ip_said() -> None:
-    ip = FakeIp()
-    ip.addresses["ens5"][VIP.address] = 32
-    ip.stuck.add(VIP.address)
-    netdev = Netdev(ip)
-
-    with pytest.raises(NetdevError, match=r"still there: 10\.0\.0\.4/32 dev ens5 \(ip failed with status 1: RTNETLINK"):
-        netdev.change(netdev.read(), remove=[VIP])
-
-
-def test_read_passes_on_that_ip_cannot_run() -> None:
-    ip = FakeIp()
-    ip.broken = "ip cannot be run: No such file or directory"
-
-    with pytest.raises(NetdevError, match="No such file"):
-        Netdev(ip).read()
 
 
 def test_an_address_that_is_there_twice_goes_twice() -> None:

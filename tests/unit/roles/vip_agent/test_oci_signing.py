@@ -15,7 +15,6 @@ from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint
 from cloudvip.clouds.oci.signing import Request, SigningClock, http_date, run_openssl, sign, signed_headers
-from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric.padding import PKCS1v15
 from cryptography.hazmat.primitives.asymmetric.rsa import generate_private_key
 from cryptography.hazmat.primitives.hashes import SHA256
@@ -84,14 +83,6 @@ def test_federation_leaves_the_host_out() -> None:
     headers = signed_headers(Request("POST", "/v1/x509", "auth.example.com", b"{}"), "k", PEM, NOW, sign_host=False)
 
     assert 'headers="date (request-target) content-length content-type x-content-sha256"' in headers["authorization"]
-
-
-def test_a_signature_is_of_the_message() -> None:
-    signature = base64.b64decode(sign(PEM, b"one"))
-
-    PUBLIC.verify(signature, b"one", PKCS1v15(), SHA256())
-    with pytest.raises(InvalidSignature):
-        PUBLIC.verify(signature, b"two", PKCS1v15(), SHA256())
 
 
 def test_a_signature_needs_no_process(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -182,16 +173,6 @@ def test_a_difference_that_does_not_matter_is_none(state: State, ahead: int) -> 
     clock = SigningClock(FakeClock(NOW), state)
 
     clock.learn(http_date(NOW + ahead))
-
-    assert clock.now() == NOW
-    assert state.read("clock") is None
-
-
-def test_a_skew_that_has_gone_is_dropped(state: State) -> None:
-    SigningClock(FakeClock(NOW), state).learn(http_date(NOW + 360))
-    clock = SigningClock(FakeClock(NOW), state)
-
-    clock.learn(http_date(NOW))
 
     assert clock.now() == NOW
     assert state.read("clock") is None

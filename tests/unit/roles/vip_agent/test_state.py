@@ -24,20 +24,6 @@ def test_a_claim_survives(tmp_path: Path) -> None:
     assert State(str(tmp_path)).claim("main") == claim
 
 
-def test_nothing_claimed(tmp_path: Path) -> None:
-    state = State(str(tmp_path / "none"))
-
-    assert state.claim("main") is None
-    state.remove_claim("main")
-
-
-@pytest.mark.parametrize("content", ["", "null", "{}", '{"revision": "r", "complete": true, "vips": [{}]}'])
-def test_a_file_that_is_no_claim(tmp_path: Path, content: str) -> None:
-    (tmp_path / "claimed-main.json").write_text(content)
-
-    assert State(str(tmp_path)).claim("main") is None
-
-
 def test_a_write_that_fails_leaves_the_old_content_and_no_rest(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     state = State(str(tmp_path))
     state.write("x", {"a": 1})

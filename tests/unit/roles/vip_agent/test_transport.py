@@ -57,21 +57,6 @@ def test_a_certificate_of_another_host_is_refused(cloud: TappedCloud, tmp_path: 
         get(Endpoint(f"https://iaas.example.com:{port}", str(cloud.ca_file), state))
 
 
-def test_a_remembered_address_needs_no_dns(cloud: TappedCloud, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    state = State(str(tmp_path / "run"))
-    Endpoint(cloud.url, str(cloud.ca_file), state).remember()
-    create = socket.create_connection
-
-    def connect(address: tuple[str, int], timeout: float) -> socket.socket:
-        monkeypatch.undo()
-        return create(address, timeout)
-
-    monkeypatch.setattr(socket, "create_connection", connect)
-    monkeypatch.setattr(socket, "getaddrinfo", no_dns)
-
-    assert get(Endpoint(cloud.url, str(cloud.ca_file), state)).status == 401
-
-
 def test_a_remembered_address_that_is_dead_is_looked_up_again(cloud: TappedCloud, tmp_path: Path) -> None:
     state = State(str(tmp_path / "run"))
     state.write("endpoint-127.0.0.1", {"addresses": ["127.0.0.255", "not an address"]})

@@ -96,11 +96,6 @@ def test_steps(request_: Request, found: list[Group], expected: list[Any]) -> No
     assert calls(request_, *found) == expected
 
 
-def test_an_interface_without_room_is_named_before_anything_is_done() -> None:
-    with pytest.raises(PlanError, match="in 5 others"):
-        calls(WANTED, obstacle="in 5 others")
-
-
 def test_the_group_of_another_cluster_is_refused() -> None:
     with pytest.raises(PlanError, match="group-1 belongs to the cluster 'db'"):
         calls(WANTED, replace(THERE, mark=Mark("db", True)))

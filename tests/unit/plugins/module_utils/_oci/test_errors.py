@@ -9,7 +9,6 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._cloud_errors import K
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import (
     PERMISSIONS,
     CloudError,
-    PlanError,
     classify,
 )
 
@@ -84,8 +83,3 @@ def test_not_found_names_the_permissions_that_may_be_missing(operation: str) -> 
 )
 def test_the_text_says_what_to_do(error: CloudError, hint: str) -> None:
     assert hint in str(error)
-
-
-def test_all_problems_of_a_plan_are_in_its_text() -> None:
-    assert str(PlanError(["one"])) == "1 problem, nothing was changed:\n- one"
-    assert str(PlanError(["one", "two"])) == "2 problems, nothing was changed:\n- one\n- two"

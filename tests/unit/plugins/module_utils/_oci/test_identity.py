@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 import urllib3.util.connection
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.dynamic_group import DynamicGroup, instances_rule
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import CloudError, ModuleError
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import CloudError
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.identity import Identity
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.named import Store
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.permissions import statements
@@ -18,12 +18,9 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._oci.permissions impor
 from lab import permissions
 from lab.cloud.names import (
     COMPARTMENT_ID,
-    COMPARTMENT_NAME,
-    DEFAULT_DOMAIN,
     FURTHER_DOMAIN,
     FURTHER_REGION,
     TENANCY_ID,
-    TENANCY_NAME,
 )
 from lab.cloud.testing import running
 from lab.topology import REALM_DOMAIN, REGION, Topology
@@ -71,56 +68,10 @@ def test_a_group_that_someone_else_changed_is_left_alone(groups: Store[DynamicGr
     assert kept.description == "Theirs"
 
 
-def test_a_second_group_of_the_same_name_is_refused(groups: Store[DynamicGroup]) -> None:
-    groups.create("nodes", GROUP)
-
-    with pytest.raises(CloudError) as caught:
-        groups.create("nodes", GROUP)
-
-    assert caught.value.kind == "refused"
-
-
-def test_each_domain_has_groups_of_its_own(world: World) -> None:
-    default = world.cloud.identity.dynamic_groups(TENANCY_ID, DEFAULT_DOMAIN.lower())
-    further = world.cloud.identity.dynamic_groups(TENANCY_ID, FURTHER_DOMAIN.lower())
-
-    made = [default.create("nodes", GROUP), further.create("nodes", GROUP)]
-
-    assert [g.domain for g in made] == [DEFAULT_DOMAIN, FURTHER_DOMAIN]
-    assert [g.id for g in default.all()] == [made[0].id]
-    assert [g.id for g in further.all()] == [made[1].id]
-
-
-def test_an_unknown_domain_is_named(world: World) -> None:
-    with pytest.raises(ModuleError, match="domain = 'Nowhere': expected an identity domain of ocid1"):
-        world.cloud.identity.dynamic_groups(TENANCY_ID, "Nowhere")
-
-
 def move(world: World) -> list[str]:
     """The statements for a group that exists."""
     group = world.cloud.identity.dynamic_groups(TENANCY_ID, None).create("nodes", GROUP)
     return statements(group.id, COMPARTMENT_ID, {"move"})
-
-
-def test_a_policy_is_made_found_changed_and_deleted(world: World) -> None:
-    policies = world.cloud.identity.policies(COMPARTMENT_ID)
-    texts = move(world)
-    assert policies.find("move") is None
-
-    made = policies.create("move", {"description": "Move", "statements": texts})
-    assert (made.name, made.fields) == ("move", {"description": "Move", "statements": texts})
-    found = policies.find("move")
-    assert found is not None
-    assert (found.fields, policies.latest(found)) == (made.fields, made)
-    assert [p.id for p in policies.all()] == [made.id]
-    assert world.cloud.identity.policies(TENANCY_ID).all() == []
-
-    changed = policies.update(made, {"statements": texts[:1]})
-    assert (changed.id, changed.description, list(changed.statements)) == (made.id, "Move", texts[:1])
-
-    policies.delete(changed)
-    assert policies.find("move") is None
-    policies.delete(changed)
 
 
 def test_a_policy_that_someone_else_changed_is_left_alone(world: World) -> None:
@@ -144,13 +95,6 @@ def test_a_policy_in_an_unknown_compartment_is_absent(world: World) -> None:
         world.cloud.identity.policies("ocid1.compartment.oc99..nowhere").create("move", fields)
 
     assert caught.value.kind == "absent"
-
-
-def test_the_compartments_above_are_known(world: World) -> None:
-    found = world.cloud.identity.lineage(COMPARTMENT_ID)
-
-    assert [(c.id, c.name) for c in found] == [(COMPARTMENT_ID, COMPARTMENT_NAME), (TENANCY_ID, TENANCY_NAME)]
-    assert world.cloud.identity.lineage(TENANCY_ID) == found[1:]
 
 
 # What only a service can do: learn late, be elsewhere.

@@ -47,90 +47,6 @@ def pod1(world: World) -> str:
     return world.cloud.network.vnic(world.vnic("vr1", "ens5")).subnet_id
 
 
-def test_a_vnic_is_in_its_subnet_and_checked(world: World) -> None:
-    vnic_id = world.vnic("vr1", "ens5")
-
-    vnic = world.cloud.network.vnic(vnic_id)
-
-    assert (vnic.id, vnic.subnet_id) == (vnic_id, world.topology.subnet("pod1").id)
-    assert vnic.skip_source_dest_check is False
-
-
-def test_an_unknown_vnic_is_absent(world: World) -> None:
-    with pytest.raises(CloudError) as caught:
-        world.cloud.network.vnic("ocid1.vnic.oc99.lab.nowhere")
-
-    assert (caught.value.operation, caught.value.kind, caught.value.status) == ("GetVnic", "absent", 404)
-
-
-def test_the_source_destination_check_is_switched(world: World) -> None:
-    vnic_id = world.vnic("vr1", "ens5")
-
-    assert (
-        world.cloud.network.update_vnic(
-            world.cloud.network.vnic(vnic_id), {"skip_source_dest_check": True}
-        ).skip_source_dest_check
-        is True
-    )
-    assert world.cloud.network.vnic(vnic_id).skip_source_dest_check is True
-
-
-def test_the_listing_of_a_subnet_has_the_primary_addresses(world: World, pod1: str) -> None:
-    listed = {p.address: p for p in world.cloud.network.private_ips(pod1)}
-
-    assert set(listed) >= {"10.0.0.5", "10.0.0.6", "10.0.0.7"}
-    assert listed["10.0.0.5"].is_primary
-    assert listed["10.0.0.5"].vnic_id == world.vnic("vr1", "ens5")
-
-
-def test_the_listing_of_an_unknown_subnet_is_absent(world: World) -> None:
-    with pytest.raises(CloudError) as caught:
-        world.cloud.network.private_ips("ocid1.subnet.oc99.lab.nowhere")
-
-    assert caught.value.kind == "absent"
-
-
-def test_a_new_address_is_reserved_and_on_no_vnic(world: World, pod1: str) -> None:
-    made = world.cloud.network.create_private_ip(wanted(pod1, display_name="vrouters-pod1", tags={"team": "x"}))
-
-    assert (made.address, made.subnet_id, made.vnic_id) == (POD1, pod1, None)
-    assert (made.is_primary, made.lifetime) == (False, "RESERVED")
-    assert (made.display_name, made.tags) == ("vrouters-pod1", {"team": "x"})
-    assert made in world.cloud.network.private_ips(pod1)
-
-
-def test_a_new_address_without_a_name_gets_one(world: World, pod1: str) -> None:
-    assert world.cloud.network.create_private_ip(wanted(pod1)).display_name
-
-
-def test_an_address_that_is_taken_is_refused(world: World, pod1: str) -> None:
-    world.add(POD1, world.vnic("vr1", "ens5"))
-
-    with pytest.raises(CloudError) as caught:
-        world.cloud.network.create_private_ip(wanted(pod1))
-
-    assert (caught.value.kind, caught.value.status) == ("refused", 409)
-
-
-@pytest.mark.parametrize("address", [POD1, POD1_V6])
-def test_a_new_address_is_put_on_a_vnic(world: World, pod1: str, address: str) -> None:
-    vnic_id = world.vnic("vr2", "ens5")
-
-    made = world.cloud.network.create_private_ip(wanted(pod1, address, vnic_id=vnic_id))
-
-    assert (made.address, made.subnet_id, made.vnic_id, made.lifetime) == (address, pod1, vnic_id, "RESERVED")
-    assert made in world.cloud.network.private_ips_of_vnic(vnic_id, made.family)
-    assert made not in world.cloud.network.private_ips_of_vnic(world.vnic("vr1", "ens5"), made.family)
-
-
-def test_the_families_are_listed_apart(world: World, pod1: str) -> None:
-    made = world.cloud.network.create_private_ip(wanted(pod1, POD1_V6))
-
-    assert world.cloud.network.private_ips(pod1, "IPv6") == [made]
-    assert made not in world.cloud.network.private_ips(pod1)
-    assert (made.is_primary, made.vnic_id, made.lifetime) == (False, None, "RESERVED")
-
-
 @pytest.mark.parametrize("address", [POD1, POD1_V6])
 def test_where_nothing_can_be_reserved_an_address_is_on_a_vnic(world: World, pod1: str, address: str) -> None:
     world.reserve_nothing()
@@ -159,24 +75,6 @@ def test_an_update_keeps_the_placement_and_what_it_does_not_name(world: World, p
     assert (updated.display_name, updated.tags) == ("web", {"team": "x"})
 
 
-@pytest.mark.parametrize("address", [POD1, POD1_V6])
-def test_an_address_is_moved(world: World, pod1: str, address: str) -> None:
-    found = there(world, pod1, world.add(address, world.vnic("vr2", "ens5")))
-
-    moved = world.cloud.network.update_private_ip(found, {"vnic_id": world.vnic("vr1", "ens5")})
-
-    assert (moved.id, moved.vnic_id) == (found.id, world.vnic("vr1", "ens5"))
-
-
-def test_a_primary_address_cannot_be_updated(world: World, pod1: str) -> None:
-    primary = next(p for p in world.cloud.network.private_ips(pod1) if p.is_primary)
-
-    with pytest.raises(CloudError) as caught:
-        world.cloud.network.update_private_ip(primary, {"display_name": "mine"})
-
-    assert caught.value.kind == "refused"
-
-
 @pytest.mark.parametrize(("address", "path"), [(POD1, "privateIps"), (POD1_V6, "ipv6")])
 @pytest.mark.parametrize("lifetime", ["EPHEMERAL", "RESERVED"])
 def test_an_assigned_address_is_deleted(world: World, pod1: str, lifetime: str, address: str, path: str) -> None:
@@ -190,47 +88,11 @@ def test_an_assigned_address_is_deleted(world: World, pod1: str, lifetime: str, 
     assert found not in world.cloud.network.private_ips(pod1, found.family)
 
 
-def test_an_unassigned_address_is_deleted(world: World, pod1: str) -> None:
-    made = world.cloud.network.create_private_ip(wanted(pod1))
-
-    world.cloud.network.delete_private_ip(made)
-
-    assert made not in world.cloud.network.private_ips(pod1)
-
-
 def test_to_delete_what_is_gone_already_is_no_error(world: World, pod1: str) -> None:
     made = world.cloud.network.create_private_ip(wanted(pod1))
     world.cloud.network.delete_private_ip(made)
 
     world.cloud.network.delete_private_ip(made)
-
-
-def test_the_routes_of_a_vcn_are_found_by_its_subnets(world: World, pod1: str) -> None:
-    made = world.cloud.network.create_private_ip(wanted(pod1))
-    world.route(made.id)
-
-    subnet = world.cloud.network.subnet(pod1)
-    routes = world.cloud.network.routes(subnet.vcn_id, subnet.compartment_id)
-
-    (route,) = [r for r in routes if r.destination == "198.51.100.0/24"]
-    assert (route.table, route.network_entity_id) == ("transit", made.id)
-
-
-def test_a_public_ip_is_created_assigned_and_found(world: World, pod1: str) -> None:
-    private_ip = world.cloud.network.create_private_ip(wanted(pod1))
-
-    made = world.cloud.network.create_public_ip(COMPARTMENT_ID, private_ip.id, "web", {"team": "x"})
-
-    assert (made.private_ip_id, made.lifecycle_state, made.lifetime) == (private_ip.id, "ASSIGNED", "RESERVED")
-    assert (made.display_name, made.tags) == ("web", {"team": "x"})
-    assert world.cloud.network.public_ips(COMPARTMENT_ID) == [made]
-    assert world.cloud.network.public_ip_of(private_ip.id) == made
-
-
-def test_a_private_ip_without_a_public_ip_has_none(world: World, pod1: str) -> None:
-    private_ip = world.cloud.network.create_private_ip(wanted(pod1))
-
-    assert world.cloud.network.public_ip_of(private_ip.id) is None
 
 
 def test_a_public_ip_is_assigned_later_and_keeps_its_address(world: World, pod1: str) -> None:

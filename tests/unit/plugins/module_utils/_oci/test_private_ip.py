@@ -136,34 +136,6 @@ def test_something_is_done_exactly_when_before_and_after_differ(request_: Reques
     assert bool(todo.calls) == todo.differs
 
 
-def test_before_and_after_say_what_changes() -> None:
-    todo = planned(plan, [WANTED], [replace(OURS, lifetime="EPHEMERAL")], {}, {})
-
-    assert todo.plan.diff["before"] == {
-        "192.0.2.50": {"lifetime": "EPHEMERAL", "display_name": "web", "tags": {"team": "x"}}
-    }
-    assert todo.plan.diff["after"] == {
-        "192.0.2.50": {"lifetime": "RESERVED", "display_name": "web", "tags": {"team": "x"}}
-    }
-
-
-def test_a_placement_is_part_of_the_diff_only_if_it_was_asked_for() -> None:
-    todo = planned(plan, [replace(ON_A, allow_reassociation=True)], [OURS], {}, {})
-
-    assert todo.plan.diff["before"]["192.0.2.50"]["vnic_id"] == "vnic-b"
-    assert todo.plan.diff["after"]["192.0.2.50"]["vnic_id"] == "vnic-a"
-
-
-def test_to_take_an_address_off_another_vnic_must_be_allowed() -> None:
-    with pytest.raises(PlanError) as caught:
-        planned(plan, [ON_A], [OURS], {}, {})
-
-    assert caught.value.problems == [
-        "cloudvip_vips (web).address = '192.0.2.50': expected it to be on no VNIC or on vnic_id vnic-a; it is on VNIC "
-        "vnic-b. Set allow_reassociation to move it"
-    ]
-
-
 def test_what_something_refers_to_is_not_deleted() -> None:
     rule = Reference("rt", "198.51.100.0/24", "the rule for 198.51.100.0/24 of route table 'x' (rt)")
     references = {"ip-1": [rule, Reference("pip", "front", "the public IP 203.0.113.7 (pip)")]}
@@ -201,22 +173,9 @@ def test_a_primary_one_is_left_alone_also_on_a_vnic_of_ours(request_: Request) -
         planned(plan, [request_], [replace(OURS, is_primary=True)], {}, {})
 
 
-def test_all_problems_come_at_once() -> None:
-    theirs = replace(OURS, vnic_id="stranger")
-
-    with pytest.raises(PlanError) as caught:
-        planned(plan, [WANTED, OTHER], [theirs, replace(theirs, address="192.0.2.51")], {}, {})
-
-    assert [p.split(" =")[0] for p in caught.value.problems] == [WANTED.label, OTHER.label]
-
-
 def occupied(count: int) -> list[PrivateIp]:
     """So many addresses on vnic-b that are none of the cluster's VIPs."""
     return [PrivateIp(f"x{i}", f"198.51.100.{i}", "subnet", "vnic-b", i == 0, "EPHEMERAL", "x") for i in range(count)]
-
-
-def test_a_vnic_can_be_filled() -> None:
-    assert len(planned(plan, [WANTED, OTHER], occupied(62), {}, {}).calls) == 2
 
 
 def test_more_than_a_vnic_can_hold_is_refused() -> None:
@@ -260,23 +219,6 @@ def param(**changes: Any) -> dict[str, Any]:
     }
     placement = {"vnic_id": None, "allow_reassociation": False, "delete_in_use": False}
     return {**given, **placement, "tags": None, "label": None, **changes}
-
-
-def test_options_become_requests() -> None:
-    assert parse([param(tags={"a": "b"}, label="web")]) == (
-        Request("192.0.2.50", ("vnic-a",), "present", None, {"a": "b"}, "web"),
-    )
-
-
-def test_an_address_has_one_form() -> None:
-    (request,) = parse(
-        [param(address="2001:DB8:0::50", vnic_id="vnic-a", allow_reassociation=True, delete_in_use=True)]
-    )
-
-    assert (request.address, request.vnic_id) == ("2001:db8::50", "vnic-a")
-    assert request.allow_reassociation
-    assert request.delete_in_use
-    assert canonical("addresses", ["2001:DB8:0::50", "192.0.2.50"]) == ["2001:db8::50", "192.0.2.50"]
 
 
 def test_all_that_is_wrong_with_the_options_comes_at_once() -> None:

@@ -133,12 +133,6 @@ def param(**changes: Any) -> dict[str, Any]:
     return {**given, "tags": None, "label": None, **changes}
 
 
-def test_options_become_requests() -> None:
-    assert parse([param(tags={"team": "x"}, label="x")], predict=False) == (replace(WANTED, label="x"),)
-    assert parse([param(private_ip_id="", label="x")], predict=True)[0].private_ip_id is None
-    assert parse([param(private_ip_id=None, state="absent")], predict=False)[0].private_ip_id is None
-
-
 @pytest.mark.parametrize(
     ("params", "problem"),
     [

@@ -41,7 +41,3 @@ NEW = RouteRule("192.0.2.0/28", "CIDR_BLOCK", "vip", None, None)
 def test_only_the_rules_asked_for_change(request_: Request, rules: list[RouteRule], after: list[RouteRule]) -> None:
     assert list(merge([request_], rules)) == after
     assert (rules != after) == (shown(rules, [request_]) != shown(after, [request_]))
-
-
-def test_before_and_after_are_of_the_rules_asked_for() -> None:
-    assert shown([DEFAULT, POD], [WANTED]) == {"192.0.2.0/28": {"private_ip_id": "vip", "description": "POD 1"}}

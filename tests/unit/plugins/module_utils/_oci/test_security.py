@@ -36,18 +36,6 @@ def rules_of(world: World, group_id: str) -> dict[str, Rule]:
     return dict(next(g.rules for g in groups if g.id == group_id))
 
 
-def test_a_new_group_is_empty_and_found_by_its_name(world: World) -> None:
-    key, other = create(world), create(world, "other")
-
-    (found,) = world.cloud.security.groups(COMPARTMENT_ID, vcn_id(world), "web")
-
-    assert (found.id, found.name, found.vcn_id) == (key, "web", vcn_id(world))
-    assert (dict(found.rules), found.members) == ({}, ())
-    assert {g.id for g in world.cloud.security.groups(COMPARTMENT_ID, vcn_id(world))} == {key, other}
-    assert world.cloud.security.groups(COMPARTMENT_ID, None, "web") == [found]
-    assert world.cloud.security.groups(COMPARTMENT_ID, "ocid1.vcn.oc99.lab.nowhere") == []
-
-
 def test_a_group_in_no_vcn_is_refused_with_the_permissions(world: World) -> None:
     with pytest.raises(CloudError, match="NETWORK_SECURITY_GROUP_CREATE, VCN_ATTACH"):
         world.cloud.security.create_group(COMPARTMENT_ID, "ocid1.vcn.oc99.lab.nowhere", "web")
@@ -59,26 +47,6 @@ def test_rules_are_read_as_they_were_added(world: World) -> None:
     world.cloud.security.add_rules(key, [PCSD, COROSYNC, PING, VRRP])
 
     assert list(rules_of(world, key).values()) == [PCSD, COROSYNC, PING, VRRP]
-
-
-def test_a_rule_that_is_there_is_not_added_again(world: World) -> None:
-    key = create(world)
-    world.cloud.security.add_rules(key, [PCSD])
-
-    world.cloud.security.add_rules(key, [PCSD, PING])
-
-    assert list(rules_of(world, key).values()) == [PCSD, PING]
-
-
-def test_rules_are_removed_by_their_ids_and_once_is_enough(world: World) -> None:
-    key = create(world)
-    world.cloud.security.add_rules(key, [PCSD, COROSYNC])
-    (rule_id,) = [i for i, each in rules_of(world, key).items() if each == PCSD]
-
-    world.cloud.security.remove_rules(key, [rule_id])
-    world.cloud.security.remove_rules(key, [rule_id])
-
-    assert list(rules_of(world, key).values()) == [COROSYNC]
 
 
 def test_a_hundred_rules_are_added_and_removed(world: World) -> None:

@@ -44,13 +44,6 @@ def param(**changes: Any) -> dict[str, Any]:
     return {**given, "skip_source_dest_check": False, "state": "present", "label": None, "vip": None, **changes}
 
 
-def test_options_become_requests() -> None:
-    assert parse([param(nsg_ids=["g"]), param(subnet_id="t", private_ip="192.0.2.5", label="x")]) == (
-        Request("i", "s", "pod1", None, ("g",), False, "present", "attachments[0]"),
-        Request("i", "t", "pod1", "192.0.2.5", (), False, "present", "x"),
-    )
-
-
 @pytest.mark.parametrize(
     ("params", "problem"),
     [

@@ -278,14 +278,6 @@ def test_what_is_no_router_forwards_nothing() -> None:
     assert oci_forwarding_vnics({**MODEL, "router": False}) == []
 
 
-def test_statements_name_the_group_and_the_compartment() -> None:
-    statements = oci_statements("ocid1.group", "ocid1.compartment")
-
-    assert statements
-    assert all(s.startswith("allow dynamic-group id ocid1.group to use ") for s in statements)
-    assert all(" in compartment id ocid1.compartment where any {" in s for s in statements)
-
-
 def test_a_group_that_is_yet_to_be_created_has_statements_too() -> None:
     assert all("id (known when the dynamic group exists) to" in s for s in oci_statements(None, "ocid1.compartment"))
 

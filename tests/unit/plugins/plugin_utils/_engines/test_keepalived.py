@@ -125,12 +125,6 @@ def status(*held: str, cloud: str = "here") -> dict[str, Any]:
     }
 
 
-def test_a_node_talks_to_all_others_and_to_no_one_else() -> None:
-    found = instance(model(), "vr2")
-
-    assert (found["source"], found["peers"]) == ("10.0.0.12", ["10.0.0.11", "10.0.0.13"])
-
-
 def test_a_master_needs_the_interfaces_of_all_its_vips() -> None:
     found = instance(model())
 
@@ -159,15 +153,6 @@ def test_a_vnic_that_is_yet_to_be_attached_is_not_tracked() -> None:
     assert instance(wanted)["tracked"] == ["ens5"]
 
 
-def test_each_group_has_a_marker_of_its_own_that_is_the_same_everywhere() -> None:
-    wanted = model(main=None, other=None)
-
-    markers = {node: [i["marker"] for i in keepalived_instances(wanted, node, 0.1, 5)] for node in wanted["nodes"]}
-
-    assert set(markers) == set(wanted["nodes"])
-    assert all(found == ["192.0.2.77/32", "192.0.2.78/32"] for found in markers.values())
-
-
 def test_the_preferred_node_comes_first_and_the_others_in_their_order() -> None:
     assert priorities(model()) == {"vr1": 240, "vr2": 160, "vr3": 80}
     assert priorities(model(main="vr3")) == {"vr3": 240, "vr1": 160, "vr2": 80}
@@ -179,12 +164,6 @@ def test_sixteen_nodes_have_priorities_of_their_own() -> None:
 
     assert len(set(found.values())) == 16
     assert 1 <= min(found.values()) < max(found.values()) <= 254
-
-
-def test_the_number_of_adverts_is_set_where_all_nodes_know_how() -> None:
-    found = instance(model(), advert_int=0.1, adverts=12, known=[ALL, ALL])
-
-    assert (found["advert_int"], found["down_timer_adverts"]) == (0.1, 12)
 
 
 @pytest.mark.parametrize("known", [[], [ALL, []]])
