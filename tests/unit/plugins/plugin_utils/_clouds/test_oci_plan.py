@@ -25,6 +25,9 @@ from lab.cloud.testing import Running, running
 from lab.topology import Topology
 from tests.unit.roles.oci.cluster import DESTINATION, NAME, NODES, POD1, POD2, ROUTES, TABLE, WEB, Cluster
 
+# Each test builds a whole cluster in the cloud, with hundreds of calls.
+pytestmark = pytest.mark.integration
+
 GROUP_DESCRIPTION = "The nodes of the cluster vrouters"
 
 
