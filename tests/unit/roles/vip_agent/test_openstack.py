@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -12,6 +14,14 @@ from tests.unit.roles.vip_agent.network import NODES, VIP, Network, network
 
 ADDRESS = {"n1": "10.0.0.1", "n2": "10.0.0.2"}
 DROPPED = f"failure {VIP}: the network drops what eth0 sends from it"
+# Makes the kernel send ARP requests for the address of n1.
+ASKER = """
+import socket, time
+while True:
+    socket.socket(socket.AF_INET, socket.SOCK_DGRAM).sendto(b".", ("10.0.0.1", 9))
+    print(flush=True)
+    time.sleep(0.05)
+"""
 
 
 @pytest.fixture
@@ -46,8 +56,14 @@ def test_doctor_names_the_vip_that_the_port_may_not_send_from(net: Network) -> N
     assert DROPPED in done.stdout
 
 
-def test_doctor_blames_no_pair_if_nobody_answers_at_all(net: Network) -> None:
+def test_doctor_blames_no_pair_if_nobody_answers_although_a_neighbour_asks_for_this_node(net: Network) -> None:
     assert net.agent("n1", "start") == 0
     net.permit("n1", "192.0.2.1")
+    net.run("n2", "sh", "-c", "ip neighbour flush all; sysctl net.ipv4.neigh.eth0.retrans_time_ms=100")
 
-    assert DROPPED not in net.cloudvip("n1", "doctor").stdout
+    with subprocess.Popen(net.argv("n2", sys.executable, "-c", ASKER), stdout=subprocess.PIPE) as asker:
+        asker.stdout.readline()
+        said = net.cloudvip("n1", "doctor").stdout
+        asker.kill()
+
+    assert DROPPED not in said

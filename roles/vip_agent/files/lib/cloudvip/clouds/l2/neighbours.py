@@ -137,7 +137,8 @@ def answered(interface: str, mac: str, senders: Collection[str], neighbour: str,
                 _send(link, Question(interface, mac, neighbour, sender))
             while left and select.select([link], (), (), max(0.0, began + until - time.monotonic()))[0]:
                 data = link.recv(2048)
-                if parse_arp(data)[0] == neighbour:
+                # The neighbour's own requests arrive even if the network drops all that this node sends.
+                if parse_arp(data)[0] == neighbour and data[20:22] == struct.pack("!H", _REPLY):
                     left.discard(socket.inet_ntoa(data[38:42].ljust(4, b"\0")))
     return set(senders) - left
 
