@@ -18,9 +18,11 @@ settings.load_profile("seeded")
 
 # Tests of what Ansible loads by itself.
 ANSIBLE_LOADS = tuple(f"tests/unit/plugins/{kind}/" for kind in ("action", "callback", "filter", "lookup"))
-# A test that uses one of these takes seconds.
+# A test that uses one of these takes seconds, or needs a program that `make test` does not install.
+SLOW_PATHS = ("tests/collection/", "tests/unit/page/test_browser.py")
 SLOW_HELPERS = {
     "tests.unit.contract.tenancy",
+    "tests.unit.monitoring.promtool",
     "tests.unit.playing",
     "tests.unit.roles.firewall.hosts",
     "tests.unit.roles.vip_agent.network",
@@ -45,7 +47,7 @@ def pytest_itemcollected(item):
     if item.nodeid.startswith(ANSIBLE_LOADS) or "tests.unit.playing" in helpers(item.module):
         item.add_marker(pytest.mark.ansible)
     is_slow = SLOW_HELPERS & helpers(item.module) or SLOW_FIXTURES & set(item.fixturenames)
-    if is_slow or item.nodeid.startswith("tests/collection/"):
+    if is_slow or item.nodeid.startswith(SLOW_PATHS):
         item.add_marker(pytest.mark.integration)
 
 

@@ -39,13 +39,14 @@ ENVIRONMENT = {
     "ANSIBLE_NOCOLOR": "1",
     "ANSIBLE_PIPELINING": "1",
 }
-IMPORTED = (
-    "ansible.cli.playbook",
+# The interpreter imports an SDK only on request, because every fork takes longer with it.
+OCI_SDK = (
     "oci.core.compute_client",
     "oci.core.virtual_network_client",
     "oci.identity.identity_client",
-    "openstack.connection",
+    "ansible_collections.cloudvip.ha.plugins.module_utils._oci.session",
 )
+OPENSTACK_SDK = ("openstack.connection",)
 # Not those for variables: Ansible makes them ready only if nobody has looked for them yet.
 PLUGINS = (
     "action", "become", "cache", "callback", "connection", "filter", "inventory", "lookup", "shell", "strategy", "test",
@@ -71,7 +72,7 @@ sys.exit(server.recv(1)[0])
 
 
 @cache
-def interpreter() -> Path:
+def interpreter(*sdk: str) -> Path:
     """The program, for as long as this process is there. It runs what comes on its standard input."""
     lasting = ExitStack()
     atexit.register(lasting.close)
@@ -85,7 +86,7 @@ def interpreter() -> Path:
         listener.listen()
         number = listener.fileno()
         server = subprocess.Popen(
-            [sys.executable, __file__, str(number)],
+            [sys.executable, __file__, str(number), str(program), *sdk],
             env={**ENVIRONMENT, "ANSIBLE_HOME": str(directory)},
             stdin=subprocess.PIPE,
             pass_fds=[number],
@@ -149,10 +150,9 @@ def run(client: socket.socket) -> NoReturn:
     sys.exit()
 
 
-def prepare() -> None:
-    """Do what every program would begin with."""
-    for module in IMPORTED:
-        importlib.import_module(module)
+def prepare(program: str, *sdk: str) -> None:
+    """Import the modules that every play needs, and those of an SDK."""
+    importlib.import_module("ansible.cli.playbook")
     serialization.load_pem_private_key = UNPROVED
     # A play reads the options of all plugins, and once more what Ansible calls otherwise by now.
     loader = importlib.import_module("ansible.plugins.loader")
@@ -162,10 +162,16 @@ def prepare() -> None:
         list(getattr(loader, f"{kind}_loader").all(class_only=True))
     # One brings the others of the collection with it.
     loader.filter_loader.get("cloudvip.ha.vip_model")
-    # The same as what Ansible sends along with each module.
-    importlib.import_module("ansible_collections.cloudvip.ha.plugins.module_utils._oci.session")
+    for action in (ROOT / "plugins/action").glob("*.py"):
+        importlib.import_module(f"ansible_collections.cloudvip.ha.plugins.action.{action.stem}")
+    for module in sdk:
+        importlib.import_module(module)
+    if sdk:
+        # The modules of a cloud run with Ansible's own Python, whatever the inventory says.
+        sys.executable = program
 
 
 if __name__ == "__main__":
-    prepare()
+    prepare(*sys.argv[2:])
+    del sys.argv[2:]
     serve(socket.socket(fileno=int(sys.argv.pop())))

@@ -55,10 +55,12 @@ def script(folder: Path, playbook: Playbook, inventory: Inventory, *arguments: s
     return f"{root}from ansible.cli.playbook import main\n\nmain({command})\n"
 
 
-def play(folder: Path, playbook: Playbook, inventory: Inventory, *arguments: str, **variables: Any) -> Played:
-    """Run a playbook: see `script`."""
+def play(
+    folder: Path, playbook: Playbook, inventory: Inventory, *arguments: str, sdk: tuple[str, ...] = (), **variables: Any
+) -> Played:
+    """Run a playbook: see `script`. The modules in `sdk` are imported once, instead of by each of a cloud's modules."""
     done = subprocess.run(
-        [interpreter()],
+        [interpreter(*sdk)],
         input=script(folder, playbook, inventory, *arguments, **variables),
         env=ENVIRONMENT,
         cwd=ROOT,
