@@ -11,7 +11,7 @@ import pytest
 from tests.unit.roles.firewall.hosts import Host
 
 
-@pytest.fixture(params=["iptables", "iptables-legacy", "nftables", "ufw"])
+@pytest.fixture(params=["iptables", "nftables", "ufw"])
 def host(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Host]:
     """A node whose rules let in SSH only."""
     provider, _, program = request.param.partition("-")

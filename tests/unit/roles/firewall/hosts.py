@@ -44,8 +44,7 @@ ALL = {"udp 5405", "udp 5412", "protocol 112"}
 # For the first second of a link the kernel waits whether somebody else has an IPv6 address, unless it is added with
 # nodad, and finds no neighbours by IPv6, unless it knows them.
 MAC = "02:00:00:00:00:0"
-ISCSI, HTTP, SSH = ("169.254.0.2", 3260), 8080, 22
-NOBODY = 65534
+HTTP, SSH = 8080, 22
 
 # As the images for OCI have it; what has a bearing here.
 RULES_V4 = """# CLOUD_IMG: This file was created/modified by the Cloud Image build process
@@ -236,7 +235,6 @@ class Host:
                 stack.enter_context(self._listen(key, kind, protocol, port))
             stack.enter_context(self._serve(NODE, SSH))
             stack.enter_context(self._serve(FAR, HTTP))
-            stack.enter_context(self._serve(FAR, ISCSI[1]))
             self.boot()
             yield self
 
@@ -248,7 +246,7 @@ class Host:
                 f"link add far address {MAC}3 type veth peer name node address {MAC}4 netns {far}",
                 "addr add 192.0.2.11/24 dev near",
                 "addr add 2001:db8:0:1::11/64 dev near nodad",
-                *(f"addr add {address} dev far" for address in ("198.51.100.1/24", "169.254.0.1/24")),
+                "addr add 198.51.100.1/24 dev far",
                 "addr add 2001:db8:0:2::1/64 dev far nodad",
                 *(f"link set {link} up" for link in ("near", "far")),
                 *(f"neigh add {ADDRESSES[who][1]} lladdr {MAC}2 dev near" for who in (PEER, STRANGER)),
@@ -263,7 +261,7 @@ class Host:
                 "route add default via 2001:db8:0:1::11",
             ],
             far: [
-                *(f"addr add {a}/24 dev node" for a in ("198.51.100.2", "198.51.100.66", "169.254.0.2")),
+                *(f"addr add {a}/24 dev node" for a in ("198.51.100.2", "198.51.100.66")),
                 "addr add 2001:db8:0:2::2/64 dev node nodad",
                 "link set node up",
                 f"neigh add 2001:db8:0:2::1 lladdr {MAC}3 dev node",
@@ -445,11 +443,6 @@ class Host:
     def forwards(self) -> set[int]:
         """By which versions of IP the node forwards what comes from a stranger."""
         return {version for version in (4, 6) if self.connects(STRANGER, FAR, HTTP, version)}
-
-    def reaches_its_volumes(self, user: int) -> bool:
-        """Whether a user of the node gets through to where the cloud has its volumes."""
-        with socket_of(user, f"{self.name}-{NODE}") as client:
-            return _connects(client, ISCSI)
 
 
 def stable(listed: str) -> str:

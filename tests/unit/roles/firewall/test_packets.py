@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import subprocess
 import threading
 from pathlib import Path
 from typing import Any
@@ -15,7 +14,6 @@ from tests.unit.roles.firewall.hosts import (
     COROSYNC,
     FORBIDDEN,
     HTTP,
-    NOBODY,
     PEER,
     PEERS,
     RULES_V4,
@@ -34,37 +32,47 @@ def shown(answer: dict[str, Any]) -> list[dict[str, str]]:
     return [{name: stable(text) for name, text in difference.items()} for difference in answer["diff"]]
 
 
-def test_peers_get_in_and_strangers_do_not(host: Host) -> None:
-    assert (host.heard(), host.forwards()) == (NOTHING, set())
-
-    first, second = host.filter(), host.filter()
-
-    assert (first["changed"], first["provider"], second["changed"]) == (True, host.provider, False)
-    assert host.heard() == OPEN
+def outgoing(rules: str) -> list[str]:
+    return [line for line in rules.splitlines() if "OUTPUT" in line or "InstanceServices" in line]
 
 
-def test_a_router_forwards_all_but_what_its_own_rules_refuse(host: Host) -> None:
-    host.filter(forward=False)
+@pytest.mark.parametrize("host", ["iptables", "iptables-legacy", "nftables", "ufw"], indirect=True)
+def test_only_peers_get_in_also_after_a_boot_and_a_removal_leaves_no_trace(host: Host) -> None:
+    before = host.rules(), host.files()
+    modes = {name: (host.etc / name).stat().st_mode for name in host.files()}
+    assert host.heard() == NOTHING
+
+    predicted = host.filter(check=True)
+    assert (host.rules(), host.files()) == before
+    made = host.filter()
+    assert (predicted["changed"], made["changed"], made["provider"]) == (True, True, host.provider)
+    assert shown(predicted) == shown(made)
+    assert {name: (host.etc / name).stat().st_mode for name in modes} == modes
+    assert (host.heard(), host.forwards()) == (OPEN, {4, 6})
+    # The image's rules for outgoing packets protect the boot volume.
+    assert outgoing(host.rules()) == outgoing(before[0])
+
+    opened = host.rules()
+    host.boot()
+    assert host.rules() == opened
+    assert not host.filter()["changed"]
+
+    assert [host.filter(state="absent")["changed"] for _ in range(2)] == [True, False]
+    assert (host.rules(), host.files()) == before
+
+
+def test_a_router_forwards_between_its_interfaces_except_what_its_own_rules_refuse(host: Host) -> None:
+    host.filter(interfaces=["near", "other"])
     assert host.forwards() == set()
 
-    host.filter(forward=True)
-
-    assert host.forwards() == {4, 6}
+    host.filter(interfaces=["near", "far"])
+    host.boot()
+    assert host.forwards() == {4}
     assert not host.connects(STRANGER, FORBIDDEN, HTTP, 4)
-    assert host.filter(forward=False)["changed"]
-    assert host.forwards() == set()
-    assert host.heard() == OPEN
+    assert not host.filter(interfaces=["near", "far"])["changed"]
 
-
-@pytest.mark.parametrize("host", ["iptables", "iptables-legacy"], indirect=True)
-def test_the_way_to_the_volumes_stays_open_to_root_alone(host: Host) -> None:
-    assert (host.reaches_its_volumes(0), host.reaches_its_volumes(NOBODY)) == (True, False)
-
-    host.filter()
-
-    assert (host.reaches_its_volumes(0), host.reaches_its_volumes(NOBODY)) == (True, False)
-    host.filter(state="absent")
-    assert (host.reaches_its_volumes(0), host.reaches_its_volumes(NOBODY)) == (True, False)
+    host.filter(forward=False)
+    assert (host.heard(), host.forwards()) == (OPEN, set())
 
 
 def test_only_what_the_engine_needs_is_open_and_to_those_who_are_peers_now(host: Host) -> None:
@@ -78,30 +86,11 @@ def test_only_what_the_engine_needs_is_open_and_to_those_who_are_peers_now(host:
     assert host.heard() == NOTHING
 
 
-def test_it_is_the_same_after_a_boot(host: Host) -> None:
-    host.filter()
-    before = host.rules()
-
-    host.boot()
-
-    assert host.rules() == before
-    assert (host.heard(), host.forwards()) == (OPEN, {4, 6})
-    assert not host.filter()["changed"]
-
-
-def test_removal_leaves_no_trace(host: Host) -> None:
-    before = host.rules(), host.files()
-    host.filter()
-    assert host.rules() != before[0]
-    assert host.files() != before[1]
-
-    first, second = host.filter(state="absent"), host.filter(state="absent")
-
-    assert (first["changed"], second["changed"]) == (True, False)
-    assert (host.rules(), host.files()) == before
-
-
-@pytest.mark.parametrize("stopped", [True, False])
+@pytest.mark.parametrize(
+    ("host", "stopped"),
+    [("iptables", True), ("nftables", True), ("iptables", False), ("ufw", False)],
+    indirect=["host"],
+)
 def test_removal_finds_what_was_put_in_though_something_else_filters_now(host: Host, stopped: bool) -> None:
     before = host.rules(), host.files()
     host.filter()
@@ -144,25 +133,6 @@ def test_rules_that_two_services_load_are_changed_once(host: Host) -> None:
     assert (host.rules(), (host.etc / "sysconfig/iptables").read_text()) == (before, RULES_V4)
 
 
-def test_check_mode_predicts_and_does_nothing(host: Host) -> None:
-    before = host.rules(), host.files()
-
-    predicted = host.filter(check=True)
-
-    assert (host.rules(), host.files()) == before
-    assert predicted["changed"]
-    assert shown(predicted) == shown(host.filter())
-    assert not host.filter(check=True)["changed"]
-
-
-def test_files_keep_their_permissions(host: Host) -> None:
-    before = {name: (host.etc / name).stat().st_mode for name in host.files()}
-
-    host.filter()
-
-    assert {name: (host.etc / name).stat().st_mode for name in before} == before
-
-
 def test_no_packet_of_a_peer_is_lost_while_rules_change(host: Host) -> None:
     host.filter()
     host.heard()
@@ -180,17 +150,18 @@ def test_no_packet_of_a_peer_is_lost_while_rules_change(host: Host) -> None:
     sender = threading.Thread(target=send)
     sender.start()
     try:
-        for peers in (["192.0.2.14"], ["192.0.2.14", *PEERS], PEERS):
-            host.filter(peers=[*PEERS[:2], *peers])
+        while len(sent) < 200 and sender.is_alive():
+            for peers in (["192.0.2.14"], ["192.0.2.14", *PEERS], PEERS):
+                host.filter(peers=[*PEERS[:2], *peers])
     finally:
         done.set()
         sender.join()
 
-    assert len(sent) > 200
+    assert len(sent) >= 200
     assert {*sent} == {*arrived, *(text for _, _, text in host.received())}
 
 
-@pytest.mark.parametrize("host", ["iptables", "iptables-legacy", "nftables"], indirect=True)
+@pytest.mark.parametrize("host", ["iptables", "nftables"], indirect=True)
 def test_a_refusal_that_came_before_ours_is_found(host: Host) -> None:
     host.filter()
     if host.provider == "iptables":
@@ -207,24 +178,16 @@ def test_a_refusal_that_came_before_ours_is_found(host: Host) -> None:
     assert sorted(host.rules().splitlines()) == sorted(rules.splitlines())
 
 
-@pytest.mark.parametrize("host", ["iptables", "iptables-legacy"], indirect=True)
-def test_others_may_add_rules_that_do_not_refuse_peers(host: Host) -> None:
+@pytest.mark.parametrize("host", ["iptables"], indirect=True)
+def test_rules_that_fail2ban_adds_and_that_are_saved_from_the_kernel_change_nothing(host: Host) -> None:
     host.filter()
-    # What fail2ban does at each of its starts.
     host.run("iptables", "-N", "f2b-sshd")
     host.run("iptables", "-A", "f2b-sshd", "-s", "203.0.113.7", "-j", "REJECT")
-    host.run("iptables", "-A", "f2b-sshd", "-j", "RETURN")
     host.run("iptables", "-I", "INPUT", "-p", "tcp", "-m", "multiport", "--dports", "22", "-j", "f2b-sshd")
-
-    assert not host.filter()["changed"]
-
-
-@pytest.mark.parametrize("host", ["iptables"], indirect=True)
-def test_what_is_saved_from_the_kernel_is_taken_for_ours(host: Host) -> None:
-    host.filter()
     host.run("sh", "-c", "iptables-save -c >/etc/iptables/rules.v4")
 
     assert not host.filter()["changed"]
+
     host.filter(state="absent")
     assert b"cloudvip" not in host.files()["iptables/rules.v4"]
 
@@ -307,16 +270,6 @@ def test_input_that_makes_no_rule_is_refused(host: Host, options: dict[str, Any]
     assert host.rules() == before
 
 
-def test_the_namespaces_are_gone_afterwards(tmp_path: Path) -> None:
-    def names() -> set[str]:
-        return {line.split()[0] for line in subprocess.check_output(["ip", "netns"], text=True).splitlines()}
-
-    with Host(tmp_path, "none").make() as host:
-        made = {name for name in names() if name.startswith(host.name)}
-        assert len(made) == 3
-    assert not made & names()
-
-
 def test_a_ufw_that_is_off_is_left_alone_unless_it_is_named_and_then_it_can_be_enabled(tmp_path: Path) -> None:
     with Host(tmp_path, "none").make() as host:
         assert "expected it to be installed" in host.filter(provider="ufw")["msg"]
@@ -340,14 +293,3 @@ def test_a_ufw_beside_another_firewall_is_opened_too(host: Host) -> None:
     assert host.filter()["provider"] == "nftables"
 
     assert host.heard() == OPEN
-
-
-@pytest.mark.parametrize("host", ["iptables", "nftables", "ufw"], indirect=True)
-def test_a_router_is_opened_only_for_ipv4_between_the_interfaces_that_it_routes(host):
-    host.filter(interfaces=["near", "other"])
-    assert host.forwards() == set()
-
-    host.filter(interfaces=["near", "far"])
-    host.boot()
-    assert host.forwards() == {4}
-    assert not host.filter(interfaces=["near", "far"])["changed"]

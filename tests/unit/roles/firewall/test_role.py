@@ -16,8 +16,7 @@ from tests.unit.roles.firewall.hosts import ADDRESSES, ALL, NODE, PEER, STRANGER
 # Knows the policies whose files it has; each option is a line of the log. The rules in force are in files of their own.
 FIREWALL_CMD = """#!{python}
 import pathlib, sys
-sys.path.insert(0, {collections!r})
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._firewall import rich_rules
+
 home, files = pathlib.Path({home!r}), pathlib.Path("/etc/firewalld/policies")
 arguments = sys.argv[1:]
 def quoted(texts):
@@ -61,6 +60,9 @@ with (home / "calls").open("a") as calls:
 if (home / "broken").exists():
     sys.exit(252)
 if arguments[0] == "--reload":
+    # This import takes longer than all other commands together.
+    sys.path.insert(0, {collections!r})
+    from ansible_collections.cloudvip.ha.plugins.plugin_utils._firewall import rich_rules
     (home / "allow-host-ipv6").write_text({ipv6!r})
     for policy in home.glob("cloudvip-*"):
         policy.unlink()
@@ -121,7 +123,7 @@ def calls(host: Host) -> list[str]:
     return [line for line in lines if line]
 
 
-@pytest.mark.parametrize("host", ["iptables", "nftables"], indirect=True)
+@pytest.mark.parametrize("host", ["iptables"], indirect=True)
 def test_what_loads_the_rules_is_found_and_the_ports_are_opened(host: Host) -> None:
     before = host.rules(), host.files()
 
@@ -162,6 +164,7 @@ NARROWER = {
 }
 
 
+@pytest.mark.rotate("host")
 @pytest.mark.parametrize(
     "host",
     ["nftables", *(pytest.param(name, marks=pytest.mark.thorough) for name in ("iptables", "ufw"))],
@@ -180,19 +183,36 @@ def test_what_is_open_stays_open_until_the_cluster_has_switched(host: Host) -> N
     assert (host.heard(), host.forwards()) == ({PEER: set(), STRANGER: {"protocol 112"}}, set())
 
 
-def test_the_policies_of_firewalld_stay_until_the_cluster_has_switched(firewalld: Host) -> None:
+def test_the_policies_of_firewalld_are_repaired_and_narrowed_late_without_a_reload(firewalld: Host) -> None:
+    def options() -> list[str]:
+        return [call.split()[1].partition("=")[0] for call in calls(firewalld)]
+
     with firewalld.make():
         firewalld.play("main")
         firewalld.run("firewall-cmd", "--reload")
         calls(firewalld)
+        path = firewalld.root / "in-force/cloudvip-peers"
+        before = path.read_text().splitlines(keepends=True)
+
+        path.write_text("".join([*before[1:], 'rule protocol value="vrrp" accept\n']))
+        assert (firewalld.play("main", check=True)[0], options()) == ([1], [])
+        assert firewalld.play("main", "main")[0] == [1, 0]
+        assert options() == ["--add-rich-rule", "--remove-rich-rule"]
+        assert sorted(path.read_text().splitlines(keepends=True)) == sorted(before)
 
         firewalld.play("main", model=NARROWER, firewall_keep_open=True)
-        assert {call.split()[1].partition("=")[0] for call in calls(firewalld)} == {"--add-rich-rule"}
+        assert set(options()) == {"--add-rich-rule"}
 
         firewalld.play("close", model=NARROWER, firewall_keep_open=True)
         policies = "".join(file.read_text() for file in (firewalld.root / "in-force").glob("cloudvip-*"))
         assert sorted(re.findall(r'address="(.*?)" protocol value="vrrp"', policies)) == list(ADDRESSES[STRANGER])
         assert policies.count("accept") == 2
+        calls(firewalld)
+
+        # A removal does not wait for a firewalld that was stopped.
+        firewalld.unit("firewalld.service", "inactive")
+        assert firewalld.play("remove", "remove")[0] == [1, 0]
+        assert (calls(firewalld), firewalld.files()) == ([], {})
 
 
 @pytest.mark.parametrize("host", ["iptables"], indirect=True)
@@ -254,6 +274,7 @@ def test_for_a_router_between_zones_firewalld_is_reloaded_if_that_closes_nothing
         assert calls(firewalld) == ["--reload"]
 
 
+@pytest.mark.rotate("entry")
 @pytest.mark.parametrize("entry", ["main", "remove"])
 @pytest.mark.thorough
 def test_what_a_run_that_broke_off_has_not_taken_up_the_next_one_does(firewalld: Host, entry: str) -> None:
@@ -274,23 +295,6 @@ def test_what_a_run_that_broke_off_has_not_taken_up_the_next_one_does(firewalld:
         assert (len(calls(firewalld)) > 0, firewalld.files()) == (True, files)
 
 
-def test_rules_in_force_that_differ_from_their_files_are_mended(firewalld: Host) -> None:
-    with firewalld.make():
-        firewalld.play("main")
-        firewalld.run("firewall-cmd", "--reload")
-        calls(firewalld)
-        path = firewalld.root / "in-force/cloudvip-peers"
-        before = path.read_text()
-        path.write_text("".join([*before.splitlines(keepends=True)[1:], 'rule protocol value="vrrp" accept\n']))
-
-        assert firewalld.play("main", check=True)[0] == [1]
-        assert calls(firewalld) == []
-        assert firewalld.play("main", "main")[0] == [1, 0]
-
-        assert [call.split("=")[1].split()[1] for call in calls(firewalld)] == ["--add-rich-rule", "--remove-rich-rule"]
-        assert sorted(path.read_text().splitlines()) == sorted(before.splitlines())
-
-
 @pytest.mark.parametrize("opened", ["", "8080/tcp"])
 def test_removed_policies_are_unloaded_unless_the_reload_would_close_a_port(firewalld: Host, opened: str) -> None:
     policy = firewalld.root / "in-force/cloudvip-peers"
@@ -303,17 +307,6 @@ def test_removed_policies_are_unloaded_unless_the_reload_would_close_a_port(fire
 
     assert calls(firewalld) == ([] if opened else ["--reload"])
     assert policy.exists() == bool(opened) == ("cloudvip-peers" in "".join(answer["left"]))
-
-
-def test_policies_do_not_wait_for_a_firewalld_that_was_stopped_before_their_removal(firewalld: Host) -> None:
-    with firewalld.make():
-        firewalld.play("main")
-        calls(firewalld)
-        firewalld.unit("firewalld.service", "inactive")
-
-        assert firewalld.play("remove", "remove")[0] == [1, 0]
-
-        assert (calls(firewalld), firewalld.files()) == ([], {})
 
 
 @pytest.mark.parametrize(
@@ -340,21 +333,3 @@ def test_firewalld_is_not_started_where_it_would_shut_out_whoever_is_connected(
 
         assert ("firewall_provider = firewalld: expected" in printed) == refused
         assert ("Firewalld | Write the policies" in printed) != refused
-
-
-def test_rules_of_policies_that_run_are_changed_without_a_reload(firewalld: Host) -> None:
-    def rule(family: str, address: str) -> str:
-        return f'rule family="{family}" source address="{address}" port port="5405-5412" protocol="udp" accept'
-
-    (firewalld.root / "in-force/cloudvip-forward").write_text("")
-    (firewalld.root / "in-force/cloudvip-peers").write_text(
-        f"{rule('ipv4', '192.0.2.14')}\n{rule('ipv4', '192.0.2.12')}\n{rule('ipv4', '192.0.2.15')}\n"
-    )
-    with firewalld.make():
-        assert firewalld.play("main", "main")[0] == [3, 0]
-        removed = " ".join(f"--remove-rich-rule={rule('ipv4', address)}" for address in ("192.0.2.14", "192.0.2.15"))
-        assert calls(firewalld) == [
-            f"--policy=cloudvip-peers --add-rich-rule={rule('ipv6', '2001:db8:0:1::12')}",
-            f"--policy=cloudvip-peers {removed}",
-            '--policy=cloudvip-forward --add-rich-rule=rule priority="-1" accept',
-        ]

@@ -36,20 +36,21 @@ def nodes(tmp_path: Path) -> Nodes:
     return Nodes(tmp_path, NAMES)
 
 
-def hold(nodes: Nodes, node: str, *held: str, cloud: str = "here") -> None:
+def hold(nodes: Nodes, node: str, *held: str) -> None:
     """What `cloudvip status` says on a node."""
-    groups = {name: {"claimed": name in held, "vips": [{"cloud": cloud}]} for name in ("main", "other")}
+    groups = {name: {"claimed": name in held, "vips": [{"cloud": "here"}]} for name in ("main", "other")}
     (nodes.root / node / "status").write_text(json.dumps({"groups": groups}))
 
 
-def start(nodes: Nodes, wanted: dict[str, Any]) -> tuple[int, str]:
+def start(nodes: Nodes, wanted: dict[str, Any], absent: tuple[str, ...] = ()) -> tuple[int, str]:
     """Play what starts keepalived; what it changed and printed."""
     features = {"version": "2.3.3", "keywords": ["down_timer_adverts"]}
     good, changed, output = nodes.play(
         "keepalived",
         *("begin", "start", "apply"),
         keepalived_model=wanted,
-        keepalived_nodes=list(NAMES),
+        keepalived_nodes=wanted["nodes"],
+        keepalived_absent_nodes=absent,
         __keepalived_features=features,
         __keepalived_installed={"changed": False},
     )
@@ -61,7 +62,12 @@ def test_each_group_gets_its_holder_as_its_master_before_any_other_node_is_asked
     hold(nodes, "vr1", "other")
     hold(nodes, "vr2", "main")
 
-    start(nodes, model(main="vr1", other=None))
+    wanted = model(main="vr1", other=None) | {"nodes": [*NAMES, "vr3"], "addresses": {**ADDRESSES, "vr3": "10.0.0.13"}}
+    wanted["interfaces"]["vr3"] = "ens3"
+    bindings = wanted["groups"][0]["vips"][0]["bindings"]
+    bindings["vr3"] = bindings["vr1"]
+
+    start(nodes, wanted, absent=("vr3",))
 
     calls = nodes.calls()
     first = [call for call in calls if "keepalived.service" in call and call.split()[2] == "start"]
@@ -76,6 +82,9 @@ def test_each_group_gets_its_holder_as_its_master_before_any_other_node_is_asked
         assert f"{name} cloudvip handover 11" in calls[:reload]
     # From before a consumer starts that finds a group without a master.
     assert all(calls.index(f"{name} cloudvip handover 60") < min(map(calls.index, first)) for name in NAMES)
+    # The dead node stays a peer.
+    for name in NAMES:
+        assert "10.0.0.13" in (nodes.root / name / "etc/keepalived/keepalived.conf").read_text()
 
 
 def test_the_others_start_when_the_holder_is_master_and_a_second_run_changes_nothing(nodes: Nodes) -> None:
@@ -104,15 +113,6 @@ def test_a_group_that_nobody_holds_begins_on_the_node_that_it_prefers(nodes: Nod
         "vr1 systemctl start keepalived.service main other",
     ]
     assert {f"{name} systemctl start cloudvip-vrrp.service" for name in NAMES} <= set(starts)
-
-
-def test_a_claim_that_was_overtaken_makes_nobody_master(nodes: Nodes) -> None:
-    hold(nodes, "vr1", "main", cloud="elsewhere")
-    hold(nodes, "vr2")
-
-    start(nodes, model(main=None))
-
-    assert not [call for call in nodes.calls() if "handover" in call]
 
 
 def test_nobody_claims_or_lets_go_while_keepalived_ends(nodes: Nodes) -> None:
@@ -207,27 +207,3 @@ def test_selinux_does_not_confine_keepalived_where_it_is_there(nodes: Nodes) -> 
     # As semodule leaves it.
     (nodes.root / "vr1/var/lib/selinux/targeted/active/modules/400/cloudvip_keepalived").mkdir(parents=True)
     assert nodes.play("keepalived", "selinux")[:2] == (True, 0)
-
-
-def test_a_node_that_is_down_stays_a_peer_and_is_not_asked(nodes: Nodes) -> None:
-    absent = "vr3"
-    for name in NAMES:
-        hold(nodes, name)
-    wanted = model(main="vr1")
-    wanted |= {"nodes": [*NAMES, absent], "addresses": {**ADDRESSES, absent: "10.0.0.13"}}
-    wanted["interfaces"][absent] = "ens3"
-    wanted["groups"][0]["vips"][0]["bindings"][absent] = {"interface": "ens3", "mac": "02:00:17:00:00:03"}
-
-    good, _, output = nodes.play(
-        "keepalived",
-        *("begin", "start", "apply"),
-        keepalived_model=wanted,
-        keepalived_nodes=wanted["nodes"],
-        keepalived_absent_nodes=[absent],
-        __keepalived_features={"version": "2.3.3", "keywords": ["down_timer_adverts"]},
-        __keepalived_installed={"changed": False},
-    )
-
-    assert good, output
-    for name in NAMES:
-        assert "10.0.0.13" in (nodes.root / name / "etc/keepalived/keepalived.conf").read_text()

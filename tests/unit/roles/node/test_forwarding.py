@@ -72,40 +72,32 @@ def node(tmp_path: Path) -> Iterator[Node]:
         ns.delete(node.namespace)
 
 
-def test_what_the_file_says_is_put_in_force_whenever_it_is_not(node: Node) -> None:
-    wanted = [f"{FORWARD} = 1", f"{REDIRECT} = 0"]
+def test_the_settings_are_loaded_whenever_they_differ_and_stay_until_the_cluster_has_switched(node: Node) -> None:
+    def changes(*arguments: str, **options: Any) -> int:
+        played = node.play(*arguments, **options)
+        assert played.good, played.output
+        return played.changes
 
-    first = node.play()
-    assert first.good, first.output
-    assert node.sysctl(FORWARD, REDIRECT) == wanted
+    def settings() -> list[str]:
+        return node.sysctl("--values", FORWARD, REDIRECT)
 
-    again = node.play()
-    assert (again.good, again.changes) == (True, 0), again.output
+    assert (changes("--check"), settings()) == (2, ["0", "1"])
+    assert (changes(), settings()) == (2, ["1", "0"])
+    assert changes() == 0
 
-    # As after a run that wrote the file and came no further.
-    for setting in (f"{FORWARD}=0", f"{REDIRECT}=1"):
-        node.sysctl("--write", setting)
-        mended = node.play()
-        assert (mended.good, mended.changes) == (True, 1), mended.output
-        assert node.sysctl(FORWARD, REDIRECT) == wanted
+    # An interrupted run has written the file, and has not loaded it.
+    node.sysctl("--write", f"{REDIRECT}=1")
+    assert (changes("--check"), settings()) == (1, ["1", "1"])
+    assert (changes(), settings()) == (1, ["1", "0"])
 
+    keeping = "--extra-vars=node_keep_settings=true"
+    file, modules = node.directory / "zz-cloudvip.conf", node.directory / "modules.conf"
+    changes(keeping, router=False)
+    assert {f"{FORWARD} = 1", f"{REDIRECT} = 0"} <= set(file.read_text().splitlines())
+    assert modules.exists()
 
-def test_check_mode_says_what_would_be_loaded_and_loads_nothing(node: Node) -> None:
-    strict = [f"{FORWARD} = 0", f"{REDIRECT} = 1"]
-
-    predicted = node.play("--check")
-    assert (predicted.good, predicted.changes) == (True, 2), predicted.output
-    assert node.sysctl(FORWARD, REDIRECT) == strict
-
-    assert node.play().good
-    node.sysctl("--write", f"{FORWARD}=0", f"{REDIRECT}=1")
-    predicted = node.play("--check")
-    assert (predicted.good, predicted.changes) == (True, 1), predicted.output
-    assert node.sysctl(FORWARD, REDIRECT) == strict
-
-    assert node.play().good
-    predicted = node.play("--check")
-    assert (predicted.good, predicted.changes) == (True, 0), predicted.output
+    changes(keeping, router=False, entries="forwarding prune")
+    assert (FORWARD in file.read_text(), modules.exists()) == (False, False)
 
 
 def test_a_node_that_is_no_router_is_not_told_whether_to_forward(node: Node) -> None:
@@ -114,19 +106,6 @@ def test_a_node_that_is_no_router_is_not_told_whether_to_forward(node: Node) -> 
     assert played.good, played.output
     assert node.sysctl(FORWARD, "net.ipv4.conf.all.rp_filter") == [f"{FORWARD} = 0", "net.ipv4.conf.all.rp_filter = 2"]
     assert node.play(router=False).changes == 0
-
-
-def test_a_router_forwards_after_a_boot_until_the_cluster_has_switched(node: Node) -> None:
-    keeping = "--extra-vars=node_keep_settings=true"
-    file, modules = node.directory / "zz-cloudvip.conf", node.directory / "modules.conf"
-    assert node.play().good
-
-    assert node.play(keeping, router=False).good
-    assert {f"{FORWARD} = 1", f"{REDIRECT} = 0"} <= set(file.read_text().splitlines())
-    assert modules.exists()
-
-    assert node.play(keeping, router=False, entries="forwarding prune").good
-    assert (FORWARD in file.read_text(), modules.exists()) == (False, False)
 
 
 def test_a_router_sends_no_redirects_from_the_interfaces_that_it_has() -> None:

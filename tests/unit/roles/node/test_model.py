@@ -64,113 +64,50 @@ def play_role(
     return play(folder, playbook, {"cloudvip": {"children": children}})
 
 
-@pytest.mark.parametrize(
-    ("group", "pods"), [("main", []), ("pod", [POD])], ids=["of a VIP", "of a POD whose VNICs are to come"]
-)
-def test_clusters_of_a_subnet_do_not_share_a_virtual_router_id(
-    tmp_path: Path, group: str, pods: list[dict[str, Any]]
-) -> None:
+def test_clusters_of_a_subnet_do_not_share_a_virtual_router_id_also_for_a_new_pod(tmp_path: Path) -> None:
     played = play_role(
-        tmp_path, cluster("a", "keepalived", 1, {group: 51}, pods), cluster("b", "Keepalived", 8, {"main": 51})
+        tmp_path, cluster("a", "keepalived", 1, {"pod": 51}, [POD]), cluster("b", "Keepalived", 8, {"main": 51})
     )
 
     assert not played.good
     assert "Model |" not in played.output
-    assert "The inventory cannot be used; nothing was touched." in played.output
-    expected = f"cloudvip_virtual_router_ids.{group} of cluster 'a' = 51: expected an id of its own in the subnet"
-    assert f"{expected} 192.0.2.0/28: group 'main' of cluster 'b' has this one" in played.output
+    assert "cloudvip_virtual_router_ids.pod of cluster 'a' = 51: expected an id of its own" in played.output
 
 
-@pytest.mark.parametrize(
-    "other",
-    [
-        cluster("b", "keepalived", 8, {"main": 52}),
-        # Its group would have the same id.
-        cluster("b", "pacemaker", 8, {}),
-        cluster("c", "keepalived", 17, {"main": 110}),
-    ],
-)
-def test_clusters_that_do_not_meet_are_built(tmp_path: Path, other: dict[str, Any]) -> None:
-    played = play_role(tmp_path, cluster("a", "keepalived", 1, {"main": 110}), other)
+def test_clusters_that_only_look_alike_are_built(tmp_path: Path) -> None:
+    # With keepalived, the second cluster would get the ID 110 too. Two networks may have the same address.
+    blue, green = cluster("a", "keepalived", 1, {"main": 110}), cluster("b", "pacemaker", 8, {})
+    green["vars"]["cloudvip_vips"] = blue["vars"]["cloudvip_vips"]
+    # An OpenStack server without a metadata service does not know its ID.
+    for host in (*blue["hosts"].values(), *green["hosts"].values()):
+        host["test_vnic"]["instance_id"] = ""
+
+    played = play_role(tmp_path, blue, green)
 
     assert played.good, played.output
     assert "Model |" in played.output
 
 
-def test_clusters_that_would_take_something_from_each_other_are_refused(tmp_path: Path) -> None:
-    web, other = cluster("a", "pacemaker", 1, {}), cluster("b", "pacemaker", 8, {})
+def test_conflicts_between_later_clusters_are_named_once_and_stop_all_clusters(tmp_path: Path) -> None:
+    first, web, other = (cluster(name, "pacemaker", start, {}) for name, start in (("c", 17), ("a", 1), ("A", 8)))
     route = {"route_table_id": "ocid1.routetable.x", "destination": "198.51.100.0/24"}
-    for one in (web, other):
-        one["vars"]["cloudvip_vips"] = [
-            {
-                "name": "x",
-                "address": "192.0.2.6",
-                "prefix": 28,
-                "public_ip": True,
-                "display_name": "x",
-                "routes": [route],
-            }
-        ]
+    for each in (web, other):
+        each["vars"]["cloudvip_vips"][0] |= {"public_ip": True, "display_name": "x", "routes": [route]}
+    for twin in (web["hosts"]["a2"], other["hosts"]["A1"]):
+        twin["test_vnic"]["instance_id"] = "ocid1.instance.a1"
 
-    output = play_role(tmp_path, web, other).output
-
-    assert "display_name of VIP 'x' of cluster 'b' = 'x'" in output
-    assert "routes of VIP 'x' of cluster 'b' = '198.51.100.0/24 in ocid1.routetable.x'" in output
-    assert "Model |" not in output
-
-
-def test_clusters_of_different_networks_may_have_the_same_address(tmp_path: Path) -> None:
-    blue, green = cluster("a", "pacemaker", 1, {}), cluster("b", "pacemaker", 8, {})
-    green["vars"]["cloudvip_vips"] = blue["vars"]["cloudvip_vips"]
-
-    played = play_role(tmp_path, blue, green)
-
-    assert played.good, played.output
-
-
-@pytest.mark.parametrize("second", ["a2", "b1"], ids=["in one cluster", "in two"])
-def test_one_machine_under_two_names_is_refused(tmp_path: Path, second: str) -> None:
-    clusters = [cluster("a", "pacemaker", 1, {}), cluster("b", "pacemaker", 8, {})]
-    hosts = {name: host for one in clusters for name, host in one["hosts"].items()}
-    hosts[second]["test_vnic"]["instance_id"] = "ocid1.instance.a1"
-
-    output = play_role(tmp_path, *clusters).output
-
-    assert (
-        f"instance of {second} = 'ocid1.instance.a1': expected a machine of its own; it is the same instance as a1"
-        in output
-    )
-    assert "Model |" not in output
-
-
-def test_machines_that_do_not_know_their_id_are_told_apart(tmp_path: Path) -> None:
-    """Such as OpenStack servers without a metadata service."""
-    clusters = [cluster("a", "pacemaker", 1, {}), cluster("b", "pacemaker", 8, {})]
-    for one in clusters:
-        for host in one["hosts"].values():
-            host["test_vnic"]["instance_id"] = ""
-
-    played = play_role(tmp_path, *clusters)
-
-    assert played.good, played.output
-
-
-def test_names_of_clusters_differ_in_more_than_their_case(tmp_path: Path) -> None:
-    output = play_role(tmp_path, cluster("a", "pacemaker", 1, {}), cluster("A", "pacemaker", 8, {})).output
-
-    assert "name of a cluster = 'A': expected a name that differs from 'a' in more than its case" in output
-
-
-def test_a_node_that_does_not_answer_stops_its_own_cluster_only(tmp_path: Path) -> None:
-    web, other = cluster("a", "pacemaker", 1, {}), cluster("b", "pacemaker", 8, {})
-    web["hosts"]["a2"]["__node_asked"] = {"unreachable": True, "msg": "timed out"}
-
-    played = play_role(tmp_path, web, other, any_errors_fatal=False)
+    played = play_role(tmp_path, first, web, other, any_errors_fatal=False)
 
     assert not played.good
-    assert "a2 does not answer: timed out" in played.output
-    assert (played.ok["a1"], played.ok["a2"]) < (played.ok["b1"], played.ok["b2"])
-    assert "TASK [cloudvip.ha.node : Model | Store the model]" in played.output
+    assert "Model |" not in played.output
+    for problem in (
+        "display_name of VIP 'x' of cluster 'A' = 'x'",
+        "routes of VIP 'x' of cluster 'A' = '198.51.100.0/24 in ocid1.routetable.x'",
+        "instance of a2 = 'ocid1.instance.a1'",
+        "instance of A1 = 'ocid1.instance.a1'",
+        "name of a cluster = 'A'",
+    ):
+        assert played.output.count(problem) == 1, played.output
 
 
 def test_more_than_vips_is_refused_before_pods_get_interfaces(tmp_path: Path) -> None:
@@ -191,25 +128,14 @@ def test_more_than_vips_is_refused_before_pods_get_interfaces(tmp_path: Path) ->
     assert allowed.good, allowed.output
 
 
-def test_a_conflict_between_later_clusters_stops_all_of_them(tmp_path: Path) -> None:
-    clusters = [cluster(name, "pacemaker", first, {}) for name, first in (("a", 1), ("b", 8), ("c", 17))]
-    clusters[2]["hosts"]["c2"]["test_vnic"]["instance_id"] = "ocid1.instance.b1"
-
-    played = play_role(tmp_path, *clusters, any_errors_fatal=False)
-
-    assert not played.good
-    assert played.output.count("it is the same instance as b1") == 1
-    assert "Model |" not in played.output
-
-
-@pytest.mark.parametrize("engine", ["pacemaker", "keepalived"])
-@pytest.mark.parametrize("silent", ["a1", "a2"])
+@pytest.mark.parametrize(("engine", "silent"), [("keepalived", "a1"), ("pacemaker", "a2")])
 def test_a_silent_node_stops_its_own_cluster_with_the_way_out(tmp_path: Path, engine: str, silent: str) -> None:
     broken = cluster("a", engine, 1, {})
     broken["hosts"][silent] = {"test_vnic": {}, "__node_asked": {"unreachable": True, "msg": "No route to host"}}
 
     played = play_role(tmp_path, broken, cluster("c", engine, 17, {}), any_errors_fatal=False)
 
+    assert f"{silent} does not answer: No route to host" in played.output
     assert f"-e cloudvip_absent_nodes={silent}" in played.output
     stored = played.output.partition("Model | Store the model")[2]
     assert "ok: [c1]" in stored

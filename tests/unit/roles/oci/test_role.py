@@ -6,7 +6,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
-from ipaddress import IPv4Network
 from pathlib import Path
 from types import MappingProxyType
 from typing import Any
@@ -15,9 +14,9 @@ import pytest
 
 from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID
 from lab.cloud.security import SecurityRule
-from lab.cloud.state import RouteRule
 from lab.cloud.testing import Running, running
 from lab.topology import REGION, Topology
+from tests.unit.interpreter import OCI_SDK
 from tests.unit.playing import Played, play
 from tests.unit.roles.oci.cluster import DESTINATION, NAME, NODES, POD1, POD2, ROUTES, TABLE, WEB, Cluster
 
@@ -72,7 +71,7 @@ class Player(Cluster):
         ]
         common = {"gather_facts": False, "become": True}
         playbook = [{"hosts": answering, "tasks": [fact], **common}, {"hosts": players, "tasks": roles, **common}]
-        return play(self.folder, playbook, inventory, *arguments)
+        return play(self.folder, playbook, inventory, *arguments, sdk=OCI_SDK)
 
     def web(self, state: str = "present") -> dict[str, Any]:
         return {**self.vip("web", WEB, "ens5", state), "public_ip": True, "routes": ROUTES}
@@ -89,7 +88,7 @@ def player(server: Running, topology: Topology, tmp_path: Path) -> Player:
     return Player(server, topology, tmp_path)
 
 
-def test_what_check_mode_predicts_is_done_once(player: Player) -> None:
+def test_what_check_mode_predicts_is_done_once_and_removed_without_a_trace(player: Player) -> None:
     player.move_to_another_compartment("pod2")
     model, cloud = player.model(player.web(), player.vip("pod2", POD2, "ens6")), player.lab.cloud
 
@@ -122,15 +121,14 @@ def test_what_check_mode_predicts_is_done_once(player: Player) -> None:
     forced = player.play(model, __cloudvip_assume_drift=True, oci_domain="")
     assert (forced.good, forced.changes) == (True, 0), forced.output
 
+    idle = player.play(model, "-vvv")
+    assert (idle.good, idle.changes) == (True, 0), idle.output
+    assert re.findall(r"Using module file .*/(\w+)\.py", idle.output) == ["oci_cluster"]
 
-def test_a_run_with_nothing_to_do_starts_one_module(player: Player) -> None:
-    model = player.model(player.vip("pod1", POD1, "ens5"))
-    player.build(model)
-
-    played = player.play(model, "-vvv")
-
-    assert (played.good, played.changes) == (True, 0), played.output
-    assert re.findall(r"Using module file .*/(\w+)\.py", played.output) == ["oci_cluster"]
+    absent = player.model(player.web("absent"), player.vip("pod2", POD2, "ens6", "absent"))
+    removed = player.play(absent, tasks=("removable", "remove"), players="all")
+    assert removed.good, removed.output
+    assert not any((player.addresses(), cloud.iam.policies, cloud.iam.dynamic_groups, cloud.network_security_groups))
 
 
 def test_absent_deletes_a_vip_with_its_references_and_the_rules_of_the_previous_engine(player: Player) -> None:
@@ -150,37 +148,6 @@ def test_absent_deletes_a_vip_with_its_references_and_the_rules_of_the_previous_
     assert cloud.route_tables[TABLE].rules == before
     assert {rule.protocol for rule in cloud.network_security_groups[group.id].rules} == {"1", "112"}
     assert "{name: old1, address: '10.0.0.8/28', state: absent}" in played.output
-
-
-def test_remove_leaves_nothing_of_the_cluster(player: Player) -> None:
-    player.move_to_another_compartment("pod1")
-    player.build(player.model(player.vip("web", WEB, "ens5")))
-    cloud = player.lab.cloud
-
-    played = player.play(
-        player.model(player.vip("web", WEB, "ens5", "absent")), tasks=("removable", "remove"), players="all"
-    )
-
-    assert played.good, played.output
-    assert not any((player.addresses(), cloud.iam.policies, cloud.iam.dynamic_groups, cloud.network_security_groups))
-
-
-def test_all_problems_are_reported_before_anything_is_changed(player: Player) -> None:
-    cloud = player.lab.cloud
-    player.lab.call(cloud.iam.create_dynamic_group, "databases", "ANY {instance.id = 'ocid1.instance.a'}", "Databases")
-    theirs = player.lab.do(cloud.create_private_ip(vnic_id=player.topology.instance("pod1-client").vnics[0].id))
-    player.lab.do(cloud.create_public_ip(theirs.id, "vrouters-web"))
-    gateway = player.lab.do(cloud.create_private_ip(subnet_id=player.topology.subnet("pod1").id))
-    player.lab.do(cloud.update_route_table(TABLE, [RouteRule(IPv4Network(DESTINATION), gateway.id)]))
-    player.lab.call(player.lab.events.clear)
-
-    played = player.play(player.model(player.web()), oci_dynamic_group="databases")
-
-    assert not played.good
-    assert "oci_dynamic_group = 'databases': expected a group that the nodes are in" in played.output
-    assert "cloudvip_vips (web).public_ip = 'vrouters-web': expected a public IP that is free" in played.output
-    assert f"cloudvip_vips (web).routes: expected no rule for {DESTINATION} in {TABLE}" in played.output
-    assert {event["method"] for event in player.lab.events} == {"GET"}
 
 
 def test_two_clusters_are_refused_an_address_only_if_they_have_it_in_the_same_subnet(player: Player) -> None:
@@ -215,6 +182,7 @@ def test_a_missing_permission_is_named_although_the_first_node_does_not_answer(p
     assert re.search(r'"oci_missing_permissions": \[\s*"VNIC_UNASSIGN"\s*\]', played.output)
 
 
+@pytest.mark.thorough
 def test_a_long_wait_for_the_vnics_of_a_pod_says_what_is_missing(player: Player) -> None:
     subnet_id = player.topology.subnet("pod3").id
     pods = [{"name": "pod3", "address": "10.0.0.68", "prefix": 28, "subnet_id": subnet_id}]

@@ -120,6 +120,7 @@ def node(tmp_path: Path, python: Path) -> Node:
     return node
 
 
+@pytest.mark.thorough
 def test_it_is_installed_once_replaced_only_by_the_pinned_wheel_repaired_and_removed(node: Node) -> None:
     inputs = {
         "oci_cli_vnic_id": "ocid1.vnic.oc1.eu-frankfurt-1.aaaa",

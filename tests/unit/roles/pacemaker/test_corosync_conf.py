@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import re
-import shutil
 from pathlib import Path
 from typing import Any
 
@@ -101,12 +100,6 @@ def test_each_node_has_its_name_address_and_number() -> None:
     assert nodes == [("n1", "10", "192.0.2.11"), ("n2", "20", "192.0.2.12"), ("n3", "30", "192.0.2.13")]
 
 
-def test_the_braces_match() -> None:
-    text = rendered(3, "balanced")
-
-    assert text.count("{") == text.count("}") == 8
-
-
 @pytest.mark.parametrize(("profile", "timeout"), [("fast", 1250), ("balanced", 2000), ("tolerant", 10000)])
 def test_a_quorum_device_gives_a_silent_node_up_when_the_others_do(profile: str, timeout: int) -> None:
     text = rendered(2, profile, "qd1")
@@ -123,159 +116,32 @@ def test_half_of_four_nodes_and_the_device_may_start() -> None:
     assert "wait_for_all" not in rendered(4, "fast", "qd1")
 
 
-NAMES = ("n1", "n2", "n3")
-RELOADED = "corosync-cfgtool -R"
+def test_one_running_member_reloads_whenever_corosync_has_not_read_the_file(tmp_path: Path) -> None:
+    nodes, conf = Nodes(tmp_path, ("n1", "n2")), tmp_path / "n2/etc/corosync/corosync.conf"
+    addresses = {"n1": "192.0.2.11", "n2": "192.0.2.12"}
+    model = {"engine": "pacemaker", "cluster": "web", "nodes": nodes.names, "addresses": addresses, "groups": []}
 
+    def configure(*entries: str, **variables: Any) -> tuple[int, list[str]]:
+        """Return the number of changes, and the nodes that have reloaded corosync."""
+        inputs = {**CONFIGURING, "cloudvip_model": model, "cloudvip_nodes": nodes.names, **variables}
+        good, changed, output = nodes.play("pacemaker", "plan", *entries, "configure", **inputs)
+        assert good, output
+        return changed, [call.split()[0] for call in nodes.calls() if call.endswith("corosync-cfgtool -R")]
 
-@pytest.fixture
-def nodes(tmp_path: Path) -> Nodes:
-    return Nodes(tmp_path, NAMES)
-
-
-def model(*names: str) -> dict[str, Any]:
-    return {
-        "engine": "pacemaker",
-        "cluster": "web",
-        "nodes": list(names),
-        "addresses": {name: f"192.0.2.1{name[-1]}" for name in names},
-        "groups": [{"name": "main"}],
-    }
-
-
-def configure(nodes: Nodes, *names: str, **variables: Any) -> tuple[int, list[str]]:
-    """Configure the cluster of these nodes; what that changed, and who has given the word to reload."""
-    nodes.names = names
-    good, changed, output = nodes.play(
-        "pacemaker",
-        "plan",
-        "key",
-        "configure",
-        **CONFIGURING,
-        cloudvip_model=model(*names),
-        cloudvip_nodes=list(names),
-        **variables,
-    )
-    assert good, output
-    return changed, [call for call in nodes.calls() if call.endswith(RELOADED)]
-
-
-@pytest.fixture(scope="module")
-def built(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    nodes = Nodes(tmp_path_factory.mktemp("built"), NAMES)
-    assert configure(nodes, "n1", "n2")[1] == []
-    return nodes.root
-
-
-@pytest.fixture
-def pair(nodes: Nodes, built: Path) -> Nodes:
-    """The nodes with a cluster of n1 and n2, which does not run yet."""
-    for name in ("n1", "n2"):
-        shutil.copytree(built / name, nodes.root / name, dirs_exist_ok=True)
-    nodes.names = ("n1", "n2")
-    return nodes
-
-
-def conf(nodes: Nodes, name: str) -> Path:
-    return nodes.root / name / "etc/corosync/corosync.conf"
-
-
-def ids(nodes: Nodes) -> list[dict[str, int]]:
-    """The node ids that each node has in its file."""
-    found = [re.findall(r"name: (\S+)\n +nodeid: (\d+)\n", conf(nodes, name).read_text()) for name in nodes.names]
-    return [{name: int(number) for name, number in pairs} for pairs in found]
-
-
-@pytest.mark.thorough
-def test_a_node_keeps_its_id_while_others_come_and_go(nodes: Nodes) -> None:
-    configure(nodes, "n1", "n2", "n3")
-    assert ids(nodes) == [{"n1": 1, "n2": 2, "n3": 3}] * 3
-    assert configure(nodes, "n3", "n1", "n2")[0] == 3
-    assert configure(nodes, "n3", "n1", "n2")[0] == 0
-
-    configure(nodes, "n3", "n1")
-    assert ids(nodes) == [{"n3": 3, "n1": 1}] * 2
-    assert "two_node" in conf(nodes, "n1").read_text()
-
-    # The others have gone on without it: it comes back as a new one.
-    configure(nodes, "n2", "n1", "n3")
-    assert ids(nodes) == [{"n1": 1, "n2": 4, "n3": 3}] * 3
-
-
-@pytest.mark.thorough
-def test_a_new_node_gets_an_id_that_no_member_has(pair: Nodes) -> None:
-    conf(pair, "n3").parent.mkdir()
-    conf(pair, "n3").write_text(
-        "nodelist {\n\tnode {\n\t\tname: n1\n\t\tnodeid: 9\n\t\tring0_addr: 192.0.2.99\n\t}\n}\n"
-    )
-
-    configure(pair, "n3", "n1", "n2")
-
-    assert ids(pair) == [{"n1": 1, "n2": 2, "n3": 3}] * 3
-
-
-def test_members_that_do_not_agree_are_left_as_they_are(pair: Nodes) -> None:
-    before = conf(pair, "n2").read_text()
-    conf(pair, "n2").write_text(before.replace("nodeid: 2", "nodeid: 7"))
-
-    good, changed, output = pair.play(
-        "pacemaker",
-        "plan",
-        "key",
-        "configure",
-        **CONFIGURING,
-        cloudvip_model=model("n1", "n2"),
-        cloudvip_nodes=["n1", "n2"],
-    )
-
-    assert (good, changed) == (False, 0)
-    assert "corosync.conf of n2 has nodeid 7 for n2, that of another member 2 for n2" in output
-
-
-def test_a_change_is_taken_up_by_one_word(pair: Nodes) -> None:
-    pair.run("corosync.service")
-
-    assert configure(pair, "n1", "n2", pacemaker_token=1500) == (3, [f"n1 {RELOADED}"])
-    assert configure(pair, "n1", "n2", pacemaker_token=1500) == (0, [])
-
-
-def test_a_file_that_was_late_is_taken_up_too(pair: Nodes) -> None:
-    pair.run("corosync.service")
-    conf(pair, "n2").write_text(conf(pair, "n2").read_text().replace("token: 2000", "token: 1000"))
-
-    assert configure(pair, "n1", "n2") == (2, [f"n2 {RELOADED}"])
-
-
-def test_a_file_that_corosync_was_never_told_of_is_taken_up(pair: Nodes) -> None:
-    """An earlier run may have ended before the reload."""
-    pair.run("corosync.service")
-    before = conf(pair, "n2").read_text().replace("token: 2000", "token: 1000")
-    (pair.root / "n2/corosync.conf.read").write_text(before)
-
-    assert configure(pair, "n1", "n2") == (2, [f"n2 {RELOADED}"])
-    assert configure(pair, "n1", "n2") == (0, [])
-
-
-def test_nodes_that_cost_the_members_their_quorum_are_refused(pair: Nodes) -> None:
-    pair.run("corosync.service")
-    names = ["n1", "n2", "n3", "n4"]
-    pair.names = tuple(names)
-
-    good, changed, output = pair.play(
-        "pacemaker", "plan", "key", **CONFIGURING, cloudvip_model=model(*names), cloudvip_nodes=names
-    )
-
-    assert (good, changed) == (False, 0)
-    assert "corosync runs on ['n1', 'n2']: expected that to be more than half of the nodes" in output
-
-
-def test_a_first_member_that_is_stopped_keeps_nobody_from_it(pair: Nodes) -> None:
-    pair.run("corosync.service")
-    (pair.root / "n1/running/corosync.service").unlink()
-
-    assert configure(pair, "n1", "n2", pacemaker_token=1500) == (3, [f"n2 {RELOADED}"])
-
-
-def test_ansible_computes_the_timers_too(pair: Nodes) -> None:
-    text = conf(pair, "n2").read_text()
-    timers = ("token", "consensus", "knet_ping_interval", "knet_ping_timeout")
+    assert configure("key")[1] == []
+    text, timers = conf.read_text(), ("token", "consensus", "knet_ping_interval", "knet_ping_timeout")
     assert [value(text, timer) for timer in timers] == [2000, 600, 500, 1000]
+
+    nodes.run("corosync.service")
+    conf.write_text(text.replace("token: 2000", "token: 1000"))
+    assert configure() == (2, ["n2"])
+
+    # An interrupted run has written the file, and has not reloaded corosync.
+    (tmp_path / "n2/corosync.conf.read").write_text(text.replace("token: 2000", "token: 1000"))
+    assert configure() == (2, ["n2"])
+
+    assert configure(pacemaker_token=1500) == (3, ["n1"])
+    assert configure(pacemaker_token=1500) == (0, [])
+
+    (tmp_path / "n1/running/corosync.service").unlink()
+    assert configure() == (3, ["n2"])

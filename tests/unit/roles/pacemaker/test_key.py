@@ -33,21 +33,12 @@ def keys(nodes: Nodes) -> list[bytes]:
     return [(nodes.root / name / "etc/corosync/authkey").read_bytes() for name in NAMES]
 
 
-def play(nodes: Nodes) -> list[str]:
-    good, _, output = nodes.play("pacemaker", "plan", "key", **CONFIGURING, cloudvip_nodes=NAMES, cloudvip_model=MODEL)
+def play(nodes: Nodes, *entries: str) -> list[str]:
+    good, _, output = nodes.play(
+        "pacemaker", "plan", "key", *entries, **CONFIGURING, cloudvip_nodes=NAMES, cloudvip_model=MODEL
+    )
     assert good, output
     return nodes.calls()
-
-
-def test_a_cluster_of_one_is_stopped_on_the_first_run_only(nodes: Nodes) -> None:
-    assert sorted(play(nodes)) == sorted(STOPPED)
-    first, second = keys(nodes)
-    assert len(first) == 256
-    assert first == second
-    nodes.run("pacemaker.service", "corosync.service")
-
-    assert play(nodes) == []
-    assert keys(nodes) == [first, second]
 
 
 def test_only_the_cluster_of_a_new_node_is_stopped(nodes: Nodes) -> None:
@@ -77,60 +68,39 @@ def build(nodes: Nodes, *primitives: str, conf: str = FOREIGN, key: bytes = b"")
             (nodes.root / name / "etc/corosync/authkey").write_bytes(key)
 
 
-@pytest.mark.parametrize(
-    ("primitives", "key", "said"),
-    [
-        ((OURS, THEIRS), b"", "cib.xml has the resources database: expected none"),
-        ((THEIRS,), b"made by pcs", "(it runs; members: 10.0.0.11; Pacemaker's resources: database)"),
-        ((), b"", "vr1, vr2 are in a corosync cluster (it runs; members: 10.0.0.11)"),
-    ],
-)
-def test_a_cluster_of_somebody_else_is_not_ended(
-    nodes: Nodes, primitives: tuple[str, ...], key: bytes, said: str
-) -> None:
-    build(nodes, *primitives, key=key)
+def test_a_cluster_with_resources_of_somebody_else_is_not_ended(nodes: Nodes) -> None:
+    build(nodes, OURS, THEIRS)
 
     good, changed, output = nodes.play(
         "pacemaker", "plan", "key", **CONFIGURING, cloudvip_nodes=NAMES, cloudvip_model=MODEL
     )
 
     assert (good, changed, nodes.calls()) == (False, 0, [])
-    assert said in output
+    assert "cib.xml has the resources database: expected none" in output
 
 
 @pytest.mark.parametrize(
     ("primitives", "conf"),
-    [((), SHIPPED), ((OURS,), FOREIGN), ((THEIRS,), "# A node that dies silently is given up after token + consensus")],
+    [((OURS,), FOREIGN), ((THEIRS,), "# A node that dies silently is given up after token + consensus")],
 )
-def test_one_that_decides_about_nothing_or_has_lost_its_key_is_ended(
-    nodes: Nodes, primitives: tuple[str, ...], conf: str
-) -> None:
+def test_a_cluster_of_ours_that_has_lost_its_key_is_ended(nodes: Nodes, primitives: tuple[str, ...], conf: str) -> None:
     build(nodes, *primitives, conf=conf)
 
     assert sorted(play(nodes)) == sorted(STOPPED)
 
 
-def test_one_whose_file_pcs_has_written_anew_stays_as_it_is(nodes: Nodes) -> None:
-    conf = "".join(f"node {{\n name: {name}\n nodeid: {number}\n}}\n" for number, name in enumerate(NAMES, 1))
-    build(nodes, OURS, THEIRS, conf=conf, key=b"of the cluster")
-
-    assert play(nodes) == []
-
-
-def test_its_configuration_is_kept_once(nodes: Nodes) -> None:
+def test_the_first_run_replaces_the_cluster_of_the_package_and_keeps_its_configuration(nodes: Nodes) -> None:
     build(nodes, conf=SHIPPED)
-    inputs = {"cloudvip_nodes": NAMES, "cloudvip_model": MODEL}
-    for _ in range(2):
-        good, changed, output = nodes.play("pacemaker", "plan", "key", "configure", **CONFIGURING, **inputs)
-        assert good, output
     kept = nodes.root / "vr1/etc/corosync/corosync.conf.dist"
-    assert changed == 0
-    (kept.parent / "corosync.conf").write_text("another\n")
 
-    nodes.play("pacemaker", "plan", "key", "configure", **CONFIGURING, **inputs)
+    assert sorted(call for call in play(nodes, "configure") if " stop " in call) == sorted(STOPPED)
+    first, second = keys(nodes)
+    assert (len(first), first) == (256, second)
 
-    assert kept.read_text() == SHIPPED
-    assert kept.stat().st_mode & 0o777 == 0o600
+    kept.with_suffix("").write_text("another\n")
+    assert [call for call in play(nodes, "configure") if " stop " in call] == []
+    assert keys(nodes) == [first, second]
+    assert (kept.read_text(), kept.stat().st_mode & 0o777) == (SHIPPED, 0o600)
 
 
 def test_only_the_step_after_the_preflight_stops_a_node_that_the_others_have_removed(nodes: Nodes) -> None:

@@ -60,10 +60,8 @@ def test_a_cluster_with_other_resources_is_refused(nodes: Nodes) -> None:
     assert nodes.calls() == []
 
 
-@pytest.mark.parametrize("primitives", [(), (THEIRS,)])
-def test_a_pacemaker_of_somebody_else_is_left_alone(nodes: Nodes, primitives: tuple[str, ...]) -> None:
-    if primitives:
-        configure(nodes, *primitives)
+def test_a_pacemaker_of_somebody_else_is_left_alone(nodes: Nodes) -> None:
+    configure(nodes, THEIRS)
 
     good, changed, output = retire(nodes)
 

@@ -72,13 +72,7 @@ def test_every_node_gets_the_password_and_may_command_the_others(nodes: Nodes) -
     good, changed, output = prepare(nodes)
     assert (good, changed, hashes(nodes)) == (True, 0, before), output
 
-
-def test_another_password_replaces_the_first(nodes: Nodes) -> None:
-    prepare(nodes)
-    before = hashes(nodes)
-
     good, changed, output = prepare(nodes, "another")
-
     assert (good, changed) == (True, len(NAMES)), output
     assert not set(before) & set(hashes(nodes))
 
