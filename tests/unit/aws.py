@@ -10,7 +10,6 @@ from dataclasses import replace
 from ipaddress import IPv4Network
 
 import botocore.loaders
-import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._aws.session import Aws
 
 from lab import topology
@@ -92,21 +91,11 @@ def serving(account):
         thread.join()
 
 
-@pytest.fixture(scope="module")
-def served_account(aws_account):
-    return aws_account
-
-
-@pytest.fixture
-def account(served_account, monkeypatch):
-    return emptied(served_account, monkeypatch)
-
-
-def emptied(served_account, monkeypatch):
+def emptied(account, monkeypatch):
     for name in ("AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_EC2", "AWS_ENDPOINT_URL_IAM", "HTTPS_PROXY", "https_proxy"):
         monkeypatch.delenv(name, raising=False)
     monkeypatch.setattr("botocore.session.create_loader", _LOADER)
-    served_account.ec2.reset(History(furnish(SHAPE)))
-    served_account.faults.clear()
-    served_account.events.clear()
-    return served_account
+    account.ec2.reset(History(furnish(SHAPE)))
+    account.faults.clear()
+    account.events.clear()
+    return account

@@ -43,11 +43,19 @@ def keys(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 
 @pytest.fixture(scope="session")
 def aws_account(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Account]:
-    """Made once; tests use `account` of tests/unit/aws.py."""
+    """Made once; tests use `account`."""
     from tests.unit.aws import Account, serving
 
     with serving(Account(tmp_path_factory.mktemp("aws"))) as account:
         yield account
+
+
+@pytest.fixture
+def account(aws_account: Account, monkeypatch: pytest.MonkeyPatch) -> Account:
+    """The lab's EC2, with only the objects of its topology."""
+    from tests.unit.aws import emptied
+
+    return emptied(aws_account, monkeypatch)
 
 
 @pytest.fixture(scope="session")

@@ -10,7 +10,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
 from lab import topology
 from lab.aws import addresses, iam, instances
 from lab.aws.account import OWNER, VPC, History, furnish, stable_id
-from tests.unit.aws import CLIENT, PRIVATE_TABLE, SHAPE, SUBNET, emptied
+from tests.unit.aws import CLIENT, PRIVATE_TABLE, SHAPE, SUBNET
 from tests.unit.contract.tenancy import MACHINES, Tenancy, Thing
 
 KINDS = CLOUDS["aws"].kinds
@@ -296,4 +296,4 @@ class Aws(Tenancy):
 
 
 def tenancy(request):
-    yield Aws(emptied(request.getfixturevalue("aws_account"), request.getfixturevalue("monkeypatch")))
+    yield Aws(request.getfixturevalue("account"))

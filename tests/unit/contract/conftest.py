@@ -5,9 +5,23 @@ import importlib
 
 import pytest
 
+from tests.unit.contract.sweep import sweep
+
 
 @pytest.fixture
 def cloud(request):
     for tenancy in importlib.import_module(f"tests.unit.contract.{request.param}").tenancy(request):
         tenancy.memory = {}
         yield tenancy
+
+
+@pytest.fixture(params=[pytest.param(8, marks=pytest.mark.thorough), pytest.param(None, marks=pytest.mark.long)])
+def swept(request, record_property):
+    """Run the sweep of responses: all cases, or a few that the seed of the rotation draws."""
+
+    def run(subject, stage):
+        result = sweep(subject, stage, request.param, request.config.getoption("--rotation") or 0)
+        record_property("sweep", str(result))
+        assert not result.failures, str(result)
+
+    return run

@@ -4,6 +4,7 @@
 from dataclasses import asdict, replace
 from ipaddress import IPv4Network
 
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci import session
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.pods import oci_new_addresses, oci_new_vnics
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.preview import succeeded
 
@@ -13,6 +14,7 @@ from lab.cloud.records import now
 from lab.cloud.security import NetworkSecurityGroup, SecurityRule
 from lab.cloud.state import RouteRule
 from lab.cloud.testing import running
+from tests.unit.contract.sweep import instant_patience
 from tests.unit.contract.tenancy import MACHINES, Tenancy, Thing
 from tests.unit.plugins.plugin_utils._clouds.running import run_module
 
@@ -280,5 +282,9 @@ class Oci(Tenancy):
 
 
 def tenancy(request):
+    monkeypatch = request.getfixturevalue("monkeypatch")
+    # The emulator finishes its work after a number of reads, so a pause between them would only waste time.
+    monkeypatch.setattr(session, "Patience", instant_patience)
+    monkeypatch.setattr("oci._vendor.requests.sessions.get_environ_proxies", lambda *_args, **_options: {})
     with running(SHAPE, request.getfixturevalue("keys")) as lab:
         yield Oci(lab)

@@ -2,8 +2,12 @@
 """A project in a real Neutron."""
 
 import copy
+import uuid
 from functools import cache
 
+import yaml
+
+from lab.openstack import clouds
 from lab.openstack.instances import launch
 from tests.unit.contract import tenancy as contract
 from tests.unit.contract.tenancy import MACHINES, Thing
@@ -44,6 +48,16 @@ class Project(contract.Tenancy):
 
     def change(self, port_id, **attributes):
         self.call("PUT", f"ports/{port_id}", port=attributes)
+
+    def restrict(self, rules, directory):
+        """Give the controller a new application credential with these access rules."""
+        entry = yaml.safe_load(self.plane.clouds.read_text())["clouds"]["controller"]
+        url, file = entry["auth"]["auth_url"], directory / "clouds.yaml"
+        user = clouds.connect(clouds.password(url.removesuffix("/v3"), "controller", "controller", clouds.PROJECT))
+        made = user.identity.create_application_credential(user.current_user_id, uuid.uuid4().hex, access_rules=rules)
+        auth = {"auth_url": url, "application_credential_id": made.id, "application_credential_secret": made.secret}
+        file.write_text(yaml.safe_dump({"clouds": {"controller": {**entry, "auth": auth}}}))
+        self.connection = {**self.connection, "config_file": str(file)}
 
     def fact(self, machine):
         port = self.machines[machine]

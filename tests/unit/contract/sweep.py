@@ -138,8 +138,8 @@ class Result(NamedTuple):
         return "\n".join([counts, *self.failures])
 
 
-def sweep(subject, stage, picks=None):
-    """Try every omission in one of STAGES, or `picks` of them that a fixed seed draws, and return the Result."""
+def sweep(subject, stage, picks, seed):
+    """Try every omission in one of STAGES, or `picks` of them that the seed draws, and return the Result."""
     if stage != "first run":
         subject.play("first run")
     trial = _Trial(subject, stage)
@@ -148,7 +148,7 @@ def sweep(subject, stage, picks=None):
     if pattern := os.environ.get("CLOUDVIP_SWEEP"):
         cases = [case for case in cases if re.search(pattern, str(case))]
     elif picks:
-        cases = random.Random(stage).sample(cases, picks)
+        cases = random.Random(seed).sample(cases, min(picks, len(cases)))
     result = Result([], [], [])
     for case in cases:
         try:

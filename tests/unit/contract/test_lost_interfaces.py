@@ -92,6 +92,7 @@ def plain_site(cloud):
     )
 
 
+@pytest.mark.rotate("lost")
 @pytest.mark.parametrize(
     ("cloud", "lost"),
     # Only in OpenStack does a run see the VIPs of a subnet that all nodes have left.

@@ -12,15 +12,25 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import Refus
 from tests.unit.contract.tenancy import MACHINES, Site
 
 NAMES = [name for name, record in CLOUDS.items() if record.kinds]
-each_cloud = pytest.mark.parametrize("cloud", NAMES, indirect=True)
-# The real Neutron takes four times as long as the emulated clouds, so CI asks it only where a fault would harm others.
-each_quick_cloud = pytest.mark.parametrize(
-    "cloud",
-    [pytest.param(name, marks=pytest.mark.thorough if name == "openstack" else ()) for name in NAMES],
-    indirect=True,
-)
+thorough = pytest.mark.thorough
+# The real Neutron takes four times as long as the emulated clouds, so most tests ask it in turns.
+IN_TURNS = (thorough, pytest.mark.rotate(pool="neutron", keep=2))
+
+
+def each_cloud(neutron=IN_TURNS):
+    """Run a test in every cloud. `neutron` has the marks of the case for OpenStack."""
+    cases = [pytest.param(name, marks=neutron if name == "openstack" else ()) for name in NAMES]
+    return pytest.mark.parametrize("cloud", cases, indirect=True)
+
+
 each_kind = pytest.mark.parametrize(
-    ("cloud", "kind"), [(name, kind) for name in NAMES for kind in CLOUDS[name].kinds], indirect=["cloud"]
+    ("cloud", "kind"),
+    [
+        pytest.param(name, kind, marks=thorough if name == "openstack" else ())
+        for name in NAMES
+        for kind in CLOUDS[name].kinds
+    ],
+    indirect=["cloud"],
 )
 
 
@@ -67,8 +77,9 @@ def assert_refused(cloud, playbook, *words):
     assert cloud.snapshot() == before
 
 
-@each_cloud
-def test_what_is_made_is_of_a_listed_kind_and_goes_with_the_cluster(cloud):
+@each_cloud(neutron=())
+def test_what_is_made_is_of_a_listed_kind_and_goes_with_the_cluster_and_a_neighbour_is_not_touched(cloud):
+    neighbour, _, _ = built(cloud, name="web2", machines=MACHINES[2:4], first=60)
     site, before = Site.full(cloud), cloud.snapshot()
     assert site.run(check=True).changes
     assert cloud.snapshot() == before
@@ -85,9 +96,10 @@ def test_what_is_made_is_of_a_listed_kind_and_goes_with_the_cluster(cloud):
 
     assert site.teardown().said == ""
     assert cloud.snapshot() == before
+    assert neighbour.run().changes == []
 
 
-@each_cloud
+@each_cloud(neutron=thorough)
 def test_what_is_brought_is_used_and_given_back(cloud):
     site = Site.full(cloud)
     brought = cloud.bring(site)
@@ -106,7 +118,7 @@ def test_what_is_brought_is_used_and_given_back(cloud):
     assert cloud.snapshot() == before
 
 
-@each_quick_cloud
+@each_cloud()
 def test_a_run_that_finds_the_tags_removed_names_the_objects_that_a_teardown_will_leave(cloud):
     site, before, _ = built(cloud)
     cloud.untag()
@@ -125,7 +137,7 @@ def test_a_run_that_finds_the_tags_removed_names_the_objects_that_a_teardown_wil
         assert any(word in note for word in key.split() if re.search(r"\d", word)), (key, note)
 
 
-@each_quick_cloud
+@each_cloud()
 def test_what_is_renamed_is_found_by_its_mark(cloud):
     site, before, ours = built(cloud)
     public = assert_served(site)
@@ -145,7 +157,8 @@ def test_what_is_renamed_is_found_by_its_mark(cloud):
     assert cloud.snapshot() == before
 
 
-@each_quick_cloud
+@thorough
+@each_cloud()
 def test_what_a_colleague_deletes_is_reported_and_made_again_and_does_not_hold_up_a_teardown(cloud):
     site, before, _ = built(cloud)
 
@@ -188,7 +201,7 @@ def test_what_serves_a_stranger_is_left_alone_and_named(cloud, kind):
     assert any(word in said for word in key.split() if re.search(r"\d", word)), said
 
 
-@each_cloud
+@each_cloud(neutron=())
 def test_a_namesake_is_refused_while_one_of_the_machines_exists(cloud):
     built(cloud)
     namesake = Site.full(cloud, machines=MACHINES[2:4], first=60)
@@ -204,7 +217,7 @@ def test_a_namesake_is_refused_while_one_of_the_machines_exists(cloud):
     assert_refused(cloud, namesake.run, "same name", living)
 
 
-@each_cloud
+@each_cloud()
 def test_a_namesake_is_refused_also_without_a_security_group(cloud):
     site = Site.full(cloud)
     namesake = Site.full(cloud, machines=MACHINES[2:4], first=60)
@@ -215,7 +228,7 @@ def test_a_namesake_is_refused_also_without_a_security_group(cloud):
     assert_refused(cloud, namesake.teardown, "same name")
 
 
-@each_quick_cloud
+@each_cloud()
 def test_a_cluster_whose_machines_were_all_lost_gets_its_addresses_back(cloud):
     site, before, _ = built(cloud)
     public = assert_served(site)
@@ -231,7 +244,8 @@ def test_a_cluster_whose_machines_were_all_lost_gets_its_addresses_back(cloud):
     assert {key: thing for key, thing in cloud.snapshot().items() if thing.kind and before.get(key) != thing} == {}
 
 
-@each_quick_cloud
+@thorough
+@each_cloud()
 def test_a_member_that_exists_leaves_only_when_a_person_says_so(cloud):
     site, before, _ = built(cloud, machines=MACHINES[:4])
     cloud.stop(site.nodes.pop("n4"))
@@ -257,7 +271,7 @@ def test_a_member_that_exists_leaves_only_when_a_person_says_so(cloud):
     assert {key: thing for key, thing in cloud.snapshot().items() if thing.kind and before.get(key) != thing} == {}
 
 
-@each_quick_cloud
+@each_cloud()
 def test_a_vip_goes_when_a_person_says_so_and_a_route_with_its_line(cloud):
     site, before, _ = built(cloud)
     (public,) = assert_served(site).values()
@@ -282,14 +296,3 @@ def test_a_vip_goes_when_a_person_says_so_and_a_route_with_its_line(cloud):
     site.vips = lines
     site.teardown()
     assert cloud.snapshot() == before
-
-
-@each_cloud
-def test_a_neighbour_is_not_touched(cloud):
-    neighbour, _, _ = built(cloud, name="web2", machines=MACHINES[2:4], first=60)
-    site, before, _ = built(cloud)
-
-    site.teardown()
-
-    assert cloud.snapshot() == before
-    assert neighbour.run().changes == []

@@ -3,23 +3,22 @@
 
 import random
 import re
-import uuid
 from collections.abc import Callable
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from typing import NamedTuple
 
 import pytest
-import yaml
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 
 from lab import permissions
 from lab.cloud.names import FURTHER_COMPARTMENT_ID, FURTHER_DOMAIN, USER_ID
-from lab.openstack import clouds
 from tests.unit.contract.oci import APP
 from tests.unit.contract.tenancy import MACHINES, Site
 
 TABLES = {"oci": permissions.OCI, "aws": permissions.AWS, "openstack": permissions.OPENSTACK}
+# Each single permission costs a run and a teardown, so a test takes away only this fraction of them.
+PARTS = 10
 
 
 def grant(cloud, granted, directory):
@@ -29,19 +28,8 @@ def grant(cloud, granted, directory):
     elif cloud.name == "aws":
         cloud.now.granted = granted
     else:
-        cloud.connection = {**cloud.connection, "config_file": credential(cloud.plane, granted, directory)}
-
-
-def credential(plane, granted, directory):
-    """Return a clouds.yaml in which the controller has a new application credential with these access rules."""
-    entry = yaml.safe_load(plane.clouds.read_text())["clouds"]["controller"]
-    url = entry["auth"]["auth_url"]
-    user = clouds.connect(clouds.password(url.removesuffix("/v3"), "controller", "controller", clouds.PROJECT))
-    rules = [dict(zip(("service", "method", "path"), permissions.access_rule(each), strict=True)) for each in granted]
-    made = user.identity.create_application_credential(user.current_user_id, name=uuid.uuid4().hex, access_rules=rules)
-    auth = {"auth_url": url, "application_credential_id": made.id, "application_credential_secret": made.secret}
-    (directory / "clouds.yaml").write_text(yaml.safe_dump({"clouds": {"controller": {**entry, "auth": auth}}}))
-    return str(directory / "clouds.yaml")
+        keys = ("service", "method", "path")
+        cloud.restrict([dict(zip(keys, permissions.access_rule(each), strict=True)) for each in granted], directory)
 
 
 def small(cloud, *, iam=False, security=False, **vip):
@@ -160,8 +148,8 @@ REMOVALS = [(name, case, each) for name, case in SCENARIOS for each in TABLES[na
 
 
 def picked(cases):
-    """Return the cases as parameters. CI runs one of each cloud, drawn by a fixed seed."""
-    picks = [random.Random(name).choice([case for case in cases if case[0] == name]) for name in TABLES]
+    """Return the cases as parameters. CI runs one of each emulated cloud, drawn by a fixed seed."""
+    picks = [random.Random(name).choice([case for case in cases if case[0] == name]) for name in ("oci", "aws")]
     return [pytest.param(*case, marks=() if case in picks else pytest.mark.thorough) for case in cases]
 
 
@@ -181,6 +169,7 @@ def test_every_case_has_a_scenario_or_a_reason_for_none():
     assert {(name, case) for name, table in TABLES.items() for case in table} == {*SCENARIOS, *WITHOUT_SCENARIO}
 
 
+@pytest.mark.rotate("case", keep=2)
 @pytest.mark.parametrize(("cloud", "case"), picked(SCENARIOS), indirect=["cloud"])
 def test_the_permissions_of_a_case_are_enough(cloud, case, tmp_path):
     grant(cloud, needed(cloud.name, case), tmp_path)
@@ -188,6 +177,7 @@ def test_the_permissions_of_a_case_are_enough(cloud, case, tmp_path):
     SCENARIOS[cloud.name, case].play(cloud)
 
 
+@pytest.mark.rotate("case", "permission")
 @pytest.mark.parametrize(("cloud", "case", "permission"), picked(REMOVALS), indirect=["cloud"])
 def test_a_step_names_the_permission_that_is_taken_away(cloud, case, permission, tmp_path):
     grant(cloud, tuple(each for each in needed(cloud.name, case) if each != permission), tmp_path)
@@ -218,8 +208,10 @@ def test_a_node_that_leaves_and_may_not_be_read_is_reported(cloud, tmp_path):
 
 
 @pytest.mark.thorough
+@pytest.mark.rotate("part")
+@pytest.mark.parametrize("part", range(PARTS))
 @pytest.mark.parametrize("cloud", ["oci"], indirect=True)
-def test_a_step_names_a_single_permission_that_a_statement_excludes(cloud, monkeypatch):
+def test_a_step_names_a_single_permission_that_a_statement_excludes(cloud, monkeypatch, part):
     """The manual says that one can grant less than whole verbs. A run records which permissions to take away."""
     iam, restore, used, unnamed = cloud.cloud.iam, cloud.lab.remember(), set(), {}
     permitted, statements = iam.permitted, iam.granted
@@ -238,7 +230,7 @@ def test_a_step_names_a_single_permission_that_a_statement_excludes(cloud, monke
         patch.setattr(iam, "permitted", record)
         play()
     assert used
-    for permission in sorted(used):
+    for permission in sorted(used)[part::PARTS]:
         restore()
         cloud.memory.clear()
         iam.granted = tuple(f"{each} where request.permission != '{permission}'" for each in statements)

@@ -14,7 +14,7 @@ from lab.topology import REGION
 from tests.unit.aws import CLIENT, OWN_TABLE, PRIVATE_TABLE, SUBNET
 from tests.unit.contract.aws import STRANGER, instance, interface
 from tests.unit.contract.parsed import Parsed
-from tests.unit.contract.sweep import STAGES, sweep
+from tests.unit.contract.sweep import STAGES
 from tests.unit.contract.tenancy import Site
 
 pytestmark = pytest.mark.parametrize("cloud", ["aws"], indirect=True)
@@ -114,20 +114,8 @@ def in_default_vpc(tenancy):
     return Site(tenancy, "web", {"n1": "m1", "n2": "m2"}, [ROUTED], {"iam": False, "security": False})
 
 
-@pytest.mark.parametrize("stage", STAGES)
-def test_some_missing_fields_give_the_right_result_or_are_named(tenancy, monkeypatch, stage):
-    result = sweep(Account(made(tenancy), monkeypatch), stage, picks=2)
-
-    assert not result.failures, str(result)
-
-
-@pytest.mark.thorough
+@pytest.mark.rotate("inventory", "stage")
 @pytest.mark.parametrize("stage", STAGES)
 @pytest.mark.parametrize("inventory", [made, brought, in_default_vpc])
-def test_every_missing_field_gives_the_right_result_or_is_named(
-    tenancy, monkeypatch, inventory, stage, record_property
-):
-    result = sweep(Account(inventory(tenancy), monkeypatch), stage)
-
-    record_property("sweep", str(result))
-    assert not result.failures, str(result)
+def test_a_missing_field_gives_the_right_result_or_is_named(swept, tenancy, monkeypatch, inventory, stage):
+    swept(Account(inventory(tenancy), monkeypatch), stage)

@@ -26,7 +26,7 @@ from lab.cloud.records import now
 from lab.cloud.security import NetworkSecurityGroup, SecurityRule
 from lab.cloud.state import RouteRule
 from tests.unit.contract.oci import APP, STRANGER, STRANGER_IP, TABLE, THEIRS, Oci
-from tests.unit.contract.sweep import STAGES, Subject, Tap, instant_patience, sweep
+from tests.unit.contract.sweep import STAGES, Subject, Tap, instant_patience
 from tests.unit.contract.tenancy import Site
 
 pytestmark = pytest.mark.parametrize("cloud", ["oci"], indirect=True)
@@ -165,21 +165,11 @@ def in_domain(tenancy):
     return site
 
 
-@pytest.mark.parametrize("stage", STAGES)
-def test_some_missing_fields_give_the_right_result_or_are_named(tenancy, stage):
-    result = sweep(Oracle(made(tenancy)), stage, picks=2)
-
-    assert not result.failures, str(result)
-
-
-@pytest.mark.thorough
+@pytest.mark.rotate("inventory", "stage")
 @pytest.mark.parametrize("stage", STAGES)
 @pytest.mark.parametrize("inventory", [made, brought, in_domain])
-def test_every_missing_field_gives_the_right_result_or_is_named(tenancy, inventory, stage, record_property):
-    result = sweep(Oracle(inventory(tenancy)), stage)
-
-    record_property("sweep", str(result))
-    assert not result.failures, str(result)
+def test_a_missing_field_gives_the_right_result_or_is_named(swept, tenancy, inventory, stage):
+    swept(Oracle(inventory(tenancy)), stage)
 
 
 class Editing(Tap):

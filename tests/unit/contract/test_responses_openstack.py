@@ -12,7 +12,7 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._openstack import sess
 
 from tests.unit.contract.openstack import STRANGER
 from tests.unit.contract.parsed import Parsed
-from tests.unit.contract.sweep import STAGES, sweep
+from tests.unit.contract.sweep import STAGES
 from tests.unit.contract.tenancy import Site
 
 pytestmark = pytest.mark.parametrize("cloud", ["openstack"], indirect=True)
@@ -90,19 +90,8 @@ def brought(tenancy):
     return site
 
 
-def test_some_missing_fields_give_the_right_result_or_are_named(tenancy, monkeypatch):
-    result = sweep(Project(made(tenancy), monkeypatch), "idle run", picks=4)
-
-    assert not result.failures, str(result)
-
-
-@pytest.mark.thorough
+@pytest.mark.rotate("inventory", "stage")
 @pytest.mark.parametrize("stage", STAGES)
 @pytest.mark.parametrize("inventory", [made, brought])
-def test_every_missing_field_gives_the_right_result_or_is_named(
-    tenancy, monkeypatch, inventory, stage, record_property
-):
-    result = sweep(Project(inventory(tenancy), monkeypatch), stage)
-
-    record_property("sweep", str(result))
-    assert not result.failures, str(result)
+def test_a_missing_field_gives_the_right_result_or_is_named(swept, tenancy, monkeypatch, inventory, stage):
+    swept(Project(inventory(tenancy), monkeypatch), stage)

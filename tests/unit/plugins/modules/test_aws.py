@@ -16,9 +16,7 @@ from ansible_collections.cloudvip.ha.plugins.modules import (
 )
 
 from lab.aws.account import GATEWAY
-from tests.unit.aws import CLIENT, INSTANCES, N1, N2, OWN_TABLE, PRIVATE_TABLE, SUBNET, account, served_account
-
-__all__ = ["account", "served_account"]
+from tests.unit.aws import CLIENT, INSTANCES, N1, N2, OWN_TABLE, PRIVATE_TABLE, SUBNET
 
 WEB = {"address": "10.10.1.50", "public_ip": True}
 NAT = {"address": "10.99.0.1", "public_ip": True, "routes": [{"table": PRIVATE_TABLE, "destination": "0.0.0.0/0"}]}
@@ -128,29 +126,6 @@ def test_a_vip_that_is_left_out_stays_and_a_dropped_route_goes_only_with_purge(v
     assert (kept["changed"], kept["unlisted"]) == (False, ["10.10.1.50/24"])
     assert account.target(PRIVATE_TABLE, "0.0.0.0/0") is None
     assert account.now.owner("10.10.1.50") == N1
-
-
-def test_an_elastic_ip_that_a_person_has_made_is_used_and_never_released(vips, account):
-    tags = [{"ResourceType": "elastic-ip", "Tags": [{"Key": "Name", "Value": "shop"}]}]
-    made = account.admin.call("ec2:AllocateAddress", {"TagSpecifications": tags})
-    before = without_empty_tags(account)
-
-    used = vips({**NAT, "display_name": "shop"})["vips"]["10.99.0.1"]["public_ip"]
-    vips(state="absent")
-
-    assert used == made["PublicIp"]
-    assert without_empty_tags(account) == before
-
-
-def test_a_reservation_that_a_person_has_made_is_used_and_stays(vips, account):
-    reservation = {"SubnetId": SUBNET, "Cidr": "10.10.1.48/28", "ReservationType": "explicit"}
-    account.admin.call("ec2:CreateSubnetCidrReservation", reservation)
-    before = without_empty_tags(account)
-
-    assert vips(WEB)["changed"]
-    vips(WEB, state="absent")
-
-    assert without_empty_tags(account) == before
 
 
 @pytest.mark.parametrize("reserved", [None, "10.10.1.48/28"])

@@ -15,11 +15,9 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import Refus
 from lab.aws.account import LOCAL_ZONE, OWNER, VPC
 from lab.aws.metadata import _values
 from lab.topology import REGION
-from tests.unit.aws import OWN_TABLE, PRIVATE_TABLE, SUBNET, account, served_account
+from tests.unit.aws import OWN_TABLE, PRIVATE_TABLE, SUBNET
 from tests.unit.contract.aws import Aws, instance, interface
 from tests.unit.contract.tenancy import Site
-
-__all__ = ["account", "served_account"]
 
 WEB = {"name": "web", "address": "10.10.1.50/24"}
 PUBLIC = {**WEB, "public_ip": True}

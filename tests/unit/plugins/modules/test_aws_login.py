@@ -7,9 +7,7 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.modules import aws_instance_policy_info
 
 from lab.topology import REGION
-from tests.unit.aws import INSTANCES, account, served_account
-
-__all__ = ["account", "served_account"]
+from tests.unit.aws import INSTANCES
 
 RENEW = "The controller's AWS login has expired. Renew it with `aws sso login`"
 EXPIRED = {"Version": 1, "AccessKeyId": "A", "SecretAccessKey": "B", "Expiration": "2020-01-01T00:00:00Z"}

@@ -9,12 +9,10 @@ from ansible_collections.cloudvip.ha.plugins.modules import ec2_facts
 from lab.aws import wire
 from lab.aws.account import INSTANCE_TYPE
 from lab.aws.metadata import _values
-from tests.unit.aws import PRIVATE_TABLE, SUBNET, account, served_account
+from tests.unit.aws import PRIVATE_TABLE, SUBNET
 from tests.unit.contract.aws import Aws, instance, interface
 from tests.unit.contract.tenancy import MACHINES, Site
 from tests.unit.contract.test_ownership import assert_refused
-
-__all__ = ["account", "served_account"]
 
 NEW = "something-new"
 

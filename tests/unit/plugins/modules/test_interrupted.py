@@ -186,6 +186,7 @@ def chance(world: World, monkeypatch: pytest.MonkeyPatch) -> Chance:
     return chance
 
 
+@pytest.mark.rotate("what", "fault")
 @pytest.mark.parametrize("fault", [{"effect": "status", "status": 500}, {"effect": "apply_then_fail"}])
 @pytest.mark.parametrize("what", ["make", "remove"])
 @pytest.mark.thorough

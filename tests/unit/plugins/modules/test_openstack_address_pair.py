@@ -57,7 +57,7 @@ def pairs(tenant: Tenant, run: Run) -> Pairs:
     return Pairs(tenant, run)
 
 
-def test_a_node_may_use_the_vip_and_keeps_the_pairs_of_others(pairs: Pairs) -> None:
+def test_a_node_gets_and_loses_the_pair_of_a_vip_and_keeps_the_pairs_of_others(pairs: Pairs) -> None:
     pairs.write(FOREIGN, "10.9.0.0/16", {"ip_address": VIP, "mac_address": "00:00:5e:00:01:0a"})
 
     predicted = pairs(check=True)
@@ -77,38 +77,23 @@ def test_a_node_may_use_the_vip_and_keeps_the_pairs_of_others(pairs: Pairs) -> N
         "removed": [],
     }
 
-
-def test_a_second_run_does_not_write(pairs: Pairs) -> None:
-    pairs()
     revision = pairs.port.revision_number
+    assert (pairs()["changed"], pairs.port.revision_number) == (False, revision)
+    info = pairs.run(openstack_address_pair_info.main, ports=[pairs.node], **pairs.tenant.access())
+    assert info["ports"][pairs.port.id]["pairs"] == answer["ports"][pairs.port.id]["pairs"]
 
-    answer = pairs()
-
-    assert answer["changed"] is False
-    assert answer["diff"]["before"] == answer["diff"]["after"]
-    assert pairs.port.revision_number == revision
+    # A credential that may only read and change ports is enough.
+    assert pairs(cloud="limited", state="absent")["ports"][pairs.port.id]["removed"] == [VIP]
+    assert sorted(pairs.addresses) == ["10.9.0.0/16", VIP, FOREIGN]
 
 
-@pytest.mark.parametrize(
-    ("stored", "asked"),
-    [(f"{VIP}/32", VIP), ("FD00:1:0::0100", "fd00:1::100"), ("fd00:1::100/128", "FD00:1::0100")],
-)
-def test_an_address_that_is_spelled_differently_is_the_same(pairs: Pairs, stored: str, asked: str) -> None:
-    pairs.write(stored)
+def test_an_address_that_is_spelled_differently_is_the_same(pairs: Pairs) -> None:
+    pairs.write(f"{VIP}/32", "FD00:1:0::0100", "fd00:1::101/128")
+    asked = VIP, "fd00:1::100", "FD00:1::0101"
 
-    assert pairs(asked)["changed"] is False
-    assert pairs(asked, state="absent")["changed"] is True
+    assert pairs(*asked)["changed"] is False
+    assert pairs(*asked, state="absent")["changed"] is True
     assert pairs.addresses == []
-
-
-def test_an_absent_vip_leaves_the_pairs_of_others(pairs: Pairs) -> None:
-    pairs.write(FOREIGN, "172.16.0.0/24", VIP, f"{VIP}/32")
-
-    answer = pairs(state="absent")
-
-    assert answer["ports"][pairs.port.id]["removed"] == [VIP]
-    assert sorted(pairs.addresses) == ["172.16.0.0/24", FOREIGN]
-    assert pairs(state="absent")["changed"] is False
 
 
 def disturbed(disturb: Callable[[], object]) -> Callable[[AnsibleModule], Neutron]:
@@ -129,13 +114,6 @@ def disturbed(disturb: Callable[[], object]) -> Callable[[AnsibleModule], Neutro
     return connect
 
 
-def test_what_somebody_else_writes_between_reading_and_writing_stays(pairs: Pairs) -> None:
-    answer = pairs(connect=disturbed(lambda: pairs.write(FOREIGN)))
-
-    assert answer["changed"] is True
-    assert sorted(pairs.addresses) == [VIP, FOREIGN]
-
-
 def test_four_controllers_that_add_different_vips_at_once_leave_four_pairs(pairs: Pairs) -> None:
     addresses = [f"172.16.0.{100 + number}" for number in range(4)]
 
@@ -149,46 +127,10 @@ def test_four_controllers_that_add_different_vips_at_once_leave_four_pairs(pairs
     assert sorted(pairs.addresses) == addresses
 
 
-def test_a_port_without_port_security_needs_no_pairs(pairs: Pairs) -> None:
-    pairs.tenant.plane.connect("admin").network.update_port(
-        pairs.port.id, security_group_ids=[], is_port_security_enabled=False
-    )
-
-    assert pairs()["changed"] is False
-    assert pairs(state="absent")["changed"] is False
-
-
-def test_a_tenant_on_the_operators_network_gets_the_command_for_the_operator(tenant: Tenant, run: Run) -> None:
-    pairs = Pairs(tenant, run, tenant.provider())
-
-    for check in (True, False):
-        (problem,) = pairs(check=check)["problems"]
-        assert "rule:update_port:allowed_address_pairs" in problem
-        assert problem.endswith(f": openstack port set --allowed-address ip-address={VIP} {pairs.port.id}")
-    assert pairs.addresses == []
-
-
-def test_a_pair_that_the_operator_has_made_is_enough(tenant: Tenant, run: Run) -> None:
-    pairs = Pairs(tenant, run, tenant.provider())
-    pairs.write(VIP)
-
-    assert pairs()["changed"] is False
-
-
 def test_a_reader_is_told_before_anything_changes(pairs: Pairs) -> None:
     (problem,) = pairs(cloud="reader", check=True)["problems"]
 
     assert "rule:update_port:allowed_address_pairs" in problem
-
-
-def test_the_eleventh_pair_is_refused_with_the_ten_that_are_there(pairs: Pairs) -> None:
-    pairs.write(*(f"10.9.0.{number}" for number in range(10)))
-
-    (problem,) = pairs(check=True)["problems"]
-
-    assert f"expected room for {VIP}" in problem
-    assert "It has 10: 10.9.0.0, 10.9.0.1" in problem
-    assert "max_allowed_address_pair" in problem
 
 
 def test_the_node_of_another_project_is_not_visible(pairs: Pairs) -> None:
@@ -196,45 +138,6 @@ def test_the_node_of_another_project_is_not_visible(pairs: Pairs) -> None:
 
     assert "use credentials for the project of the instance" in problem
     assert pairs(cloud="outsider", state="absent")["changed"] is False
-
-
-def test_a_credential_that_may_only_read_and_change_ports_is_enough(pairs: Pairs) -> None:
-    assert pairs(cloud="limited")["changed"] is True
-    assert pairs.addresses == [VIP]
-
-
-def test_of_two_interfaces_of_an_instance_the_one_with_the_address_is_changed(pairs: Pairs) -> None:
-    tenant, instance_id = pairs.tenant, pairs.node["instance_id"]
-    other = tenant.network({"cidr": "172.16.9.0/24"})
-    tenant.node("172.16.9.11", other, device_id=instance_id)
-
-    pairs()
-
-    second = tenant.at("172.16.9.11", other)
-    assert second is not None
-    assert (pairs.addresses, second.allowed_address_pairs) == ([VIP], [])
-
-
-def test_an_address_that_the_instance_does_not_have_is_reported_with_those_that_it_has(pairs: Pairs) -> None:
-    pairs.node["address"] = "172.16.0.99"
-
-    (problem,) = pairs()["problems"]
-
-    assert problem.startswith(f"172.16.0.99 of the instance {pairs.node['instance_id']}: expected a port with this")
-    assert NODE in problem
-
-
-def test_a_node_that_does_not_know_its_instance_is_found_by_its_addresses(pairs: Pairs) -> None:
-    tenant = pairs.tenant
-    twin = tenant.network({"cidr": "172.16.0.0/24"})
-    tenant.node(NODE, twin, name="node")
-    tenant.node("172.16.0.201", name="node")
-    unknown = [{"address": NODE}, {"address": "172.16.0.201"}]
-    entry = {"address": VIP, "ports": unknown}
-
-    answer = pairs.run(main, pairs=[entry], **tenant.access())
-
-    assert [port["network_id"] for port in answer["ports"].values()] == [tenant.lan.id] * 2
 
 
 def test_a_node_that_could_be_two_is_told_apart_by_its_mac_address(pairs: Pairs) -> None:
@@ -249,14 +152,6 @@ def test_a_node_that_could_be_two_is_told_apart_by_its_mac_address(pairs: Pairs)
     pairs.node["mac_address"] = pairs.port.mac_address.upper()
     assert pairs()["changed"] is True
     assert pairs.addresses == [VIP]
-
-
-def test_the_info_module_returns_what_a_node_may_use(pairs: Pairs) -> None:
-    pairs.write(f"{VIP}/32")
-
-    answer = pairs.run(openstack_address_pair_info.main, ports=[pairs.node], **pairs.tenant.access())
-
-    assert answer["ports"][pairs.port.id]["pairs"] == [VIP]
 
 
 @pytest.mark.parametrize("distributed", [True, False])

@@ -54,6 +54,7 @@ def test_what_a_release_has_built_is_taken_over(cloud):
     assert cloud.snapshot() == before
 
 
+@pytest.mark.thorough
 def test_what_a_release_has_built_can_be_torn_down_at_once(cloud):
     site, before = Site.full(cloud), cloud.snapshot()
     as_released(cloud, site)
@@ -62,6 +63,7 @@ def test_what_a_release_has_built_can_be_torn_down_at_once(cloud):
     assert cloud.snapshot() == before
 
 
+@pytest.mark.thorough
 def test_a_port_and_a_floating_ip_that_a_release_has_only_tagged_outlast_the_cluster(cloud):
     site = Site.full(cloud)
     site.vips = [site.vip("shop")]

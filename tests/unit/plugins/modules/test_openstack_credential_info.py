@@ -45,6 +45,7 @@ def test_it_returns_what_a_node_needs(read: Read, hypervisor: Hypervisor) -> Non
         ("admin", "it is no application credential, and the nodes would get a password"),
         ("member", "the credential has no access rules"),
         ("limited", "the access rules of the application credential that do not permit this call"),
+        ("limited", "service_type"),
         ("nobody", "Cloud nobody was not found"),
     ],
 )
@@ -89,10 +90,6 @@ def test_a_credential_without_access_rules_is_accepted_if_a_person_says_so(read:
     assert "cloudvip_openstack_access_rules: false" in read("member")["problems"][0]
     assert read("member", require_access_rules=False)["credential"]["secret"] == "member"
     assert "no application credential" in read("admin", require_access_rules=False)["problems"][0]
-
-
-def test_a_refusal_by_nova_names_the_setting_that_access_rules_need(read: Read) -> None:
-    assert "service_type" in read("limited")["problems"][0]
 
 
 def test_the_rules_of_the_manual_let_nova_ask_neutron_about_a_server(hypervisor: Hypervisor) -> None:

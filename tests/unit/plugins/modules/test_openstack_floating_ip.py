@@ -96,17 +96,8 @@ def test_a_vip_gets_a_floating_ip_from_the_network_of_its_router(
     info = public.run(openstack_vip_info.main, **public.options)
     assert info["vips"][VIP]["floating_ip"] == found["address"]
 
-
-def test_a_floating_ip_that_the_user_has_tagged_for_the_vip_is_used(
-    public: Public, internet: Network, tenant: Tenant
-) -> None:
-    own = public.neutron.create_ip(floating_network_id=internet.id)
-    public.neutron.set_tags(own, [f"cloudvip-cluster={tenant.cluster}", "cloudvip-vip=shop"])
-
-    answer = public()
-
-    assert answer["floating_ips"]["shop"]["id"] == own.id
-    assert public.neutron.get_ip(own.id).port_id == public.port_id
+    assert public(state="absent", address=VIP, port_id=None, subnet_id=None)["changed"] is True
+    assert list(public.neutron.ips()) == []
 
 
 def test_an_administrator_makes_the_floating_ip_in_the_project_of_the_nodes(public: Public, tenant: Tenant) -> None:
@@ -136,16 +127,6 @@ def test_the_floating_ip_of_a_vip_is_not_taken_from_another_port(public: Public,
     (problem,) = public()["problems"]
 
     assert problem.endswith(f"{found['address']} is assigned to the port {other.id}")
-
-
-def test_an_absent_floating_ip_is_deleted(public: Public) -> None:
-    public()
-
-    answer = public(state="absent", address=VIP, port_id=None, subnet_id=None)
-
-    assert answer["changed"] is True
-    assert list(public.neutron.ips(port_id=public.port_id)) == []
-    assert public(state="absent")["changed"] is False
 
 
 def test_a_renamed_vip_keeps_its_floating_ip_beside_a_new_vip_with_its_old_name(public: Public, tenant: Tenant) -> None:

@@ -46,7 +46,7 @@ def group(tenant: Tenant, run: Run) -> Group:
     return Group(tenant, run)
 
 
-def test_the_nodes_may_talk_to_each_other_and_keep_their_other_groups(group: Group) -> None:
+def test_the_nodes_join_and_leave_the_group_and_keep_their_other_groups(group: Group) -> None:
     others = group.groups_of(NODES[0])
 
     predicted = group(check=True)
@@ -66,6 +66,15 @@ def test_the_nodes_may_talk_to_each_other_and_keep_their_other_groups(group: Gro
     }
     assert [sorted(group.groups_of(address)) for address in NODES] == [sorted([*others, made.id])] * 2
 
+    again = group()
+    assert (again["changed"], again["security_group"]) == (False, answer["security_group"])
+
+    group(ports=group.nodes[:1])
+    assert [made.id in group.groups_of(address) for address in NODES] == [True, False]
+
+    removed = group(state="absent", ports=None, rules=None)
+    assert (removed["changed"], removed["security_group"], group.there) == (True, None, [])
+
 
 def test_the_default_rules_go_also_if_the_run_that_created_the_group_ended_there(group: Group) -> None:
     group.neutron.create_security_group(name=group.name, description=f"cloudvip-cluster={group.tenant.cluster}")
@@ -74,15 +83,6 @@ def test_the_default_rules_go_also_if_the_run_that_created_the_group_ended_there
 
     (made,) = group.there
     assert {rule["remote_group_id"] for rule in made.security_group_rules} == {made.id}
-
-
-def test_a_second_run_changes_nothing(group: Group) -> None:
-    first = group()
-
-    second = group()
-
-    assert second["changed"] is False
-    assert second["security_group"] == first["security_group"]
 
 
 def test_the_rules_of_another_engine_are_added_and_the_old_ones_removed_on_request(group: Group) -> None:
@@ -103,27 +103,6 @@ def test_an_administrator_makes_the_group_in_the_project_of_the_nodes(group: Gro
 
     (made,) = group.there
     assert made.project_id == group.tenant.project_id
-
-
-def test_a_node_that_left_the_cluster_leaves_the_group(group: Group) -> None:
-    group()
-
-    group(ports=group.nodes[:1])
-
-    (made,) = group.there
-    assert made.id in group.groups_of(NODES[0])
-    assert made.id not in group.groups_of(NODES[1])
-
-
-def test_an_absent_group_is_taken_off_its_ports_and_deleted(group: Group) -> None:
-    group()
-
-    answer = group(state="absent", ports=None, rules=None)
-
-    assert answer["changed"] is True
-    assert answer["security_group"] is None
-    assert group.there == []
-    assert group(state="absent")["changed"] is False
 
 
 def test_a_group_of_somebody_else_with_this_name_is_left_alone(group: Group) -> None:

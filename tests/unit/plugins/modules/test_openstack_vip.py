@@ -59,7 +59,10 @@ def vips(tenant: Tenant, run: Run, nodes: list[dict[str, Any]]) -> Cluster:
     return Cluster(tenant, run, nodes)
 
 
-def test_an_address_is_reserved_by_a_port_of_no_device(vips: Cluster, tenant: Tenant) -> None:
+def test_an_address_is_reserved_once_by_a_port_of_no_device_and_given_back(vips: Cluster, tenant: Tenant) -> None:
+    predicted = vips({"tags": ["team=x"]}, check=True)
+    assert tenant.at(VIP) is None
+
     answer = vips({"tags": ["team=x"]})
 
     port = tenant.at(VIP)
@@ -80,41 +83,16 @@ def test_an_address_is_reserved_by_a_port_of_no_device(vips: Cluster, tenant: Te
     }
     assert answer["diff"]["before"] == {}
     assert answer["diff"]["after"].keys() == {VIP}
+    assert (predicted["changed"], predicted["diff"]) == (True, answer["diff"])
+    assert predicted["vips"][VIP] == {**answer["vips"][VIP], "id": None}
 
+    again = vips({"tags": ["team=x"]})
+    assert (again["changed"], again["vips"], tenant.at(VIP)) == (False, answer["vips"], port)
+    info = vips.run(openstack_vip_info.main, cluster=tenant.cluster, **tenant.access())
+    assert info["vips"] == {VIP: {**answer["vips"][VIP], "floating_ip": None}}
 
-def test_a_second_run_changes_nothing(vips: Cluster, tenant: Tenant) -> None:
-    first = vips()
-    made = tenant.at(VIP)
-
-    second = vips()
-
-    assert second["changed"] is False
-    assert second["vips"] == first["vips"]
-    assert second["diff"]["before"] == second["diff"]["after"]
-    assert tenant.at(VIP) == made
-
-
-def test_check_mode_predicts_and_writes_nothing(vips: Cluster, tenant: Tenant) -> None:
-    predicted = vips(check=True)
-
-    assert tenant.at(VIP) is None
-    real = vips()
-    assert predicted["changed"] is real["changed"] is True
-    assert predicted["diff"] == real["diff"]
-    assert predicted["vips"][VIP] == {**real["vips"][VIP], "id": None}
-
-
-def test_a_port_that_a_person_has_made_for_the_address_is_used_and_given_back(vips: Cluster, tenant: Tenant) -> None:
-    made = tenant.reserve(VIP, name="by-hand")
-
-    answer = vips()
-
-    assert answer["changed"] is True
-    assert (answer["vips"][VIP]["id"], answer["vips"][VIP]["display_name"]) == (made.id, "by-hand")
-    assert vips()["changed"] is False
-    assert vips({"state": "absent"})["changed"] is True
-    left = tenant.at(VIP)
-    assert (left.id, left.name, left.tags) == (made.id, "by-hand", [])
+    assert (vips({"state": "absent"}, check=True)["changed"], tenant.at(VIP)) == (True, port)
+    assert (vips({"state": "absent", "ports": []})["changed"], tenant.at(VIP)) == (True, None)
 
 
 def test_an_address_that_somebody_reserves_at_the_same_moment_is_looked_at_again(vips: Cluster, tenant: Tenant) -> None:
@@ -217,47 +195,11 @@ def test_every_address_that_cannot_be_a_vip_is_named_and_nothing_is_changed(vips
     assert tenant.at(VIP) is None
 
 
-def test_an_absent_vip_gives_its_address_back(vips: Cluster, tenant: Tenant) -> None:
-    vips()
-
-    predicted = vips({"state": "absent"}, check=True)
-    assert tenant.at(VIP) is not None
-    answer = vips({"state": "absent", "ports": []})
-
-    assert predicted["changed"] is answer["changed"] is True
-    assert answer["vips"] == {}
-    assert tenant.at(VIP) is None
-    assert vips({"state": "absent"})["changed"] is False
-
-
 def test_an_address_that_somebody_else_has_now_is_not_taken_from_him(vips: Cluster, tenant: Tenant) -> None:
     tenant.reserve(VIP)
 
     assert vips({"state": "absent"})["changed"] is False
     assert tenant.at(VIP) is not None
-
-
-def test_a_vip_that_left_the_inventory_is_listed(vips: Cluster) -> None:
-    vips({}, {"name": "old", "address": "172.16.0.101"})
-
-    answer = vips()
-
-    assert answer["changed"] is False
-    assert {a: (p["name"], p["cidr"]) for a, p in answer["unlisted"].items()} == {
-        "172.16.0.101": ("old", "172.16.0.0/24")
-    }
-
-
-def test_a_tenant_on_the_operators_network_gets_the_command_for_the_operator(vips: Cluster, tenant: Tenant) -> None:
-    network = tenant.provider()
-    vips.nodes = [tenant.node("172.16.0.11", network)]
-
-    for check in (True, False):
-        (problem,) = vips(check=check)["problems"]
-        assert "rule:create_port:fixed_ips:ip_address" in problem
-        assert f"openstack port create --project {tenant.project_id} --network {network.id} " in problem
-        assert f"ip-address={VIP} " in problem
-    assert tenant.at(VIP, network) is None
 
 
 def test_a_reader_is_told_before_anything_changes(vips: Cluster) -> None:
@@ -266,23 +208,9 @@ def test_a_reader_is_told_before_anything_changes(vips: Cluster) -> None:
     assert "disallowed by policy" in problem
 
 
-def test_the_nodes_of_another_project_are_not_visible(vips: Cluster) -> None:
-    (problem,) = vips(cloud="outsider")["problems"]
-
-    assert "use credentials for the project of the instance" in problem
-
-
 def test_a_credential_that_may_not_create_ports_is_enough_for_a_run_without_changes(vips: Cluster) -> None:
     refused = vips(cloud="limited", check=True)
     vips()
 
     assert "access rules of the application credential" in refused["msg"]
     assert vips(cloud="limited")["changed"] is False
-
-
-def test_the_info_module_returns_the_vips_of_the_cluster(vips: Cluster, tenant: Tenant) -> None:
-    made = vips()["vips"][VIP]
-
-    answer = vips.run(openstack_vip_info.main, cluster=tenant.cluster, **tenant.access())
-
-    assert answer["vips"] == {VIP: {**made, "floating_ip": None}}

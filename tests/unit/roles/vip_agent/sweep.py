@@ -3,7 +3,6 @@
 
 import contextlib
 import json
-import random
 import re
 from collections.abc import Callable
 from typing import NamedTuple
@@ -194,14 +193,14 @@ def _problem(case, clean, seen):
     return "; ".join(text for text in seen.findings - clean.findings if not _names(text, case))
 
 
-def sweep(scene: Scene, picks: int | None, seed: str) -> Result:
-    """Try every case, or some that a seed draws. `refused` has those that gave unknown."""
+def sweep(scene: Scene) -> Result:
+    """Try every case. `refused` has those that gave unknown."""
     tap = Tap()
     clean, responses = _play(scene, tap)
     cases = _cases(tap, responses)
     assert cases, "the tap has recorded no field"
     result = Result([], [], [])
-    for case in random.Random(seed).sample(cases, min(picks, len(cases))) if picks else cases:
+    for case in cases:
         seen, _ = _play(scene, Tap(case))
         if problem := _problem(case, clean, seen):
             result.failures.append(f"{case}: {problem}: {seen.text}")

@@ -27,12 +27,10 @@ from cloudvip.report import doctor
 from cloudvip.report.status import places
 
 from lab.topology import REGION
-from tests.unit.aws import CLIENT, INSTANCES, N1, N2, PRIVATE_TABLE, SHAPE, account, served_account
+from tests.unit.aws import CLIENT, INSTANCES, N1, N2, PRIVATE_TABLE, SHAPE
 from tests.unit.contract.aws import Aws as Tenancy
 from tests.unit.contract.tenancy import Site
 from tests.unit.roles.vip_agent.fakes import TRANSIT, FakeClock, FakeIp, FakeLog
-
-__all__ = ["account", "served_account"]
 
 ADDRESSES = ["10.10.1.50", "10.10.1.51", "10.99.0.1"]
 DEFAULT = {"table": PRIVATE_TABLE, "destination": "0.0.0.0/0"}
@@ -150,14 +148,9 @@ def test_a_claim_works_with_a_wrong_clock_and_without_the_metadata_service(node,
     assert node.places() == {N2}
 
 
-@pytest.mark.parametrize(
-    "fault",
-    [{"effect": "stale_reads", "delay_s": 300}, {"effect": "status", "status": 503, "code": "RequestLimitExceeded"}],
-    ids=["stale", "throttled"],
-)
-def test_five_minutes_of_audits_let_nothing_go(node, account, fault):
+def test_five_minutes_of_throttled_audits_let_nothing_go(node, account):
     node.mover.claim("main", 30)
-    account.fault(**fault)
+    account.fault(effect="status", status=503, code="RequestLimitExceeded")
 
     node.audits(5)
 

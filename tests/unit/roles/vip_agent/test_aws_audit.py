@@ -15,11 +15,9 @@ from cloudvip.report import doctor
 
 from lab.aws.addresses import CHANGES
 from lab.topology import REGION
-from tests.unit.aws import CLIENT, INSTANCES, N1, N2, OWN_TABLE, PRIVATE_TABLE, SUBNET, account, served_account
+from tests.unit.aws import CLIENT, INSTANCES, N1, N2, OWN_TABLE, PRIVATE_TABLE, SUBNET
 from tests.unit.roles.vip_agent.fakes import TRANSIT, FakeClock, FakeIp, FakeLog
 from tests.unit.roles.vip_agent.test_elector import ByHand
-
-__all__ = ["account", "served_account"]
 
 SECONDARY, ROUTED = "10.10.1.50", "10.99.0.1"
 DESTINATION = f"{ROUTED}/32"

@@ -121,11 +121,13 @@ def test_a_server_that_never_stops_is_not_off(agent: Agent) -> None:
     "fault",
     [*({"effect": "status", "status": status} for status in (200, 401, 404, 409, 429, 503)), {"effect": "drop"}],
 )
-@pytest.mark.parametrize("action", ["off", "status"])
-def test_what_the_api_does_not_say_proves_nothing(agent: Agent, fault: dict[str, Any], action: str) -> None:
+def test_what_the_api_does_not_say_proves_nothing(
+    agent: Agent, monkeypatch: pytest.MonkeyPatch, fault: dict[str, Any]
+) -> None:
+    monkeypatch.setattr("cloudvip.core.fencing._POWER_SECONDS", 8)
     agent.hypervisor.fault(**fault, service="api")
 
-    assert agent.run(action)[0] == 1
+    assert [agent.run(action)[0] for action in ("off", "status")] == [1, 1]
 
     assert agent.hypervisor.actions == []
 

@@ -12,10 +12,10 @@ from cloudvip.report.doctor import doctor
 from tests.unit.aws import CLIENT, N2, OWN_TABLE
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, TRANSIT, VNICS
 from tests.unit.roles.vip_agent.tapped import Fault
-from tests.unit.roles.vip_agent.test_aws_audit import DESTINATION, account, pair, served_account
+from tests.unit.roles.vip_agent.test_aws_audit import DESTINATION, pair
 from tests.unit.roles.vip_agent.test_vrrp import work
 
-__all__ = ["account", "pair", "served_account"]
+__all__ = ["pair"]
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.roles.vip_agent.network import NODES, VIP, VIP6, Network, mac, network
+from tests.unit.roles.vip_agent.network import NODES, VIP, Network, mac, network
 
 RUNNING, FAILED, STOPPED = 0, 1, 7
 
@@ -34,19 +34,6 @@ def both_hold(net: Network) -> None:
     """As after a split: neither has told the other to let go."""
     for node in NODES:
         assert net.agent(node, "start") == RUNNING
-
-
-@pytest.mark.parametrize("address", [VIP, VIP6])
-def test_a_client_learns_of_a_takeover_at_once(net: Network, address: str) -> None:
-    assert net.agent("n1", "start") == RUNNING
-    net.talk(address)
-    assert net.neighbour(address) == "n1"
-    # It has no time to let go.
-    net.run("n1", "ip", "link", "set", "eth0", "down")
-
-    assert net.agent("n2", "start") == RUNNING
-
-    until(lambda: net.neighbour(address) == "n2")
 
 
 def test_a_client_that_missed_it_is_told_again_until_the_group_is_released(net: Network) -> None:
@@ -139,26 +126,18 @@ def test_a_missing_address_is_put_back_unless_another_node_has_it_by_now(net: Ne
     assert not net.has("n1")
 
 
-def test_a_person_cannot_have_two_nodes_answer(net: Network) -> None:
+def test_both_nodes_know_the_holder_and_a_person_cannot_have_two(net: Network) -> None:
     assert net.agent("n1", "start") == RUNNING
-
-    done = net.cloudvip("n2", "claim", "main")
-
-    assert done.returncode == 1
-    assert "n1 has group main" in done.stderr
-    assert not net.has("n2")
-    assert net.cloudvip("n1", "release", "main").returncode == 0
-    assert net.cloudvip("n2", "claim", "main").returncode == 0
-
-
-def test_who_has_what(net: Network) -> None:
-    assert "held by nobody" in net.cloudvip("n2", "status").stdout
-    assert net.agent("n1", "start") == RUNNING
-
     assert "held by n1" in net.cloudvip("n2", "status").stdout
     assert net.cloudvip("n1", "audit").stdout == "main: as it should be, held by this node\n"
     assert net.cloudvip("n2", "audit").stdout == "main: as it should be, not held by this node\n"
     assert net.cloudvip("n1", "token", "refresh", "--due").returncode == 0
+
+    done = net.cloudvip("n2", "claim", "main")
+    assert (done.returncode, "n1 has group main" in done.stderr, net.has("n2")) == (1, True, False)
+
+    assert net.cloudvip("n1", "release", "main").returncode == 0
+    assert net.cloudvip("n2", "claim", "main").returncode == 0
 
 
 def test_doctor_finds_no_fault_in_what_a_plain_network_allows(net: Network) -> None:

@@ -48,25 +48,23 @@ def answers(net, address):
     return "ConnectionRefusedError" in net.run("n3", sys.executable, "-c", KNOCK, address).stderr
 
 
-@pytest.mark.parametrize("address", [VIP, VIP6])
-def test_a_client_is_answered_until_the_new_holder_draws_it(net, address):
-    assert answers(net, address)
+def test_a_client_is_answered_until_the_new_holder_draws_it(net):
+    assert all(answers(net, address) for address in LINGERING)
 
     assert net.agent("n1", "stop") == RUNNING
-
     assert places(net) == LINGERING
-    assert answers(net, address)
+    assert all(answers(net, address) for address in LINGERING)
     assert net.agent("n1", "monitor") == STOPPED
+
     assert net.agent("n2", "start") == RUNNING
-    until(lambda: net.neighbour(address) == "n2")
+    until(lambda: [net.neighbour(address) for address in LINGERING] == ["n2", "n2"])
 
 
-@pytest.mark.parametrize("address", [VIP, VIP6])
-def test_it_answers_no_question_for_the_address(net, address):
+def test_it_answers_no_question_for_the_address(net):
     net.agent("n1", "stop")
     net.run("n3", "ip", "neigh", "flush", "all")
 
-    assert not answers(net, address)
+    assert not any(answers(net, address) for address in LINGERING)
     assert "held by nobody" in net.cloudvip("n2", "status").stdout
 
 

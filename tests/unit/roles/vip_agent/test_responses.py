@@ -23,22 +23,22 @@ from cloudvip.report.doctor import Node as View
 from lab.aws.account import History
 from lab.aws.addresses import CHANGES
 from lab.topology import ocid
-from tests.unit.aws import INSTANCES, PRIVATE_TABLE, account, served_account
+from tests.unit.aws import INSTANCES, PRIVATE_TABLE
 from tests.unit.roles.vip_agent import test_aws, test_fence, test_fence_openstack
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.emulated import private_ip, reserve
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, POD1_V6, TRANSIT, FakeClock
 from tests.unit.roles.vip_agent.sweep import Seen, sweep
 
-__all__ = ["account", "served_account"]
+pytestmark = pytest.mark.thorough
 
 VIPS = (TRANSIT, POD1, POD1_V6)
 
 
-@pytest.fixture(params=[2, pytest.param(None, marks=pytest.mark.thorough)], ids=["picks", "whole"])
+@pytest.fixture
 def swept(request):
     def run(scene):
-        result = sweep(scene, request.param, request.node.name)
+        result = sweep(scene)
         # `pytest -rP` shows the counts.
         request.node.add_report_section("call", "stdout", str(result))
         assert not result.failures, str(result)
@@ -120,6 +120,7 @@ OCI_ACCIDENTS = {
 }
 
 
+@pytest.mark.rotate("accident")
 @pytest.mark.parametrize("accident", ["claim", *OCI_ACCIDENTS])
 def test_oci_claim_and_audit(swept, cloud, tmp_path, accident):
     def placement():
@@ -142,6 +143,7 @@ def test_oci_claim_and_audit(swept, cloud, tmp_path, accident):
     swept(scene)
 
 
+@pytest.mark.rotate("action")
 @pytest.mark.parametrize("action", ["doctor", "status", "off", "no configuration"])
 def test_oci_doctor_and_fencing(swept, served, tmp_path, monkeypatch, action):
     monkeypatch.setattr("cloudvip.clouds.oci.examine.sysctl", lambda _: "1")
@@ -170,6 +172,7 @@ def test_oci_doctor_and_fencing(swept, served, tmp_path, monkeypatch, action):
     swept(scene)
 
 
+@pytest.mark.rotate("action")
 @pytest.mark.parametrize("action", ["claim", "none", "all taken", "route deleted", "doctor", "status", "off"])
 def test_aws_claim_audit_doctor_and_fencing(swept, account, tmp_path, action):
     node = test_aws.Node(account, tmp_path, "aws")
@@ -216,6 +219,7 @@ def test_aws_claim_audit_doctor_and_fencing(swept, account, tmp_path, action):
     swept(scene)
 
 
+@pytest.mark.rotate("action", "state")
 @pytest.mark.parametrize(("action", "state"), [("status", "RUNNING"), ("status", "STOPPED"), ("off", "RUNNING")])
 def test_openstack_fencing(swept, hypervisor, tmp_path, monkeypatch, action, state):
     monkeypatch.setattr(hypervisor, "credential", cache(hypervisor.credential))

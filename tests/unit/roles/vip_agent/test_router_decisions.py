@@ -56,6 +56,7 @@ def examined(router, action="look", slow="no program"):
     return json.loads(done.stdout)
 
 
+@pytest.mark.rotate("decision", keep=5)
 @pytest.mark.parametrize(
     "decision",
     [

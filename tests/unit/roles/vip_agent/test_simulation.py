@@ -7,7 +7,9 @@ import pytest
 
 from tests.unit.roles.vip_agent.simulation import HOUR, Cluster
 
-SEEDS = [pytest.param(seed, marks=() if seed < 2 else pytest.mark.thorough, id=f"seed{seed}") for seed in range(100)]
+SEEDS = [pytest.param(seed, marks=() if seed < 1 else pytest.mark.thorough, id=f"seed{seed}") for seed in range(100)]
+
+pytestmark = pytest.mark.rotate("seed", keep=2)
 
 
 @pytest.fixture(params=SEEDS)
@@ -127,7 +129,7 @@ def test_shared_defects_and_probes_without_an_answer_move_nothing(cluster):
     assert cluster.most_moves_in_an_hour() == 0
 
 
-@pytest.mark.parametrize("count", [2, 3])
+@pytest.mark.parametrize("count", [2, pytest.param(3, marks=pytest.mark.thorough)])
 def test_a_defect_that_follows_the_vip_for_a_day_moves_it_rarely_until_long_health(tmp_path, monkeypatch, count):
     cluster = Cluster(tmp_path, monkeypatch, count, 0)
     cluster.follows_after, moves = 6, cluster.moves["main"]
