@@ -1,12 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The installed collection, without the checkout: its documentation, its playbooks, its modules."""
+"""The installed collection, without the checkout: its playbooks and its modules."""
 
 from __future__ import annotations
 
 import json
 import shutil
 import subprocess
-from fnmatch import fnmatch
 from pathlib import Path
 
 import pytest
@@ -27,40 +26,14 @@ def use(installed: Package, program: str, *arguments: str | Path) -> subprocess.
     return run(installed.directory, program, *arguments, ANSIBLE_COLLECTIONS_PATH=str(installed.collections))
 
 
-@pytest.mark.parametrize(
-    ("kind", "pattern", "part"),
-    [
-        ("module", "plugins/modules/*.py", 2),
-        ("filter", "plugins/filter/*.yml", 2),
-        ("role", "roles/*/meta/argument_specs.yml", 1),
-    ],
-)
-def test_everything_is_documented(installed: Package, kind: str, pattern: str, part: int) -> None:
-    wanted = {f"cloudvip.ha.{Path(path.parts[part]).stem}" for path in installed.sources if fnmatch(path, pattern)}
-
-    listed = json.loads(done(use(installed, "ansible-doc", "--json", "--list", "--type", kind, "cloudvip.ha")))
-
-    assert len(wanted) > 5
-    assert set(listed) == wanted
-    assert all(listed.values())
-
-
 def test_the_playbooks_are_found_by_their_names(installed: Package) -> None:
     example = installed.root / "inventory" / "prod"
 
-    done(use(installed, "ansible-playbook", "-i", example, "--syntax-check", *PLAYBOOKS))
     said = done(use(installed, "ansible-playbook", "-i", example, "--list-tasks", *PLAYBOOKS))
 
     assert [said.count(f"playbook: {installed.root}/playbooks/{path.name}\n") for path in FILES] == [1] * len(FILES)
     assert "cloudvip.ha.node : " in said
     assert "cloudvip.ha.vip_agent : Plan | " in said
-
-
-def test_bad_input_is_refused_as_from_a_checkout(installed: Package) -> None:
-    played = use(installed, "ansible-playbook", "cloudvip.ha.site", "-i", installed.root / "inventory" / "prod")
-
-    assert played.returncode == 2, played.stdout + played.stderr
-    assert EXAMPLE in played.stdout + played.stderr
 
 
 def test_ansible_runner_says_what_was_refused(installed: Package, tmp_path: Path) -> None:

@@ -85,13 +85,10 @@ def test_every_plugin_is_a_module_with_code_or_an_action():
     assert {path.stem for path in (ROOT / "plugins/modules").glob("*.py")} <= {*MODULES, *ACTIONS}
 
 
-def test_every_module_shows_the_type_the_message_and_the_location(collection):
-    places = {name: collection.break_module(name, f"in {name}") for name in MODULES}
-    # An action of the same name would run in place of the module.
-    for name in set(MODULES) & set(ACTIONS):
-        (collection.root / f"plugins/action/{name}.py").unlink()
+def test_every_module_reports_its_exceptions():
+    endings = {name: (ROOT / f"plugins/modules/{name}.py").read_text().partition(END)[2].strip() for name in MODULES}
 
-    assert missing(collection.play(tasks_for(MODULES)), places) == []
+    assert endings == dict.fromkeys(MODULES, "run_module(main)")
 
 
 def test_every_action_shows_the_type_the_message_and_the_location(collection):

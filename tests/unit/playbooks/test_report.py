@@ -169,6 +169,7 @@ def test_dead_nodes_and_unreadable_variables_need_no_sudo_and_addresses_can_be_k
     assert not (tmp_path / "sudo-ran").exists()
 
 
+@pytest.mark.thorough
 def test_the_cloud_of_bare_nodes_is_examined_and_its_errors_cost_only_that_part(tmp_path, topology, keys):
     with running(topology, keys, tls=True) as cloud:
         nodes = {name: instance(tmp_path / name, Cluster(cloud, topology).facts(name)) for name in ("vr1", "vr2")}

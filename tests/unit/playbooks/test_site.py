@@ -33,7 +33,9 @@ def refusal(folder: Path, inventory: Path, *arguments: str, **variables: Any) ->
     return played.output
 
 
-def inventory(path: Path, hosts: str = "{a: {}, b: {}}", vips: str = "[]") -> Path:
+def inventory(
+    path: Path, hosts: str = "{a: {}, b: {}}", vips: str = "[{name: x, address: 192.0.2.4, prefix: 24}]"
+) -> Path:
     file = path / "hosts.yml"
     file.write_text(HOSTS.format(hosts=hosts, vips=vips))
     return file
@@ -73,45 +75,28 @@ def test_bad_input_is_refused(tmp_path: Path, hosts: str, vips: str, problem: st
 
 
 def test_a_part_of_a_cluster_is_refused(tmp_path: Path) -> None:
-    vips = "[{name: x, address: 192.0.2.4, prefix: 24}]"
-
-    assert "Run without --limit" in refusal(tmp_path, inventory(tmp_path, vips=vips), "--limit", "b")
+    assert "Run without --limit" in refusal(tmp_path, inventory(tmp_path), "--limit", "b")
 
 
 def test_a_cloud_that_does_not_exist_is_refused(tmp_path: Path) -> None:
-    vips = "[{name: x, address: 192.0.2.4, prefix: 24}]"
-
-    output = refusal(tmp_path, inventory(tmp_path, vips=vips), cloudvip_cloud="openstock")
+    output = refusal(tmp_path, inventory(tmp_path), cloudvip_cloud="openstock")
 
     assert (
         "cloudvip_cloud = 'openstock': expected oci or openstack or aws or none (did you mean 'openstack'?)" in output
     )
 
 
-@pytest.mark.parametrize(
-    ("name", "value"),
-    [
-        ("node_time_sync", "perhaps"),
-        ("firewall_provider", "shorewall"),
-        ("vip_agent_metrics", "x"),
-        ("pacemaker_token", "2s"),
-    ],
-)
-def test_a_role_s_input_is_refused_also_from_a_playbook_that_imports_this_one(
-    tmp_path: Path, name: str, value: str
-) -> None:
-    vips = "[{name: x, address: 192.0.2.4, prefix: 24}]"
-    importing = [{"import_playbook": str(ROOT / "playbooks/site.yml"), "vars": {name: value}}]
+def test_the_inputs_of_roles_are_refused_also_from_a_playbook_that_imports_this_one(tmp_path: Path) -> None:
+    wrong = {"node_time_sync": "perhaps", "firewall_provider": "x", "vip_agent_metrics": "x", "pacemaker_token": "2s"}
+    importing = [{"import_playbook": str(ROOT / "playbooks/site.yml"), "vars": wrong}]
 
-    played = play(tmp_path, importing, inventory(tmp_path, vips=vips))
+    output = play(tmp_path, importing, inventory(tmp_path)).output
 
-    assert f"nothing was touched.\n- {name} = '{value}': expected" in played.output
+    assert [name for name, value in wrong.items() if f"\n- {name} = '{value}': expected" not in output] == [], output
 
 
 def test_a_wrong_value_that_a_role_takes_over_is_reported_once_as_it_was_written(tmp_path: Path) -> None:
-    vips = "[{name: x, address: 192.0.2.4, prefix: 24}]"
-
-    output = refusal(tmp_path, inventory(tmp_path, vips=vips), cloudvip_secure_logging="maybe")
+    output = refusal(tmp_path, inventory(tmp_path), cloudvip_secure_logging="maybe")
 
     assert re.findall(r"^- (\w+) = 'maybe'", output, re.MULTILINE) == ["cloudvip_secure_logging"]
 
@@ -126,9 +111,7 @@ def test_a_wrong_value_that_a_role_takes_over_is_reported_once_as_it_was_written
     ],
 )
 def test_a_variable_that_nobody_has_defined_is_named(tmp_path: Path, variables: dict[str, Any]) -> None:
-    vips = "[{name: x, address: 192.0.2.4, prefix: 24}]"
-
-    output = refusal(tmp_path, inventory(tmp_path, vips=vips), **variables)
+    output = refusal(tmp_path, inventory(tmp_path), **variables)
 
     assert "nope" in output.partition("PLAY RECAP")[2], output
 
@@ -151,18 +134,17 @@ def test_checks_and_virtual_routers_are_looked_at(tmp_path: Path) -> None:
 
 
 def test_nodes_that_disagree_about_their_cluster_are_refused(tmp_path: Path) -> None:
-    vips = "[{name: x, address: 192.0.2.4, prefix: 24}]"
     other = "[{name: x, address: '192.0.2.{{ 2 + 3 }}', prefix: 24}]"
     hosts = f"{{a: {{}}, b: {{cloudvip_vips: {other}, cloudvip_profile: fast}}}}"
 
-    output = refusal(tmp_path, inventory(tmp_path, hosts, vips))
+    output = refusal(tmp_path, inventory(tmp_path, hosts))
 
     assert "cloudvip_vips (x).address of b = '192.0.2.5': expected '192.0.2.4' as on a" in output
     assert "cloudvip_profile of b = 'fast': expected None as on a" in output
 
 
 def test_where_a_message_says_the_cluster_of_nodes_in_several_groups_is_named(tmp_path: Path) -> None:
-    inventory(tmp_path)
+    inventory(tmp_path, vips="[]")
     hosts = (tmp_path / "hosts.yml").read_text()
     (tmp_path / "hosts.yml").write_text(f"{hosts}    wide:\n      hosts: {{a: , b: }}\n")
 

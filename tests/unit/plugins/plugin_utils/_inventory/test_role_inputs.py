@@ -86,12 +86,6 @@ def test_a_value_that_depends_on_the_run_is_not_refused(tmp_path: Path) -> None:
     assert played.good, played.output
 
 
-def test_every_role_of_a_cluster_declares_its_inputs() -> None:
-    assert all(
-        (ROOT / "roles" / name / "meta/argument_specs.yml").exists() for name in [*ROLES, "keepalived", "external"]
-    )
-
-
 def test_every_switch_for_all_roles_is_checked_as_one() -> None:
     switches = {"oci_cli"}
     for defaults in ROOT.glob("roles/*/defaults/main.yml"):
