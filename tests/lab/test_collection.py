@@ -1,27 +1,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The collection as people install it, run by ansible-runner, away from the checkout and from its settings."""
 
-from __future__ import annotations
-
 import os
-from collections.abc import Callable
-from pathlib import Path
-from typing import Any
 
 import ansible_runner
 import pytest
 
 from tests.collection import package
-from tests.lab.conftest import ROOT, Lab
-from tests.lab.test_pair import INVENTORY
+from tests.lab.conftest import ENGINES, ROOT
 
-pytestmark = pytest.mark.long
-
-Play = Callable[[str], Any]
+pytestmark = [pytest.mark.thorough, pytest.mark.rotate(turn=3, of=4)]
 
 
 @pytest.fixture(params=["package", "git"])
-def collections(tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRequest) -> Path:
+def collections(tmp_path_factory, request):
     """Where the collection is installed, from a package or from the URL of a repository."""
     source, directory = tmp_path_factory.mktemp("checkout"), tmp_path_factory.mktemp("user")
     package.checkout(source)
@@ -30,38 +22,29 @@ def collections(tmp_path_factory: pytest.TempPathFactory, request: pytest.Fixtur
     return package.install(directory, package.build(directory, source))
 
 
-@pytest.fixture
-def play(collections: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Play:
-    """Runs a playbook of the installed collection on the nodes of inventory/lab-pair; what came of it."""
-    for name in [name for name in os.environ if name.startswith(package.SETTINGS)]:
-        monkeypatch.delenv(name)
-    monkeypatch.setenv("PATH", f"{package.BIN}:{os.environ['PATH']}")
-
-    def play(playbook: str) -> Any:
-        return ansible_runner.run(
+@pytest.mark.rotate("collections", "engine")
+@pytest.mark.parametrize("engine", ENGINES)
+def test_bare_nodes_become_a_cluster_and_a_second_run_changes_nothing(lab, collections, engine, tmp_path, monkeypatch):
+    def play(playbook):
+        done = ansible_runner.run(
             private_data_dir=str(tmp_path),
-            playbook=playbook,
-            inventory=str(ROOT / INVENTORY),
+            playbook=f"cloudvip.ha.{playbook}",
+            inventory=str(ROOT / "inventory/lab-pair"),
+            extravars={"cloudvip_engine": engine},
             envvars={"ANSIBLE_COLLECTIONS_PATH": str(collections)},
             quiet=True,
         )
+        assert done.status == "successful", done.stdout.read()[-6000:]
+        return done
 
-    return play
-
-
-def test_bare_nodes_become_a_cluster_and_a_second_run_changes_nothing(lab: Lab, play: Play) -> None:
+    for name in [name for name in os.environ if name.startswith(package.SETTINGS)]:
+        monkeypatch.delenv(name)
+    monkeypatch.setenv("PATH", f"{package.BIN}:{os.environ['PATH']}")
     lab.up("pair")
     lab.reset()
 
-    built = play("cloudvip.ha.site")
-    assert built.status == "successful", built.stdout.read()[-6000:]
-    lab.standing = INVENTORY
+    play("site")
+
     assert set(lab.holders().values()) in ({"n1"}, {"n2"})
-
-    again = play("cloudvip.ha.site")
-    assert again.status == "successful", again.stdout.read()[-6000:]
-    assert again.stats["changed"] == {}, again.stdout.read()[-6000:]
-
-    for other in ("cloudvip.ha.doctor", "cloudvip.ha.status"):
-        asked = play(other)
-        assert asked.status == "successful", asked.stdout.read()[-6000:]
+    for playbook in ("site", "doctor", "status"):
+        assert play(playbook).stats["changed"] == {}

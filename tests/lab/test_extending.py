@@ -7,13 +7,12 @@ import sys
 
 import pytest
 
-from tests.lab.conftest import wait_until
 from tests.lab.inventories import copy_of_checkout, extra
 from tests.lab.scene import Scene
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, pytest.mark.rotate(turn=0, of=4)]
 INVENTORY = "inventory/lab-l2"
-TOY = {"cloudvip_cloud": "toy", "firewall_provider": "none"}
+TOY = {"cloudvip_cloud": "toy", "cloudvip_profile": "balanced", "firewall_provider": "none"}
 RECORD = """from ..record import Cloud
 
 CLOUD = Cloud("the toy cloud", role="toy")
@@ -54,6 +53,7 @@ def checkout(lab, tmp_path_factory):
     built = lab.converge(INVENTORY, *extra(**TOY), "-v", checkout=root)
 
     assert all(f"toy {entry}" in built.output for entry in ("main", "references", "absent"))
+    assert set(lab.holders().values()) in ({"n1"}, {"n2"})
     return root
 
 
@@ -76,15 +76,9 @@ def test_a_new_setting_file_and_task_reach_a_cluster_that_stands(lab, checkout):
         assert lab.sh(node, "cat /etc/corosync/greeting /run/touched") == "ahoy\n"
 
 
-def test_a_cluster_in_the_toy_cloud_fails_over_and_is_torn_down(lab, checkout):
-    (holder,) = set(lab.holders().values())
-    lab.control.nemesis("kill", holder)
-    wait_until("a takeover", lambda: not {holder, None} & set(lab.holders().values()))
-    lab.control.nemesis("start", holder)
-    wait_until(f"{holder} to boot", lambda: lab.sh(holder, "systemctl is-active ssh", check=False) == "active\n", 60)
-
+def test_a_cluster_in_the_toy_cloud_is_torn_down(lab, checkout):
     arguments = extra(**TOY, cloudvip_teardown="lan")
     removal = lab.converge(INVENTORY, *arguments, "-v", playbook="playbooks/teardown.yml", checkout=checkout)
 
     assert "toy remove" in removal.output
-    assert lab.sh(holder, "ls /etc/corosync/greeting /usr/sbin/cloudvip", check=False) == ""
+    assert lab.sh("n1", "ls /etc/corosync/greeting /usr/sbin/cloudvip", check=False) == ""

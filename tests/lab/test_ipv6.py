@@ -6,7 +6,7 @@ import pytest
 from tests.lab.conftest import ENGINES, ROOT
 from tests.lab.inventories import extra
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, pytest.mark.rotate(turn=1, of=4), pytest.mark.rotate("engine")]
 TOPOLOGY = ROOT / "lab/topologies/vrouters.yml"
 VIPS = [
     {"name": "transit6", "address": "2001:db8:0:a01::50/64"},

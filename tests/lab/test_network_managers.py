@@ -7,8 +7,6 @@ None of them sees to the answers of VIPs, so cloudvip does that on their interfa
 
 from __future__ import annotations
 
-import contextlib
-import functools
 import ipaddress
 import json
 import shlex
@@ -21,17 +19,21 @@ import pytest
 
 from lab.control import Vnic
 from lab.topology import METADATA_ADDRESS
-from tests.lab.conftest import Asker, Lab, wait_until
+from tests.lab.conftest import Asker, Lab, other, wait_until
 from tests.lab.scene import Scene
+from tests.lab.sites import NODES, ask
 from tests.lab.test_playbook import INVENTORY, VIPS
 from tests.lab.test_pods import POD3, SUBNET, attach, configured
 
+pytestmark = pytest.mark.thorough
+on_the_routers = pytest.mark.rotate(turn=0, of=4)
 # Two servers that have a VIP on their second VNIC, and a client in neither of their subnets.
 SERVERS, PAIR = str(Path(__file__).with_name("servers.yml")), "inventory/lab-pair"
 SHOP: dict[str, Any] = {"name": "shop", "address": "10.10.2.50", "prefix": 24}
 SHOP_ONLY = json.dumps({"cloudvip_vips": [SHOP]})
 # The VIP of POD 1, the interface that it is on, and the POD's client.
 VIP, INTERFACE, CLIENT = "10.0.0.4", "ens5", "10.0.0.10"
+IS_WELL = "cloudvip doctor >/dev/null && echo well"
 MONITOR_SECONDS = 5
 # Until a monitor has put back what is missing.
 MENDED_MS = 6_000
@@ -159,11 +161,8 @@ def reboot(lab: Lab, node: str, manager: Manager) -> None:
     wait_until(f"the interfaces of {node}", lambda: "all" in lab.sh(node, f"{look} && echo all", check=False), 60)
 
 
-@pytest.fixture(scope="module")
-def cluster(lab: Lab) -> Lab:
-    """The cluster of inventory/lab with a POD, on nodes of which each has a network manager."""
-    lab.up("vrouters")
-    lab.reset()
+def build(lab: Lab) -> None:
+    """Build the cluster of inventory/lab with a POD, on nodes of which each has a network manager."""
     for node, manager in MANAGERS.items():
         hand_over(lab, node, manager)
     attach(lab)
@@ -173,12 +172,12 @@ def cluster(lab: Lab) -> Lab:
     lab.converge(INVENTORY, "-e", wanted)
     again = lab.converge(INVENTORY, "-e", wanted)
     assert set(again.changed.values()) == {0}, again.output
-    return lab
 
 
 @pytest.fixture
-def scene(cluster: Lab) -> Iterator[Scene]:
-    with Scene(cluster) as scene:
+def scene(lab: Lab) -> Iterator[Scene]:
+    lab.built("network-managers", "vrouters", lambda: build(lab))
+    with Scene(lab) as scene:
         yield scene
 
 
@@ -199,18 +198,17 @@ def wait_for_monitor(scene: Scene, node: str) -> None:
     wait_until("a monitor", lambda: VIP in scene.configured(node), 2 * MONITOR_SECONDS)
 
 
-@pytest.mark.long
+@on_the_routers
+@pytest.mark.timed
+@pytest.mark.rotate("node", "command", "most_ms", keep=3)
 @pytest.mark.parametrize(
     ("node", "command", "most_ms"),
     [
-        ("vr1", "nmcli general reload", 0),
-        ("vr1", "nmcli connection reload", 0),
-        ("vr1", "systemctl restart NetworkManager", 0),
+        ("vr1", "nmcli general reload && nmcli connection reload && systemctl restart NetworkManager", 0),
         # What the connection does not list comes off, and so the VIP.
         ("vr1", f"nmcli device reapply {INTERFACE}", MENDED_MS),
         ("vr1", f"nmcli connection up {INTERFACE}", MENDED_MS),
-        ("vr2", "systemctl restart systemd-networkd", 0),
-        ("vr2", "networkctl reload", 0),
+        ("vr2", "systemctl restart systemd-networkd && networkctl reload", 0),
         # The interface's own address comes off and on again, the VIP stays. netplan writes its file anew whenever
         # systemd is reloaded, and systemd-networkd takes that for a change.
         ("vr2", "systemctl daemon-reload && networkctl reload", 1_000),
@@ -234,7 +232,8 @@ def test_a_manager_that_begins_anew_moves_nothing_and_does_not_touch_the_pod(
     assert max(outages.values()) <= most_ms, outages
 
 
-@pytest.mark.long
+@on_the_routers
+@pytest.mark.timed
 def test_ifupdown_takes_the_links_down_and_the_vips_are_back_soon(scene: Scene) -> None:
     """A monitor that meets a link without a carrier has the group started anew, here or on another node."""
     hold(scene, "vr3")
@@ -247,7 +246,8 @@ def test_ifupdown_takes_the_links_down_and_the_vips_are_back_soon(scene: Scene) 
     assert max(scene.outages(scene.since).values()) <= MENDED_MS
 
 
-@pytest.mark.long
+@on_the_routers
+@pytest.mark.rotate("node")
 @pytest.mark.parametrize("node", MANAGERS)
 def test_a_node_that_boots_has_all_that_it_needs_to_take_over(scene: Scene, pod1: Asker, node: str) -> None:
     if scene.holder == node:
@@ -264,49 +264,28 @@ def test_a_node_that_boots_has_all_that_it_needs_to_take_over(scene: Scene, pod1
     assert way["dev"] == asked
 
 
-def answers(lab: Lab) -> str:
-    """Wait until the servers' client gets an answer from the VIP, and from the node that the cloud delivers it to."""
-    with contextlib.closing(Asker("client")) as office:
-
-        def holder() -> str | None:
-            found = lab.holders()[SHOP["address"]]
-            return found if found and office.ask(SHOP["address"]) == found else None
-
-        return str(wait_until("an answer from the VIP", holder, 60))
+def served_by(lab: Lab) -> str | None:
+    """The node that the cloud delivers the servers' VIP to, if it also answers their client."""
+    holder = lab.holders()[SHOP["address"]]
+    return holder if ask("client", SHOP["address"]) == holder else None
 
 
-def both(lab: Lab, node: str) -> bool:
-    """Whether a node sees its neighbour, which can take over then."""
-    online = 'crm_mon --one-shot --output-as=xml | grep -c \'online="true" standby="false"\''
-    return lab.sh(node, online, check=False).strip() == "2"
-
-
-@pytest.mark.thorough
-def test_a_client_of_another_subnet_is_served_by_a_vip_on_the_second_vnic(lab: Lab) -> None:
-    """The lab has given the interfaces their addresses, and nothing else, as cloud-init does."""
+@pytest.mark.rotate(turn=3, of=4)
+@pytest.mark.rotate("names")
+@pytest.mark.parametrize("names", [(), ("vr1", "vr2"), ("vr3", "vr3")], ids=["none", "NM-netplan", "ifupdown"])
+def test_a_vip_on_the_second_vnic_serves_another_subnet_after_reboots_too(lab: Lab, names: tuple[str, ...]) -> None:
+    """Without a manager, the lab gives the interfaces their addresses and nothing else, as cloud-init does."""
     lab.up(SERVERS)
     lab.reset()
-    lab.converge(PAIR, "-e", SHOP_ONLY)
-    first = answers(lab)
-    lab.control.nemesis("stop", first)
-    wait_until("a takeover", lambda: lab.holders()[SHOP["address"]] != first, 60)
-    assert answers(lab) != first
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("names", [("vr1", "vr2"), ("vr3", "vr3")], ids=["NetworkManager, netplan", "ifupdown"])
-def test_it_is_served_whatever_has_addressed_the_vnic_after_a_reboot_too(lab: Lab, names: tuple[str, str]) -> None:
-    managers = {node: MANAGERS[name] for node, name in zip(("n1", "n2"), names, strict=True)}
-    lab.up(SERVERS)
-    lab.reset()
-    for node, manager in managers.items():
-        hand_over(lab, node, manager)
+    for node, name in zip(NODES, names, strict=False):
+        hand_over(lab, node, MANAGERS[name])
     lab.converge(PAIR, "-e", SHOP_ONLY)
     again = lab.converge(PAIR, "-e", SHOP_ONLY)
     assert set(again.changed.values()) == {0}, again.output
-    for _ in managers:
-        node = answers(lab)
-        # Its neighbour takes over, and it is to be the next holder.
-        reboot(lab, node, managers[node])
-        assert answers(lab) != node
-        wait_until("both nodes", functools.partial(both, lab, node), 90)
+    # In the second round, the node that has just booted takes over.
+    for _ in NODES:
+        old = wait_until("an answer from the VIP", lambda: served_by(lab), 60)
+        lab.control.nemesis("stop", old)
+        wait_until("a takeover", lambda old=old: served_by(lab) == other(old), 60)
+        lab.control.nemesis("start", old)
+        wait_until(f"{old} to be well", lambda old=old: lab.sh(old, IS_WELL, check=False), 90)

@@ -4,20 +4,18 @@
 Each test builds on the ones before it.
 """
 
-import contextlib
 import json
 import subprocess
-import time
 from pathlib import Path
 
 import pytest
 
 from lab import paths
-from tests.lab.conftest import ENGINES, Asker, other, wait_until
+from tests.lab.conftest import ENGINES, other, wait_until
 from tests.lab.inventories import extra
+from tests.lab.sites import NODES, ask
 
-pytestmark = pytest.mark.thorough
-NODES = ("n1", "n2")
+pytestmark = [pytest.mark.thorough, pytest.mark.rotate(turn=2, of=4), pytest.mark.rotate("engine")]
 # The second one is the beginning of each node's own address in that subnet.
 WEB, SECOND, ROUTED = "10.20.1.50", "10.20.9.1", "10.20.8.50"
 VIPS = [
@@ -50,8 +48,8 @@ ip route add default via 10.20.1.1
 
 
 class Cluster:
-    def __init__(self, lab, engine, client):
-        self.lab, self.client = lab, client
+    def __init__(self, lab, engine):
+        self.lab = lab
         self.variables = {"cloudvip_engine": engine, "cloudvip_vips": VIPS, "firewall_provider": "auto"}
         self.variables["cloudvip_services"] = [{"name": "shop", "unit": "stack"}]
         self.rules = self.ufw()
@@ -61,7 +59,7 @@ class Cluster:
 
     def serving(self):
         """The node that answers for all VIPs and runs the service, if one does."""
-        answers = {self.client.ask(address) for address in (WEB, SECOND, ROUTED)}
+        answers = {ask("neighbour", address) for address in (WEB, SECOND, ROUTED)}
         running = {node for node in NODES if self.lab.sh(node, "ls /run/stack", check=False)}
         return answers.pop() if len(answers) == 1 and answers == running else None
 
@@ -82,16 +80,19 @@ class Cluster:
 
 
 @pytest.fixture(scope="module", params=ENGINES)
-def cluster(lab, request):
+def engine(request):
+    return request.param
+
+
+@pytest.fixture(scope="module")
+def cluster(lab, engine):
     lab.down()
     lab.run("up", "--cloud", "none", "--topology", str(Path(__file__).with_name("two_networks.yml")))
     for node in NODES:
         lab.sh(node, FURNISH.format(stack=STACK, number=node[-1]))
     lines = f"address add 10.20.9.100/24 dev eth0\nroute add {ROUTED} dev eth0\n"
     subprocess.run(["ip", "-n", paths.client_netns("neighbour"), "-batch", "-"], input=lines, text=True, check=True)
-    with contextlib.closing(Asker("neighbour")) as client:
-        yield Cluster(lab, request.param, client)
-    lab.down()
+    return Cluster(lab, engine)
 
 
 def test_all_vips_are_served_and_the_run_says_that_nobody_watches_the_service(cluster):
@@ -156,7 +157,7 @@ INCIDENTS = {
 
 
 @pytest.mark.parametrize("incident", [*INCIDENTS, "cable pulled"])
-def test_one_node_serves_and_the_other_would_take_over_after(cluster, incident, tell):
+def test_one_node_serves_and_the_other_would_take_over_after(cluster, incident):
     lab, holder = cluster.lab, wait_until("a holder", cluster.serving)
 
     if incident in INCIDENTS:
@@ -169,9 +170,7 @@ def test_one_node_serves_and_the_other_would_take_over_after(cluster, incident, 
         finally:
             lab.control.nemesis("heal", holder)
 
-    began = time.monotonic()
     wait_until("a holder", cluster.serving, 20)
-    tell(f"{incident}: served after {time.monotonic() - began:.1f} s")
     cluster.wait_until_well()
 
 

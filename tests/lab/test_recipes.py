@@ -1,18 +1,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the manual offers in the place of the defaults, on the cluster of the demo; and its teardown."""
+"""The manual's alternatives to the defaults, on the cluster of the demo, and the teardown of that cluster."""
 
 import pytest
 
 from tests.lab.conftest import wait_until
 from tests.lab.inventories import extra
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, pytest.mark.rotate(turn=2, of=4)]
 INVENTORY, ALONE = "inventory/lab", extra(pacemaker_properties={"no-quorum-policy": "ignore"})
 
 
-def test_the_last_of_three_routers_goes_on_alone_and_the_group_fails_back(lab):
-    lab.down()
-    lab.up("vrouters")
+def test_the_last_of_three_routers_goes_on_alone_the_group_fails_back_and_teardown_removes_the_vips(lab):
+    lab.cluster("vrouters", INVENTORY)
+    lab.standing = ""
     lab.converge(INVENTORY, *ALONE)
     lab.sh("vr1", "pcs constraint location cloudvip-main prefers vr1=1000")
 
@@ -22,8 +22,5 @@ def test_the_last_of_three_routers_goes_on_alone_and_the_group_fails_back(lab):
 
     assert set(lab.converge(INVENTORY, *ALONE).changed.values()) == {0}
 
-
-def test_the_cluster_of_the_demo_can_be_torn_down(lab):
     lab.converge(INVENTORY, *extra(cloudvip_teardown="vrouters"), playbook="playbooks/teardown.yml")
-
     assert lab.holders() == {}

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The commands of docs/terraform.md work as they stand, with OpenTofu and Oracle's provider."""
+"""The commands of docs/terraform.md work as they stand, with OpenTofu and Oracle's provider.
+
+One cluster serves all tests: the first one builds it, the last one removes it, and those between take turns.
+"""
 
 import json
 import re
@@ -11,9 +14,11 @@ from tests.collection import package
 from tests.lab.conftest import ENVIRONMENT, ROOT, wait_until
 
 pytestmark = pytest.mark.thorough
+in_turn = pytest.mark.rotate(pool="sections")
 
 PAGE = (ROOT / "docs/terraform.md").read_text(encoding="utf-8")
 TOFU, PLAY = "tofu -chdir=terraform/oci", "ansible-playbook -i inventory/first"
+POD = "10.20.1.50"
 # Stands in for Oracle's daemon: it copies the configuration that it finds at its start, and then only stays active.
 OCID = """
 mkdir /etc/oci-utils.conf.d
@@ -32,13 +37,18 @@ def commands(heading):
 
 
 def set_variable(clone, name, value):
+    """Set a variable of Terraform, or unset it with None."""
     file = clone / "terraform/oci/terraform.tfvars"
     others = re.sub(rf"(?m)^{name} = .*\n", "", file.read_text() if file.exists() else "")
-    file.write_text(f"{others}{name} = {json.dumps(value)}\n")
+    file.write_text(others if value is None else f"{others}{name} = {json.dumps(value)}\n")
 
 
 def public_address(said):
     return re.search(r"VIP service 10.20.0.50 has the (?:new )?public address ([\d.]+)\.", said)[1]
+
+
+def holders(lab):
+    return set(lab.holders().values())
 
 
 @pytest.fixture(scope="module")
@@ -69,23 +79,43 @@ def reader(lab, clone):
     lab.down()
 
 
-def test_an_empty_tenancy_gets_a_cluster_whose_public_address_is_drilled(reader, lab, clone):
+@pytest.fixture(scope="module")
+def first_run(reader, lab):
+    """The output of the commands that build and drill the cluster."""
     assert lab.run("ids").stdout == ""
     machines, playbook, rest = commands("Build the cluster").partition("ansible-playbook")
     reader(machines)
     lab.sh("first1", OCID)
     lab.sh("first2", "sed -i 's/^.ol9_addons.$/[ol9_addons-x86_64]/' /etc/yum.repos.d/*")
+    return reader(playbook + rest)
 
-    said = reader(playbook + rest)
 
-    assert public_address(said) in (clone / "drill.html").read_text()
-    assert said.count("WARNING") == 1
-    assert "All nodes of cluster first are in FAULT-DOMAIN-2" in said
+@pytest.fixture
+def _cluster(first_run, lab):
+    """The cluster as the drill leaves it, with first2 as the holder."""
+    assert "All is well" in first_run
+    if holders(lab) != {"first2"}:
+        wait_until("a standby", lambda: "a takeover would work" in lab.sh("first2", "cloudvip doctor", check=False), 90)
+        lab.sh("first1", "cloudvip move")
+
+
+@pytest.fixture
+def _pod(_cluster, reader, lab, clone):
+    if POD not in lab.holders():
+        set_variable(clone, "pods", None)
+        reader(commands("Add a POD"))
+    assert (lab.holders()[POD], holders(lab)) == ("first2", {"first2"})
+
+
+def test_an_empty_tenancy_gets_a_cluster_whose_public_address_is_drilled(first_run, lab, clone):
+    assert public_address(first_run) in (clone / "drill.html").read_text()
+    assert first_run.count("WARNING") == 1
+    assert "All nodes of cluster first are in FAULT-DOMAIN-2" in first_run
     assert "enabled = false" in lab.sh("first1", "cat /run/ocid.read")
     assert "ol9_addons-x86_64" in lab.sh("first2", "dnf repolist --enabled")
 
 
-@pytest.mark.usefixtures("reader")
+@pytest.mark.usefixtures("_cluster")
 def test_only_automatic_updates_leave_the_engine_out(lab):
     by_hand, automatic = (set(lab.sh("first1", VISIBLE.format(name)).split()) for name in ("dnf", "dnf.automatic.main"))
 
@@ -93,45 +123,13 @@ def test_only_automatic_updates_leave_the_engine_out(lab):
     assert "openssl" in automatic
 
 
-def test_a_vip_in_group_vars_is_added_to_the_generated_one(reader, lab, clone):
-    said = reader(commands("Add a VIP"))
-
-    assert lab.holders() == {"10.20.0.50": "first2", "10.20.0.51": "first2"}
-    assert public_address(said) in (clone / "drill.html").read_text()
+@pytest.mark.usefixtures("_cluster")
+def test_a_refused_teardown_only_says_why(reader):
+    assert "WARNING" not in reader(f"{PLAY} playbooks/teardown.yml -e cloudvip_teardown=other", status=2)
 
 
-def test_the_standby_gets_another_shape_and_fault_domain_while_the_holder_serves(reader, lab, clone):
-    before = {node: lab.sh(node, STARTED) for node in ("first1", "first2")}
-    set_variable(clone, "shape", ["VM.Standard.A2.Flex", "VM.Standard.A1.Flex"])
-    set_variable(clone, "fault_domains", [1, 2])
-
-    said = reader(commands("Change the nodes"))
-
-    assert [node for node, started in before.items() if lab.sh(node, STARTED) != started] == ["first1"]
-    assert set(lab.holders().values()) == {"first2"}
-    assert "All nodes of cluster" not in said
-
-
-def test_a_pod_and_a_power_cut_leave_nothing_to_plan(reader, lab):
-    reader(commands("Add a POD"))
-    assert lab.holders() == dict.fromkeys(("10.20.0.50", "10.20.0.51", "10.20.1.50"), "first2")
-
-    said = reader(commands("Cut the power"))
-
-    assert set(lab.holders().values()) == {"first1"}
-    assert "No changes." in said
-    assert not re.search("changed=[1-9]", said)
-
-
-def test_a_pod_is_removed_with_its_subnet(reader, lab, clone):
-    set_variable(clone, "pods", 0)
-
-    reader(commands("Remove a POD"))
-
-    assert lab.holders() == {"10.20.0.50": "first1", "10.20.0.51": "first1"}
-    assert "pod" not in lab.run("ids").stdout
-
-
+@in_turn
+@pytest.mark.usefixtures("_cluster")
 def test_a_failover_with_addresses_and_a_table_of_the_users_own_leaves_nothing_to_plan(reader, lab, clone):
     here = {"compartment_id": "${var.compartment_id}"}
     tagged = {"lifetime": "RESERVED", "freeform_tags": {"team": "web"}}
@@ -150,40 +148,75 @@ def test_a_failover_with_addresses_and_a_table_of_the_users_own_leaves_nothing_t
         "route_table_id": re.search(r"mine +(ocid1.route\S+)", reader("lab ids"))[1],
         "destination": "192.0.2.0/24",
     }
-    vips = [{"name": "shop", "address": "10.20.0.51/24"}]
-    vips.append({"name": "own", "address": "10.20.0.60/24", "public_ip": True, "routes": [route]})
-    (clone / "inventory/first/group_vars/first.yml").write_text(json.dumps({"cloudvip_vips": vips}))
-    reader(f"{PLAY} site.yml")
+    vip = {"name": "own", "address": "10.20.0.60/24", "public_ip": True, "routes": [route]}
+    reader(f"{PLAY} site.yml -e '{json.dumps({'cloudvip_vips': [vip]})}'")
 
-    lab.run("power", "cut", "first1")
-    wait_until("a takeover", lambda: set(lab.holders().values()) == {"first2"})
-    lab.run("power", "on", "first1")
+    lab.run("power", "cut", "first2")
+    wait_until("a takeover", lambda: holders(lab) == {"first1"})
+    lab.run("power", "on", "first2")
 
     assert "No changes." in reader(f"{TOFU} plan")
     file.write_text(re.sub(r'"ignore_changes": \[.*?\]', "", file.read_text()))
     assert "3 to change" in reader(f"{TOFU} plan")
 
+    reader(f"{PLAY} site.yml -e '{json.dumps({'cloudvip_vips': [{**vip, 'state': 'absent'}]})}'")
+    file.unlink()
+    assert "3 destroyed" in reader(f"{TOFU} apply")
 
-def test_a_refused_teardown_only_says_why(reader):
-    assert "WARNING" not in reader(f"{PLAY} playbooks/teardown.yml -e cloudvip_teardown=other", status=2)
+
+@in_turn
+@pytest.mark.usefixtures("_cluster")
+def test_a_vip_is_added_and_the_standby_gets_another_shape_and_fault_domain(reader, lab, clone):
+    before = {node: lab.sh(node, STARTED) for node in ("first1", "first2")}
+
+    added = reader(commands("Add a VIP"))
+    set_variable(clone, "shape", ["VM.Standard.A2.Flex", "VM.Standard.A1.Flex"])
+    set_variable(clone, "fault_domains", [1, 2])
+    changed = reader(commands("Change the nodes"))
+
+    assert lab.holders() == {"10.20.0.50": "first2", "10.20.0.51": "first2"}
+    assert public_address(added) in (clone / "drill.html").read_text()
+    assert [node for node, started in before.items() if lab.sh(node, STARTED) != started] == ["first1"]
+    assert "All nodes of cluster" not in changed
 
 
+@in_turn
+@pytest.mark.usefixtures("_pod")
+def test_a_pod_and_a_power_cut_leave_nothing_to_plan(reader, lab):
+    said = reader(commands("Cut the power"))
+
+    assert holders(lab) == {"first1"}
+    assert "No changes." in said
+    assert not re.search("changed=[1-9]", said)
+
+
+@in_turn
+@pytest.mark.usefixtures("_pod")
+def test_a_pod_is_removed_with_its_subnet(reader, lab, clone):
+    rest = {address: holder for address, holder in lab.holders().items() if address != POD}
+    set_variable(clone, "pods", 0)
+
+    reader(commands("Remove a POD"))
+
+    assert lab.holders() == rest
+    assert "pod" not in lab.run("ids").stdout
+
+
+@in_turn
+@pytest.mark.usefixtures("_pod")
+def test_the_teardown_gets_new_nodes_if_destroy_came_first(reader, lab):
+    assert "409-Conflict" in reader(f"TF_VAR_disable_auto_retries=true {TOFU} destroy", status=1)
+    assert lab.control.status().nodes == ()
+
+    reader(commands("If `destroy` came first"))
+
+    assert len(lab.control.status().nodes) == 2
+
+
+@pytest.mark.usefixtures("first_run")
 def test_the_tenancy_is_empty_at_the_end(reader, lab):
     said = reader(commands("Remove it all"))
 
     assert "cloud: remove the private IP 10.20.0.50" in said
     assert lab.run("ids").stdout == ""
     assert lab.control.status().nodes == ()
-
-
-def test_the_tenancy_is_emptied_also_if_destroy_came_first(reader, lab, clone):
-    (clone / "terraform/oci/own.tf.json").unlink(missing_ok=True)
-    (clone / "terraform/oci/terraform.tfvars").write_text("pods = 1\navailability_domain = [1, 2]\n")
-    assert "WARNING" not in reader(commands("Build the cluster").partition("ansible-playbook playbooks/drill")[0])
-    assert "409-Conflict" in reader(f"TF_VAR_disable_auto_retries=true {TOFU} destroy", status=1)
-    assert lab.control.status().nodes == ()
-
-    said = reader(commands("If `destroy` came first") + commands("Remove it all"))
-
-    assert "cloud: remove the private IP 10.20.1.50" in said
-    assert lab.run("ids").stdout == ""
