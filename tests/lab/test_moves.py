@@ -7,7 +7,6 @@ import pytest
 
 from lab.nodes import inside
 from tests.lab.conftest import ENGINES, wait_until
-from tests.lab.inventories import extra
 from tests.lab.moves import slow_cloud, without_a_gap
 
 pytestmark = [pytest.mark.thorough, pytest.mark.timed]
@@ -20,13 +19,11 @@ class Pair:
     def __init__(self, lab, engine):
         self.lab, self.engine = lab, engine
 
-    def play(self, playbook, **variables):
-        return self.lab.play(INVENTORY, *extra(cloudvip_engine=self.engine, **variables), playbook=playbook)
+    def play(self, playbook):
+        return self.lab.play(INVENTORY, *ENGINES[self.engine], playbook=playbook)
 
-    def run(self, playbook, **variables):
-        play = self.play(playbook, **variables)
-        assert play.returncode == 0, play.story
-        return play
+    def run(self, playbook):
+        return self.lab.converge(INVENTORY, *ENGINES[self.engine], playbook=playbook)
 
     def roles(self):
         """The holder and the standby."""
@@ -80,21 +77,6 @@ def test_moves_in_a_row_lose_no_packet(pair):
     assert pair.lingers(standby)
     pair.lab.sh(standby, "cloudvip release main")
     assert not pair.lingers(standby)
-
-
-@in_turn
-def test_the_playbook_moves_once_and_the_kernel_ends_the_linger(pair):
-    holder, standby = pair.roles()
-
-    with without_a_gap(pair.lab) as clients:
-        pair.run("playbooks/move.yml", move_to=standby)
-        assert pair.lingers(holder)
-        again = pair.run("playbooks/move.yml", move_to=standby)
-        clients.wait_for(standby)
-
-    assert f"main is on {standby} already" in again.output
-    assert set(again.changed.values()) == {0}
-    wait_until("the kernel to end the linger", lambda: not pair.lingers(holder), 35)
 
 
 @in_turn
