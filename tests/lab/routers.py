@@ -1,15 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The routers of inventory/lab-customers, with a copy of the inventory that a test may change."""
+"""The routers of inventory/lab-customers."""
 
 import contextlib
 import itertools
 import json
-import shutil
-
-import yaml
 
 from lab.connections import held
 from tests.lab.conftest import ROOT, Asker, wait_until
+from tests.lab.testbed import Cluster
 
 ADDRESSES = {
     "vendor": "172.20.136.20",
@@ -17,38 +15,24 @@ ADDRESSES = {
     "customer2": "172.16.2.10",
     "customer3": "172.16.3.10",
 }
+# The forward chain that Docker installs.
+DROP = "nft 'add table ip docker; add chain ip docker forward { type filter hook forward priority 0; policy drop; }'"
+UNDROP = "nft delete table ip docker"
 OURS = (
     "nft list tables | grep cloudvip; ip route | grep 'metric 7000'; ip xfrm policy; "
     "pgrep -a conntrackd; pgrep -af 'cloudvi[p] router'"
 )
 
 
-class Routers:
+class Routers(Cluster):
     def __init__(self, lab, directory, count, engine, checkout=ROOT):
-        self.lab, self.nodes, self.checkout = lab, ["vr1", "vr2", "vr3"][:count], checkout
-        self.inventory = shutil.copytree(checkout / "inventory/lab-customers", directory / "inventory")
+        super().__init__(lab, directory, "inventory/lab-customers", engine, checkout)
+        del self.nodes[count:]
         hosts = self.inventory / "hosts.yml"
         hosts.write_text("".join(line for line in hosts.read_text().splitlines(True) if count > 2 or "vr3" not in line))
-        self._file = self.inventory / "group_vars/vrouters.yml"
         # With the profile `fast`, a busy machine makes failovers of its own.
-        self.settings = {**yaml.safe_load(self._file.read_text()), "cloudvip_engine": engine}
         self.settings["cloudvip_profile"] = "balanced"
         self.networks = self.settings["cloudvip_vips"][1]["networks"]
-
-    def save(self):
-        self._file.write_text(yaml.safe_dump(self.settings))
-
-    def play(self, playbook, *arguments, checkout=None):
-        self.save()
-        checkout = checkout or self.checkout
-        if checkout != ROOT:
-            self.lab.suit_old_releases()
-        return self.lab.play(str(self.inventory), *arguments, playbook=playbook, checkout=checkout)
-
-    def run(self, playbook, *arguments, checkout=None):
-        play = self.play(playbook, *arguments, checkout=checkout)
-        assert play.returncode == 0, play.story
-        return play
 
     def restore(self):
         """Restore the saved cluster with these nodes and settings, unless it is running. The first call builds it.
@@ -56,21 +40,13 @@ class Routers:
         The lab always has three machines. Changed settings are another cluster, so call this before changing them.
         """
         self.save()
-        name = f"routers-{len(self.nodes)}-{self.settings['cloudvip_engine']}"
+        name = f"routers-{len(self.nodes)}-{self.engine}"
         version = "" if self.checkout == ROOT else str(self.checkout)
         key = json.dumps([self.settings, version], sort_keys=True)
         self.lab.built(name, "customers", lambda: self.run("site.yml"), key=key)
 
-    @property
-    def holder(self):
-        holders = set(self.lab.holders().values())
-        return holders.pop() if len(holders) == 1 else None
-
     def held(self, count):
         return held(self.lab.control.status().flows[0], count)
-
-    def status(self, node):
-        return json.loads(self.lab.sh(node, "cloudvip status --json", check=False) or "{}")
 
     def wait_until_known(self, count, nodes=None):
         """Wait until these nodes would take over, with so many of the holder's connections."""
@@ -83,14 +59,12 @@ class Routers:
         for node in nodes or self.nodes:
             wait_until(f"{node} to know {count} connections", lambda n=node: is_ready(n), 90)
 
-    def cut_the_power(self):
-        old = self.holder
-        self.lab.control.nemesis("kill", old)
-        wait_until("a takeover", lambda: self.holder not in (old, None))
-        return old
+    def wait_until_well(self):
+        super().wait_until_well()
+        self.wait_until_known(0)
 
     def reached(self):
-        """Who gets an answer from whom."""
+        """Return the pairs of clients of which the first gets an answer from the second."""
         found = set()
         for source, target in itertools.permutations(ADDRESSES, 2):
             with contextlib.closing(Asker(source)) as asker:

@@ -17,7 +17,7 @@ FAULTS = {
 }
 # keepalived replaces a silent master after at most 1.2 s; the rest is the margin for a busy machine.
 KEEPALIVED_TAKEOVER_MS = 5_000
-with_keepalived = pytest.mark.parametrize("standing", ["keepalived"], indirect=True)
+with_keepalived = pytest.mark.parametrize("engine", ["keepalived"])
 
 
 def check(report):

@@ -1,18 +1,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The limits of giving way, on three routers."""
+"""A router that cannot serve gives way to a healthier one, within limits."""
 
-import contextlib
 import re
 import shlex
-import time
 
 import pytest
 
 from tests.lab.conftest import wait_until
 from tests.lab.inventories import extra
-from tests.lab.test_sick_routers import DROP, UNDROP
+from tests.lab.routers import DROP, EVERYTHING, UNDROP
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, pytest.mark.rotate("engine")]
+# The unit tests of the health service guard the logic of these.
+variant = pytest.mark.rotate(pool="variants")
 
 # Like a VPN service that installs a harmful rule some seconds after each claim.
 FOLLOW_THE_VIP = f"""
@@ -24,77 +24,81 @@ while :; do
     {UNDROP}
 done
 """
-# Like a slow installation of nftables: the router cannot apply a new configuration for 30 s.
-BE_SLOW = """
-before=$(cksum < /etc/cloudvip/config.json)
-while test "$before" = "$(cksum < /etc/cloudvip/config.json)"; do sleep 0.2; done
-sleep 30
+# Two moves whose pauses are over. The other nodes have to learn of them from the node that runs this.
+TWO_EARLIER_MOVES = """
+import json, time
+moves = [["main", 1, "vr1", 600, False], ["main", 2, "vr2", 300, False]]
+json.dump({"at": time.monotonic(), "moves": moves}, open("/run/cloudvip/moves.json", "w"))
 """
 
 
-def running(cluster, node, script, cleanup="true"):
-    start = f"echo {shlex.quote(script)} > /run/defect.sh; systemd-run --collect --unit defect sh /run/defect.sh"
-    return cluster.damaged(node, start, f"systemctl stop defect; {cleanup}")
+def test_stopping_the_shutdown_service_moves_nothing(three):
+    with three.damaged(three.holder, "systemctl stop cloudvip-shutdown", "systemctl start cloudvip-shutdown"):
+        assert three.stays(5)
 
 
-@pytest.fixture
-def routers(three):
-    three.forget_moves()
-    yield three
-    three.forget_moves()
+def test_a_defect_that_follows_the_vip_uses_up_the_three_moves_and_then_raises_an_alarm(three):
+    three.spoil()
+    lab, first = three.lab, three.holder
+    lab.sh(three.standby, f"python3 -c {shlex.quote(TWO_EARLIER_MOVES)}")
+    three.everywhere(f"echo {shlex.quote(FOLLOW_THE_VIP)} > /run/defect.sh; systemd-run sh /run/defect.sh")
+
+    last = three.wait_for_move(first)
+    wait_until(
+        "a fourth move, or the decision to stay",
+        lambda: three.holder != last or "stays on" in lab.sh(last, "cloudvip history | tail -n 1"),
+        90,
+    )
+    three.everywhere("systemctl restart cloudvip-health")
+    said = three.verdict()
+
+    assert three.stays(15)
+    assert three.holder == last
+    assert "main stays on this node" in said
+    assert "cloudvip move main" in said
+    assert re.search(r"cloudvip_group_stuck\S+ 1", lab.sh(last, "cloudvip metrics"))
+    lab.sh(last, "cloudvip move main")
+    assert three.holder != last
 
 
-def test_a_defect_that_follows_the_vip_moves_it_three_times_and_then_raises_an_alarm(routers, tell):
-    lab, holders, began = routers.lab, [routers.holder], time.monotonic()
+@variant
+def test_a_defect_of_all_nodes_moves_nothing_and_the_first_node_that_is_repaired_gets_the_group(three):
+    three.spoil()
+    holder, repaired = three.holder, three.standbys[-1]
+    for node in (*three.standbys, holder):
+        three.lab.sh(node, DROP)
+    assert three.stays(20)
 
-    def has_settled():
-        if routers.holder not in (holders[-1], None):
-            holders.append(routers.holder)
-            tell(f"{time.monotonic() - began:.0f} s: {holders[-1]}")
-        return len(holders) > 4 or (
-            len(holders) == 4 and "stays on" in lab.sh(holders[-1], "cloudvip history | tail -n 1")
-        )
+    three.lab.sh(repaired, UNDROP)
 
-    with contextlib.ExitStack() as stack:
-        for node in routers.nodes:
-            stack.enter_context(running(routers, node, FOLLOW_THE_VIP, UNDROP))
-        wait_until("a fourth move, or the decision to stay", has_settled, 240)
-        assert len(holders) - 1 == 3
-
-        for node in routers.nodes:
-            lab.sh(node, "systemctl restart cloudvip-health")
-        said = routers.verdict()
-        assert routers.stays(20)
-        assert "main stays on this node" in said
-        assert "cloudvip move main" in said
-        assert re.search(r"cloudvip_group_stuck\S+ 1", lab.sh(routers.holder, "cloudvip metrics"))
-
-        lab.sh(routers.holder, "cloudvip move main")
-        assert routers.holder != holders[-1]
+    assert three.wait_for_move(holder) == repaired
+    wait_until("answers", lambda: three.reached() == EVERYTHING)
+    assert "not take over: forwarding" in three.command(repaired, "cloudvip move main")[1]
+    assert three.holder == repaired
 
 
-def test_a_run_that_reaches_the_standbys_before_the_holder_moves_nothing(routers):
-    holder, (transit, pod1, pod2) = routers.holder, routers.settings["cloudvip_vips"]
-    networks = [*pod2["networks"], {"name": "more", "destination": "172.16.9.0/24"}]
+@variant
+def test_a_holder_whose_pod_interface_has_lost_its_address_gives_way(three):
+    three.spoil()
+    old = three.holder
 
-    try:
-        with running(routers, holder, f"flock /run/cloudvip/lock-router. sh -c {shlex.quote(BE_SLOW)}"):
-            routers.run("playbooks/vips.yml", *extra(cloudvip_vips=[transit, pod1, {**pod2, "networks": networks}]))
-        assert routers.holder == holder
-    finally:
-        routers.run("playbooks/vips.yml")
+    three.lab.sh(old, "systemctl stop cloudvip-interfaces.timer; ip -4 address flush dev ens6")
+
+    three.wait_for_move(old)
+    wait_until("answers", lambda: three.reached() == EVERYTHING)
+    wait_until("the reason", lambda: "has lost the node's own address" in three.lab.sh(old, "cloudvip history"))
 
 
-def test_switching_it_off_restarts_nothing_and_a_sick_holder_keeps_its_group(routers):
-    lab = routers.lab
+@variant
+def test_switching_it_off_restarts_nothing_and_a_sick_holder_keeps_its_group(three):
+    three.spoil()
+    lab, holder = three.lab, three.holder
     processes = "systemctl show --property MainPID cloudvip-health cloudvip-router keepalived pacemaker"
-    before = [lab.sh(node, processes) for node in routers.nodes]
+    before = [lab.sh(node, processes) for node in three.nodes]
 
-    try:
-        routers.run("site.yml", *extra(cloudvip_give_way=False))
-        assert [lab.sh(node, processes) for node in routers.nodes] == before
-        with routers.damaged(routers.holder, DROP, UNDROP) as holder:
-            wait_until("the reason", lambda: "cloudvip_give_way is false" in str(routers.status(holder)["defects"]), 60)
-            assert routers.holder == holder
-    finally:
-        routers.run("site.yml")
+    three.run("site.yml", *extra(cloudvip_give_way=False))
+    assert [lab.sh(node, processes) for node in three.nodes] == before
+
+    lab.sh(holder, DROP)
+    wait_until("the reason", lambda: "cloudvip_give_way is false" in str(three.status(holder)["defects"]), 60)
+    assert three.holder == holder

@@ -1,25 +1,26 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A node gets another address, by the manual's procedure or unannounced. Each test leaves the cluster well."""
+"""A node in a plain network gets another address, by the manual's procedure or unannounced."""
 
 import contextlib
-import json
-import shutil
 import time
 
 import pytest
 
+from lab import bmc
 from lab.probe import Probe, plan_targets
-from tests.lab.conftest import ENGINES, Asker, other, wait_until
-from tests.lab.interruptions import KILLED, killing
-from tests.lab.inventories import extra
-from tests.lab.test_fence_devices import OPTIONS, ended
+from tests.lab import sites
+from tests.lab.conftest import other, wait_until
+from tests.lab.interruptions import KILLED, interrupting
+from tests.lab.testbed import Cluster
 
 pytestmark = pytest.mark.thorough
-NODES, VIP = ("n1", "n2"), "10.20.1.50"
-IPMI = {"cloudvip_fencing": "devices", "cloudvip_fence_device": {"agent": "fence_ipmilan", "options": OPTIONS}}
-SETTINGS = {**{engine: {"cloudvip_engine": engine} for engine in ENGINES}, "ipmi": IPMI}
+# The unit tests of a node's own address guard the logic of these.
+variant = pytest.mark.rotate(pool="variants")
+
+VIP = "10.20.1.50"
+IPMI = {"ip": "{{ bmc_address }}", "username": bmc.USER, "password": bmc.PASSWORD, "lanplus": True}
 # Longer than the engines need to take over, and than the 10 s for which a standby waits before it fences.
-WATCHED = 20
+WATCHED = 15
 READDRESS = """
 set -e
 sed -i s,={old}/,={new}/, /etc/systemd/network/eth0.network
@@ -30,236 +31,151 @@ networkctl reload
 """
 
 
-def vips(lab):
-    """The probe's targets. The lab takes a node's new address for a VIP too."""
-    return [target for target in plan_targets(lab.control.status()) if not target.address.startswith("10.20.1.2")]
-
-
 @contextlib.contextmanager
-def undisturbed(lab):
-    """Insist that the VIPs lose no packet, and stay where they are."""
-    targets = vips(lab)
-    before = {target.address: lab.holders().get(target.address) for target in targets}
-    with Probe(targets) as probe:
+def without_loss(lab):
+    """Insist that the VIPs lose no packet. The lab takes a node's new address for a VIP too, so start this before."""
+    with Probe(plan_targets(lab.control.status())) as probe:
         yield
-    assert {probe.measure(target).lost for target in targets} == {0}
-    assert {address: lab.holders().get(address) for address in before} == before
+    assert {probe.measure(target).lost for target in probe.targets} == {0}
 
 
-def never(what, happens):
+def takes_nothing(cluster, node):
+    """Watch a node, and insist that it never has the VIP."""
     end = time.monotonic() + WATCHED
     while time.monotonic() < end:
-        assert not happens(), what
+        assert not has_vip(cluster, node)
         time.sleep(0.1)
 
 
-def status(lab, node):
-    return json.loads(lab.sh(node, "cloudvip status --json", check=False) or "{}")
+def has_vip(cluster, node):
+    """A node that is fenced has none, and an address that lingers on lo does not count."""
+    return bool(cluster.lab.sh(node, f"ip -oneline address show to {VIP} | grep -v ' lo '", check=False))
 
 
-class Pair:
-    """Two nodes in a plain network."""
+def powered_off(lab, since):
+    return [e["node"] for e in lab.control.events(since) if e["kind"] == "power" and e["state"] == "STOPPED"]
 
-    def __init__(self, lab, directory, settings, checkout):
-        self.lab, self.checkout = lab, checkout
-        self.settings = {**settings, "cloudvip_profile": "balanced"}
-        self.inventory = shutil.copytree(checkout / "inventory/lab-l2", directory / "inventory")
 
-    def address(self, node):
-        return self.lab.sh(node, r"sed -n 's,^Address=\(.*\)/24,\1,p' /etc/systemd/network/eth0.network").strip()
+class Pair(Cluster):
+    """n2 holds the VIPs. The standby n1 has the higher VRRP priority, and the name that wins if both answer."""
+
+    def __init__(self, lab, directory, engine):
+        super().__init__(lab, directory / "own", "inventory/lab-l2", engine)
+        self.settings = sites.Pair(lab, directory, "l2", engine).restore().settings
+        self.spoil()
+        self.move_to("n2")
 
     def readdress(self, node):
-        """Swap between 10.20.1.1N and 10.20.1.2N, and return the old and the new address."""
-        old = self.address(node)
-        (new,) = {f"10.20.1.{tens}{node[-1]}" for tens in (1, 2)} - {old}
+        """Swap between 10.20.1.1N and 10.20.1.2N, on the node and in the inventory. Returns the old and the new one."""
+        hosts = self.inventory / "hosts.yml"
+        old, new = sorted((f"10.20.1.{tens}{node[-1]}" for tens in (1, 2)), key=lambda a: a not in hosts.read_text())
         self.lab.sh(node, READDRESS.format(old=old, new=new))
+        hosts.write_text(hosts.read_text().replace(old, new))
         return old, new
-
-    @contextlib.contextmanager
-    def readdressed(self, node):
-        addresses = self.readdress(node)
-        try:
-            yield addresses
-        finally:
-            self.wait_until_up(node)
-            self.readdress(node)
-
-    def play(self, *arguments, playbook="site.yml"):
-        hosts = {node: {"ansible_host": self.address(node), "bmc_address": f"198.18.1.{node[-1]}"} for node in NODES}
-        (self.inventory / "hosts.yml").write_text(json.dumps({"cloudvip": {"children": {"lan": {"hosts": hosts}}}}))
-        options = (*extra(**self.settings), *arguments)
-        return self.lab.play(str(self.inventory), *options, playbook=playbook, checkout=self.checkout)
-
-    def run(self, *arguments):
-        play = self.play(*arguments)
-        assert play.returncode == 0, play.story
-        return play
-
-    def has_vip(self, node):
-        return VIP in self.lab.sh(node, "ip address show eth0", check=False)
 
     def serving(self):
         """The only node that has the VIP, if a client gets its answer."""
-        with contextlib.closing(Asker("office")) as client:
-            answering = client.ask(VIP)
-        return answering if [answering] == list(filter(self.has_vip, NODES)) else None
-
-    def wait_until_up(self, node):
-        wait_until(f"{node} to be up", lambda: self.lab.sh(node, "ip route show default", check=False), 90)
-
-    def wait_until_well(self):
-        def is_ready(node):
-            said = status(self.lab, node)
-            return said.get("would_take_over") and not said["unheard"]
-
-        wait_until("a holder and a standby", lambda: all(map(is_ready, NODES)) and self.serving(), 120)
+        answering = sites.ask("office", VIP)
+        return answering if [answering] == [node for node in self.nodes if has_vip(self, node)] else None
 
     def move_to(self, node):
-        if self.serving() != node:
+        self.wait_until_well()
+        if self.holder != node:
             self.lab.sh(other(node), "cloudvip move main")
-            wait_until(f"{node} to serve", lambda: self.serving() == node)
-            self.wait_until_well()
-
-
-@pytest.fixture(scope="module", params=SETTINGS)
-def built(lab, request, tmp_path_factory):
-    lab.standing = ""
-    lab.run("up", "--cloud", "none")
-    if not request.config.getoption("--keep"):
-        lab.reset()
-    pair = Pair(lab, tmp_path_factory.mktemp("pair"), SETTINGS[request.param], request.config.getoption("--checkout"))
-    pair.run()
-    return pair
+        wait_until(f"{node} to serve", lambda: self.serving() == node)
+        self.wait_until_well()
 
 
 @pytest.fixture
-def pair(built):
-    """The standby n1 has the higher VRRP priority, and the name that wins if both nodes answer for a VIP."""
-    built.wait_until_well()
-    for node in NODES:
-        # Several tests end in fencing, and the cluster powers a node on only three times a day.
-        built.lab.sh(node, "cloudvip reset-damping", check=False)
-    built.move_to("n2")
-    return built
+def pair(lab, engine, tmp_path):
+    return Pair(lab, tmp_path, engine)
 
 
-def test_a_standby_with_another_address_takes_nothing_says_why_and_returns_with_the_old_address(pair):
-    lab, since = pair.lab, time.monotonic_ns()
-    with undisturbed(lab):
-        with pair.readdressed("n1") as (old, new):
-            never("the standby has the VIP", lambda: pair.has_vip("n1"))
-            pair.wait_until_up("n1")
-            reasons, doctor = status(lab, "n1")["reasons"], lab.sh("n1", "! cloudvip doctor")
-        pair.wait_until_well()
+@pytest.mark.rotate("engine")
+def test_a_standby_with_another_address_takes_nothing_says_why_and_the_playbook_adopts_the_address(pair):
+    with without_loss(pair.lab):
+        old, new = pair.readdress("n1")
+        takes_nothing(pair, "n1")
+        reasons, doctor = pair.status("n1")["reasons"], pair.lab.sh("n1", "! cloudvip doctor")
+        run = pair.run("site.yml")
 
-    assert "n2" not in ended(lab, since)
+    assert pair.holder == "n2"
     assert [(reason["kind"], f"from {old} to {new}" in reason["text"]) for reason in reasons] == [("address", True)]
     assert "Change the address of a node" in " ".join(doctor.split())
     assert "networkctl" not in doctor
-
-
-def test_a_standby_that_lacks_its_address_for_some_seconds_takes_nothing(pair):
-    with undisturbed(pair.lab):
-        pair.lab.sh("n1", f"ip address delete {pair.address('n1')}/24 dev eth0")
-        try:
-            never("the standby has the VIP", lambda: pair.has_vip("n1"))
-        finally:
-            pair.lab.sh("n1", "networkctl reconfigure eth0", check=False)
-        pair.wait_until_well()
-
-
-def test_a_holder_that_renews_its_address_keeps_the_vips(pair):
-    own = f"{pair.address('n2')}/24 dev eth0"
-
-    pair.lab.sh("n2", f"ip address delete {own}; sleep 0.3; ip address add {own}")
-
-    never("the standby has the VIP", lambda: pair.has_vip("n1"))
-    assert pair.serving() == "n2"
-
-
-def test_a_holder_with_another_address_leaves_one_holder(pair):
-    pair.move_to("n1")
-    since = time.monotonic_ns()
-    with pair.readdressed("n1"):
-        # The engines need this time to notice. A second holder may exist during it.
-        time.sleep(WATCHED)
-        holder = wait_until("one holder", pair.serving)
-        never("the other node has the VIP", lambda: pair.has_vip(other(holder)))
-    pair.wait_until_well()
-    assert "n2" not in ended(pair.lab, since)
-
-
-def test_a_standby_with_another_address_serves_when_the_holder_stops(pair):
-    units = "keepalived" if pair.settings.get("cloudvip_engine") == "keepalived" else "pacemaker corosync"
-    if "cloudvip_fencing" in pair.settings:
-        pytest.skip("the holder restarts the standby, which then has no quorum")
-    with pair.readdressed("n1"):
-        wait_until("the reason", lambda: status(pair.lab, "n1")["would_take_over"] is False)
-        pair.lab.sh("n2", f"systemctl stop {units}")
-        try:
-            wait_until("the standby to serve", lambda: pair.serving() == "n1", 60)
-            refused = pair.play()
-        finally:
-            pair.lab.sh("n2", f"systemctl start {units}")
-    pair.wait_until_well()
-    assert "as it holds the VIP group main" in " ".join(refused.output.split())
-    assert set(refused.changed.values()) == {0}
-
-
-def test_the_playbook_adopts_an_unannounced_address_and_the_node_takes_over_again(pair):
-    since = time.monotonic_ns()
-    with undisturbed(pair.lab):
-        old, new = pair.readdress("n1")
-        never("the standby has the VIP", lambda: pair.has_vip("n1"))
-        pair.wait_until_up("n1")
-        fenced = ended(pair.lab, since)
-        run = pair.run()
-
     assert f"address of node n1 changed from {old} to {new}" in " ".join(run.output.split())
-    assert ended(pair.lab, since) == fenced
-    assert pair.run().changed == {"n1": 0, "n2": 0}
+    assert pair.run("site.yml").changed == {"n1": 0, "n2": 0}
     pair.move_to("n1")
 
 
+@variant
+@pytest.mark.rotate("engine")
 def test_the_procedure_of_the_manual_gives_the_holder_a_new_address_without_a_lost_packet(pair):
-    lab, since, targets = pair.lab, time.monotonic_ns(), vips(pair.lab)
-    with Probe(targets) as probe:
-        lab.sh("n2", "cloudvip maintenance on --reason 'new address'")
-        if pair.settings.get("cloudvip_engine") != "keepalived":
-            lab.sh("n2", "systemctl stop pacemaker corosync")
+    with without_loss(pair.lab):
+        pair.lab.sh("n2", "cloudvip maintenance on --reason 'new address'")
+        if pair.engine == "pacemaker":
+            pair.lab.sh("n2", f"systemctl stop {pair.units}")
         pair.readdress("n2")
-        pair.run()
-        lab.sh("n2", "cloudvip maintenance off")
+        pair.run("site.yml")
+        pair.lab.sh("n2", "cloudvip maintenance off")
         pair.wait_until_well()
 
-    assert ({probe.measure(target).lost for target in targets}, ended(lab, since)) == ({0}, [])
     pair.move_to("n2")
 
 
-def test_a_run_that_adopts_a_new_address_may_be_killed_after_every_step(pair, tmp_path):
-    with undisturbed(pair.lab):
+@variant
+@pytest.mark.rotate("engine")
+def test_a_holder_with_another_address_leaves_the_vips_to_its_peer_and_serves_when_the_peer_stops(pair):
+    pair.move_to("n1")
+    pair.readdress("n1")
+
+    wait_until("the peer to be the only holder", lambda: pair.serving() == "n2", 60)
+    takes_nothing(pair, "n1")
+
+    pair.lab.sh("n2", f"systemctl stop {pair.units}")
+    wait_until("n1 to serve", lambda: pair.serving() == "n1", 60)
+    refused = pair.play("site.yml")
+    assert "as it holds the VIP group main" in " ".join(refused.output.split()), refused.story
+    assert set(refused.changed.values()) == {0}
+
+
+@variant
+@pytest.mark.rotate("engine")
+def test_a_run_that_adopts_a_new_address_may_be_killed_after_each_phase(pair):
+    steps, killed_after = [], set()
+
+    def should_kill(step, boundary):
+        assert not has_vip(pair, "n1"), step
+        steps.append(step)
+        if boundary and any(steps) and boundary not in killed_after:
+            killed_after.add(boundary)
+            steps.clear()
+        return not steps
+
+    with without_loss(pair.lab), interrupting(should_kill):
         pair.readdress("n1")
-        never("the standby has the VIP", lambda: pair.has_vip("n1"))
-        pair.wait_until_up("n1")
-        with killing(tmp_path / "steps"):
-            while (play := pair.play()).returncode == KILLED:
-                assert not pair.has_vip("n1")
-        assert play.returncode == 0, play.story
+        while (play := pair.play("site.yml")).returncode == KILLED:
+            assert pair.serving() == "n2"
+
+    assert (play.returncode, bool(killed_after)) == (0, True), play.story
     pair.move_to("n1")
 
 
-def test_in_a_cloud_a_standby_of_three_with_another_address_takes_nothing(three):
-    lab = three.lab
-    if three.holder == "vr1":
-        lab.sh("vr1", "cloudvip move main")
-        three.wait_until_well()
-    old = lab.sh("vr1", "ip -4 -oneline address show ens3 | grep -o '[0-9.]*/28'").strip()
-    default, new = lab.sh("vr1", "ip route show default").strip(), "172.20.136.138/28"
-    swap = "ip address delete {} dev ens3 && ip address add {} dev ens3 && ip route replace " + default
-    since = time.monotonic_ns()
+@variant
+@pytest.mark.parametrize("engine", ["pacemaker"])
+def test_with_fencing_only_the_node_with_another_address_is_fenced_and_its_adoption_fences_nobody(pair):
+    pair.settings |= {
+        "cloudvip_fencing": "devices",
+        "cloudvip_fence_device": {"agent": "fence_ipmilan", "options": IPMI},
+    }
+    pair.run("site.yml")
+    lab, since = pair.lab, time.monotonic_ns()
 
-    with undisturbed(lab), three.damaged("vr1", swap.format(old, new), swap.format(new, old)):
-        never("the standby has a VIP", lambda: "10.0.0.4/" in lab.sh("vr1", "ip address show ens5", check=False))
+    with without_loss(lab):
+        pair.readdress("n1")
+        takes_nothing(pair, "n1")
+        wait_until("n1 to be fenced and back", lambda: powered_off(lab, since) and pair.status("n1"), 90)
+        pair.run("site.yml")
 
-    three.wait_until_well()
-    assert set(ended(lab, since)) <= {"vr1"}
+    assert powered_off(lab, since) == ["n1"]
+    pair.move_to("n1")

@@ -1,14 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every operation refuses every kind of unfit target, and uses a fit one. Each test leaves the cluster well."""
+"""Every operation refuses every kind of unfit target, and uses a fit one. Unit tests guard the same table."""
 
 import contextlib
 import json
-import subprocess
 
 import pytest
 
-from lab.nodes import inside
-from tests.lab.conftest import ENGINES, wait_until
+from tests.lab.conftest import ENGINES
 from tests.lab.inventories import extra
 from tests.unfit_targets import OPERATIONS, UNFIT
 
@@ -16,6 +14,8 @@ pytestmark = pytest.mark.thorough
 
 REFUSED = 4
 HEARD = "/var/lib/cloudvip/generation.json"
+# The service would switch forwarding on again within a second.
+STOP_FORWARDING = "systemctl stop cloudvip-router; sysctl -w net.ipv4.ip_forward=0"
 # Only Pacemaker fences.
 CASES = [(engine, name) for engine in ENGINES for name in UNFIT if (engine, name) != ("keepalived", "fencing broken")]
 
@@ -49,21 +49,17 @@ def out_of_date(three, node):
 DAMAGE = {
     "out of date": out_of_date,
     "in maintenance": lambda three, node: three.damaged(node, "cloudvip maintenance on", "cloudvip maintenance off"),
-    "sick": lambda three, node: three.damaged(node, *(f"sysctl -w net.ipv4.ip_forward={value}" for value in (0, 1))),
+    "sick": lambda three, node: three.damaged(node, STOP_FORWARDING, "systemctl start cloudvip-router"),
     "fencing broken": lambda three, node: refused_by_the_cloud(three, node, method="POST", path="instances/"),
     "dead": dead,
 }
 
 
-def cloudvip_move(node):
-    return subprocess.run(inside.argv(node, ["cloudvip", "move"]), capture_output=True, text=True, check=False)
-
-
 def refusal(three, operation, holder, target):
     """Run an operation that would move the holder's group, and return its output, or None unless it has refused."""
     if operation == "cloudvip move":
-        done = cloudvip_move(holder)
-        return done.stderr if done.returncode == REFUSED else None
+        status, output = three.command(holder, operation)
+        return output if status == REFUSED else None
     variables = {
         "move.yml": {"move_to": target},
         "remove_node.yml": {"cloudvip_removed_node": holder},
@@ -73,14 +69,16 @@ def refusal(three, operation, holder, target):
     return play.output if play.returncode and set(play.changed.values()) == {0} else None
 
 
-@pytest.mark.parametrize(("standing", "name"), CASES, indirect=["standing"])
+@pytest.mark.rotate(pool="refusals")
+@pytest.mark.rotate("engine", "name")
+@pytest.mark.parametrize(("engine", "name"), CASES)
 def test_a_group_moves_to_the_one_fit_node_and_then_every_operation_is_refused(three, name):
     # With equal health, both engines would choose the first standby.
     former, (unfit, fit) = three.holder, three.standbys
 
     with DAMAGE[name](three, unfit):
-        moved = cloudvip_move(former)
-        assert (moved.returncode, three.holder) == (0, fit), moved.stderr
+        three.lab.sh(former, "cloudvip move")
+        assert three.holder == fit
         # The other standby has to be unfit too, by a cause that leaves Pacemaker its quorum.
         with out_of_date(three, former):
             claims = three.lab.sh(fit, "cloudvip history")
@@ -94,6 +92,8 @@ def test_a_group_moves_to_the_one_fit_node_and_then_every_operation_is_refused(t
     assert not wrong, "\n".join(wrong)
 
 
+@pytest.mark.rotate(pool="refusals")
+@pytest.mark.rotate("engine")
 def test_a_cause_that_the_engine_does_not_see_keeps_the_group_off_a_node_but_not_at_shutdown(three):
     former, (unfit, fit) = three.holder, three.standbys
 
@@ -101,8 +101,7 @@ def test_a_cause_that_the_engine_does_not_see_keeps_the_group_off_a_node_but_not
         assert f"from {former} to {fit}" in three.lab.sh(former, "cloudvip move")
         three.run("playbooks/move.yml", *extra(move_to=former))
     with out_of_date(three, unfit), out_of_date(three, fit):
-        assert cloudvip_move(former).returncode == REFUSED
-        three.lab.sh(former, "touch /run/before; systemctl reboot", check=False)
-        wait_until("its boot", lambda: three.lab.sh(former, "test -e /run/before || echo new", check=False), 120)
+        assert three.command(former, "cloudvip move")[0] == REFUSED
+        three.reboot(former)
         assert "a planned move" in three.lab.sh(former, "cloudvip history").splitlines()[-1]
     three.wait_until_well()
