@@ -29,6 +29,8 @@ class Cluster(Routers):
     may_lose_packets = may_lack_an_engine = False
     # corosync must run only on nodes that the others know, so they count a third one that is down after these steps.
     steps_without_a_vote = ()
+    # Beginnings of the failures that the change may cause for a while.
+    tolerated = ()
 
     @property
     def holder(self):
@@ -67,9 +69,13 @@ class Cluster(Routers):
     def objections(self, node):
         """Return why a node would not take over, by its own verdict. Only `doctor` asks the cloud anew."""
         findings = json.loads(self.lab.sh(node, "cloudvip doctor --json", check=False))
-        found = [f"{node}: {each['subject']}: {each['text']}" for each in findings if each["level"] == "failure"]
+        failures = [f"{each['subject']}: {each['text']}" for each in findings if each["level"] == "failure"]
         status = self.status(node)
-        return found or ([] if status["would_take_over"] else [f"{node} would not take over: {status['reasons']}"])
+        found = [failure for failure in failures if not failure.startswith(self.tolerated)]
+        found += [each["text"] for each in status["missing"]]
+        if not failures and not status["would_take_over"]:
+            found.append(f"it would not take over: {status['reasons']}")
+        return [f"{node}: {each}" for each in found]
 
     def problems(self, step):
         """Return what is wrong after a step: with the VIPs, the customers' routes and isolation, and a failover."""
@@ -136,7 +142,10 @@ def contents(cluster):
     cluster.networks.append({"name": "customer4", "destination": "172.16.0.0/24"})
     cluster.vips[2]["snat"] = False
     cluster.settings |= {"cloudvip_pods": [pod], "cloudvip_services": [{"name": "site", "unit": "web"}]}
+    # The POD's interface gets its addresses and routes after config.json, or from a timer if the run has ended.
+    cluster.tolerated = ("ens7: has lost the node's own address", "own interfaces: not done")
     yield
+    del cluster.tolerated
     assert [node for node in cluster.nodes if pid(cluster.lab, node)] == [cluster.holder]
     vip["state"] = pod["state"] = "absent"
     cluster.networks.pop()

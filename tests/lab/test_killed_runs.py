@@ -11,7 +11,7 @@ from tests.lab.interruptions import KILLED, interrupting, killing
 
 # The phases of playbooks/tasks/change.yml.
 PHASES = ("prepared", "configured", "switched")
-RUNS = list(itertools.product(ENGINES, CHANGES))
+RUNS = list(itertools.product(sorted(ENGINES), CHANGES))
 # The two lengths have no common factor, so each case differs from the previous one in its change and its phase.
 CASES = [(*run, phase) for run, phase in zip(RUNS * len(PHASES), itertools.cycle(PHASES))]
 
