@@ -33,11 +33,6 @@ class Cluster(Routers):
     tolerated = ()
 
     @property
-    def holder(self):
-        holders = {self.lab.holders().get(address) for address in STAYING}
-        return holders.pop() if len(holders) == 1 else None
-
-    @property
     def vips(self):
         return self.settings["cloudvip_vips"]
 
@@ -126,7 +121,7 @@ def restored(lab, directory, engine, *, spoil=True):
     cluster = three_routers(lab, directory, engine, kind=Cluster)
     cluster.restore()
     if spoil:
-        lab.standing = ""
+        cluster.spoil()
     cluster.wait_until_known(0)
     return cluster
 
@@ -183,7 +178,7 @@ def groups(cluster):
 
 def engines(cluster):
     """Pacemaker stops fencing and is replaced by keepalived, or the reverse."""
-    if cluster.settings["cloudvip_engine"] == "pacemaker":
+    if cluster.engine == "pacemaker":
         cluster.settings["cloudvip_fencing"] = "none"
         assert "Nothing was switched" in cluster.play("site.yml", *FAILING_TRIAL).output
         assert cluster.fences()

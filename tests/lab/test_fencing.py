@@ -29,15 +29,10 @@ def fenced(lab: Lab) -> Lab:
     """The cluster of inventory/lab-pair, which gets fencing and a service without losing a packet."""
     lab.cluster("pair", INVENTORY)
     lab.standing = ""
-    change(lab, INVENTORY, cloudvip_fencing="oci", cloudvip_services=SERVICES)
-    return lab
-
-
-def change(lab: Lab, inventory: str, **wanted: object) -> None:
-    """Change the fencing of a cluster that serves, and assert that no packet is lost."""
     with Scene(lab) as scene:
-        lab.converge(inventory, *extra(**wanted))
+        lab.converge(INVENTORY, *extra(cloudvip_fencing="oci", cloudvip_services=SERVICES))
         assert scene.lost() == {}
+    return lab
 
 
 def running(scene: Scene) -> list[str]:
