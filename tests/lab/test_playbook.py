@@ -145,6 +145,8 @@ def test_a_vip_that_cannot_be_claimed_stays_pending_and_harms_no_other(lab, scen
     assert address in scene.configured(holder)
     assert scene.moves() == [f"cv-{holder}-ens5"]
     assert scene.lost() == {}
+    # The scene probes only the VIPs that it began with, and would not find the cluster well with another one.
+    lab.converge(INVENTORY, *vips({**NEW, "state": "absent"}), playbook="playbooks/vips.yml")
 
 
 @one_change
