@@ -84,11 +84,10 @@ _DOCUMENTS: Mapping[str, Callable[[Server], dict[str, Any]]] = {
 
 
 def create_metadata(servers: Mapping[str, Server], faults: Faults, report: Callable[[dict[str, Any]], None]) -> ASGIApp:
-    """The service for these servers, by the address that each of them asks from."""
-    by_name = {server.name: server for server in servers.values()}
+    """The service for these servers, by the address that each of them asks from. The mapping may change."""
 
     async def document(request: Request) -> Response:
-        server = by_name.get(request.scope["state"][CALLER])
+        server = next((each for each in servers.values() if each.name == request.scope["state"][CALLER]), None)
         make = _DOCUMENTS.get(request.path_params["name"])
         return JSONResponse(make(server)) if server and make else PlainTextResponse("Not Found", 404)
 
