@@ -145,6 +145,7 @@ class Draft:
         return self
 
     def __exit__(self, *_: object) -> None:
+        trees.empty(self._directory)
         shutil.rmtree(self._directory, ignore_errors=True)
 
     def disk(self, node: str) -> Path:
