@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The whole life of a cluster, with each engine, on hosts where other things live.
 
-It is built with a service and a hook; nodes die, come back and leave; it is updated, and one day it is removed. The
-tests run in this order. With keepalived, an ordinary user without sudo runs every playbook.
+Nodes die, come back and leave; the cluster is updated, and one day it is removed. The tests run in this order.
+Pacemaker has two nodes and a service. keepalived has three nodes and no service, so that its planned moves have no gap,
+and an ordinary user without sudo runs its playbooks.
 """
 
 from __future__ import annotations
@@ -25,6 +26,7 @@ from tests.lab.canary import traces
 from tests.lab.conftest import ENGINES, ROOT, Lab, Play, wait_until
 from tests.lab.inventories import copy_of_checkout, extra
 from tests.lab.moves import slow_cloud, without_a_gap
+from tests.lab.scene import Scene
 from tests.lab.turns import turn
 from tests.lab.unprivileged import User, ordinary_user
 from tests.lab.web import SECRET, WANTED, install_service, listening, pid
@@ -47,12 +49,12 @@ def with_engine(engine: str) -> pytest.MarkDecorator:
 
 
 def thorough_with(engine: str, *, only: bool = False):
-    """Leave a test with this engine to `make test-all`, which runs one such test for each engine.
+    """Leave a test with this engine to `make test-all`, which runs one such test for a seed.
 
     CI runs it with the other engine, unless it is `only` for this one.
     """
     life = pytest.mark.life(thorough=engine, engine=engine if only else None)
-    return lambda test: pytest.mark.rotate(pool=engine)(life(test))
+    return lambda test: pytest.mark.rotate(pool="steps")(life(test))
 
 
 @dataclass
@@ -66,7 +68,8 @@ class Life:
     lab: Lab
     engine: str
     inventory: Path
-    hosts: dict[str, str] = field(default_factory=lambda: {"n1": "n1", "n2": "n2", "n3": "n3"})
+    hosts: dict[str, str]
+    services: list[dict]
     vips: tuple[str, ...] = (STAYING, LEAVING)
     untouched: dict = field(default_factory=dict)
     user: User | None = None
@@ -86,7 +89,7 @@ class Life:
         vips = [{"name": f"vip{a.rpartition('.')[2]}", "address": a, "prefix": 24} for a in self.vips]
         if absent:
             vips.append({"name": "leaving", "address": absent, "prefix": 24, "state": "absent"})
-        variables = {"cloudvip_engine": self.engine, "cloudvip_vips": vips, **WANTED}
+        variables = WANTED | {"cloudvip_engine": self.engine, "cloudvip_vips": vips, "cloudvip_services": self.services}
         (self.inventory / "group_vars/pair.yml").write_text(json.dumps({"cloudvip_profile": "balanced", **variables}))
         options = ("--diff", "-vv", *arguments)
         if self.user:
@@ -137,43 +140,32 @@ class Life:
 
 
 @contextlib.contextmanager
-def built(lab: Lab, engine: str, inventory: Path, machines: int) -> Iterator[Life]:
-    """Build a cluster on the first three machines. The first run is a subject too, so no saved cluster will do."""
+def built(lab: Lab, engine: str, inventory: Path, nodes: int, spare: int = 0) -> Iterator[Life]:
+    """Build a cluster on the first machines. The first run is a subject too, so no saved cluster will do."""
     shutil.copytree(ROOT / "inventory/lab-pair/group_vars", inventory / "group_vars")
     lab.down()
-    lab.run("up", "--topology", TOPOLOGY, "--nodes", str(machines))
-    life = Life(lab, engine, inventory)
+    lab.run("up", "--topology", TOPOLOGY, "--nodes", str(nodes + spare))
+    services = WANTED["cloudvip_services"] if engine == "pacemaker" else []
+    life = Life(lab, engine, inventory, {name: name for name in list(MACHINES)[:nodes]}, services)
     with ThreadPoolExecutor() as pool:
         list(pool.map(life.move_in, life.hosts.values()))
     with contextlib.ExitStack() as stack:
         if engine == "keepalived":
             life.hand_to(stack.enter_context(ordinary_user()))
         life.run()
-        assert [node for node in life.hosts if pid(lab, node)] == [life.holder()]
+        assert not services or [node for node in life.hosts if pid(lab, node)] == [life.holder()]
         yield life
 
 
 @pytest.fixture(params=ENGINES, scope="module")
 def life(lab: Lab, request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Life]:
-    """A cluster of three that serves two VIPs. Each test before the teardown leaves it well."""
-    with built(lab, request.param, tmp_path_factory.mktemp("inventory"), 3) as life:
+    """A cluster that serves two VIPs. Each test before the teardown leaves it well."""
+    nodes = 2 if request.param == "pacemaker" else 3
+    with built(lab, request.param, tmp_path_factory.mktemp("inventory"), nodes) as life:
         yield life
 
 
-@thorough_with("pacemaker")
-def test_a_run_with_every_gate_open_changes_nothing(life: Life) -> None:
-    process = pid(life.lab, life.holder())
-
-    with life.undisturbed():
-        again = life.run(*extra(__cloudvip_assume_drift=True))
-
-    assert set(again.changed.values()) == {0}, again.output[-8000:]
-    assert pid(life.lab, life.holder()) == process
-    for role in ("node", "firewall", "vip_agent", life.engine):
-        assert f"[cloudvip.ha.{role} : Converge | Note that this version of the role has run]" in again.output
-
-
-@thorough_with("pacemaker")
+@with_engine("keepalived")
 def test_a_planned_move_in_a_slow_cloud_loses_no_packet(life: Life) -> None:
     # The last one is not the one that keepalived would choose.
     target = [node for node in life.hosts if node != life.holder()][-1]
@@ -213,7 +205,7 @@ def test_a_power_cut_is_survived_and_told_and_the_cluster_is_changed_without_the
         wait_until(f"{dead} to boot", lambda: lab.sh(dead, "systemctl is-active ssh", check=False) == "active\n", 60)
         life.run()
     # Its unit is enabled, but systemd leaves it to the cluster.
-    assert pid(lab, dead) == 0
+    assert not life.services or pid(lab, dead) == 0
 
 
 @with_engine("pacemaker")
@@ -252,30 +244,29 @@ def test_a_drill_by_a_user_without_ping_sockets_moves_the_vips_and_reports_it(li
 
 
 @thorough_with("pacemaker")
-def test_the_nodes_are_updated_one_after_the_other(life: Life) -> None:
+def test_an_update_reboots_the_holder_and_keeps_the_lock(life: Life) -> None:
+    """test_moves.py reboots all nodes."""
     holder = life.holder()
-    for machine in life.hosts.values():
-        life.lab.sh(machine, "touch /run/reboot-required")
+    life.lab.sh(holder, "touch /run/reboot-required")
     # A node must have the cluster's lock again when its engine starts after the reboot.
-    first, drop_ins = life.hosts[min(life.hosts)], f"/etc/systemd/system/{life.engine}.service.d"
+    drop_ins = f"/etc/systemd/system/{life.engine}.service.d"
     copy = r"[Service]\nExecStartPre=-/bin/cp /run/cloudvip-run.lock /run/lock-at-start\n"
-    life.lab.sh(first, f"mkdir -p {drop_ins} && printf '{copy}' > {drop_ins}/lock.conf && systemctl daemon-reload")
+    life.lab.sh(holder, f"mkdir -p {drop_ins} && printf '{copy}' > {drop_ins}/lock.conf && systemctl daemon-reload")
     targets = plan_targets(life.lab.control.status())
 
     with Probe(targets) as probe:
         life.run(playbook="playbooks/update.yml")
 
-    life.lab.sh(first, f"rm {drop_ins}/lock.conf && rmdir --ignore-fail-on-non-empty {drop_ins}")
-    assert life.lab.sh(first, "systemctl daemon-reload; rm -v /run/lock-at-start", check=False)
+    life.lab.sh(holder, f"rm {drop_ins}/lock.conf && rmdir --ignore-fail-on-non-empty {drop_ins}")
+    assert life.lab.sh(holder, "systemctl daemon-reload; rm -v /run/lock-at-start", check=False)
     # One short move, and none back.
     assert life.holder() != holder
     assert all(len(probe.measure(t).outages) <= 1 for t in targets)
-    for machine in life.hosts.values():
-        assert life.lab.sh(machine, "ls /run/reboot-required", check=False) == ""
-        life.lab.sh(machine, "cloudvip doctor")
+    assert life.lab.sh(holder, "ls /run/reboot-required", check=False) == ""
+    life.lab.sh(holder, "cloudvip doctor")
 
 
-@thorough_with("keepalived")
+@with_engine("keepalived")
 def test_a_node_is_removed_for_good(life: Life) -> None:
     lab, leaving, target = life.lab, life.holder(), life.target()
     everyone = dict(life.hosts)
@@ -309,8 +300,8 @@ def test_a_removed_cluster_leaves_the_hosts_as_they_were(life: Life) -> None:
     removal = life.run("-e", "cloudvip_teardown=pair", playbook="playbooks/teardown.yml")
 
     assert life.lab.holders() == {}
-    for machine in life.hosts.values():
-        life.is_as_before(machine, removal)
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(lambda machine: life.is_as_before(machine, removal), life.hosts.values()))
 
 
 @thorough_with("pacemaker", only=True)
@@ -330,11 +321,26 @@ def test_the_fence_agent_can_be_installed_alone(life: Life) -> None:
 
 
 @pytest.mark.thorough
+@pytest.mark.rotate("engine")
+@pytest.mark.parametrize("engine", ENGINES)
+def test_a_run_with_every_gate_open_changes_nothing(lab: Lab, engine: str) -> None:
+    lab.cluster("pair", "inventory/lab-pair", engine)
+
+    with Scene(lab) as scene:
+        again = lab.converge("inventory/lab-pair", "-vv", *ENGINES[engine], *extra(__cloudvip_assume_drift=True))
+        assert (scene.lost(), scene.moves()) == ({}, [])
+
+    assert set(again.changed.values()) == {0}, again.output[-8000:]
+    for role in ("node", "firewall", "vip_agent", engine):
+        assert f"[cloudvip.ha.{role} : Converge | Note that this version of the role has run]" in again.output
+
+
+@pytest.mark.thorough
 @turn("replaced node")
 @pytest.mark.rotate("engine")
 @pytest.mark.parametrize("engine", ENGINES)
 def test_a_dead_node_is_replaced_and_stays_quiet_when_it_comes_back(lab: Lab, engine: str, tmp_path: Path) -> None:
-    with built(lab, engine, tmp_path, 4) as life:
+    with built(lab, engine, tmp_path, 3, spare=1) as life:
         dead = life.holder()
         lab.control.nemesis("kill", dead)
         wait_until("a takeover", lambda: not {dead, None} & set(lab.holders().values()), 60)
