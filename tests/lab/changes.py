@@ -3,6 +3,7 @@
 
 import contextlib
 import json
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 from lab.probe import Probe, plan_targets
@@ -17,6 +18,8 @@ from tests.lab.web import install_service, pid
 STAYING = ("172.20.136.140", "10.0.0.4", "10.0.0.36")
 FAILING_TRIAL = extra(vip_agent_oci_ca_bundle="/etc/ssl/certs/ISRG_Root_X1.pem")
 REMOVAL = ("playbooks/remove_node.yml", *extra(cloudvip_removed_node="vr3"))
+# Seconds for a daemon that a step has started or reloaded to become ready.
+SETTLING = 20
 
 
 class Cluster(Routers):
@@ -61,9 +64,9 @@ class Cluster(Routers):
     def fences(self):
         return self.lab.sh(self.holder, "crm_attribute --name stonith-enabled --query --quiet", check=False) == "true\n"
 
-    def objections(self, node):
+    def objections(self, node, seconds):
         """Return why a node would not take over, by its own verdict. Only `doctor` asks the cloud anew."""
-        findings = json.loads(self.lab.sh(node, "cloudvip doctor --json", check=False))
+        findings = json.loads(self.lab.sh(node, f"cloudvip doctor --json --wait {seconds}", check=False))
         failures = [f"{each['subject']}: {each['text']}" for each in findings if each["level"] == "failure"]
         status = self.status(node)
         found = [failure for failure in failures if not failure.startswith(self.tolerated)]
@@ -72,21 +75,27 @@ class Cluster(Routers):
             found.append(f"it would not take over: {status['reasons']}")
         return [f"{node}: {each}" for each in found]
 
-    def problems(self, step):
-        """Return what is wrong after a step: with the VIPs, the customers' routes and isolation, and a failover."""
-        with ThreadPoolExecutor() as pool:
-            reached = pool.submit(self.reached)
-            found = [objection for each in pool.map(self.objections, self.nodes) for objection in each]
-        if self.is_between_engines():
-            found = [] if found else ["no engine decides, but the nodes say that they would take over"]
-        if self.misses_a_vote() and not step.endswith(self.steps_without_a_vote):
-            found.append("the loss of a node would cost the quorum")
-        found += [f"{pair} is not as before" for pair in reached.result() ^ EVERYTHING]
+    def outages(self, step):
+        """Yield what is wrong with the VIPs, the customers' routes and isolation, and the quorum."""
+        yield from (f"{pair} is not as before" for pair in self.reached() ^ EVERYTHING)
         for target in self.targets():
             with contextlib.closing(Asker(target.source)) as asker:
                 if asker.ask(target.address, 1) is None:
-                    found.append(f"{target.address} does not answer")
-        return found
+                    yield f"{target.address} does not answer"
+        if self.misses_a_vote() and not step.endswith(self.steps_without_a_vote):
+            yield "the loss of a node would cost the quorum"
+
+    def problems(self, step):
+        """Return what is wrong after a step. `doctor` waits only for temporary failures, so no timer hides another."""
+        is_between_engines, deadline = self.is_between_engines(), time.monotonic() + SETTLING
+        with ThreadPoolExecutor() as pool:
+            verdicts = pool.map(lambda node: self.objections(node, 0 if is_between_engines else SETTLING), self.nodes)
+            while (found := list(self.outages(step))) and time.monotonic() < deadline:
+                pass
+        objections = [objection for verdict in verdicts for objection in verdict]
+        if is_between_engines:
+            objections = [] if objections else ["no engine decides, but the nodes say that they would take over"]
+        return found + objections
 
     def survives_a_power_cut(self):
         wait_until("a corosync that has just started to join", lambda: not self.misses_a_vote(), 10)
@@ -157,6 +166,8 @@ def members(cluster):
     cluster.call = REMOVAL
     cluster.steps_without_a_vote = ("Stop the cluster's daemons for good", "Write corosync.conf")
     yield
+    # Any node may become Pacemaker's coordinator, and would then list the removed node again.
+    assert not any("vr3" in cluster.lab.sh(node, "crm_node --list", check=False) for node in cluster.nodes)
     del cluster.call
     cluster.steps_without_a_vote = ("Make all members read their corosync.conf",)
     yield

@@ -13,8 +13,6 @@ from tests.lab.inventories import extra
 from tests.lab.routers import EVERYTHING
 
 pytestmark = [pytest.mark.thorough, pytest.mark.parametrize("engine", ENGINES), pytest.mark.rotate("engine")]
-# Seconds for a daemon that the step has started or reloaded to become ready.
-SETTLING = 20
 
 
 def test_a_run_with_nothing_to_do_ends_after_the_survey(lab, tmp_path, engine):
@@ -43,9 +41,7 @@ def test_the_cluster_serves_isolates_and_would_fail_over_after_each_step(lab, tm
 
     def examine(step, **_):
         if step:
-            deadline = time.monotonic() + SETTLING
-            while (problems := cluster.problems(step)) and time.monotonic() < deadline:
-                pass
+            problems = cluster.problems(step)
             sys.stdout.write(f"{time.strftime('%X')} {step}: {problems or 'well'}\n")
             found.append((step, problems))
 
