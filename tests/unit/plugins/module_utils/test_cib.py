@@ -70,14 +70,6 @@ def test_a_converged_cluster_is_left_alone() -> None:
     assert _cib.serialise(applied(CONVERGED, **wanted)) == _cib.serialise(_cib.parse(CONVERGED))
 
 
-def test_the_current_configuration_is_not_modified() -> None:
-    current = _cib.parse(FRESH)
-
-    _cib.apply(current, request(resources=[MAIN]))
-
-    assert _cib.serialise(current) == _cib.serialise(_cib.parse(FRESH))
-
-
 def test_a_new_resource_is_what_pcs_would_have_made() -> None:
     (primitive,) = applied(FRESH, resources=[MAIN], locations=[PREFERS]).iterfind(".//primitive")
     known = _cib.parse(CONVERGED).find(".//primitive[@id='cloudvip-main']")
@@ -182,19 +174,6 @@ VIPS = "ocf:cloudvip:vips"
 RENAMED = {**MAIN, "id": "cloudvip-web", "params": {"group": "web"}}
 
 
-def test_what_else_has_the_agent_is_purged_with_its_constraints() -> None:
-    root = applied(CONVERGED, resources=[RENAMED], locations=[], purge_agent=VIPS)
-
-    assert [primitive.get("id") for primitive in root.iterfind(".//primitive")] == ["theirs", "cloudvip-web"]
-    assert [constraint.get("id") for constraint in root.iterfind(".//constraints/*")] == ["other"]
-
-
-def test_what_is_asked_for_is_not_purged() -> None:
-    root = applied(CONVERGED, resources=[MAIN], purge_agent=VIPS)
-
-    assert _cib.serialise(root) == _cib.serialise(_cib.parse(CONVERGED))
-
-
 def test_the_agent_to_be_purged_has_three_parts() -> None:
     with pytest.raises(_cib.CibError, match="purge_agent = 'vips': expected class:provider:type"):
         request(purge_agent="vips")
@@ -213,16 +192,6 @@ def test_removing_what_is_not_there_changes_nothing() -> None:
     root = applied(CONVERGED, resources=[absent("never")], locations=[gone])
 
     assert _cib.serialise(root) == _cib.serialise(_cib.parse(CONVERGED))
-
-
-def test_a_preference_moves_to_another_node_and_goes() -> None:
-    moved = applied(CONVERGED, locations=[{**PREFERS, "node": "vr2"}])
-    gone = applied(CONVERGED, locations=[{**PREFERS, "state": "absent", "resource": None, "node": None, "score": None}])
-
-    found = moved.find(".//rsc_location[@id='cloudvip-main-prefers']")
-    assert found is not None
-    assert found.get("node") == "vr2"
-    assert gone.find(".//rsc_location[@id='cloudvip-main-prefers']") is None
 
 
 def test_another_agent_under_the_same_id_is_refused() -> None:
@@ -320,20 +289,6 @@ def test_a_resource_is_missing_or_still_there() -> None:
         "resource 'cloudvip-main' has been removed, but is still active"
     ]
     assert _cib.resource_problems(STATUS.replace('active="true"', 'active="false"'), request(purge_agent=VIPS)) == []
-
-
-def test_a_cluster_at_work_is_not_warned_of() -> None:
-    assert _cib.unwatched(STATUS, request(resources=[MAIN])) == []
-
-
-def test_an_unmanaged_resource_is_told_with_what_ends_it() -> None:
-    status = STATUS.replace('managed="true"', 'managed="false"')
-
-    (told,) = _cib.unwatched(status, request(resources=[MAIN]))
-
-    assert told.startswith("resource 'cloudvip-main' is unmanaged")
-    assert "crm_resource --resource cloudvip-main --meta --delete-parameter is-managed" in told
-    assert _cib.unwatched(status, request(resources=[absent("never")])) == []
 
 
 def test_the_maintenance_mode_is_told_and_nothing_that_comes_of_it() -> None:

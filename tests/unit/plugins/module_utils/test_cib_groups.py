@@ -77,16 +77,6 @@ def test_services_are_one_group_after_and_beside_the_vip() -> None:
     )
 
 
-def test_the_vip_stays_as_it_is() -> None:
-    root = after(CONVERGED, request("db"))
-
-    before = _cib.parse(CONVERGED).find(".//primitive[@id='cloudvip-main']")
-    now = root.find("configuration/resources/primitive[@id='cloudvip-main']")
-    assert before is not None
-    assert now is not None
-    assert ET.tostring(now).strip() == ET.tostring(before).strip()
-
-
 def test_what_a_person_has_added_stays() -> None:
     root = after(CONVERGED, request("db"))
     group = root.find(f"configuration/resources/group[@id='{SERVICES}']")

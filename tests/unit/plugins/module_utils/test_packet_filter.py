@@ -88,15 +88,6 @@ def test_a_rule_of_ours_that_somebody_has_changed_is_replaced(found: str) -> Non
     assert edit.commands == [f"-D INPUT {found}", f"-I INPUT 1 {OURS['INPUT'][0]}"]
 
 
-@pytest.mark.parametrize("text", ["", "flush ruleset\n", "table inet filter {\n}"])
-def test_the_configuration_of_nftables_is_restored_byte_by_byte(text: str) -> None:
-    included = rules.edit_configuration(text, True)
-
-    assert rules.INCLUDE_LINE in included.split("\n")
-    assert rules.edit_configuration(included, True) == included
-    assert rules.edit_configuration(included, False) == text
-
-
 def test_tables_and_included_files_of_nftables_are_found() -> None:
     text = """#!/usr/sbin/nft -f
 # table inet old {}; table inet older {}; include "/etc/old.nft"

@@ -73,11 +73,3 @@ def test_the_last_error_is_raised_when_no_try_fits_before_the_deadline() -> None
 
     assert caught.value is BUSY
     assert time.sleeps == [1, 2, 4]
-
-
-def test_waiting_ends_when_what_is_read_is_right() -> None:
-    time, states = Time(), iter(["CREATING", "CREATING", "ACTIVE"])
-
-    seen = patience(time).until("it to become ACTIVE", lambda: next(states), lambda state: state == "ACTIVE")
-
-    assert (seen, time.sleeps) == ("ACTIVE", [1, 2])

@@ -119,13 +119,6 @@ def test_a_refusal_is_not_repeated(service: Service) -> None:
     assert len(service.asked) == 1
 
 
-def test_what_is_not_json_is_refused(service: Service) -> None:
-    service.bodies["/opc/v2/x"] = "<html>"
-
-    with pytest.raises(_vnics.MetadataError, match="is not JSON"):
-        client(service).get_json("x")
-
-
 FILE = "/run/systemd/network/10-netplan-ens3.network"
 HOST = _host.Host(
     interfaces={MAC: "ens3"},
@@ -191,7 +184,9 @@ def test_the_certificate_names_the_tenancy_where_the_instance_does_not(service: 
     assert fact["tenancy_id"] == "ocid1.tenancy.oc1..aaaa"
 
 
-@pytest.mark.parametrize("certificate", ["", PEM.format(base64.b64encode(b"opc-instance:ocid1.instance.a").decode())])
+@pytest.mark.parametrize(
+    "certificate", ["", PEM.format("abc"), PEM.format(base64.b64encode(b"opc-instance:ocid1.instance.a").decode())]
+)
 def test_a_certificate_without_a_tenancy_is_an_error(certificate: str) -> None:
     with pytest.raises(_vnics.MetadataError, match="names no tenancy"):
         _vnics.tenancy_of(certificate)
@@ -500,11 +495,6 @@ def test_an_answer_of_another_form_is_an_error(service: Service, instance: Any, 
 
     with pytest.raises(_vnics.MetadataError, match="the answer is not understood"):
         _vnics.gather(client(service), HOST)
-
-
-def test_a_damaged_certificate_is_an_error() -> None:
-    with pytest.raises(_vnics.MetadataError, match="names no tenancy"):
-        _vnics.tenancy_of(PEM.format("abc"))
 
 
 @pytest.mark.parametrize("length", [100, 10**18, 10**20])

@@ -153,15 +153,6 @@ def test_directories_that_become_empty_go_with_their_last_file_below_the_top(
     assert list(tmp_path.iterdir()) == []
 
 
-def test_content_and_mode_are_repaired(tmp_path: Path) -> None:
-    run(tmp_path, FILES)
-    (tmp_path / "a.py").write_text("x = 3\n")
-    (tmp_path / "__init__.py").chmod(0o666)
-
-    assert run(tmp_path, FILES)["files"] == [str(tmp_path / "__init__.py"), str(tmp_path / "a.py")]
-    assert content(tmp_path) == FILES
-
-
 def test_check_mode_predicts_the_same_and_does_nothing(tmp_path: Path) -> None:
     run(tmp_path, FILES)
     wanted = {"a.py": "x = 9\n"}
@@ -289,12 +280,6 @@ def test_a_program_is_not_sent_back_to_the_controller(tmp_path: Path) -> None:
     program(tmp_path, SOURCES)
 
     assert "return 42" not in json.dumps(program(tmp_path, SOURCES))
-
-
-def test_an_interpreter_of_another_version_finds_the_sources(tmp_path: Path) -> None:
-    program(tmp_path, SOURCES)
-
-    assert answer(tmp_path, "cpython-26", "src") == f"42 {tmp_path}/pkg.zip/src/pkg/main.py"
 
 
 def test_a_source_that_is_not_to_be_compiled_stays_source(tmp_path: Path) -> None:

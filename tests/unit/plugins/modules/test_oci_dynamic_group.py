@@ -47,14 +47,14 @@ def test_check_mode_predicts_a_group_without_an_ocid(world: World, run: Run) -> 
 def test_members_follow_the_list(world: World, run: Run) -> None:
     first = run(main, world.connect, **WANTED)
 
-    second = run(main, world.connect, **{**WANTED, "instance_ids": ["c", "a", "b"]})
+    second = run(main, world.connect, name="nodes", instance_ids=["c", "a", "b"])
 
     assert second["changed"] is True
     assert second["dynamic_group"]["id"] == first["dynamic_group"]["id"]
     assert second["diff"]["after"]["matching_rule"] == RULE.replace("}", ", instance.id = 'c'}")
     made = world.cloud.identity.dynamic_groups(TENANCY_ID, None).find("nodes")
     assert made is not None
-    assert made.matching_rule == second["dynamic_group"]["matching_rule"]
+    assert (made.matching_rule, made.description) == (second["dynamic_group"]["matching_rule"], "Nodes")
 
 
 @pytest.mark.parametrize(
@@ -71,7 +71,7 @@ def test_members_can_be_said_in_other_ways(world: World, run: Run, members: dict
 
     made = world.cloud.identity.dynamic_groups(TENANCY_ID, None).find("nodes")
     assert made is not None
-    assert made.matching_rule == (rule or members["matching_rule"])
+    assert (made.matching_rule, made.description) == (rule or members["matching_rule"], "Managed by Ansible")
     assert (first["changed"], second["changed"]) == (True, False)
 
 
@@ -97,25 +97,13 @@ def test_a_group_of_another_domain_is_made_changed_and_deleted(world: World, run
     assert made is not None
     assert (made.id, made.matching_rule) == (first["dynamic_group"]["id"], "ANY {instance.id = 'a'}")
     assert world.cloud.identity.dynamic_groups(TENANCY_ID, None).all() == []
-    assert run(main, world.connect, name="nodes", domain=FURTHER_DOMAIN, state="absent")["changed"] is True
+    deleted = run(main, world.connect, name="nodes", domain=FURTHER_DOMAIN, state="absent")
+    assert (deleted["changed"], deleted["dynamic_group"]) == (True, None)
     assert groups.find("nodes") is None
 
 
 def test_an_unknown_domain_is_named(world: World, run: Run) -> None:
     assert "domain = 'Nowhere'" in run(main, world.connect, **WANTED, domain="Nowhere")["msg"]
-
-
-def test_a_group_is_deleted_once(world: World, run: Run) -> None:
-    run(main, world.connect, **WANTED)
-
-    predicted = run(main, world.connect, name="nodes", state="absent", check=True)
-    assert world.cloud.identity.dynamic_groups(TENANCY_ID, None).find("nodes") is not None
-    answer = run(main, world.connect, name="nodes", state="absent")
-
-    assert predicted["changed"] is answer["changed"] is True
-    assert answer["dynamic_group"] is None
-    assert world.cloud.identity.dynamic_groups(TENANCY_ID, None).find("nodes") is None
-    assert run(main, world.connect, name="nodes", state="absent")["changed"] is False
 
 
 @pytest.mark.parametrize(

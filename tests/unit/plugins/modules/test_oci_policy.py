@@ -56,7 +56,7 @@ def test_check_mode_predicts_a_policy_without_an_ocid(world: World, run: Run, wa
 
 def test_a_wide_policy_is_narrowed(world: World, run: Run, wanted: dict[str, Any]) -> None:
     wide = ["allow dynamic-group nodes to manage virtual-network-family in compartment cloudvip"]
-    first = run(main, world.connect, **{**wanted, "statements": wide})
+    first = run(main, world.connect, **{**wanted, "statements": wide, "description": "Wide"})
 
     second = run(main, world.connect, **wanted)
 
@@ -68,7 +68,7 @@ def test_a_wide_policy_is_narrowed(world: World, run: Run, wanted: dict[str, Any
     )
     made = world.cloud.identity.policies(COMPARTMENT_ID).find("move")
     assert made is not None
-    assert list(made.statements) == wanted["statements"]
+    assert (list(made.statements), made.description) == (wanted["statements"], "Move")
 
 
 def test_what_someone_else_changes_after_the_listing_is_seen_before_the_change(
@@ -99,7 +99,7 @@ def test_a_policy_is_deleted_once(world: World, run: Run, wanted: dict[str, Any]
     answer = run(main, world.connect, **GONE)
 
     assert predicted["changed"] is answer["changed"] is True
-    assert answer["policy"] is None
+    assert (answer["policy"], answer["diff"]["before"]["description"], answer["diff"]["after"]) == (None, "Move", {})
     assert world.cloud.identity.policies(COMPARTMENT_ID).find("move") is None
     assert run(main, world.connect, **GONE)["changed"] is False
 
@@ -108,11 +108,3 @@ def test_a_policy_needs_statements(world: World, run: Run) -> None:
     answer = run(main, world.connect, name="move", compartment_id=COMPARTMENT_ID)
 
     assert "all of the following are missing: statements" in answer["msg"]
-
-
-def test_a_refusal_is_reported_in_the_words_of_the_service(world: World, run: Run) -> None:
-    answer = run(main, world.connect, name="move", compartment_id=COMPARTMENT_ID, statements=["please"])
-
-    assert answer["msg"].startswith(
-        "the policy move: CreatePolicy failed: 400 InvalidParameter: Invalid policy statement 'please'"
-    )

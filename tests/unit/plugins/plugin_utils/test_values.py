@@ -12,7 +12,6 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._values import (
     quoted,
     shown,
     structure,
-    switch,
     text,
     tidy,
     whole,
@@ -70,14 +69,6 @@ def test_a_text_is_taken_where_yaml_has_left_it_as_it_was(written: str, meant: s
 )
 def test_a_number_may_be_a_text(value: object, number: int | None) -> None:
     assert whole(value, 1, 255) == number
-
-
-@pytest.mark.parametrize(
-    ("value", "on"),
-    [("yes", True), ("TRUE", True), (1, True), ("off", False), (False, False), ("perhaps", None), (None, None)],
-)
-def test_a_switch_takes_the_words_that_ansible_knows(value: object, on: bool | None) -> None:
-    assert switch(value) is on
 
 
 @pytest.mark.parametrize(

@@ -70,6 +70,7 @@ def test_only_our_nftables_rules_are_deleted(listed: list[tuple[str, list[Any], 
 def test_our_file_is_included_once_and_leaves_no_trace(text: str) -> None:
     edited = rules.edit_configuration(text, True)
 
+    assert rules.INCLUDE_LINE in edited.split("\n")
     assert rules.edit_configuration(edited, True) == edited
     assert rules.edit_configuration(edited, False) == text
     rules.tables(edited)

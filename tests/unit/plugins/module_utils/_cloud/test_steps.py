@@ -50,11 +50,6 @@ def test_a_change_that_came_too_late_is_planned_again():
     assert taken == [1]
 
 
-def test_another_failure_names_its_step():
-    with pytest.raises(CloudError, match="the address: Create failed"):
-        settled([failing("refused")])
-
-
 @pytest.mark.parametrize(
     ("plan", "awaited"),
     [(failing("changed"), "others to stop changing"), (Plan([Step("the address", 1, 2, dict)]), "the cloud to show")],

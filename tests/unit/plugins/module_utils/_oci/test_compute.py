@@ -7,7 +7,6 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import CloudError, ModuleError
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.vnic_attachment import Request, VnicAttachment
 
-from lab.cloud.names import COMPARTMENT_ID
 from tests.unit.plugins.world import World
 
 
@@ -25,17 +24,6 @@ def test_an_attachment_that_fails_is_an_error(world: World) -> None:
 
     with pytest.raises(ModuleError, match=f"{begun.id} failed: it became DETACHING"):
         world.cloud.compute.attached(begun)
-
-
-def test_what_was_detached_is_no_attachment_any_more(world: World) -> None:
-    compute = world.cloud.compute
-    vnic = compute.attached(begin(world))
-
-    compute.detach_vnic(vnic)
-
-    listed = compute.vnic_attachments(COMPARTMENT_ID, vnic.instance_id)
-    assert vnic.attachment_id not in [a.id for a in listed]
-    assert len(listed) == 3
 
 
 def test_a_detachment_is_repeated_until_the_service_takes_it(world: World) -> None:

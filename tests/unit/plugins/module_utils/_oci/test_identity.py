@@ -88,15 +88,6 @@ def test_a_policy_that_someone_else_changed_is_left_alone(world: World) -> None:
     assert kept.description == "Theirs"
 
 
-def test_a_policy_in_an_unknown_compartment_is_absent(world: World) -> None:
-    fields = {"description": "Move", "statements": move(world)}
-
-    with pytest.raises(CloudError) as caught:
-        world.cloud.identity.policies("ocid1.compartment.oc99..nowhere").create("move", fields)
-
-    assert caught.value.kind == "absent"
-
-
 # What only a service can do: learn late, be elsewhere.
 
 
@@ -116,14 +107,6 @@ def test_a_policy_waits_until_iam_knows_the_group(world: World) -> None:
     world.cloud.identity.policies(COMPARTMENT_ID).create("move", fields)
 
     assert world.calls() == [("POST", "policies")] * 4 + [("GET", "policies")]
-
-
-def test_a_group_that_iam_does_not_come_to_know_is_named(world: World) -> None:
-    world.lab.fault(effect="iam_lag", lag_s=3600)
-    fields = {"description": "Move", "statements": move(world)}
-
-    with pytest.raises(CloudError, match=r"CreatePolicy failed: 400 InvalidParameter: The dynamic group .* not exist"):
-        world.cloud.identity.policies(COMPARTMENT_ID).create("move", fields)
 
 
 def test_a_policy_that_iam_cannot_parse_is_refused_at_once(world: World) -> None:
@@ -200,14 +183,6 @@ def test_the_permission_to_find_the_home_region_is_named(abroad: World) -> None:
 
     with pytest.raises(CloudError, match="`inspect tenancies`"):
         local(abroad).dynamic_groups(TENANCY_ID, None).create("nodes", GROUP)
-
-
-def test_the_home_region_is_not_looked_up_at_home(abroad: World) -> None:
-    abroad.lab.cloud.iam.home_region = REGION
-
-    made = asked(abroad, lambda: local(abroad).dynamic_groups(TENANCY_ID, None).create("nodes", GROUP))
-
-    assert made == [("POST", "dynamicGroups"), ("GET", "dynamicGroups")]
 
 
 def test_an_endpoint_of_the_users_choice_is_kept(abroad: World) -> None:

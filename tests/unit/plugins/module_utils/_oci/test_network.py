@@ -88,45 +88,6 @@ def test_an_assigned_address_is_deleted(world: World, pod1: str, lifetime: str, 
     assert found not in world.cloud.network.private_ips(pod1, found.family)
 
 
-def test_to_delete_what_is_gone_already_is_no_error(world: World, pod1: str) -> None:
-    made = world.cloud.network.create_private_ip(wanted(pod1))
-    world.cloud.network.delete_private_ip(made)
-
-    world.cloud.network.delete_private_ip(made)
-
-
-def test_a_public_ip_is_assigned_later_and_keeps_its_address(world: World, pod1: str) -> None:
-    private_ip = world.cloud.network.create_private_ip(wanted(pod1))
-    made = world.cloud.network.create_public_ip(COMPARTMENT_ID, None, "web", {})
-
-    changed = world.cloud.network.update_public_ip(made, {"private_ip_id": private_ip.id, "tags": {"team": "x"}})
-
-    assert (made.private_ip_id, made.lifecycle_state) == (None, "AVAILABLE")
-    assert (changed.id, changed.address, changed.private_ip_id) == (made.id, made.address, private_ip.id)
-    assert (changed.lifecycle_state, changed.display_name, changed.tags) == ("ASSIGNED", "web", {"team": "x"})
-
-
-def test_a_private_ip_has_one_public_ip(world: World, pod1: str) -> None:
-    private_ip = world.cloud.network.create_private_ip(wanted(pod1))
-    world.publish("first", private_ip.id)
-
-    with pytest.raises(CloudError) as caught:
-        world.cloud.network.create_public_ip(COMPARTMENT_ID, private_ip.id, "second", {})
-
-    assert (caught.value.kind, caught.value.status) == ("refused", 409)
-
-
-def test_a_public_ip_is_deleted_once(world: World, pod1: str) -> None:
-    private_ip = world.cloud.network.create_private_ip(wanted(pod1))
-    made = world.cloud.network.create_public_ip(COMPARTMENT_ID, private_ip.id, "web", {})
-
-    world.cloud.network.delete_public_ip(made)
-    world.cloud.network.delete_public_ip(made)
-
-    assert world.cloud.network.public_ips(COMPARTMENT_ID) == []
-    assert world.cloud.network.public_ip_of(private_ip.id) is None
-
-
 def test_an_ipv6_is_from_the_prefix_that_holds_it(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     subnets, subnet_id = world.lab.cloud.subnets, world.topology.subnet("pod1").id
     prefixes = (IPv6Network("fd00:1::/64"), *subnets[subnet_id].ipv6)

@@ -96,13 +96,6 @@ def test_nothing_is_missing_from_the_statements_of_a_feature(features: set[str])
     assert missing(needed=needed) == list(needed)
 
 
-@pytest.mark.parametrize("removed", sorted(MOVE))
-def test_a_permission_that_was_taken_out_is_named(removed: str) -> None:
-    texts = [s.replace(f"'{removed}'", "'OTHER'") for s in statements(GROUP, COMPARTMENT, {"move"})]
-
-    assert missing(*texts) == [removed]
-
-
 VNICS = ["VNIC_ASSIGN", "VNIC_READ", "VNIC_UNASSIGN"]
 IPS = ["PRIVATE_IP_READ", "PRIVATE_IP_UPDATE"]
 

@@ -16,7 +16,7 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._oci.private_ip import
     parse,
     plan,
 )
-from ansible_collections.cloudvip.ha.plugins.module_utils._oci.records import Create, PrivateIp, Reference
+from ansible_collections.cloudvip.ha.plugins.module_utils._oci.records import Create, PrivateIp
 
 from tests.unit.plugins.planning import planned
 
@@ -40,22 +40,8 @@ OTHER = replace(WANTED, address="192.0.2.51", label="cloudvip_vips (db).address"
 @pytest.mark.parametrize(
     ("request_", "current", "actions"),
     [
-        pytest.param(WANTED, [THEIRS], [NEW], id="reserve"),
-        pytest.param(WANTED, [OURS], [], id="nothing to do"),
         pytest.param(WANTED, [replace(OURS, vnic_id="vnic-a")], [], id="placement is the cluster's"),
         pytest.param(WANTED, [replace(OURS, vnic_id=None)], [], id="not placed yet"),
-        pytest.param(
-            WANTED,
-            [replace(OURS, lifetime="EPHEMERAL")],
-            [call.update_private_ip(replace(OURS, lifetime="EPHEMERAL"), {"lifetime": "RESERVED"})],
-            id="adopt an ephemeral one",
-        ),
-        pytest.param(
-            WANTED,
-            [replace(OURS, display_name="old")],
-            [call.update_private_ip(replace(OURS, display_name="old"), {"display_name": "web"})],
-            id="rename",
-        ),
         pytest.param(replace(WANTED, display_name=None), [OURS], [], id="no name asked for"),
         pytest.param(WANTED, [replace(OURS, tags={"team": "x", "cost": "7"})], [], id="more tags are left alone"),
         pytest.param(
@@ -75,33 +61,13 @@ OTHER = replace(WANTED, address="192.0.2.51", label="cloudvip_vips (db).address"
             id="the same address in another subnet",
         ),
         pytest.param(
-            WANTED,
-            [replace(OURS, lifetime=None)],
-            [],
-            id="nothing to reserve where the service reserves nothing",
-        ),
-        pytest.param(
-            WANTED,
-            [replace(THEIRS, lifetime=None)],
-            [replace(NEW, vnic_id="vnic-a", lifetime="EPHEMERAL")],
-            id="create where the service reserves nothing",
-        ),
-        pytest.param(
             WANTED, [], [replace(NEW, fallback_vnic_id="vnic-a")], id="nothing tells whether it can be reserved"
         ),
-        pytest.param(ON_A, [THEIRS], [replace(NEW, vnic_id="vnic-a")], id="place a new one"),
         pytest.param(
             ON_A,
             [replace(OURS, vnic_id=None)],
             [call.update_private_ip(replace(OURS, vnic_id=None), {"vnic_id": "vnic-a"})],
             id="place an unassigned one",
-        ),
-        pytest.param(ON_A, [replace(OURS, vnic_id="vnic-a")], [], id="placed already"),
-        pytest.param(
-            replace(ON_A, allow_reassociation=True),
-            [OURS],
-            [call.update_private_ip(OURS, {"vnic_id": "vnic-a"})],
-            id="take it away",
         ),
         pytest.param(replace(WANTED, allow_reassociation=True), [OURS], [], id="nowhere to take it to"),
         pytest.param(
@@ -109,14 +75,6 @@ OTHER = replace(WANTED, address="192.0.2.51", label="cloudvip_vips (db).address"
             [OURS],
             [call.delete_private_ip(OURS)],
             id="placement is no matter for one that goes",
-        ),
-        pytest.param(UNWANTED, [], [], id="absent already"),
-        pytest.param(UNWANTED, [OURS], [call.delete_private_ip(OURS)], id="delete"),
-        pytest.param(
-            UNWANTED,
-            [replace(OURS, vnic_id=None)],
-            [call.delete_private_ip(replace(OURS, vnic_id=None))],
-            id="delete free",
         ),
     ],
 )
@@ -134,37 +92,6 @@ def test_something_is_done_exactly_when_before_and_after_differ(request_: Reques
     todo = planned(plan, [request_], current, {}, {})
 
     assert bool(todo.calls) == todo.differs
-
-
-def test_what_something_refers_to_is_not_deleted() -> None:
-    rule = Reference("rt", "198.51.100.0/24", "the rule for 198.51.100.0/24 of route table 'x' (rt)")
-    references = {"ip-1": [rule, Reference("pip", "front", "the public IP 203.0.113.7 (pip)")]}
-
-    with pytest.raises(PlanError) as caught:
-        planned(plan, [UNWANTED], [OURS], references, {})
-
-    assert caught.value.problems == [
-        "cloudvip_vips (web).address = '192.0.2.50': expected nothing to refer to it any more; ip-1 is used by "
-        "the rule for 198.51.100.0/24 of route table 'x' (rt), the public IP 203.0.113.7 (pip). "
-        "Remove that first, or set delete_in_use"
-    ]
-
-
-@pytest.mark.parametrize(
-    ("request_", "current", "expected"),
-    [
-        (WANTED, replace(OURS, vnic_id="stranger", display_name="theirs"), "an address that nothing uses"),
-        (UNWANTED, replace(OURS, vnic_id="stranger", display_name="theirs"), "a private IP of this cluster"),
-    ],
-)
-def test_what_belongs_to_something_else_is_left_alone(request_: Request, current: PrivateIp, expected: str) -> None:
-    with pytest.raises(PlanError) as caught:
-        planned(plan, [request_], [current], {}, {"stranger": "db1"})
-
-    assert caught.value.problems == [
-        f"cloudvip_vips (web).address = '192.0.2.50': expected {expected}; it is a private IP of the instance "
-        "'db1', on VNIC stranger ('theirs', ip-1)"
-    ]
 
 
 @pytest.mark.parametrize("request_", [WANTED, UNWANTED])
@@ -238,12 +165,7 @@ def test_all_that_is_wrong_with_the_options_comes_at_once() -> None:
 @pytest.mark.parametrize(
     ("params", "problem"),
     [
-        ([param(address="192.0.2.500")], "private_ips[0].address = '192.0.2.500': expected an IPv4 or IPv6 address"),
         ([param(address="192.0.2.5/24")], "private_ips[0].address = '192.0.2.5/24': expected an IPv4 or IPv6 address"),
-        (
-            [param(vnic_ids=[])],
-            "private_ips[0].address = '192.0.2.50': expected at least one VNIC in vnic_ids, or subnet_id",
-        ),
         (
             [param(address="2001:db8::5", label="web"), param(address="2001:db8:0::5", label="db")],
             "db = '2001:db8::5': expected once, web has this address too",

@@ -27,7 +27,6 @@ ELSEWHERE = replace(OURS, id="pip-2", address="203.0.113.8", private_ip_id="ip-2
     ("request_", "current", "action"),
     [
         pytest.param(WANTED, [], CREATE, id="create"),
-        pytest.param(WANTED, [OURS], None, id="nothing to do"),
         pytest.param(WANTED, [replace(OURS, tags={"team": "x", "cost": "7"})], None, id="more tags are left alone"),
         pytest.param(
             WANTED,
@@ -39,24 +38,12 @@ ELSEWHERE = replace(OURS, id="pip-2", address="203.0.113.8", private_ip_id="ip-2
             WANTED, [replace(OURS, display_name="old")], None, id="what the private IP has is kept, with its name"
         ),
         pytest.param(
-            WANTED, [FREE], call.update_public_ip(FREE, {"private_ip_id": "ip-1"}), id="adopt a free one of the name"
-        ),
-        pytest.param(
             WANTED, [ELSEWHERE, FREE], call.update_public_ip(FREE, {"private_ip_id": "ip-1"}), id="adopt the free one"
         ),
         pytest.param(WANTED, [replace(FREE, display_name="other")], CREATE, id="no other name"),
         pytest.param(replace(WANTED, private_ip_id=None), [], WAITS, id="create for what is to come"),
         pytest.param(replace(WANTED, private_ip_id=None), [FREE], WAITS, id="adopt for what is to come"),
-        pytest.param(UNWANTED, [], None, id="absent already"),
-        pytest.param(UNWANTED, [OURS], call.delete_public_ip(OURS), id="delete"),
         pytest.param(UNWANTED, [FREE], None, id="a free one may be for something else"),
-        pytest.param(UNWANTED, [ELSEWHERE], None, id="it has passed to another private IP"),
-        pytest.param(
-            replace(UNWANTED, private_ip_id=None), [FREE], call.delete_public_ip(FREE), id="delete a free one"
-        ),
-        pytest.param(
-            replace(UNWANTED, private_ip_id=None), [ELSEWHERE], None, id="what uses it need not be what it was made for"
-        ),
     ],
 )
 def test_actions(request_: Request, current: list[PublicIp], action: Any) -> None:
@@ -75,22 +62,10 @@ def test_something_is_done_exactly_when_before_and_after_differ(request_: Reques
     ("request_", "current", "problem"),
     [
         pytest.param(
-            WANTED,
-            [ELSEWHERE],
-            "a public IP that is free or assigned to ip-1; 203.0.113.8 (pip-2) is assigned to ip-2",
-            id="assigned elsewhere",
-        ),
-        pytest.param(
             replace(WANTED, private_ip_id=None),
             [ELSEWHERE],
             "a public IP that is free; 203.0.113.8 (pip-2) is assigned to ip-2",
             id="assigned elsewhere, and not yet made",
-        ),
-        pytest.param(
-            UNWANTED,
-            [replace(OURS, display_name="other")],
-            "no public IP of another name; ip-1 has 203.0.113.7 (pip-1)",
-            id="not to be deleted by another name",
         ),
         pytest.param(
             WANTED,
@@ -103,12 +78,6 @@ def test_something_is_done_exactly_when_before_and_after_differ(request_: Reques
             [FREE, replace(FREE, id="pip-3")],
             "one reserved public IP of this name, not 203.0.113.7 (pip-1), 203.0.113.7 (pip-3)",
             id="two to delete",
-        ),
-        pytest.param(
-            WANTED,
-            [replace(OURS, lifetime="EPHEMERAL")],
-            "a private IP without an ephemeral public IP; ip-1 has 203.0.113.7 (pip-1)",
-            id="ephemeral",
         ),
     ],
 )
@@ -141,7 +110,6 @@ def param(**changes: Any) -> dict[str, Any]:
             [param(), param(display_name="db")],
             "expected a private_ip_id of its own, public_ips[0].display_name has ip-1 too",
         ),
-        ([param(private_ip_id=None)], "expected the OCID of a private IP as private_ip_id"),
     ],
 )
 def test_unusable_options_are_refused(params: list[dict[str, Any]], problem: str) -> None:

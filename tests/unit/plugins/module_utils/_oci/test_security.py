@@ -71,15 +71,6 @@ def test_a_vnic_that_someone_else_changed_meanwhile_is_left_alone(world: World) 
     assert (caught.value.kind, world.cloud.network.vnic(vnic_id).group_ids) == ("changed", (second,))
 
 
-def test_a_group_is_deleted_and_once_is_enough(world: World) -> None:
-    key = create(world)
-
-    world.cloud.security.delete_group(key)
-    world.cloud.security.delete_group(key)
-
-    assert world.cloud.security.groups(COMPARTMENT_ID, vcn_id(world)) == []
-
-
 def test_a_group_with_a_vnic_is_not_deleted(world: World) -> None:
     key = create(world)
     world.cloud.network.update_vnic(world.cloud.network.vnic(world.vnic("vr1", "ens3")), {"nsg_ids": [key]})

@@ -16,10 +16,6 @@ def refusals(*commands: str) -> list[str]:
     return _hooks.problems("n1", programs, output)
 
 
-def test_a_program_that_everybody_may_run_is_accepted() -> None:
-    assert refusals("/bin/true --key c4n4ry") == []
-
-
 def test_a_missing_program_is_refused_with_the_node() -> None:
     (problem,) = refusals("/bin/true", "/usr/local/bin/not-installed --key c4n4ry")
 

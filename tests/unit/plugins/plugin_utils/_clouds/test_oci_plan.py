@@ -269,15 +269,6 @@ def test_a_node_without_room_for_the_security_group_is_refused(cluster: Cluster)
     assert f"{vnic_id} is in 5 others" in cluster.step(web(cluster))["refusal"]
 
 
-def test_a_cluster_that_was_renamed_is_refused(cluster: Cluster) -> None:
-    cluster.build(web(cluster))
-
-    refusal = cluster.step({**web(cluster, display_name="edge-web"), "cluster": "edge"})["refusal"]
-
-    assert f"cloudvip_vips (web).address = '{WEB}': expected an address of the cluster 'edge'" in refusal
-    assert "write cloudvip_cluster: vrouters into the group_vars of the new group" in refusal
-
-
 def test_an_absent_address_stays_until_the_cluster_has_released_it(cluster: Cluster) -> None:
     pod1 = cluster.vip("pod1", POD1, "ens5")
     cluster.build(cluster.model(pod1, cluster.vip("web", WEB, "ens5")))

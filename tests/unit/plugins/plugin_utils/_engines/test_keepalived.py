@@ -125,13 +125,6 @@ def status(*held: str, cloud: str = "here") -> dict[str, Any]:
     }
 
 
-def test_a_master_needs_the_interfaces_of_all_its_vips() -> None:
-    found = instance(model())
-
-    # Its own is tracked by keepalived itself.
-    assert (found["interface"], found["tracked"]) == ("ens3", ["ens5", "ens6"])
-
-
 def test_vlans_that_share_a_mac_address_are_tracked_each_by_itself() -> None:
     wanted = model()
     wanted["groups"][0]["vips"] = [

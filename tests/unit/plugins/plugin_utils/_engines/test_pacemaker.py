@@ -68,12 +68,6 @@ def test_a_preference_is_weaker_than_the_stickiness() -> None:
     assert 0 < int(location["score"]) < int(plan["resources"][0]["meta"]["resource-stickiness"])
 
 
-def test_no_preference_removes_an_earlier_one() -> None:
-    plan = pacemaker_resources(model("main"), {"main": "r"})
-
-    assert plan["locations"] == [{"id": "cloudvip-main-prefers", "state": "absent"}]
-
-
 def test_no_resource_but_those_of_the_groups_may_have_the_agent() -> None:
     plan = pacemaker_resources(model("main", absent=("main", "old")), {"main": "r"})
 

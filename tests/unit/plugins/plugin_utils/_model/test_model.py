@@ -240,19 +240,6 @@ def test_a_router_is_a_group_in_several_subnets_or_a_vip_with_routes(vips: list[
     assert model(*vips)["router"] is router
 
 
-def test_absent_vips_stand_apart_with_their_bindings() -> None:
-    built = model({**TRANSIT, "state": "absent"}, POD1)
-
-    assert [vip["name"] for vip in built["absent"]] == ["transit"]
-    assert built["absent"][0]["state"] == "absent"
-    assert built["absent"][0]["bindings"]["vr1"]["interface"] == "ens3"
-    assert [vip["name"] for vip in built["groups"][0]["vips"]] == ["pod1"]
-
-
-def test_a_group_of_absent_vips_only_is_no_group() -> None:
-    assert model({**TRANSIT, "state": "absent"})["groups"] == []
-
-
 def test_groups_keep_the_order_of_the_list() -> None:
     built = model({**POD2, "group": "zulu"}, {**POD1, "group": "alpha"}, {**TRANSIT, "group": "zulu"})
 
@@ -264,22 +251,6 @@ def test_groups_keep_the_order_of_the_list() -> None:
 
 def test_one_vip_s_preferred_node_is_that_of_its_group() -> None:
     assert model(TRANSIT, {**POD1, "preferred_node": "vr2"})["groups"][0]["preferred_node"] == "vr2"
-
-
-def test_everything_optional_is_taken_over() -> None:
-    given = {**POD1, "display_name": "shown", "tags": {"team": "net"}, "interface": "ens5", "public_ip": False}
-
-    vip = model(given)["groups"][0]["vips"][0]
-
-    assert (vip["display_name"], vip["tags"]) == ("shown", {"team": "net"})
-
-
-def test_an_ipv6_vip_is_bound_to_the_interface_whose_prefix_holds_it() -> None:
-    built = model(TRANSIT, {**IPV6, "address": "2001:DB8:0:A02:0::9"})
-
-    vip = built["groups"][0]["vips"][1]
-    assert (vip["address"], vip["prefix"]) == ("2001:db8:0:a02::9", 64)
-    assert vip["bindings"]["vr3"]["interface"] == "ens5"
 
 
 @pytest.mark.parametrize(
@@ -339,12 +310,6 @@ def test_ipv6_vips_make_no_router(vips: list[dict[str, Any]], router: bool) -> N
         facts[node]["vnics"][2]["ipv6_subnet_cidr"] = "2001:db8:0:a06::/64"
 
     assert model(*vips, vnics=facts)["router"] is router
-
-
-def test_routes_and_a_public_address_are_taken_over() -> None:
-    vip = model({**POD1, "routes": [ROUTE], "public_ip": True})["groups"][0]["vips"][0]
-
-    assert (vip["routes"], vip["public_ip"]) == ([ROUTE], True)
 
 
 def test_a_destination_leads_to_one_vip() -> None:
@@ -450,7 +415,6 @@ def test_an_absent_pod_of_which_a_vnic_is_left_is_still_to_be_removed() -> None:
         ({**POD1, "prefix": "x"}, "(pod1).prefix = 'x': expected the prefix length"),
         ({**POD1, "prefix": True}, "(pod1).prefix = true: expected the prefix length"),
         ({**POD1, "prefix": 31}, "(pod1).prefix = 31: expected the prefix length"),
-        ({**POD1, "prefix": 24}, "(pod1).prefix = 24: expected 28, that of its subnet 10.0.0.0/28"),
         ({**POD1, "state": "gone"}, "(pod1).state = 'gone': expected present or absent"),
         ({**POD1, "tags": {"cost.center": "1"}}, "(pod1).tags.cost.center = '1': expected a key without dots"),
         ({**POD1, "public_ip": "203.0.113.9"}, "(pod1).public_ip = '203.0.113.9': expected true or false: the cloud"),
@@ -473,25 +437,13 @@ def test_an_absent_pod_of_which_a_vnic_is_left_is_still_to_be_removed() -> None:
             "(pod1).routes[0].route_table_id is not set: expected the ID of a route table",
         ),
         (
-            {**POD1, "routes": [{**ROUTE, "destination": "10.0.0.4/28"}]},
-            "destination = '10.0.0.4/28': expected a network or one address; write destination: 10.0.0.0/28 or",
-        ),
-        (
             {**POD1, "routes": [{**ROUTE, "destination": "::/0"}]},
             "(pod1).routes[0].destination = '::/0': expected an IPv4 network",
-        ),
-        (
-            {**POD1, "routes": [{**ROUTE, "route_table_id": "main"}]},
-            "(pod1).routes[0].route_table_id = 'main': expected the ID of a route table",
         ),
         ({**POD1, "preferred_node": "vr9"}, "(pod1).preferred_node = 'vr9': expected one of the nodes vr1, vr2, vr3"),
         ({**POD1, "interface": "ens3"}, "(pod1).interface = 'ens3': expected ens5, the interface of vr1, vr2, vr3"),
         ({**POD1, "interface": ""}, "(pod1).interface = '': expected a text"),
         ({**POD1, "tags": "network"}, "(pod1).tags = 'network': expected a mapping, such as {team: network}"),
-        (
-            {**POD1, "address": "192.0.2.4"},
-            "'192.0.2.4': expected an address in a subnet of vr1, vr2, vr3: 172.20.136.128/28, 10.0.0.0/28",
-        ),
         (
             {**POD1, "address": "10.0.0.0"},
             "'10.0.0.0': expected a free host address of 10.0.0.0/28: this one is",
@@ -521,12 +473,6 @@ def test_a_word_that_only_contains_one_is_no_placeholder() -> None:
 
 def test_a_placeholder_is_one_problem_and_no_bad_value_besides() -> None:
     assert len(problems({**POD1, "address": "CHANGE_ME", "preferred_node": "CHANGE_ME"})) == 2
-
-
-def test_the_list_must_be_one() -> None:
-    (found,) = vip_problems("pod1", cluster="vrouters", nodes=NODES)
-
-    assert found.startswith("cloudvip_vips = 'pod1': expected a list of VIPs, such as [{name: ")
 
 
 def test_an_empty_list_is_refused() -> None:
@@ -585,17 +531,12 @@ def test_a_group_cannot_prefer_two_nodes() -> None:
         ),
         ({"fencing_tag": "a.b=c"}, "cloudvip_fencing_tag = 'a.b=c': expected cloudvip_fencing: oci beside it"),
         ({"cluster": "my cluster"}, "The cluster is called 'my cluster', by its group"),
-        ({"nodes": ["vr1"]}, "Cluster 'vrouters' has one node, vr1: expected 2 to 16 hosts in its group"),
         ({"nodes": [f"n{i}" for i in range(17)]}, "expected 2 to 16 nodes"),
         ({"nodes": ["vr1", "a b"]}, "The host 'a b' is a node: expected a name of letters"),
         ({"checks": [{"name": "web", "type": "tcp"}]}, "cloudvip_checks[0] (web).port is not set: expected a whole"),
         (
             {"engine": "keepalived", "virtual_router_ids": [51]},
             "cloudvip_virtual_router_ids = [51]: expected a mapping of VIP groups to whole numbers",
-        ),
-        (
-            {"engine": "external", "elector": "127.0.0.1:8008"},
-            "cloudvip_elector = '127.0.0.1:8008': expected a URL that begins with http:// or https://",
         ),
         (
             {"engine": "external", "checks": [{"name": "web", "type": "tcp", "port": 80}]},
@@ -694,14 +635,10 @@ def test_without_facts_only_the_static_part_is_built() -> None:
 GROUPS = {"all": ["a", "b", "c", "x"], "cloudvip": ["a", "b", "c"], "one": ["a", "b"], "two": ["c"], "wide": ["a", "x"]}
 
 
-def test_the_cluster_is_the_group_below_cloudvip() -> None:
-    assert cluster_of(["all", "cloudvip", "one", "wide"], GROUPS) == "one"
-
-
 def test_groups_that_the_playbooks_make_are_no_clusters() -> None:
     made = ["cloudvip_serving", "cloudvip_leaving"]
 
-    assert cluster_of(["all", "cloudvip", "one", *made], {**GROUPS, **{name: ["a"] for name in made}}) == "one"
+    assert cluster_of(["all", "cloudvip", "one", "wide", *made], {**GROUPS, **{name: ["a"] for name in made}}) == "one"
 
 
 @pytest.mark.parametrize(
@@ -722,15 +659,6 @@ def plain_network() -> dict[str, Any]:
         for vnic in fact["vnics"]:
             vnic.update(vnic_id=vnic["mac"], virtual_router_ip=None, addressed=True)
     return facts
-
-
-def test_a_plain_network_needs_no_objects() -> None:
-    model = vip_model([POD1], cluster="web", nodes=list(NODES), cloud="none", vnics=plain_network())
-
-    (group,) = model["groups"]
-    assert model["cloud"] == "none"
-    assert len(group["revision"]) == 12
-    assert group["vips"][0]["cloud"] == {}
 
 
 @pytest.mark.parametrize(

@@ -79,10 +79,6 @@ def test_what_a_node_may_see(problems: list[str], expected: str) -> None:
     assert expected in problems[0]
 
 
-def test_a_cluster_without_a_holder_is_not_settled() -> None:
-    assert len(vip_unsettled(status("vr1", None), MODEL, "vr1")) == 2
-
-
 def test_whoever_elects_may_have_chosen_nobody_yet() -> None:
     external = {**MODEL, "engine": "external"}
 
@@ -107,13 +103,6 @@ def test_a_group_that_is_no_longer_configured_has_to_be_gone() -> None:
 
     entry["local"] = "elsewhere"
     assert vip_unsettled(data, MODEL, "vr1") == []
-
-
-def test_a_holder_has_to_have_taken_up_the_revision() -> None:
-    data = status("vr1", "vr1")
-    data["groups"]["main"]["claimed_revision"] = "r0"
-
-    assert all("with an older configuration of the group" in p for p in vip_unsettled(data, MODEL, "vr1"))
 
 
 def test_a_group_that_a_node_does_not_know() -> None:

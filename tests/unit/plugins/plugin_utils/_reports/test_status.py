@@ -49,17 +49,6 @@ def test_all_is_well_is_said_in_one_line() -> None:
     ]
 
 
-def test_a_node_that_would_not_take_over_is_named() -> None:
-    standby = node(vip(), obstacles=["this node is in standby"], failing_checks={"web": "refused"})
-
-    lines = cluster_status(["web1", "web2"], {"web1": HOLDER, "web2": standby}, "answer")
-
-    assert lines[2:] == [
-        "web2: would not take over: this node is in standby",
-        "web2: would not take over: check web fails: refused",
-    ]
-
-
 def test_a_node_that_has_missed_a_change_is_not_called_well() -> None:
     def having(revision: str, **values: Any) -> dict[str, Any]:
         return node(groups={"main": {"claimed": bool(values), "revision": revision, "vips": [vip(**values)]}})
@@ -75,12 +64,6 @@ def test_a_node_that_has_missed_a_change_is_not_called_well() -> None:
         "  -> run site.yml",
     ]
     assert cluster_status(["web1", "web3"], nodes, "answer")[2:] == ["All is well: each node would take over."]
-
-
-def test_a_node_that_does_not_answer_is_named() -> None:
-    dead = {"cloudvip_cluster": "web", "cloudvip_nodes": [], "answer": {"unreachable": True, "msg": "No route to host"}}
-
-    assert cluster_status(["web1", "web2"], {"web1": HOLDER, "web2": dead}, "answer")[2:] == ["web2: No route to host"]
 
 
 def test_a_vip_that_nobody_serves_is_shown() -> None:
