@@ -3,8 +3,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Any
 
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack import session
+from ansible_collections.cloudvip.ha.plugins.module_utils._openstack.neutron import Neutron
 from openstack.network.v2.network import Network
 from openstack.network.v2.port import Port
 
@@ -34,10 +38,6 @@ class Tenant:
             neutron.create_subnet(network_id=network.id, ip_version=version, **{"is_dhcp_enabled": False, **subnet})
         return network
 
-    def provider(self) -> Network:
-        """Make an operator's network that everybody may use."""
-        return self.network(owner="admin", is_shared=True)
-
     def node(self, address: str, network: Network | None = None, **attributes: Any) -> dict[str, Any]:
         """Launch an instance, unless it is `NODE`, and return what it knows of its port."""
         if network is None and address == NODE:
@@ -66,3 +66,14 @@ class Tenant:
     def access(self, cloud: str = "controller") -> dict[str, Any]:
         """Return the options with which a module reaches the cloud as somebody."""
         return {"config_file": str(self.plane.clouds), "cloud": cloud}
+
+
+def connecting(kind: type[Neutron]) -> Callable[[AnsibleModule], Neutron]:
+    """Have the module use a client that behaves differently."""
+
+    def connect(module: AnsibleModule) -> Neutron:
+        neutron = session.connect(module)
+        neutron.__class__ = kind
+        return neutron
+
+    return connect

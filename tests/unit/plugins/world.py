@@ -10,29 +10,12 @@ from typing import Any
 import oci
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.session import Cloud
-from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
 
+from lab.cloud.names import TENANCY_ID
 from lab.cloud.state import RouteRule
 from lab.cloud.testing import Running
 from lab.topology import Topology, ocid
-
-
-class _Time:
-    """Passes only while someone sleeps, and then at once."""
-
-    def __init__(self) -> None:
-        self.now = 0.0
-
-    def clock(self) -> float:
-        return self.now
-
-    def sleep(self, seconds: float) -> None:
-        self.now += seconds
-
-
-def _patience() -> Patience:
-    time = _Time()
-    return Patience(120, time.clock, time.sleep)
+from tests.unit.contract.sweep import instant_patience
 
 
 class World:
@@ -54,7 +37,7 @@ class World:
 
     def session(self, **params: Any) -> Cloud:
         """Another session with other options."""
-        return Cloud(oci, {**self.params, **params}, _patience())
+        return Cloud(oci, {**self.params, **params}, instant_patience(120))
 
     def connect(self, _module: AnsibleModule) -> Cloud:
         """What a module's main() may be given to reach the cloud."""
@@ -86,6 +69,11 @@ class World:
     def publish(self, display_name: str, private_ip_id: str | None = None, lifetime: Any = "RESERVED") -> str:
         """Create a public IP as someone else would, and return its OCID."""
         return self.lab.do(self.lab.cloud.create_public_ip(private_ip_id, display_name, lifetime=lifetime)).id
+
+    def dynamic_group(self, domain: str | None = None) -> str:
+        """Create the dynamic group `nodes`, and return its OCID."""
+        fields = {"description": "Nodes", "matching_rule": "ANY {instance.id = 'a'}"}
+        return self.cloud.identity.dynamic_groups(TENANCY_ID, domain).create("nodes", fields).id
 
     def change_subnet(self, name: str, **changes: Any) -> None:
         """Change what a subnet is like: fields of `Subnet`."""

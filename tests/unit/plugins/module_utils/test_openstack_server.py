@@ -6,9 +6,7 @@ from __future__ import annotations
 import json
 import os
 import subprocess
-import threading
-from collections.abc import Iterator, Sequence
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
@@ -16,32 +14,12 @@ from ansible_collections.cloudvip.ha.plugins.module_utils import _openstack_serv
 from ansible_collections.cloudvip.ha.plugins.module_utils._host import run_program
 from ansible_collections.cloudvip.ha.plugins.module_utils._openstack_server import Server
 
+from tests.unit.plugins.module_utils.conftest import Service
+
 UUID, OTHER = "f8b406c4-7da1-4d20-8c44-a93dc42308e2", "0e6b0ff3-9b2a-4f0e-9a4b-5d8f2a1c7e11"
 PROJECT = "b884b287309140b495821eb8f0f9e30d"
 DESCRIPTION = json.dumps({"uuid": UUID, "project_id": PROJECT, "name": "db1", "admin_pass": "secret"})
 NOBODY = "http://127.0.0.1:1/openstack/latest"
-
-
-@pytest.fixture
-def answers() -> Iterator[tuple[str, dict[str, str]]]:
-    """The address of a metadata service, and what it answers to each path."""
-    bodies: dict[str, str] = {}
-
-    class Handler(BaseHTTPRequestHandler):
-        def do_GET(self) -> None:
-            body = bodies.get(self.path)
-            self.send_response(404 if body is None else 200)
-            self.end_headers()
-            self.wfile.write((body or "").encode())
-
-        def log_message(self, *_: object) -> None:
-            pass
-
-    server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-    threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-    yield f"http://127.0.0.1:{server.server_port}/openstack/latest", bodies
-    server.shutdown()
-    server.server_close()
 
 
 @pytest.fixture
@@ -64,22 +42,18 @@ def identify(url: str, drive: Path | None = None, dmi: Path | None = None) -> Se
     return _openstack_server.identify(metadata, run, [str(drive)] if drive else [], str(dmi))
 
 
-def test_the_metadata_service_is_believed_first(answers: tuple[str, dict[str, str]], dmi: Path) -> None:
-    url, bodies = answers
-    bodies["/openstack/latest/meta_data.json"] = DESCRIPTION
+def test_the_metadata_service_is_believed_first(service: Service, dmi: Path) -> None:
+    service.bodies["/openstack/latest/meta_data.json"] = DESCRIPTION
 
-    assert identify(url, dmi=dmi) == (UUID, PROJECT, ())
+    assert identify(f"{service.origin}/openstack/latest", dmi=dmi) == (UUID, PROJECT, ())
 
 
 @pytest.mark.parametrize("body", [None, "", "<html>", "[]", "{}", '{"uuid": "i-1"}'])
-def test_a_service_that_does_not_know_the_server_is_passed_over(
-    answers: tuple[str, dict[str, str]], dmi: Path, body: str | None
-) -> None:
-    url, bodies = answers
+def test_a_service_that_does_not_know_the_server_is_passed_over(service: Service, dmi: Path, body: str | None) -> None:
     if body is not None:
-        bodies["/openstack/latest/meta_data.json"] = body
+        service.bodies["/openstack/latest/meta_data.json"] = body
 
-    assert identify(url, dmi=dmi) == (OTHER, "", ())
+    assert identify(f"{service.origin}/openstack/latest", dmi=dmi) == (OTHER, "", ())
 
 
 @pytest.fixture

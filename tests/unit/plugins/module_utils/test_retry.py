@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.errors import CloudError
@@ -32,33 +32,15 @@ def patience(time: Time, timeout: float = 120, chance: float = 1.0) -> Patience:
     return Patience(timeout, time.clock, time.sleep, lambda: chance)
 
 
-def failing(times: int) -> Iterator[CloudError | None]:
-    yield from [BUSY] * times
-    yield None
-
-
-class Call:
-    def __init__(self, failures: int) -> None:
-        self.outcomes = failing(failures)
-        self.count = 0
-
-    def __call__(self) -> str:
-        self.count += 1
-        error = next(self.outcomes)
-        if error is not None:
-            raise error
-        return "done"
-
-
 def test_pauses_double_up_to_half_a_minute() -> None:
-    time, call = Time(), Call(7)
+    time, call = Time(), Mock(side_effect=[*[BUSY] * 7, "done"])
 
     assert patience(time).call(call, lambda _error: True) == "done"
     assert time.sleeps == [1, 2, 4, 8, 16, 30, 30]
 
 
 def test_half_of_a_pause_is_jitter() -> None:
-    time, call = Time(), Call(2)
+    time, call = Time(), Mock(side_effect=[BUSY, BUSY, "done"])
 
     patience(time, chance=0.0).call(call, lambda _error: True)
 
@@ -66,7 +48,7 @@ def test_half_of_a_pause_is_jitter() -> None:
 
 
 def test_the_last_error_is_raised_when_no_try_fits_before_the_deadline() -> None:
-    time, call = Time(), Call(99)
+    time, call = Time(), Mock(side_effect=BUSY)
 
     with pytest.raises(CloudError) as caught:
         patience(time, timeout=10).call(call, lambda _error: True)

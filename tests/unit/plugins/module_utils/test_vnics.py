@@ -6,9 +6,7 @@ from __future__ import annotations
 import base64
 import copy
 import json
-import threading
-from collections.abc import Iterator
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from typing import Any
 
@@ -16,6 +14,7 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils import _host, _vnics
 
 from tests.unit.contract.sweep import Omission, Tap
+from tests.unit.plugins.module_utils.conftest import Service
 
 INSTANCE = {
     "id": "ocid1.instance.a",
@@ -35,44 +34,9 @@ MAC = "02:00:17:aa:bb:cc"
 PEM = "-----BEGIN CERTIFICATE-----\n{}\n-----END CERTIFICATE-----\n"
 
 
-class Service:
-    """A metadata service that answers what the test puts into it, and keeps what it was asked."""
-
-    def __init__(self) -> None:
-        self.bodies: dict[str, str] = {}
-        self.failures: list[int] = []
-        self.asked: list[tuple[str, str | None]] = []
-        service = self
-
-        class Handler(BaseHTTPRequestHandler):
-            def do_GET(self) -> None:
-                service.asked.append((self.path, self.headers.get("Authorization")))
-                status = service.failures.pop(0) if service.failures else 200
-                body = service.bodies.get(self.path)
-                self.send_response(404 if body is None else status)
-                self.end_headers()
-                if body is not None and status == 200:
-                    self.wfile.write(body.encode())
-
-            def log_message(self, *_: object) -> None:
-                pass
-
-        self.server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-        self.url = f"http://127.0.0.1:{self.server.server_port}/opc/v2"
-
-
-@pytest.fixture
-def service() -> Iterator[Service]:
-    service = Service()
-    threading.Thread(target=service.server.serve_forever, args=(0.01,), daemon=True).start()
-    yield service
-    service.server.shutdown()
-    service.server.server_close()
-
-
 def client(service: Service, pauses: list[float] | None = None, retries: int = 3) -> _vnics.Metadata:
     waited: list[float] = [] if pauses is None else pauses
-    return _vnics.Metadata(service.url, timeout=2, retries=retries, sleep=waited.append)
+    return _vnics.Metadata(f"{service.origin}/opc/v2", timeout=2, retries=retries, sleep=waited.append)
 
 
 def test_the_header_of_version_2_is_sent(service: Service) -> None:

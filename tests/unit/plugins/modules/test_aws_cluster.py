@@ -42,10 +42,9 @@ def pair(cloud):
 
 
 @pytest.fixture
-def plan(pair, monkeypatch):
+def plan(pair, warnings):
     def plan(*vips, **settings):
-        warnings = []
-        monkeypatch.setattr("ansible.module_utils.basic.AnsibleModule.warn", lambda _, text: warnings.append(text))
+        warnings.clear()
         site = pair(*vips, **settings)
         try:
             done = site.step("plan", site.model())

@@ -3,14 +3,12 @@
 
 from __future__ import annotations
 
-import io
 import json
 import os
 import stat
 import subprocess
 import sys
 import zipfile
-from contextlib import redirect_stdout
 from pathlib import Path
 from typing import Any
 
@@ -18,7 +16,7 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils import _program
 from ansible_collections.cloudvip.ha.plugins.modules import files
 
-from tests.unit.plugins.conftest import give
+from tests.unit.plugins.plugin_utils._clouds import running
 
 pytestmark = pytest.mark.ansible
 
@@ -33,39 +31,26 @@ def run(path: Path, files: dict[str, str], *, check: bool = False, mode: str = "
     return run_module({"files": entries, "exact": [str(path)]}, check=check)
 
 
-def run_module(options: dict[str, Any], *, check: bool = False, **environment: str) -> dict[str, Any]:
-    """The module's answer. It gets a process of its own only for an environment of its own: that takes long."""
-    arguments = {**options, "_ansible_check_mode": check}
-    answer = json.loads(_in_a_process(arguments, environment) if environment else _in_this_process(arguments))
-    assert isinstance(answer, dict)
-    return answer
-
-
-def _in_this_process(arguments: dict[str, Any]) -> str:
+def run_module(options: dict[str, Any], *, check: bool = False) -> dict[str, Any]:
     # What the module leaves to the umask would be closed.
     umask = os.umask(0o077)
     try:
-        with pytest.MonkeyPatch.context() as patch, redirect_stdout(io.StringIO()) as output:
-            give(patch, arguments)
-            with pytest.raises(SystemExit):
-                files.main()
+        return running.run_module("files", options, check)
     finally:
         os.umask(umask)
-    return output.getvalue()
 
 
-def _in_a_process(arguments: dict[str, Any], environment: dict[str, str]) -> str:
-    result = subprocess.run(
+def run_in_a_process(arguments: dict[str, Any], **environment: str) -> None:
+    subprocess.run(
         [sys.executable, "-W", "ignore", "-m", MODULE],
         input=json.dumps({"ANSIBLE_MODULE_ARGS": arguments}),
         capture_output=True,
         text=True,
         timeout=60,
-        check=False,
+        check=True,
         cwd=ROOT / "collections",
         env={**os.environ, **environment},
     )
-    return result.stdout
 
 
 def content(path: Path) -> dict[str, str]:
@@ -79,7 +64,7 @@ def test_the_journal_gets_the_paths_and_not_the_contents(tmp_path: Path) -> None
     (tmp_path / "systemd/journal.py").write_text(journal)
     (tmp_path / "systemd/daemon.py").write_text("def booted(): return True\n")
 
-    run_module(
+    run_in_a_process(
         {"files": [{"path": f"{tmp_path}/motd", "content": "Welcome"}], "absent": [f"{tmp_path}/old"]},
         PYTHONPATH=str(tmp_path),
     )

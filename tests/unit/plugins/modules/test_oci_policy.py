@@ -9,22 +9,17 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.permissions import statements
 from ansible_collections.cloudvip.ha.plugins.modules.oci_policy import main
 
-from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
+from lab.cloud.names import COMPARTMENT_ID
 from tests.unit.plugins.modules.conftest import Run
 from tests.unit.plugins.world import World
 
 GONE = {"name": "move", "compartment_id": COMPARTMENT_ID, "state": "absent"}
 
 
-def group(world: World) -> str:
-    fields = {"description": "Nodes", "matching_rule": "ANY {instance.id = 'a'}"}
-    return world.cloud.identity.dynamic_groups(TENANCY_ID, None).create("nodes", fields).id
-
-
 @pytest.fixture
 def wanted(world: World) -> dict[str, Any]:
     """A policy for a group that exists."""
-    texts = statements(group(world), COMPARTMENT_ID, {"move"})
+    texts = statements(world.dynamic_group(), COMPARTMENT_ID, {"move"})
     return {"name": "move", "compartment_id": COMPARTMENT_ID, "description": "Move", "statements": texts}
 
 

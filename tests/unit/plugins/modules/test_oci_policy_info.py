@@ -15,11 +15,6 @@ from tests.unit.plugins.world import World
 NEEDED = ["PRIVATE_IP_READ", "VNIC_ASSIGN", "VNIC_UNASSIGN"]
 
 
-def group(world: World, domain: str | None = None) -> str:
-    fields = {"description": "Nodes", "matching_rule": "ANY {instance.id = 'a'}"}
-    return world.cloud.identity.dynamic_groups(TENANCY_ID, domain).create("nodes", fields).id
-
-
 def allow(world: World, name: str, statement: str, compartment_id: str = COMPARTMENT_ID) -> dict[str, Any]:
     policy = (
         world.session(config_profile_name="admin")
@@ -30,7 +25,7 @@ def allow(world: World, name: str, statement: str, compartment_id: str = COMPART
 
 
 def test_policies_are_read(world: World, run: Run) -> None:
-    group(world)
+    world.dynamic_group()
     one, two = (allow(world, name, "nodes to use vnics in compartment cloudvip") for name in ("one", "two"))
 
     everything = run(main, world.connect, compartment_id=COMPARTMENT_ID)
@@ -43,7 +38,7 @@ def test_policies_are_read(world: World, run: Run) -> None:
 
 
 def test_what_no_policy_of_the_compartment_or_above_it_grants_is_named(world: World, run: Run) -> None:
-    group_id = group(world)
+    group_id = world.dynamic_group()
     allow(world, "above", f"id {group_id} to inspect private-ips in compartment cloudvip", TENANCY_ID)
     allow(world, "here", "nodes to {VNIC_ASSIGN} in compartment cloudvip")
     asked = {"compartment_id": COMPARTMENT_ID, "needed_permissions": NEEDED, "dynamic_group_id": group_id}
@@ -59,7 +54,7 @@ def test_what_no_policy_of_the_compartment_or_above_it_grants_is_named(world: Wo
 
 
 def test_a_group_of_another_domain_is_found_by_its_name(world: World, run: Run) -> None:
-    group_id = group(world, FURTHER_DOMAIN)
+    group_id = world.dynamic_group(FURTHER_DOMAIN)
     allow(world, "here", f"'{FURTHER_DOMAIN}'/'nodes' to use virtual-network-family in compartment id {COMPARTMENT_ID}")
 
     answer = run(

@@ -7,7 +7,6 @@ from typing import Any
 
 import oci
 import pytest
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci.records import family
 from ansible_collections.cloudvip.ha.plugins.modules.oci_private_ip import main
 
@@ -254,11 +253,8 @@ def test_an_address_is_placed_where_that_was_asked_for(world: World, run: Run, a
 
 
 def test_what_something_refers_to_is_not_deleted(
-    world: World, run: Run, both: list[dict[str, Any]], monkeypatch: pytest.MonkeyPatch
+    world: World, run: Run, both: list[dict[str, Any]], warnings: list[str]
 ) -> None:
-    # Where a warning ends up depends on whether the test process has loaded Ansible's controller.
-    warnings: list[str] = []
-    monkeypatch.setattr(AnsibleModule, "warn", lambda _self, text: warnings.append(text))
     made = run(main, world.connect, private_ips=both)["private_ips"]
     world.route(made[POD1]["id"])
     world.publish("front", made[POD2]["id"])

@@ -16,7 +16,7 @@ from ansible_collections.cloudvip.ha.plugins.modules.openstack_address_pair impo
 from openstack.network.v2.network import Network
 
 from tests.unit.plugins.modules.conftest import Run
-from tests.unit.plugins.tenant import NODE, Tenant
+from tests.unit.plugins.tenant import NODE, Tenant, connecting
 
 VIP, FOREIGN = "172.16.0.100", "172.16.0.50"
 
@@ -106,12 +106,7 @@ def disturbed(disturb: Callable[[], object]) -> Callable[[AnsibleModule], Neutro
                 disturbances.pop()()
             super().set_pairs(port, pairs)
 
-    def connect(module: AnsibleModule) -> Neutron:
-        neutron = session.connect(module)
-        neutron.__class__ = Disturbed
-        return neutron
-
-    return connect
+    return connecting(Disturbed)
 
 
 def test_four_controllers_that_add_different_vips_at_once_leave_four_pairs(pairs: Pairs) -> None:

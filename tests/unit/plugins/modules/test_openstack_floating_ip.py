@@ -6,7 +6,6 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cloudvip.ha.plugins.modules import openstack_vip, openstack_vip_info
 from ansible_collections.cloudvip.ha.plugins.modules.openstack_floating_ip import main
 from openstack.network.v2.network import Network
@@ -140,11 +139,7 @@ def test_a_renamed_vip_keeps_its_floating_ip_beside_a_new_vip_with_its_old_name(
     assert answer["floating_ips"]["shop"]["address"] != found["address"]
 
 
-def test_a_vip_that_is_deleted_leaves_its_floating_ip_and_says_so(
-    public: Public, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    warnings: list[str] = []
-    monkeypatch.setattr(AnsibleModule, "warn", lambda _self, text: warnings.append(text))
+def test_a_vip_that_is_deleted_leaves_its_floating_ip_and_says_so(public: Public, warnings: list[str]) -> None:
     found = public()["floating_ips"]["shop"]
 
     entry = {"name": "shop", "address": VIP, "state": "absent"}

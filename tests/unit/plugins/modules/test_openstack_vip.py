@@ -15,7 +15,7 @@ from ansible_collections.cloudvip.ha.plugins.modules import openstack_vip_info
 from ansible_collections.cloudvip.ha.plugins.modules.openstack_vip import main
 
 from tests.unit.plugins.modules.conftest import Run
-from tests.unit.plugins.tenant import Tenant
+from tests.unit.plugins.tenant import Tenant, connecting
 
 VIP = "172.16.0.100"
 
@@ -41,17 +41,6 @@ class Cluster:
         entries = [{"name": "shop", "address": VIP, "ports": self.nodes, **vip} for vip in vips or ({},)]
         options = {"cluster": self.tenant.cluster, "vips": entries, **self.tenant.access(cloud)}
         return self.run(main, connect, check=check, **options)
-
-
-def connecting(kind: type[Neutron]) -> Callable[[AnsibleModule], Neutron]:
-    """Have the module use a client that behaves differently."""
-
-    def connect(module: AnsibleModule) -> Neutron:
-        neutron = session.connect(module)
-        neutron.__class__ = kind
-        return neutron
-
-    return connect
 
 
 @pytest.fixture

@@ -13,7 +13,6 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cloudvip.ha.plugins.modules import pacemaker_cib
 
 from tests.unit.plugins.modules.conftest import Run
@@ -190,12 +189,8 @@ def test_check_mode_on_a_bare_node_starts_from_nothing(
     assert cluster.calls() == []
 
 
-def test_check_mode_where_no_cluster_runs_starts_from_nothing(
-    run: Run, cluster: Cluster, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_check_mode_where_no_cluster_runs_starts_from_nothing(run: Run, cluster: Cluster, warnings: list[str]) -> None:
     cluster.breaks("cibadmin", "Transport endpoint is not connected")
-    warnings: list[str] = []
-    monkeypatch.setattr(AnsibleModule, "warn", lambda _module, text: warnings.append(text))
 
     answer = push(run, check=True)
 
@@ -247,13 +242,6 @@ def test_a_checker_that_breaks_off_lets_nothing_through(run: Run, cluster: Clust
 
     assert push(run)["msg"] == "crm_verify --xml-file failed with status 1: no such library"
     assert PATCH not in cluster.calls()
-
-
-@pytest.fixture
-def warnings(monkeypatch: pytest.MonkeyPatch) -> list[str]:
-    told: list[str] = []
-    monkeypatch.setattr(AnsibleModule, "warn", lambda _module, text: told.append(text))
-    return told
 
 
 OLD = "vr1:error: of an operator\n"

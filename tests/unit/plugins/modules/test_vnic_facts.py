@@ -5,10 +5,8 @@ from __future__ import annotations
 
 import json
 from functools import partial
-from typing import Any
 
 import pytest
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cloudvip.ha.plugins.module_utils import _host, _l2, _openstack_server, _vnics
 from ansible_collections.cloudvip.ha.plugins.modules import vnic_facts
 
@@ -16,31 +14,15 @@ from tests.unit.plugins.module_utils.test_l2 import ETH0, HOST
 from tests.unit.plugins.modules.conftest import Run
 
 
-class Answers:
-    """What `gather` finds, without a service."""
-
-    def __init__(self, result: dict[str, Any] | _vnics.MetadataError) -> None:
-        self.result = result
-
-    def __call__(self, *_: object) -> dict[str, Any]:
-        if isinstance(self.result, _vnics.MetadataError):
-            raise self.result
-        return self.result
-
-
 @pytest.fixture(autouse=True)
 def host(monkeypatch: pytest.MonkeyPatch) -> None:
     """A node without interfaces."""
-    monkeypatch.setattr(
-        _host,
-        "read_host",
-        lambda: _host.Host({}, {}, {}, {}, [], {}, frozenset(), {}, None, frozenset(), frozenset()),
-    )
+    monkeypatch.setattr(_host, "read_host", lambda: HOST)
 
 
 @pytest.mark.parametrize("check", [False, True])
 def test_the_fact_is_returned_and_nothing_changes(run: Run, monkeypatch: pytest.MonkeyPatch, check: bool) -> None:
-    monkeypatch.setattr(_vnics, "gather", Answers({"region": "r"}))
+    monkeypatch.setattr(_vnics, "gather", lambda *_: {"region": "r"})
 
     answer = run(vnic_facts.main, check=check)
 
@@ -68,17 +50,15 @@ def test_a_node_that_cannot_be_looked_at_fails_with_the_reason(run: Run, monkeyp
 
 
 @pytest.fixture
-def warnings(monkeypatch: pytest.MonkeyPatch) -> list[str]:
-    """The warnings of an OpenStack server with one interface, and without a config drive or firmware."""
+def server(monkeypatch: pytest.MonkeyPatch) -> None:
+    """An OpenStack server with one interface, and without a config drive or firmware."""
     found = _l2.gather(HOST, lambda argv: json.dumps([ETH0]) if "address" in argv else "")
     monkeypatch.setattr(_l2, "gather", lambda _host, **_: found)
     identify = partial(_openstack_server.identify, drives=(), dmi="/nonexistent")
     monkeypatch.setattr(_openstack_server, "identify", identify)
-    said: list[str] = []
-    monkeypatch.setattr(AnsibleModule, "warn", lambda _self, text: said.append(text))
-    return said
 
 
+@pytest.mark.usefixtures("server")
 def test_an_openstack_server_that_nothing_identifies_has_its_interfaces(run: Run, warnings: list[str]) -> None:
     answer = run(vnic_facts.main, cloud="openstack", metadata_url="http://127.0.0.1:1/openstack/latest")
 
@@ -90,6 +70,7 @@ def test_an_openstack_server_that_nothing_identifies_has_its_interfaces(run: Run
     assert "found by their addresses" in warning
 
 
+@pytest.mark.usefixtures("server")
 def test_an_openstack_server_is_called_by_its_uuid(
     run: Run, warnings: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:

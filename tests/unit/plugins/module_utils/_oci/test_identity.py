@@ -70,8 +70,7 @@ def test_a_group_that_someone_else_changed_is_left_alone(groups: Store[DynamicGr
 
 def move(world: World) -> list[str]:
     """The statements for a group that exists."""
-    group = world.cloud.identity.dynamic_groups(TENANCY_ID, None).create("nodes", GROUP)
-    return statements(group.id, COMPARTMENT_ID, {"move"})
+    return statements(world.dynamic_group(), COMPARTMENT_ID, {"move"})
 
 
 def test_a_policy_that_someone_else_changed_is_left_alone(world: World) -> None:

@@ -127,19 +127,17 @@ def test_a_creation_whose_answer_is_lost_makes_one_object(world: World, lost: di
     assert [p.id for p in world.cloud.network.private_ips(subnet_id) if p.address == POD1] == [made.id]
 
 
-def test_a_deletion_whose_answer_is_lost_succeeds(world: World) -> None:
-    subnet_id = world.topology.subnet("pod1").id
-    made = world.cloud.network.create_private_ip(wanted(subnet_id))
+def test_a_deletion_whose_answer_is_lost_succeeds(world: World, pod1: str) -> None:
+    made = world.cloud.network.create_private_ip(wanted(pod1))
     world.lab.fault(effect="apply_then_fail", method="DELETE", count=1)
 
     world.cloud.network.delete_private_ip(made)
 
-    assert made not in world.cloud.network.private_ips(subnet_id)
+    assert made not in world.cloud.network.private_ips(pod1)
 
 
-def test_a_deletion_that_is_not_allowed_is_no_success(world: World) -> None:
-    subnet_id = world.topology.subnet("pod1").id
-    made = world.cloud.network.create_private_ip(wanted(subnet_id))
+def test_a_deletion_that_is_not_allowed_is_no_success(world: World, pod1: str) -> None:
+    made = world.cloud.network.create_private_ip(wanted(pod1))
     world.lab.fault(effect="status", status=404, method="DELETE")
 
     with pytest.raises(CloudError, match="PRIVATE_IP_DELETE"):

@@ -31,6 +31,12 @@ def create(world: World, name: str = "web") -> str:
     return world.cloud.security.create_group(COMPARTMENT_ID, vcn_id(world), name)
 
 
+@pytest.fixture
+def key(world: World) -> str:
+    """The OCID of a new group."""
+    return create(world)
+
+
 def rules_of(world: World, group_id: str) -> dict[str, Rule]:
     groups = world.cloud.security.groups(COMPARTMENT_ID, vcn_id(world))
     return dict(next(g.rules for g in groups if g.id == group_id))
@@ -41,16 +47,13 @@ def test_a_group_in_no_vcn_is_refused_with_the_permissions(world: World) -> None
         world.cloud.security.create_group(COMPARTMENT_ID, "ocid1.vcn.oc99.lab.nowhere", "web")
 
 
-def test_rules_are_read_as_they_were_added(world: World) -> None:
-    key = create(world)
-
+def test_rules_are_read_as_they_were_added(world: World, key: str) -> None:
     world.cloud.security.add_rules(key, [PCSD, COROSYNC, PING, VRRP])
 
     assert list(rules_of(world, key).values()) == [PCSD, COROSYNC, PING, VRRP]
 
 
-def test_a_hundred_rules_are_added_and_removed(world: World) -> None:
-    key = create(world)
+def test_a_hundred_rules_are_added_and_removed(world: World, key: str) -> None:
     many = [rule("ingress", str(n), "10.0.0.0/8") for n in range(100)]
 
     world.cloud.security.add_rules(key, many)
@@ -71,8 +74,7 @@ def test_a_vnic_that_someone_else_changed_meanwhile_is_left_alone(world: World) 
     assert (caught.value.kind, world.cloud.network.vnic(vnic_id).group_ids) == ("changed", (second,))
 
 
-def test_a_group_with_a_vnic_is_not_deleted(world: World) -> None:
-    key = create(world)
+def test_a_group_with_a_vnic_is_not_deleted(world: World, key: str) -> None:
     world.cloud.network.update_vnic(world.cloud.network.vnic(world.vnic("vr1", "ens3")), {"nsg_ids": [key]})
 
     with pytest.raises(CloudError) as caught:
@@ -85,8 +87,7 @@ def test_a_group_with_a_vnic_is_not_deleted(world: World) -> None:
 
 
 @pytest.mark.parametrize("lost", [{}, {"status": 500}])
-def test_rules_are_added_once_though_the_answer_is_lost(world: World, lost: dict[str, int]) -> None:
-    key = create(world)
+def test_rules_are_added_once_though_the_answer_is_lost(world: World, key: str, lost: dict[str, int]) -> None:
     world.lab.fault(effect="apply_then_fail", method="POST", count=1, **lost)
 
     world.cloud.security.add_rules(key, [PCSD, COROSYNC])
@@ -94,8 +95,7 @@ def test_rules_are_added_once_though_the_answer_is_lost(world: World, lost: dict
     assert list(rules_of(world, key).values()) == [PCSD, COROSYNC]
 
 
-def test_rules_are_removed_though_the_answer_is_lost(world: World) -> None:
-    key = create(world)
+def test_rules_are_removed_though_the_answer_is_lost(world: World, key: str) -> None:
     world.cloud.security.add_rules(key, [PCSD, COROSYNC])
     world.lab.fault(effect="apply_then_fail", method="POST", count=1)
 
@@ -104,8 +104,7 @@ def test_rules_are_removed_though_the_answer_is_lost(world: World) -> None:
     assert rules_of(world, key) == {}
 
 
-def test_a_group_that_the_service_still_thinks_has_vnics_is_deleted_after_a_while(world: World) -> None:
-    key = create(world)
+def test_a_group_that_the_service_still_thinks_has_vnics_is_deleted_after_a_while(world: World, key: str) -> None:
     world.lab.fault(effect="status", status=412, code="PreconditionFailed", method="DELETE", count=2)
 
     world.cloud.security.delete_group(key)

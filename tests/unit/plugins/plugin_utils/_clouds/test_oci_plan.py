@@ -21,8 +21,9 @@ from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.records import now
 from lab.cloud.security import NetworkSecurityGroup
 from lab.cloud.state import RouteRule
-from lab.cloud.testing import Running, running
+from lab.cloud.testing import running
 from lab.topology import Topology
+from tests.unit.plugins.world import World
 from tests.unit.roles.oci.cluster import DESTINATION, NAME, NODES, POD1, POD2, ROUTES, TABLE, WEB, Cluster
 
 # Each test builds a whole cluster in the cloud, with hundreds of calls.
@@ -31,16 +32,9 @@ pytestmark = pytest.mark.integration
 GROUP_DESCRIPTION = "The nodes of the cluster vrouters"
 
 
-@pytest.fixture(scope="module")
-def server(topology: Topology, keys: Path) -> Iterator[Running]:
-    with running(topology, keys) as lab:
-        yield lab
-
-
 @pytest.fixture
-def cluster(server: Running, topology: Topology) -> Cluster:
-    server.reset()
-    return Cluster(server, topology)
+def cluster(world: World) -> Cluster:
+    return Cluster(world.lab, world.topology)
 
 
 def web(cluster: Cluster, **keys: Any) -> dict[str, Any]:

@@ -14,6 +14,7 @@ MARK = "given up after token"
 ADDRESSES = {f"n{number}": f"192.0.2.1{number}" for number in range(1, 7)}
 OURS = {"id": "cloudvip-main", "agent": "ocf:cloudvip:vips"}
 THEIRS = {"id": "database", "agent": "systemd:postgresql"}
+MODEL = {"engine": "pacemaker", "cluster": "web", "addresses": ADDRESSES, "groups": [{"name": "main"}]}
 DEVICE = {"id": "cloudvip-fence", "agent": "stonith:fence_cloudvip"}
 Look = dict[str, Any]
 
@@ -44,18 +45,11 @@ def fresh() -> Look:
     return {**look(running=False, key=""), "conf": "", "resources": []}
 
 
-def judge(looks: dict[str, Look], engine: str = "pacemaker", **model: Any) -> dict[str, Any]:
-    return pacemaker_membership(
-        looks,
-        {
-            "engine": engine,
-            "cluster": "web",
-            "addresses": {node: ADDRESSES[node] for node in looks},
-            "groups": [{"name": "main"}],
-            **model,
-        },
-        MARK,
-    )
+def judge(
+    looks: dict[str, Look], engine: str = "pacemaker", mark: str = MARK, leaving: str = "", **model: Any
+) -> dict[str, Any]:
+    addresses = {node: ADDRESSES[node] for node in looks}
+    return pacemaker_membership(looks, {**MODEL, "engine": engine, "addresses": addresses, **model}, mark, leaving)
 
 
 @pytest.mark.parametrize(
@@ -183,14 +177,8 @@ def test_if_all_addresses_are_new_corosync_has_to_stop_first(running: bool) -> N
 def test_a_member_that_runs_is_not_forgotten(state: str, leaving: str, refused: bool) -> None:
     member = look("n1", "n2", "n3")
     member["running"] += f"runtime.members.3.status (str) = {state}\n"
-    model = {
-        "engine": "pacemaker",
-        "cluster": "web",
-        "addresses": {n: ADDRESSES[n] for n in ("n1", "n2")},
-        "groups": [{"name": "main"}],
-    }
 
-    found = pacemaker_membership({"n1": member, "n2": member}, model, MARK, leaving)
+    found = judge({"n1": member, "n2": member}, leaving=leaving)
 
     assert ["cloudvip_removed_node=n3" in problem for problem in found["problems"]] == [True] * refused
 
@@ -313,9 +301,8 @@ def test_a_cluster_that_is_disabled_or_as_debian_ships_it_is_replaced() -> None:
 def test_a_cluster_of_ours_is_recognised_without_the_mark(comment: str, resources: list[Look]) -> None:
     member = look("n1", "n2", resources=resources)
     member["conf"] = member["conf"].replace("# " + MARK, comment and f"# {comment}")
-    model = {"engine": "pacemaker", "cluster": "web", "addresses": {n: ADDRESSES[n] for n in ("n1", "n2")}}
 
-    found = pacemaker_membership({"n1": member, "n2": member}, {**model, "groups": [{"name": "main"}]}, "new mark")
+    found = judge({"n1": member, "n2": member}, mark="new mark")
 
     assert (found["own"], found["problems"]) == (["n1", "n2"], [])
 
@@ -333,9 +320,8 @@ def test_a_cluster_of_ours_is_recognised_without_the_mark(comment: str, resource
 def test_a_leaving_node_is_forgotten_at_once_unless_corosync_needs_more(before, after, more, at_once):
     member = look(*before.split())
     member["services"] |= {"corosync-qdevice": {"enabled": False}, "cloudvip-vrrp": {"installed": False}}
-    model = {"engine": "pacemaker", "cluster": "web", "addresses": ADDRESSES, "groups": [{"name": "main"}]}
 
-    work = Cluster(model, {"n1": member, "n2": member}, MARK, "n3").work_on("n1", look(*after.split())["conf"] + more)
+    work = Cluster(MODEL, {"n1": member, "n2": member}, MARK, "n3").work_on("n1", look(*after.split())["conf"] + more)
 
     assert work["only_forgets"] is at_once
 
@@ -344,8 +330,7 @@ def test_a_leaving_node_is_forgotten_only_when_it_has_stopped():
     def cluster(status):
         member = look("n1", "n2", "n3")
         member["running"] += f"runtime.members.3.status (str) = {status}\n"
-        model = {"engine": "pacemaker", "cluster": "web", "addresses": ADDRESSES, "groups": [{"name": "main"}]}
-        return Cluster(model, {"n1": member, "n2": member}, MARK, "n3")
+        return Cluster(MODEL, {"n1": member, "n2": member}, MARK, "n3")
 
     cluster("left").check_left()
     with pytest.raises(RefusalError, match="'n3': expected a node whose corosync has stopped"):
