@@ -17,6 +17,7 @@ RULE = "ANY {instance.id = 'a', instance.id = 'b'}"
 
 
 def test_a_group_is_made_once(world: World, run: Run) -> None:
+    predicted = run(main, world.connect, **WANTED, check=True)
     first = run(main, world.connect, **WANTED)
     world.calls()
     second = run(main, world.connect, **WANTED)
@@ -25,7 +26,8 @@ def test_a_group_is_made_once(world: World, run: Run) -> None:
     assert world.calls() == [("GET", "dynamicGroups")] * 2
     made = world.cloud.identity.dynamic_groups(TENANCY_ID, None).find("nodes")
     assert made is not None
-    assert first["changed"] is True
+    assert predicted["changed"] is first["changed"] is True
+    assert predicted["dynamic_group"] == {**first["dynamic_group"], "id": None}
     assert first["dynamic_group"] == {
         "id": made.id,
         "name": "nodes",
@@ -35,13 +37,6 @@ def test_a_group_is_made_once(world: World, run: Run) -> None:
     }
     assert first["diff"] == {"before": {}, "after": {"description": "Nodes", "matching_rule": RULE}}
     assert (second["changed"], second["dynamic_group"]) == (False, first["dynamic_group"])
-
-
-def test_check_mode_predicts_a_group_without_an_ocid(world: World, run: Run) -> None:
-    answer = run(main, world.connect, **WANTED, check=True)
-
-    assert (answer["changed"], answer["dynamic_group"]["id"]) == (True, None)
-    assert world.cloud.identity.dynamic_groups(TENANCY_ID, None).find("nodes") is None
 
 
 def test_members_follow_the_list(world: World, run: Run) -> None:

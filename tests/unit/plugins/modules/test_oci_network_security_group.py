@@ -15,7 +15,7 @@ from lab.cloud.names import COMPARTMENT_ID
 from tests.unit.plugins.modules.conftest import Run
 from tests.unit.plugins.world import World
 
-GROUPS, VNICS = "networkSecurityGroups", "vnics"
+GROUPS = "networkSecurityGroups"
 FOR_ALL = {"direction": "ingress", "protocol": "tcp", "peer": "0.0.0.0/0", "ports": "443"}
 
 
@@ -42,29 +42,23 @@ def listed(world: World, run: Run, place: dict[str, str]) -> Any:
 def test_a_group_is_made_once_with_rules_and_members(
     world: World, run: Run, place: dict[str, str], wanted: dict[str, Any]
 ) -> None:
+    predicted = run(main, world.connect, **wanted, check=True)
     first = run(main, world.connect, **wanted)
     world.calls()
     again = {**wanted, "rules": wanted["rules"][::-1], "vnic_ids": wanted["vnic_ids"][::-1]}
     second = run(main, world.connect, **again)
 
-    assert (first["changed"], second["changed"]) == (True, False)
+    assert (predicted["changed"], first["changed"], second["changed"]) == (True, True, False)
+    assert predicted["network_security_group"] == {**first["network_security_group"], "id": None}
     assert world.calls() == [("GET", GROUPS)] * 3
     assert first["diff"]["before"] == {}
     assert second["network_security_group"] == first["network_security_group"]
     assert listed(world, run, place) == [first["network_security_group"]]
     assert [r["peer"] for r in first["network_security_group"]["rules"]] == ["self"] * 2
     assert first["network_security_group"]["vnic_ids"] == sorted(wanted["vnic_ids"])
-
-
-def test_check_mode_predicts_a_group_without_an_ocid(
-    world: World, run: Run, place: dict[str, str], wanted: dict[str, Any]
-) -> None:
-    predicted = run(main, world.connect, **wanted, check=True)
-
-    assert (predicted["changed"], predicted["network_security_group"]["id"]) == (True, None)
-    assert listed(world, run, place) == []
-    made = run(main, world.connect, **wanted)
-    assert {**made["network_security_group"], "id": None} == predicted["network_security_group"]
+    # Rules and VNICs that are not given stay.
+    bare = run(main, world.connect, **place, name="web")
+    assert (bare["changed"], bare["network_security_group"]) == (False, first["network_security_group"])
 
 
 def test_only_what_differs_is_changed(world: World, run: Run, wanted: dict[str, Any]) -> None:
@@ -110,17 +104,6 @@ def test_a_node_that_is_gone_loses_its_access_and_keeps_its_other_groups(
     assert answer["changed"] is True
     assert world.cloud.network.vnic(vnic_ids[0]).group_ids == (other,)
     assert set(world.cloud.network.vnic(vnic_ids[1]).group_ids) == {other, web}
-
-
-def test_rules_and_vnics_that_are_not_given_stay(
-    world: World, run: Run, place: dict[str, str], wanted: dict[str, Any]
-) -> None:
-    first = run(main, world.connect, **wanted)
-
-    second = run(main, world.connect, **place, name="web")
-
-    assert second["changed"] is False
-    assert second["network_security_group"] == first["network_security_group"]
 
 
 def test_the_vcn_is_that_of_the_subnet(world: World, run: Run, place: dict[str, str]) -> None:

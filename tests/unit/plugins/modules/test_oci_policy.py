@@ -24,6 +24,7 @@ def wanted(world: World) -> dict[str, Any]:
 
 
 def test_a_policy_is_made_once(world: World, run: Run, wanted: dict[str, Any]) -> None:
+    predicted = run(main, world.connect, **wanted, check=True)
     first = run(main, world.connect, **wanted)
     world.calls()
     second = run(main, world.connect, **{**wanted, "statements": wanted["statements"][::-1]})
@@ -31,7 +32,8 @@ def test_a_policy_is_made_once(world: World, run: Run, wanted: dict[str, Any]) -
     assert world.calls() == [("GET", "policies")]
     made = world.cloud.identity.policies(COMPARTMENT_ID).find("move")
     assert made is not None
-    assert first["changed"] is True
+    assert predicted["changed"] is first["changed"] is True
+    assert predicted["policy"] == {**first["policy"], "id": None}
     assert first["policy"] == {
         "id": made.id,
         "name": "move",
@@ -40,13 +42,6 @@ def test_a_policy_is_made_once(world: World, run: Run, wanted: dict[str, Any]) -
     }
     assert first["diff"]["before"] == {}
     assert (second["changed"], second["policy"]) == (False, first["policy"])
-
-
-def test_check_mode_predicts_a_policy_without_an_ocid(world: World, run: Run, wanted: dict[str, Any]) -> None:
-    answer = run(main, world.connect, **wanted, check=True)
-
-    assert (answer["changed"], answer["policy"]["id"]) == (True, None)
-    assert world.cloud.identity.policies(COMPARTMENT_ID).find("move") is None
 
 
 def test_a_wide_policy_is_narrowed(world: World, run: Run, wanted: dict[str, Any]) -> None:

@@ -19,24 +19,18 @@ def vnic_ids(world: World) -> list[str]:
 
 def test_only_what_differs_is_changed_and_only_once(world: World, run: Run, vnic_ids: list[str]) -> None:
     world.forward(vnic_ids[0])
+    predicted = run(main, world.connect, vnic_ids=vnic_ids, skip_source_dest_check=True, check=True)
     world.calls()
 
     first = run(main, world.connect, vnic_ids=[*vnic_ids, *vnic_ids], skip_source_dest_check=True)
 
-    assert first["changed"] is True
+    assert predicted["changed"] is first["changed"] is True
+    assert predicted["diff"]["before"][vnic_ids[1]] == {"skip_source_dest_check": False}
+    assert predicted["diff"]["after"][vnic_ids[1]] == {"skip_source_dest_check": True}
     subnet_id = world.topology.subnet("pod1").id
     assert first["vnics"] == {v: {"subnet_id": subnet_id, "skip_source_dest_check": True} for v in vnic_ids}
     assert world.calls().count(("PUT", "vnics")) == 1
     assert run(main, world.connect, vnic_ids=vnic_ids, skip_source_dest_check=True)["changed"] is False
-
-
-def test_check_mode_predicts_and_changes_nothing(world: World, run: Run, vnic_ids: list[str]) -> None:
-    answer = run(main, world.connect, vnic_ids=vnic_ids, skip_source_dest_check=True, check=True)
-
-    assert answer["changed"] is True
-    assert answer["diff"]["before"][vnic_ids[0]] == {"skip_source_dest_check": False}
-    assert answer["diff"]["after"][vnic_ids[0]] == {"skip_source_dest_check": True}
-    assert world.cloud.network.vnic(vnic_ids[0]).skip_source_dest_check is False
 
 
 def test_an_unknown_vnic_is_reported_with_the_permission_that_may_be_missing(world: World, run: Run) -> None:

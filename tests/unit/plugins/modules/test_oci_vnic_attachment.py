@@ -13,8 +13,8 @@ from lab.cloud.names import COMPARTMENT_ID
 from tests.unit.plugins.modules.conftest import Run
 from tests.unit.plugins.world import World
 
-LIST, ATTACH, DETACH = ("GET", "vnicAttachments"), ("POST", "vnicAttachments"), ("DELETE", "vnicAttachments")
-SUBNET, VNIC, ADDRESSES = ("GET", "subnets"), ("GET", "vnics"), ("GET", "privateIps")
+LIST, ATTACH = ("GET", "vnicAttachments"), ("POST", "vnicAttachments")
+SUBNET, VNIC = ("GET", "subnets"), ("GET", "vnics")
 
 
 def entry(world: World, node: str, subnet: str = "isv", **more: Any) -> dict[str, Any]:

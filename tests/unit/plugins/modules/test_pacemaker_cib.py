@@ -141,39 +141,26 @@ def push(run: Run, **options: Any) -> dict[str, Any]:
 
 
 def test_a_change_is_checked_and_sent_as_one_patch(run: Run, cluster: Cluster) -> None:
+    predicted = push(run, check=True)
+    assert cluster.calls() == [QUERY, VERIFY]
+
     answer = push(run)
 
-    assert answer["changed"] is True
+    assert predicted["changed"] is answer["changed"] is True
+    assert predicted["diff"] == answer["diff"]
     assert cluster.calls() == [READY, QUERY, VERIFY, DIFF, PATCH, SETTLE, QUERY, READY]
     assert 'id="cloudvip-main"' in cluster.cib.read_text()
+
+    again = push(run)
+
+    assert (again["changed"], again["diff"]["before"]) == (False, again["diff"]["after"])
+    assert cluster.calls() == [READY, QUERY, READY]
 
 
 def test_what_the_cluster_writes_otherwise_than_python_is_no_change(run: Run, cluster: Cluster) -> None:
     cluster.cib.write_text(cluster.cib.read_text().replace('"', "'"))
 
     assert push(run)["changed"] is True
-
-
-def test_a_second_run_reads_and_writes_nothing(run: Run, cluster: Cluster) -> None:
-    push(run)
-    cluster.calls()
-
-    answer = push(run)
-
-    assert answer["changed"] is False
-    assert answer["diff"]["before"] == answer["diff"]["after"]
-    assert cluster.calls() == [READY, QUERY, READY]
-
-
-def test_check_mode_predicts_what_the_run_does(run: Run, cluster: Cluster) -> None:
-    before = cluster.cib.read_text()
-
-    predicted = push(run, check=True)
-
-    assert cluster.cib.read_text() == before
-    assert cluster.calls() == [QUERY, VERIFY]
-    answer = push(run)
-    assert (predicted["changed"], predicted["diff"]) == (answer["changed"], answer["diff"])
 
 
 def test_check_mode_on_a_bare_node_starts_from_nothing(

@@ -31,7 +31,6 @@ WANTED = Request(
 )
 UNWANTED = replace(WANTED, state="absent")
 OURS = PrivateIp("ip-1", "192.0.2.50", "subnet", "vnic-b", False, "RESERVED", "web", {"team": "x"})
-THEIRS = replace(OURS, id="ip-9", address="192.0.2.99", vnic_id="vnic-z")
 NEW = Create("subnet", "192.0.2.50", None, "RESERVED", "web", {"team": "x"}, None)
 ON_A = replace(WANTED, vnic_id="vnic-a")
 OTHER = replace(WANTED, address="192.0.2.51", label="cloudvip_vips (db).address")
