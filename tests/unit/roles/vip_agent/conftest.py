@@ -71,6 +71,10 @@ class Bench:
         config = {"version": 1, "cloud": "oci", "oci": self.cloud.settings(), "groups": groups}
         self.config_file.write_text(json.dumps(config))
 
+    def amend(self, **settings: Any) -> None:
+        """Set top-level keys of the node's configuration."""
+        self.config_file.write_text(json.dumps({**json.loads(self.config_file.read_text()), **settings}))
+
     def lose(self, *vips: dict[str, Any]) -> None:
         """Have somebody else take VIPs."""
         for lost in vips:
@@ -87,8 +91,7 @@ class Bench:
     def share(self) -> FakeDriver:
         """Put the node on a network where two nodes can both answer for an address."""
         driver = FakeDriver()
-        data = json.loads(self.config_file.read_text())
-        self.config_file.write_text(json.dumps({**data, "cloud": "none", "nodes": {OTHER_VNIC: "vr2"}}))
+        self.amend(cloud="none", nodes={OTHER_VNIC: "vr2"})
         self.mover = Mover(
             str(self.config_file), self.state, self.mover.netdev, self.log, self.clock, lambda *_: driver
         )

@@ -19,11 +19,8 @@ from cloudvip.engines.keepalived.worker import VrrpWorker
 from cloudvip.engines.pacemaker import ocf
 
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, VNICS, FakeDriver, vip
+from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, VNICS, FakeDriver
 from tests.unit.roles.vip_agent.tapped import Fault
-
-POD1_ID = POD1["private_ip_id"]
-ADDED = vip("pod9", "10.0.0.9", "ens5")
 
 
 def served_without_a_claim(bench: Bench) -> None:
@@ -170,8 +167,7 @@ def test_the_service_of_a_new_group_goes_on_only_where_the_group_is(bench, holds
     permit.write_text("until adoption")
     monkeypatch.setattr("cloudvip.base.systemd.PERMITS", str(tmp_path))
     monkeypatch.setattr("cloudvip.base.systemd.Unit.do", lambda unit, verb: stopped.append((verb, unit.name)))
-    config = json.loads(bench.config_file.read_text())
-    bench.config_file.write_text(json.dumps({**config, "services": {"main": [{"unit": "web"}]}}))
+    bench.amend(services={"main": [{"unit": "web"}]})
     if holds:
         bench.mover.claim("main", 20)
 

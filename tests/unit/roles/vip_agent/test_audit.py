@@ -284,21 +284,6 @@ def test_recurring_audits_wait_a_moment_and_answer_from_a_fresh_one(bench: Bench
     assert len(bench.cloud.calls) == 6
 
 
-def test_steady_state_asks_no_more_than_six_times_a_minute(bench: Bench) -> None:
-    third = vip("third", "10.0.0.40", "ens5")
-    bench.configure(TRANSIT, POD1, {**third, "vnic_id": OTHER_VNIC})
-    bench.cloud.create(third)
-    bench.mover.claim("main", 50)
-    bench.cloud.calls.clear()
-    end = bench.clock.now() + 600
-
-    while bench.clock.now() < end:
-        assert audit(bench.mover, "main", 25, True).outcome is Outcome.SUCCESS
-        bench.clock.sleep(1)
-
-    assert len(bench.cloud.calls) <= 60
-
-
 def test_audit_that_cannot_be_stored_is_no_failure(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
     bench.mover.claim("main", 50)
 

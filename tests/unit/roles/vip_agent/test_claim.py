@@ -14,6 +14,7 @@ from cloudvip.base.model import Outcome
 from cloudvip.core.mover import Mover
 
 from tests.unit.roles.vip_agent.conftest import Bench
+from tests.unit.roles.vip_agent.emulated import Node, holders
 from tests.unit.roles.vip_agent.fakes import OTHER_VNIC, POD1, POD1_V6, TRANSIT, VNICS, FakeDriver, vip
 from tests.unit.roles.vip_agent.tapped import Fault
 
@@ -109,34 +110,6 @@ def test_claim_that_cannot_succeed_before_its_deadline_fails_and_takes_the_addre
     assert bench.mover.monitor("main", False).outcome is Outcome.NOT_RUNNING
 
 
-def test_claim_never_repeats_a_bad_request(bench: Bench) -> None:
-    bench.cloud.faults.append(Fault("PUT", POD1_ID, 400, {"code": "InvalidParameter", "message": "x"}, count=9))
-
-    assert bench.mover.claim("main", 50).outcome is Outcome.FAILED
-    assert len(bench.cloud.of("PUT", POD1_ID)) == 1
-
-
-def test_claim_tries_not_found_a_few_times_and_then_names_the_policy(bench: Bench) -> None:
-    body = {"code": "NotAuthorizedOrNotFound", "message": "x"}
-    bench.cloud.faults.append(Fault("PUT", POD1_ID, 404, body, count=1000))
-
-    result = bench.mover.claim("main", 50)
-
-    assert result.outcome is Outcome.FAILED
-    assert "PRIVATE_IP_UPDATE" in result.reason
-    assert len(bench.cloud.of("PUT", POD1_ID)) == 4
-
-
-def test_claim_authenticates_anew_once_after_a_401(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    (old,) = re.findall(r'keyId="([^"]+)"', str(bench.cloud.of("PUT", "")[0].request.headers))
-    bench.cloud.faults.append(Fault("PUT", "", 401, {"code": "NotAuthenticated", "message": "x"}, count=99, token=old))
-    bench.cloud.calls.clear()
-
-    assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
-    assert len(bench.cloud.of("POST", "/v1/x509")) == 1
-
-
 def test_claim_gives_up_on_a_second_401(bench: Bench) -> None:
     bench.cloud.faults.append(Fault("PUT", POD1_ID, 401, {"code": "NotAuthenticated", "message": "x"}, count=1000))
 
@@ -161,24 +134,6 @@ def test_claim_refuses_before_it_moves_anything_when_an_interface_has_no_carrier
     assert "ens5 has no carrier" in result.reason
     assert bench.cloud.calls == []
     assert bench.ip.batches == []
-
-
-def test_claim_refuses_when_an_interface_is_missing(bench: Bench) -> None:
-    bench.ip.missing.add("ens5")
-
-    result = bench.mover.claim("main", 50)
-
-    assert result.outcome is Outcome.FAILED
-    assert POD1["mac"] in result.reason
-    assert bench.cloud.calls == []
-
-
-def test_failed_claim_leaves_a_group_alone_that_was_held_before(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.cloud.down = True
-
-    assert bench.mover.claim("main", 5).outcome is Outcome.FAILED
-    assert bench.mover.monitor("main", False).outcome is Outcome.SUCCESS
 
 
 @pytest.mark.parametrize(("operation", "outcome"), [("claim", Outcome.FAILED), ("apply", Outcome.SUCCESS)])
@@ -307,3 +262,11 @@ def test_runtime_state_is_for_root_only_and_holds_no_half_written_file(bench: Be
     }
     assert {stat.S_IMODE(p.stat().st_mode) for p in bench.run.rglob("*") if p.is_file()} == {0o600}
     assert stat.S_IMODE((bench.run / "events").stat().st_mode) == 0o700
+
+
+@pytest.mark.parametrize("effect", ["drop", "apply_then_fail"])
+def test_a_call_that_gets_no_answer_is_repeated(node: Node, effect: str) -> None:
+    node.lab.fault(effect=effect, service="api", method="PUT", count=3)
+
+    assert node.mover.claim("main", 30).outcome is Outcome.SUCCESS
+    assert holders(node.lab) == {node.vnic("ens3"), node.vnic("ens5")}

@@ -85,13 +85,6 @@ def test_apply_takes_up_what_has_changed_on_the_holder_and_does_nothing_elsewher
     assert run(bench, "apply") == (0, "", "")
 
 
-def test_apply_of_a_group_that_is_not_configured_is_refused(bench: Bench) -> None:
-    code, _, errors = run(bench, "apply", "maan")
-
-    assert code == 1
-    assert "'maan' is not configured" in errors
-
-
 def test_handover_tells_the_consumer_until_when(bench: Bench) -> None:
     assert run(bench, "handover", "60") == (0, "", "")
 
@@ -141,14 +134,7 @@ def test_audit_exits_with_3_for_what_is_unknown_and_with_1_if_something_is_wrong
     assert run(bench, "audit")[0] == 1
 
 
-def test_audit_of_an_unknown_group_says_what_there_is(bench: Bench) -> None:
-    code, _, errors = run(bench, "audit", "other")
-
-    assert code == 1
-    assert "expected one of: main" in errors
-
-
-@pytest.mark.parametrize("command", ["claim", "release"])
+@pytest.mark.parametrize("command", ["claim", "release", "apply", "audit"])
 @pytest.mark.parametrize("group", ["other", "../main"])
 def test_an_unknown_group_says_what_there_is(bench: Bench, command: str, group: str) -> None:
     code, _, errors = run(bench, command, group)

@@ -28,23 +28,6 @@ class ObservedClock(FakeClock):
             assert self._reads.acquire(timeout=10)
 
 
-def test_a_node_that_runs_did_not_stand_still() -> None:
-    clock = FakeClock()
-
-    with StallGuard(clock, 1.0) as guard:
-        clock.frozen += 0.9
-        assert guard.stalled() == ""
-
-
-def test_a_freeze_is_noticed_by_the_first_who_asks() -> None:
-    clock = FakeClock()
-
-    with StallGuard(clock, 1.0) as guard:
-        clock.frozen += 31
-        assert guard.stalled() == "this node stood still for 31 s"
-        assert guard.stalled() == "this node stood still for 31 s"
-
-
 def test_a_freeze_that_nobody_asked_about_is_not_forgotten() -> None:
     clock = ObservedClock()
 

@@ -2,7 +2,6 @@
 """A check, a service or a claim that keeps failing moves a group three times, and then once an hour."""
 
 import io
-import json
 from unittest.mock import Mock
 from xml.etree import ElementTree
 
@@ -28,10 +27,6 @@ __all__ = ["systemd"]
 
 HOUR = 3600
 WELL = Health("r", {}, "", "")
-
-
-def extend(bench, **settings):
-    bench.config_file.write_text(json.dumps({**json.loads(bench.config_file.read_text()), **settings}))
 
 
 def reported(bench):
@@ -234,7 +229,7 @@ class Cib:
 
     def __init__(self, bench):
         self.bench, self.last_failure, self.bans, self.queries = bench, "", {}, 0
-        extend(bench, node="n1", engine_objects=["cloudvip-main", "cloudvip.services.main"])
+        bench.amend(node="n1", engine_objects=["cloudvip-main", "cloudvip.services.main"])
 
     def __call__(self, argv, **_):
         if argv[0] == "crm_mon":
@@ -323,7 +318,7 @@ def test_a_ban_that_a_person_has_deleted_stays_deleted(cib):
 
 
 def test_a_cluster_without_essential_services_is_not_queried(cib, bench):
-    extend(bench, engine_objects=["cloudvip-main", "cloudvip.service.reports"])
+    bench.amend(engine_objects=["cloudvip-main", "cloudvip.service.reports"])
 
     cib.run(60)
 

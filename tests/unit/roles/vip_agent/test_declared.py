@@ -28,9 +28,7 @@ def file(bench, tmp_path, monkeypatch):
         },
     }
     (tmp_path / "record.json").write_text(json.dumps(record))
-    bench.config_file.write_text(
-        json.dumps({**json.loads(bench.config_file.read_text()), "site": {"engine": "pacemaker"}})
-    )
+    bench.amend(site={"engine": "pacemaker"})
     monkeypatch.setattr(declared, "RECORD", str(tmp_path / "record.json"))
     monkeypatch.setattr(declared, "systemctl", lambda *_: WELL.encode())
     return file

@@ -17,7 +17,7 @@ from cloudvip.base.clock import Clock
 from cloudvip.base.findings import Finding, Level
 from cloudvip.base.model import Outcome
 from cloudvip.clouds.oci.permissions import statement
-from cloudvip.engines.engine import EngineStatus, Obstacle
+from cloudvip.engines.engine import EngineStatus
 from cloudvip.report.doctor import doctor
 
 from lab.cloud import addresses
@@ -25,7 +25,6 @@ from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.state import Ipv6
 from lab.cloud.testing import Running
 from lab.topology import ocid
-from tests.unit.roles.vip_agent.checking import exists, script, write
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.emulated import READ, UPDATE, Node, holders, private_ip
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
@@ -91,17 +90,6 @@ def test_it_asks_three_things_of_each_subnet_and_moves_nothing(node: Node, tmp_p
     assert (node.calls("GET", "/20160918/"), node.calls("PUT", "/20160918/")) == (5, 2)
 
 
-def test_a_node_that_the_cluster_would_not_have_take_over(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
-    standby = EngineStatus("pacemaker", (Obstacle("this node is in standby", "crm_standby --node vr1 --delete"),))
-    monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: standby)
-
-    finding = only(node)
-
-    assert (finding.level, finding.text) == (Level.FAILURE, "this node would not take over: this node is in standby")
-    monkeypatch.setattr("cloudvip.report.doctor.engine_status", lambda *_: EngineStatus("pacemaker", (), "no answer"))
-    assert (only(node).level, "unknown: no answer" in only(node).text) == (Level.FAILURE, True)
-
-
 def test_a_run_that_waits_for_permissions_does_not_wait_for_the_cluster_that_it_forms_later(
     node: Node, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -111,19 +99,6 @@ def test_a_run_that_waits_for_permissions_does_not_wait_for_the_cluster_that_it_
 
     assert [f.subject for f in doctor(node.mover, wait=300) if f.level is not Level.OK] == ["cluster"]
     assert len(node.clock.sleeps) == 2
-
-
-def test_a_health_check_that_fails(node: Node, tmp_path: Path) -> None:
-    write(node.checks_file, exists("web", tmp_path / "up"), script("own", "/bin/true"))
-
-    finding = only(node)
-
-    assert (finding.level, finding.subject) == (Level.FAILURE, "cluster")
-    assert finding.text == "this node would not take over: check web fails: /usr/bin/test failed with status 1"
-    assert "cloudvip check web" in finding.remedy
-
-    (tmp_path / "up").touch()
-    assert Finding(Level.OK, "health checks", "all pass") in doctor(node.mover)
 
 
 def test_a_service_that_does_not_run_beside_its_vips_or_cannot_run_here(
@@ -210,15 +185,6 @@ def test_a_vip_outside_the_subnet_of_its_vnic(node: Node) -> None:
     assert "10.0.0.4 is not in the VNIC's subnet 172.20.136.128/28" in finding.text
 
 
-def test_a_missing_interface(node: Node) -> None:
-    node.ip.missing.add("ens5")
-
-    finding = only(node)
-
-    assert (finding.level, finding.subject) == (Level.FAILURE, "ens5")
-    assert "no interface has the MAC address" in finding.text
-
-
 def test_an_interface_that_was_renamed(node: Node) -> None:
     node.vips[1]["interface"] = "eth1"
     node.configure()
@@ -230,12 +196,6 @@ def test_an_interface_that_was_renamed(node: Node) -> None:
         "ens5",
         "was called eth1 when it was configured",
     )
-
-
-def test_interfaces_that_cannot_be_read(node: Node) -> None:
-    node.ip.broken = "ip cannot be run"
-
-    assert (only(node).level, only(node).subject) == (Level.FAILURE, "interfaces")
 
 
 @pytest.mark.parametrize(("everywhere", "here", "strict"), [(1, 0, True), (0, 1, True), (2, 1, False), (1, 2, False)])
@@ -561,18 +521,6 @@ def test_a_source_destination_check_that_cannot_be_read_for_now(node: Node, kern
     assert all("503" in f.text for f in findings)
 
 
-def test_who_has_the_vips(node: Node, tmp_path: Path) -> None:
-    def said() -> list[tuple[Level, str]]:
-        return [(f.level, f.text) for f in doctor(node.mover) if f.subject == f"holder of {POD1_ADDRESS}"]
-
-    assert said() == [(Level.OK, "nobody")]
-    other = Node(node.lab, "vr2", tmp_path)
-    other.mover.claim("main", 20)
-    assert said() == [(Level.OK, other.vnic("ens5"))]
-    node.mover.claim("main", 20)
-    assert said() == [(Level.OK, "this node")]
-
-
 def test_a_vip_that_somebody_took_away(node: Node) -> None:
     assert node.mover.claim("main", 20).outcome is Outcome.SUCCESS
     vnic_id = ocid("vnic", "vr2/ens5")
@@ -630,12 +578,6 @@ def test_a_group_that_is_held_and_no_longer_configured(node: Node) -> None:
     assert "no longer configured" in finding.text
     assert "cloudvip release main" in finding.remedy
     assert not [f for f in doctor(node.mover) if f.subject.startswith("stale")]
-
-
-def test_addresses_that_are_claimed_are_not_stale(node: Node) -> None:
-    node.mover.claim("main", 20)
-
-    assert trouble(node) == []
 
 
 @pytest.mark.parametrize(

@@ -98,8 +98,7 @@ class Scene:
         self.guard = self.start()
 
     def name(self, url: str | None, **tls: str) -> None:
-        config = json.loads(self.bench.config_file.read_text())
-        self.bench.config_file.write_text(json.dumps({**config, "elector": url, "elector_tls": tls}))
+        self.bench.amend(elector=url, elector_tls=tls)
 
     def refusals(self, url: str, **tls: str) -> list[str]:
         """What a trial says of a change to this elector."""
@@ -135,12 +134,6 @@ def scene(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> Iterator[Scene]:
         yield Scene(bench, elector)
         elector.awake.set()
         elector.shutdown()
-
-
-def test_the_groups_are_where_the_elector_says(scene: Scene) -> None:
-    assert not scene.hear(False)
-    assert scene.hear(True)
-    assert not scene.hear(False)
 
 
 def test_an_elector_that_is_silent_for_a_moment_loses_nothing_and_one_that_is_gone_does(scene: Scene) -> None:

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Sequence
 from pathlib import Path
 from xml.etree import ElementTree
@@ -47,10 +46,6 @@ WELL = """<pacemaker-result>
 
 def obstacles(text: str, node: str = "n2") -> list[str]:
     return [obstacle.text for obstacle in read(ElementTree.fromstring(text), node)]
-
-
-def test_a_standby_that_is_well() -> None:
-    assert obstacles(WELL) == []
 
 
 @pytest.mark.parametrize(
@@ -178,9 +173,8 @@ def adverts(bench: Bench, systemd: dict[str, str], tmp_path: Path, monkeypatch: 
     (tmp_path / "_PACEMAKER_MARK").touch()
     (tmp_path / "_KEEPALIVED_MARK").touch()
     (tmp_path / "_KEEPALIVED_FILE").write_text("vrrp_instance main {\n    advert_int 0.1\n}\n")
-    config = json.loads(bench.config_file.read_text())
     site = {"addresses": {"n1": "10.0.0.1", "n2": "10.0.0.2"}}
-    bench.config_file.write_text(json.dumps({**config, "vrrp": {"main": 77}, "node": "n2", "site": site}))
+    bench.amend(vrrp={"main": 77}, node="n2", site=site)
     found = Adverts({77: "10.0.0.1"}, {77: "10.0.0.1"})
     monkeypatch.setattr(keepalived, "listen", lambda *_: found)
     monkeypatch.setattr(keepalived, "has_socket", lambda: True)

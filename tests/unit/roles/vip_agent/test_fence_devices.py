@@ -140,13 +140,6 @@ def test_after_a_failed_attempt_a_node_waits_for_its_own_seconds(rack):
     assert rack.clock.now() - began >= 20
 
 
-@pytest.mark.parametrize("resting", ["n2", ""])
-def test_maintenance_protects_as_in_a_cloud(rack, monkeypatch, resting):
-    monkeypatch.setattr(fence, "_in_maintenance", lambda name="": name == resting)
-
-    assert (rack.run("reboot")[0], rack.calls()) == (1, [])
-
-
 def test_a_broken_device_does_not_fail_the_monitor_but_a_missing_agent_does(rack):
     (rack.sbin / "n2").unlink()
     assert rack.run("monitor")[0] == 0

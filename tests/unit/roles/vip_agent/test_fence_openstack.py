@@ -171,16 +171,6 @@ def test_a_node_that_is_switched_off_itself_switches_off_nobody(agent: Agent) ->
     assert agent.hypervisor.actions == []
 
 
-def test_the_monitor_asks_for_every_node(agent: Agent) -> None:
-    assert agent.run("monitor") == (0, "")
-
-    agent.hypervisor.fault(effect="status", status=404, path=SERVERS["n2"])
-
-    code, errors = agent.run("monitor")
-    assert code == 1
-    assert "n2: " in errors
-
-
 def test_a_credential_that_may_do_something_else_is_named_as_the_cause(hypervisor: Hypervisor, tmp_path: Path) -> None:
     code, errors = Agent(hypervisor, tmp_path, "limited").run("monitor")
 

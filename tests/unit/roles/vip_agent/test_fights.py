@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A person or another program keeps moving VIPs or routes out of the cluster. The holder gives up, and says so."""
 
-import json
-
 import pytest
 from cloudvip.base.findings import DEFECT
 from cloudvip.base.model import Outcome
@@ -22,7 +20,7 @@ __all__ = ["pair"]
 def holder(bench):
     """A holder to which OTHER_VNIC is a machine outside of the cluster."""
     nodes = dict.fromkeys(VNICS.values(), "vr1")
-    bench.config_file.write_text(json.dumps({**json.loads(bench.config_file.read_text()), "nodes": nodes}))
+    bench.amend(nodes=nodes)
     bench.mover.claim("main", 50)
     return bench
 

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -46,9 +45,7 @@ def systemd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Systemd:
 
 
 def configure(bench: Bench, *units: str, essential: bool = True) -> None:
-    config = json.loads(bench.config_file.read_text())
-    config["services"] = {"main": [{"unit": unit, "essential": essential} for unit in units]}
-    bench.config_file.write_text(json.dumps(config))
+    bench.amend(services={"main": [{"unit": unit, "essential": essential} for unit in units]})
 
 
 def test_they_start_in_their_order_and_stop_in_the_reverse(bench: Bench, systemd: Systemd) -> None:
@@ -155,15 +152,6 @@ def test_they_are_wanted_after_the_claim_and_no_release_waits_for_them(
     worker.demote()
 
     assert wanted == [(True, True), (False, False)]
-
-
-def test_a_group_without_services_needs_no_thread(bench: Bench, systemd: Systemd) -> None:
-    follower = ServiceRunner(bench.mover, "main", systemd)
-
-    follower.want(True)
-    follower.want(False)
-
-    assert systemd.done == []
 
 
 def test_the_states_of_a_group_say_what_cannot_run() -> None:

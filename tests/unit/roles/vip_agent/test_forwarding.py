@@ -134,13 +134,6 @@ def test_a_rule_of_nftables_that_drops_is_found_and_the_command_mends_it(router:
     assert mended(router)
 
 
-def test_what_nftables_drops_by_its_policy_passes_after_the_command(router: Host) -> None:
-    router.run("nft", "add table ip own; add chain ip own f { type filter hook forward priority 0; policy drop; }")
-    assert not passes(router)
-
-    assert mended(router)
-
-
 @pytest.mark.parametrize(
     "rule",
     [

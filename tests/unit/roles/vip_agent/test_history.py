@@ -94,8 +94,7 @@ def test_a_node_that_was_shut_down_is_not_called_lost(bench, history):
 
 
 def test_a_release_names_the_service_that_has_failed(bench: Bench, history: Kept) -> None:
-    config = json.loads(bench.config_file.read_text())
-    bench.config_file.write_text(json.dumps({**config, "services": {"main": [{"unit": "web", "essential": True}]}}))
+    bench.amend(services={"main": [{"unit": "web", "essential": True}]})
     history.members = "1 vr1 member\n2 vr2 member\n"
     bench.mover.claim("main", 50)
     bench.mover.release("main")

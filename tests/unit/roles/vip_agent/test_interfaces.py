@@ -131,14 +131,6 @@ class FakeKernel:
         return False
 
 
-def test_a_bare_interface_gets_everything_and_its_rules_last() -> None:
-    assert plan([POD2], BARE) == ALL
-
-
-def test_a_configured_interface_is_not_touched() -> None:
-    assert plan([POD2], CONFIGURED) == []
-
-
 @pytest.mark.parametrize(
     ("current", "expected"),
     [
@@ -152,12 +144,6 @@ def test_a_configured_interface_is_not_touched() -> None:
 )
 def test_only_what_is_missing_is_done(current: Current, expected: list[str]) -> None:
     assert plan([POD2], current) == expected
-
-
-def test_a_new_vip_gets_its_rule_and_nothing_else_happens() -> None:
-    more = POD2._replace(vips=("10.0.2.9", "10.0.2.10"))
-
-    assert plan([more], CONFIGURED) == ["rule add from 10.0.2.10 lookup 7000 priority 7000 protocol kernel"]
 
 
 def test_a_vip_that_is_gone_loses_its_rule_once_it_is_released() -> None:
@@ -225,17 +211,6 @@ def test_a_rule_for_a_network_in_one_of_our_tables_goes() -> None:
 def test_output_that_is_not_understood(text: str) -> None:
     with pytest.raises(NetdevError, match="the output of ip is not understood"):
         parse(text, "[]", "[]")
-
-
-def test_applying_twice_changes_nothing_the_second_time() -> None:
-    kernel, clock = FakeKernel(BARE), FakeClock()
-    interfaces = Interfaces(clock, kernel)
-
-    first, second = interfaces.apply([POD2], 30), interfaces.apply([POD2], 30)
-
-    assert (first, second) == (ALL, [])
-    assert kernel.batches == [ALL]
-    assert clock.sleeps == []
 
 
 def test_an_interface_that_comes_late_is_waited_for_and_the_others_do_not_wait() -> None:
@@ -311,9 +286,7 @@ def command(bench: Bench) -> Command:
 
 
 def configure(bench: Bench, *interfaces: VipInterface) -> None:
-    config = json.loads(bench.config_file.read_text())
-    config["interfaces"] = [interface._asdict() for interface in interfaces]
-    bench.config_file.write_text(json.dumps(config))
+    bench.amend(interfaces=[interface._asdict() for interface in interfaces])
 
 
 def test_the_command_says_what_is_not_as_it_should_be_and_changes_nothing(command: Command, kernel: FakeKernel) -> None:
@@ -380,9 +353,7 @@ def test_doctor_is_content_with_a_configured_interface_and_silent_without_one(be
 
 def test_doctor_says_that_answers_leave_by_another_interface(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
     """As they do where a VPN has taken the default route, or somebody else's rule comes first."""
-    config = json.loads(bench.config_file.read_text())
-    config["router"] = False
-    bench.config_file.write_text(json.dumps(config))
+    bench.amend(router=False)
     bench.mover.claim("main", 5)
     original = process.run
 

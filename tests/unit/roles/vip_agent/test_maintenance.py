@@ -2,7 +2,6 @@
 """`cloudvip maintenance` with an engine that the test scripts, and what the state does to claims and reports."""
 
 import io
-import json
 from pathlib import Path
 from types import SimpleNamespace
 from unittest.mock import Mock
@@ -59,8 +58,7 @@ class Scripted(Withdrawal):
 
 class Person:
     def __init__(self, bench, monkeypatch):
-        config = json.loads(bench.config_file.read_text())
-        bench.config_file.write_text(json.dumps({**config, "node": "vr1", "nodes": {OTHER_VNIC: "vr2"}}))
+        bench.amend(node="vr1", nodes={OTHER_VNIC: "vr2"})
         self.bench, self.withdrawal, self.engine = bench, Scripted(), Mock(steers=False)
         self.engine.withdrawal.return_value = self.withdrawal
         self.engine.steering.return_value = self.steering = Mock(source="vr1", target="")

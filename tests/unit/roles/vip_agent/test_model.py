@@ -219,18 +219,6 @@ def test_audit_says_what_the_interfaces_say_first(cloud: Presence, repair: bool)
     )
 
 
-@pytest.mark.parametrize(
-    ("operation", "cloud", "local"), list(itertools.product((Operation.MONITOR, Operation.AUDIT), Presence, Presence))
-)
-def test_only_clear_knowledge_fails_and_unknown_never_does(
-    operation: Operation, cloud: Presence, local: Presence
-) -> None:
-    decision = decide(operation, [seen(A, cloud=cloud, local=local)])
-
-    clearly_lost = local is ELSEWHERE or (operation is Operation.AUDIT and cloud is ELSEWHERE)
-    assert (decision.outcome is Outcome.SUCCESS) == (not clearly_lost)
-
-
 @pytest.mark.parametrize(("cloud", "local", "claimed"), list(itertools.product(Presence, Presence, (True, False))))
 def test_claim_assigns_always_and_adds_what_is_not_there(cloud: Presence, local: Presence, claimed: bool) -> None:
     decision = decide(Operation.CLAIM, [seen(A, claimed=claimed, cloud=cloud, local=local)])

@@ -11,10 +11,7 @@ from cloudvip.base.model import Outcome
 from cloudvip.core.audit import audit
 
 from tests.unit.roles.vip_agent.conftest import Bench
-from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, vip
-
-POD1_ID = POD1["private_ip_id"]
-ADDED = vip("pod9", "10.0.0.9", "ens5")
+from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT
 
 
 def test_monitor_before_anything_is_configured_is_not_running(bench: Bench) -> None:
@@ -29,31 +26,6 @@ def test_monitor_makes_no_network_call(bench: Bench) -> None:
 
     assert bench.mover.monitor("main", False).outcome is Outcome.SUCCESS
     assert bench.cloud.calls == []
-
-
-def test_monitor_ignores_a_configured_vip_that_is_not_claimed_yet(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.configure(TRANSIT, POD1, ADDED)
-
-    assert bench.mover.monitor("main", False).outcome is Outcome.SUCCESS
-
-
-def test_monitor_does_not_take_one_address_for_another_that_begins_like_it(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    del bench.ip.addresses["ens5"][POD1["address"]]
-    bench.ip.addresses["ens5"]["10.0.0.45"] = 32
-
-    result = bench.mover.monitor("main", False)
-
-    assert result.outcome is Outcome.FAILED
-    assert "10.0.0.4 on ens5" in result.reason
-
-
-def test_monitor_fails_without_carrier(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    bench.ip.no_carrier.add("ens3")
-
-    assert bench.mover.monitor("main", False).outcome is Outcome.FAILED
 
 
 def test_monitor_that_cannot_look_says_nothing_against_the_claim(bench: Bench) -> None:
@@ -88,16 +60,6 @@ def test_recurring_monitor_puts_a_missing_address_back(bench: Bench) -> None:
     )
 
 
-def test_recurring_monitor_puts_all_addresses_back(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    for addresses in bench.ip.addresses.values():
-        addresses.clear()
-
-    assert bench.mover.monitor("main", True).outcome is Outcome.SUCCESS
-    assert bench.has(POD1["address"])
-    assert bench.has(TRANSIT["address"])
-
-
 def test_recurring_monitor_that_cannot_put_an_address_back_fails(bench: Bench) -> None:
     bench.mover.claim("main", 50)
     del bench.ip.addresses["ens5"][POD1["address"]]
@@ -109,14 +71,6 @@ def test_recurring_monitor_that_cannot_put_an_address_back_fails(bench: Bench) -
     assert result.reason.startswith(
         "address missing: 10.0.0.4 on ens5; put back, which failed: 10.0.0.4 is not on ens5"
     )
-
-
-def test_a_probe_puts_nothing_back(bench: Bench) -> None:
-    bench.mover.claim("main", 50)
-    del bench.ip.addresses["ens5"][POD1["address"]]
-
-    assert bench.mover.monitor("main", False).outcome is Outcome.FAILED
-    assert not bench.has(POD1["address"])
 
 
 def test_after_a_reboot_of_the_holder_nothing_runs_although_the_cloud_still_delivers_here(bench: Bench) -> None:

@@ -2,7 +2,6 @@
 """A planned move, with an engine that a test scripts: when it ends, what lingers meanwhile, and what is left behind."""
 
 import io
-import json
 import os
 import signal
 from types import SimpleNamespace
@@ -23,10 +22,7 @@ from tests.unit.roles.vip_agent.tapped import Fault
 
 @pytest.fixture
 def holder(bench):
-    config = json.loads(bench.config_file.read_text())
-    bench.config_file.write_text(
-        json.dumps({**config, "node": "vr1", "nodes": {OTHER_VNIC: "vr2"}, "lingering": ["main"]})
-    )
+    bench.amend(node="vr1", nodes={OTHER_VNIC: "vr2"}, lingering=["main"])
     bench.ip.addresses["lo"] = {}
     assert bench.mover.claim("main", 50).outcome is Outcome.SUCCESS
     return bench

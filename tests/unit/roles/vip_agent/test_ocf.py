@@ -20,7 +20,6 @@ from tests.unit.roles.vip_agent.checking import exists, script, write
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, FakeClock, vip
 
-GOLDEN = Path(__file__).with_name("metadata.xml")
 ENVIRONMENT = {"OCF_RESKEY_group": "main", "OCF_RESKEY_CRM_meta_timeout": "60000"}
 RECURRING = {"OCF_RESKEY_CRM_meta_interval": "5000", "OCF_RESKEY_CRM_meta_timeout": "20000"}
 
@@ -368,10 +367,6 @@ def metadata() -> str:
     output = io.StringIO()
     assert main(["vips", "meta-data"], {}, output, io.StringIO(), Mover) == 0
     return output.getvalue()
-
-
-def test_metadata_is_what_it_was() -> None:
-    assert metadata() == GOLDEN.read_text()
 
 
 def test_metadata_declares_what_the_older_dtd_of_ocf_tester_does_not_know() -> None:

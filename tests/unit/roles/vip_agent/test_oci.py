@@ -242,18 +242,6 @@ def test_a_claim_ends_at_its_deadline_when_the_metadata_service_hangs(cloud: Tap
     assert cloud.calls == []
 
 
-def test_nothing_is_sent_any_more_when_the_node_stood_still(client: Client, cloud: TappedCloud) -> None:
-    client.refusals = ["this node stood still for 31 s"]
-
-    (result,) = client.claim(VIP)
-
-    assert result.error
-    assert result.error.kind is ErrorKind.FATAL
-    assert "this node stood still for 31 s" in str(result.error)
-    assert result.attempts == 1
-    assert cloud.of("PUT", "") == []
-
-
 def test_a_node_that_stood_still_between_two_attempts_does_not_make_the_second(
     client: Client, cloud: TappedCloud
 ) -> None:

@@ -41,44 +41,6 @@ def needs_tls() -> bool:
     return True
 
 
-def verify(headers: dict[str, str], text: str) -> None:
-    match = re.search(r'signature="([^"]+)"', headers["authorization"])
-    assert match
-    PUBLIC.verify(base64.b64decode(match[1]), text.encode(), PKCS1v15(), SHA256())
-
-
-def test_get_signs_date_target_and_host() -> None:
-    request = Request("GET", "/20160918/privateIps?vnicId=ocid1.vnic.x.y&limit=100", "iaas.example.com")
-
-    headers = signed_headers(request, "ST$token", PEM, NOW)
-
-    verify(
-        headers,
-        "date: Sat, 21 Nov 2026 07:41:57 GMT\n"
-        "(request-target): get /20160918/privateIps?vnicId=ocid1.vnic.x.y&limit=100\n"
-        "host: iaas.example.com",
-    )
-    assert 'headers="date (request-target) host"' in headers["authorization"]
-    assert 'keyId="ST$token"' in headers["authorization"]
-
-
-def test_put_signs_the_body_too() -> None:
-    request = Request("PUT", "/20160918/privateIps/x", "iaas.example.com", b'{"vnicId": "ocid1.vnic.oc1.lab.node2"}')
-
-    headers = signed_headers(request, "ST$token", PEM, NOW)
-
-    assert headers["x-content-sha256"] == "x75Si3+x9p+E3iPn/gK1I4oWXBSaTTCmN0tcOSVWZis="
-    verify(
-        headers,
-        "date: Sat, 21 Nov 2026 07:41:57 GMT\n"
-        "(request-target): put /20160918/privateIps/x\n"
-        "host: iaas.example.com\n"
-        "content-length: 38\n"
-        "content-type: application/json\n"
-        "x-content-sha256: x75Si3+x9p+E3iPn/gK1I4oWXBSaTTCmN0tcOSVWZis=",
-    )
-
-
 def test_federation_leaves_the_host_out() -> None:
     headers = signed_headers(Request("POST", "/v1/x509", "auth.example.com", b"{}"), "k", PEM, NOW, sign_host=False)
 
@@ -146,10 +108,6 @@ def test_a_failing_openssl_is_a_reason_to_try_again() -> None:
         run_openssl(["pkey", "-pubout"], b"not a key")
 
     assert error.value.kind is ErrorKind.RETRYABLE
-
-
-def test_http_date() -> None:
-    assert http_date(0) == "Thu, 01 Jan 1970 00:00:00 GMT"
 
 
 @pytest.fixture

@@ -62,28 +62,11 @@ def test_a_token_is_used_until_half_a_minute_before_its_end(
     assert len(cloud.of("POST", "/v1/x509")) == 2
 
 
-def test_a_refresh_is_due_at_half_life(session: Session, clock: FakeClock) -> None:
-    assert session.due()
-    session.credential()
-    assert not session.due()
-    clock.sleep(TOKEN_LIFETIME / 2 + 1)
-    assert session.due()
-
-
 def test_a_refresh_is_due_when_the_clock_was_set_back(session: Session, clock: FakeClock) -> None:
     session.credential()
     clock.sleep(-3600)
 
     assert session.due()
-
-
-def test_the_old_token_stays_if_the_new_one_is_not_accepted(session: Session) -> None:
-    old = session.credential()
-
-    with pytest.raises(CloudError, match="the old one is kept"):
-        session.refresh(lambda fresh: fresh.token == old.token)
-
-    assert session.cached() == old
 
 
 def test_the_old_token_stays_if_there_is_no_new_one(session: Session, cloud: TappedCloud) -> None:

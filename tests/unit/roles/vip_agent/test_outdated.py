@@ -32,9 +32,7 @@ class Node(Exchange):
 
     def update(self, number, digest, *vips, former=None, **groups):
         self.bench.configure(*vips, **groups)
-        config = json.loads(self.bench.config_file.read_text())
-        config |= {"generation": {"number": number, "digest": digest}, "former_groups": former}
-        self.bench.config_file.write_text(json.dumps(config))
+        self.bench.amend(generation={"number": number, "digest": digest}, former_groups=former)
         self.restart()
 
     def restart(self):

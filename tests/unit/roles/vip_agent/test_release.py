@@ -11,7 +11,6 @@ from cloudvip.core.mover import Mover
 from tests.unit.roles.vip_agent.conftest import Bench
 from tests.unit.roles.vip_agent.fakes import POD1, TRANSIT, FakeDriver, vip
 
-POD1_ID = POD1["private_ip_id"]
 ADDED = vip("pod9", "10.0.0.9", "ens5")
 
 

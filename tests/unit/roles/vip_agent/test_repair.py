@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """keepalived is reloaded when it has lost its interface, and only then."""
 
-import json
-
 import pytest
 from cloudvip.engines.keepalived import adverts, repair
 
@@ -22,7 +20,7 @@ TABLE = "  sl  local_address rem_address   st\n   1: 00000000:0001 00000000:0000
 def test_a_reload_is_for_a_lost_socket_or_a_new_name(
     bench, monkeypatch, tmp_path, state, has_socket, is_renamed, reloads
 ):
-    bench.config_file.write_text(json.dumps({**json.loads(bench.config_file.read_text()), "vrrp": {"main": 51}}))
+    bench.amend(vrrp={"main": 51})
     bench.mover.state.write("vrrp-main", {"word": state})
     (tmp_path / "raw").write_text(TABLE + " 112: 0B01140A:0070 00000000:0000 07\n" * has_socket)
     monkeypatch.setattr(repair, "has_socket", lambda: adverts.has_socket(str(tmp_path / "raw")))

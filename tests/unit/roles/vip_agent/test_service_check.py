@@ -58,9 +58,7 @@ class Web:
         return unit.main(["unit", action], environment, io.StringIO(), errors, self), errors.getvalue()
 
     def follower(self, *, essential: bool = True) -> ServiceRunner:
-        config = json.loads(self.bench.config_file.read_text())
-        config["services"] = {"main": [{"unit": "web", "essential": essential}]}
-        self.bench.config_file.write_text(json.dumps(config))
+        self.bench.amend(services={"main": [{"unit": "web", "essential": essential}]})
         return ServiceRunner(self.bench.mover, "main", self)
 
 

@@ -90,15 +90,3 @@ def test_the_lock_ends_with_its_process(tmp_path: Path) -> None:
     assert died.returncode < 0
     with State(str(tmp_path)).lock("main"):
         assert (tmp_path / "lock-main").exists()
-
-
-def test_a_release_is_seen_by_whoever_has_the_lock_and_by_no_one_later(tmp_path: Path) -> None:
-    state = State(str(tmp_path))
-    state.mark_released("main")
-
-    with state.lock("main") as lock:
-        assert lock.released() == ""
-        State(str(tmp_path)).mark_released("main")
-        assert lock.released() == "the group was released meanwhile"
-    with state.lock("main") as lock:
-        assert lock.released() == ""

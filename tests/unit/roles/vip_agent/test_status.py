@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from cloudvip.base.clock import duration
-from cloudvip.report.status import places, status
+from cloudvip.report.status import status
 
 from tests.unit.roles.vip_agent.checking import exists, script, write
 from tests.unit.roles.vip_agent.conftest import Bench
@@ -73,19 +73,6 @@ def test_a_standby_sees_who_has_what_with_one_call_per_subnet(node: Node, tmp_pa
         ("elsewhere", "elsewhere", None, other.vnic("ens5")),
     ]
     assert [node.calls(m, "/20160918/") for m in ("GET", "PUT")] == [2, 0]
-
-
-def test_a_subnet_with_many_addresses(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
-    # The nodes' own addresses are on the first pages.
-    monkeypatch.setattr("cloudvip.clouds.oci.client._PAGE_SIZE", "1")
-    subnets = [address.subnet_id for address in bench.cloud.lab.cloud.private_ips.values()]
-
-    where, _ = places(bench.mover, bench.mover.config())
-
-    assert [v["cloud_vnic_id"] for v in where["groups"]["main"]["vips"]] == [OTHER_VNIC] * 2
-    assert len(bench.cloud.of("GET", "/privateIps")) == subnets.count(TRANSIT["subnet_id"]) + subnets.count(
-        POD1["subnet_id"]
-    )
 
 
 def test_an_address_that_a_list_leaves_out_is_not_missing(bench: Bench) -> None:

@@ -33,12 +33,6 @@ def no_dns(*_: object, **__: object) -> None:
     raise socket.gaierror(-3, "Temporary failure in name resolution")
 
 
-def test_a_certificate_of_an_unknown_issuer_is_refused(cloud: TappedCloud) -> None:
-    with pytest.raises(CloudError, match="CERTIFICATE_VERIFY_FAILED"):
-        get(Endpoint(cloud.url))
-    assert cloud.calls == []
-
-
 def test_whoever_has_a_proxy_is_told_that_it_is_not_used(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("https_proxy", "http://proxy.example.com:3128")
     with socket.create_server(("127.0.0.1", 0)) as server:

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import threading
 import time
@@ -99,8 +98,7 @@ class Rig:
 
     def route(self, **routers: int) -> None:
         """Configure which virtual router each group has."""
-        config = json.loads(self.bench.config_file.read_text())
-        self.bench.config_file.write_text(json.dumps({**config, "vrrp": routers}))
+        self.bench.amend(vrrp=routers)
 
     def open(self) -> None:
         self.keepalived.start()
@@ -367,9 +365,8 @@ def test_a_node_that_keeps_off_is_a_backup_again_as_soon_as_it_hears_the_master(
 ) -> None:
     """Somebody has opened its firewall. The holder goes on serving."""
     bench.share()
-    config = json.loads(bench.config_file.read_text())
     site = {"addresses": {"n2": "10.0.0.2"}}
-    bench.config_file.write_text(json.dumps({**config, "vrrp": {"main": 51}, "site": site}))
+    bench.amend(vrrp={"main": 51}, site=site)
     answers, heard = iter(["n2"] * 20), iter([{}, {51: "10.0.0.99"}, {51: "10.0.0.2"}])
     monkeypatch.setattr(bench.mover, "taken_by", lambda _: next(answers))
     monkeypatch.setattr("cloudvip.engines.keepalived.adverts.listen", lambda *_: Adverts({}, next(heard)))
@@ -665,8 +662,7 @@ def test_keepalived_is_told_what_the_kernel_calls_its_interfaces_since_the_last_
     ids=["a stop", "a planned move", "a failed check", "a check that fails later"],
 )
 def test_only_a_node_that_is_well_lingers(rig, words, weight, lingers):
-    config = json.loads(rig.bench.config_file.read_text())
-    rig.bench.config_file.write_text(json.dumps({**config, "lingering": ["main"]}))
+    rig.bench.amend(lingering=["main"])
     rig.open()
     rig.settle()
     rig.bench.state.write("weight-main", weight)
