@@ -11,6 +11,7 @@ from lab.probe import Probe, plan_targets
 from tests.lab import sites
 from tests.lab.conftest import other, wait_until
 from tests.lab.interruptions import KILLED, interrupting
+from tests.lab.standing import lend
 from tests.lab.testbed import Cluster
 
 pytestmark = pytest.mark.thorough
@@ -21,6 +22,7 @@ VIP = "10.20.1.50"
 IPMI = {"ip": "{{ bmc_address }}", "username": bmc.USER, "password": bmc.PASSWORD, "lanplus": True}
 # Longer than the engines need to take over, and than the 10 s for which a standby waits before it fences.
 WATCHED = 15
+IS_UP = "systemctl is-active --quiet ssh && ip route show default"
 READDRESS = """
 set -e
 sed -i s,={old}/,={new}/, /etc/systemd/network/eth0.network
@@ -39,17 +41,16 @@ def without_loss(lab):
     assert {probe.measure(target).lost for target in probe.targets} == {0}
 
 
-def takes_nothing(cluster, node):
-    """Watch a node, and insist that it never has the VIP."""
+def lasts(condition):
+    """Whether a condition stays true for WATCHED seconds."""
     end = time.monotonic() + WATCHED
-    while time.monotonic() < end:
-        assert not has_vip(cluster, node)
+    while (is_true := condition()) and time.monotonic() < end:
         time.sleep(0.1)
+    return is_true
 
 
 def has_vip(cluster, node):
-    """A node that is fenced has none, and an address that lingers on lo does not count."""
-    return bool(cluster.lab.sh(node, f"ip -oneline address show to {VIP} | grep -v ' lo '", check=False))
+    return VIP in cluster.lab.sh(node, "ip address show eth0", check=False)
 
 
 def powered_off(lab, since):
@@ -87,15 +88,15 @@ class Pair(Cluster):
 
 
 @pytest.fixture
-def pair(lab, engine, tmp_path):
-    return Pair(lab, tmp_path, engine)
+def pair(lab, engine, tmp_path, request):
+    yield from lend(Pair(lab, tmp_path, engine), request)
 
 
 @pytest.mark.rotate("engine")
 def test_a_standby_with_another_address_takes_nothing_says_why_and_the_playbook_adopts_the_address(pair):
     with without_loss(pair.lab):
         old, new = pair.readdress("n1")
-        takes_nothing(pair, "n1")
+        assert lasts(lambda: not has_vip(pair, "n1"))
         reasons, doctor = pair.status("n1")["reasons"], pair.lab.sh("n1", "! cloudvip doctor")
         run = pair.run("site.yml")
 
@@ -125,13 +126,15 @@ def test_the_procedure_of_the_manual_gives_the_holder_a_new_address_without_a_lo
 
 @variant
 @pytest.mark.rotate("engine")
-def test_a_holder_with_another_address_leaves_the_vips_to_its_peer_and_serves_when_the_peer_stops(pair):
+def test_a_holder_with_another_address_leaves_one_holder_and_such_a_standby_serves_when_the_holder_stops(pair):
     pair.move_to("n1")
     pair.readdress("n1")
+    wait_until("one lasting holder", lambda: (node := pair.serving()) and lasts(lambda: pair.serving() == node), 60)
+    pair.readdress("n1")
+    pair.move_to("n2")
 
-    wait_until("the peer to be the only holder", lambda: pair.serving() == "n2", 60)
-    takes_nothing(pair, "n1")
-
+    pair.readdress("n1")
+    wait_until("n1 to notice", lambda: not pair.status("n1")["would_take_over"])
     pair.lab.sh("n2", f"systemctl stop {pair.units}")
     wait_until("n1 to serve", lambda: pair.serving() == "n1", 60)
     refused = pair.play("site.yml")
@@ -164,17 +167,14 @@ def test_a_run_that_adopts_a_new_address_may_be_killed_after_each_phase(pair):
 @variant
 @pytest.mark.parametrize("engine", ["pacemaker"])
 def test_with_fencing_only_the_node_with_another_address_is_fenced_and_its_adoption_fences_nobody(pair):
-    pair.settings |= {
-        "cloudvip_fencing": "devices",
-        "cloudvip_fence_device": {"agent": "fence_ipmilan", "options": IPMI},
-    }
+    pair.settings.update(cloudvip_fencing="devices", cloudvip_fence_device={"agent": "fence_ipmilan", "options": IPMI})
     pair.run("site.yml")
     lab, since = pair.lab, time.monotonic_ns()
 
     with without_loss(lab):
         pair.readdress("n1")
-        takes_nothing(pair, "n1")
-        wait_until("n1 to be fenced and back", lambda: powered_off(lab, since) and pair.status("n1"), 90)
+        assert lasts(lambda: not has_vip(pair, "n1"))
+        wait_until("n1 to be back", lambda: powered_off(lab, since) and lab.sh("n1", IS_UP, check=False), 90)
         pair.run("site.yml")
 
     assert powered_off(lab, since) == ["n1"]

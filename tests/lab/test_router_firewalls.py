@@ -10,7 +10,7 @@ from tests.lab.routers import EVERYTHING
 pytestmark = [pytest.mark.thorough, pytest.mark.parametrize("engine", ["keepalived"])]
 
 INSTALL = "DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends"
-LOAD_SAVED = "nft list ruleset > /tmp/saved.nft; nft flush ruleset; nft --file /tmp/saved.nft"
+LOAD_SAVED = "(echo flush ruleset; nft list ruleset) > /tmp/saved.nft; nft flush ruleset; nft --file /tmp/saved.nft"
 # How each firewall is set up so that it forwards nothing. The saved cluster has firewalld.
 SETUP = {
     "nftables": "sed -i '/hook forward/s/;$/; policy drop;/' /etc/nftables.conf; systemctl enable --now nftables",
