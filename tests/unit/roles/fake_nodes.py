@@ -96,18 +96,22 @@ else:
 class Nodes:
     """The nodes of a cluster, below a directory."""
 
-    def __init__(self, root: Path, names: tuple[str, ...]) -> None:
-        """Make them, with nothing installed."""
+    def __init__(self, root: Path, names: tuple[str, ...], skipped: tuple[str, ...] = ()) -> None:
+        """Make them, with nothing installed. The task files in `skipped` do nothing: they would change this machine."""
         self.root = root
         self.names = names
+        self.skipped = skipped
         for name in names:
             for part in ("etc/keepalived", "running", "enabled"):
                 (root / name / part).mkdir(parents=True)
         (root / "bin").mkdir()
         for program in PROGRAMS:
-            path = root / "bin" / program
-            path.write_text(PROGRAM.format(python=sys.executable, root=str(root)))
-            path.chmod(0o755)
+            self.program(program, PROGRAM.format(python=sys.executable, root=str(root)))
+
+    def program(self, name: str, text: str) -> None:
+        """Give all nodes a program."""
+        (self.root / "bin" / name).write_text(text)
+        (self.root / "bin" / name).chmod(0o755)
 
     def run(self, *units: str) -> None:
         """Have these units run on all nodes, and enabled."""
@@ -142,6 +146,8 @@ class Nodes:
             target = copy / file.relative_to(ROOT / "roles" / role)
             target.parent.mkdir(parents=True, exist_ok=True)
             target.write_text(json.dumps(self._moved(yaml.safe_load(file.read_text()))))
+        for name in self.skipped:
+            (copy / f"tasks/{name}.yml").write_text("[]")
         if not (copy / "templates").exists():
             (copy / "templates").symlink_to(ROOT / "templates" / role)
             (copy / "files").symlink_to(ROOT / "roles" / role / "files")

@@ -92,3 +92,13 @@ def test_a_floating_ip_follows_a_vip_whose_address_is_edited(cloud):
     site.run()
 
     assert assert_served(site) == {plain(site.vip("shop")): public}
+
+
+def test_an_administrator_builds_the_cluster_in_the_project_of_the_nodes(cloud):
+    site, member = Site.full(cloud), cloud.connection
+    cloud.connection = {**member, "cloud": "admin"}
+    site.run()
+
+    cloud.connection = member
+    assert assert_served(site)
+    assert site.run().changes == []

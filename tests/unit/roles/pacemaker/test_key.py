@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.unit.plugins.plugin_utils._engines.test_membership import look
 from tests.unit.roles.fake_nodes import CONFIGURING, Nodes
 
 NAMES = ("vr1", "vr2")
@@ -125,3 +126,36 @@ def test_a_leaving_node_stops_only_a_cluster_of_ours(nodes: Nodes) -> None:
 
     assert good, output
     assert [call for call in nodes.calls() if " stop " in call] == STOPPED[2:]
+
+
+@pytest.mark.parametrize(
+    ("entry", "variable", "refusal"),
+    [
+        ("forget", "pacemaker_leaving_node", "expected a node whose corosync has stopped"),
+        # Only remove_node.yml stops the node, so its variable must have no effect in another run.
+        ("preflight", "cloudvip_removed_node", "is not in the inventory, but still runs"),
+    ],
+)
+def test_a_member_that_still_runs_is_not_forgotten(nodes: Nodes, entry: str, variable: str, refusal: str) -> None:
+    member = look("vr1@192.0.2.11", "vr2@192.0.2.12", "vr3@192.0.2.13")
+    build(nodes, OURS, conf=member["conf"], key=b"of the cluster")
+    nodes.program("corosync-cmapctl", f"#!/bin/sh\necho '{member['running']}runtime.members.3.status (str) = joined'\n")
+
+    good, _, output = nodes.play("pacemaker", entry, cloudvip_nodes=NAMES, cloudvip_model=MODEL, **{variable: "vr3"})
+
+    assert (good, refusal in output) == (False, True), output
+
+
+def test_units_that_a_failed_run_has_written_are_loaded_by_the_next_run(tmp_path: Path) -> None:
+    nodes = Nodes(tmp_path, NAMES, skipped=("install", "start"))
+    systemctl = (tmp_path / "bin/systemctl").rename(tmp_path / "systemctl")
+
+    def run(reload: str) -> tuple[bool, int, str]:
+        nodes.program("systemctl", f'#!/bin/sh\n[ "$1" = daemon-reload ] && {reload}\nexec {systemctl} "$@"\n')
+        return nodes.play("pacemaker", "plan", "converge", **CONFIGURING, cloudvip_nodes=NAMES, cloudvip_model=MODEL)
+
+    good, _, output = run("exit 1")
+    assert (good, (tmp_path / "vr1/etc/systemd/system/pacemaker.service.d").exists()) == (False, True), output
+
+    good, _, output = run(f"touch {tmp_path}/$NODE/reloaded")
+    assert (good, len(list(tmp_path.glob("vr?/reloaded")))) == (True, len(NAMES)), output

@@ -61,3 +61,19 @@ def test_only_root_may_read_the_credential_for_fencing_which_goes_with_the_fenci
     configure(nodes, cloud="openstack", fencing="none")
 
     assert list(modes(folder)) == ["cloudvip", "config.json"]
+
+
+def test_pacemaker_stops_fencing_only_when_the_trial_has_passed(tmp_path):
+    nodes = Nodes(tmp_path, ("vr1",), skipped=("install", "start"))
+    # Every query matches, so Pacemaker fences.
+    nodes.program("cibadmin", "#!/bin/sh\n")
+    inputs = {"vip_agent_model": MODEL, "vip_agent_vnic": {**VNIC, "site": {"fencing": "oci"}}}
+
+    _, _, output = nodes.play("vip_agent", "main", **inputs, vip_agent_python="no path")
+    assert ("Nothing was switched" in output, nodes.calls()) == (True, []), output
+
+    # A real trial would need a cloud.
+    nodes.skipped += ("trial",)
+    good, _, output = nodes.play("vip_agent", "main", **inputs)
+    assert good, output
+    assert "vr1 crm_attribute --type=crm_config --name=stonith-enabled --update=false" in nodes.calls()
