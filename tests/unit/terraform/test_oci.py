@@ -12,8 +12,6 @@ from lab.topology import ocid
 from tests.collection import package
 
 pytestmark = [pytest.mark.thorough, pytest.mark.integration]
-# Every test needs a first apply, and each command of the provider takes seconds.
-in_turns = pytest.mark.rotate(pool="terraform", keep=2)
 
 RELEASED = "41aa3d85"
 A1, A2, X86 = (f"VM.Standard.{name}.Flex" for name in ("A1", "A2", "E4"))
@@ -47,7 +45,6 @@ def test_the_state_of_the_released_version_loses_nothing(clone):
     assert "No changes." in clone.tofu("plan", pods=1)
 
 
-@in_turns
 def test_lists_in_group_vars_add_to_the_generated_ones(clone):
     clone.tofu("apply", pods=1)
     own = {"cloudvip_vips": [{"name": "shop", "address": "10.20.0.51/24"}], "cloudvip_pods": []}
@@ -61,7 +58,6 @@ def test_lists_in_group_vars_add_to_the_generated_ones(clone):
     assert read.stderr == ""
 
 
-@in_turns
 def test_a_pod_stays_until_the_playbook_has_removed_it(clone):
     wanted = {"ocpus": [3, 3], "pods": 1}
     clone.tofu("apply", **{**wanted, "pods": 2})
@@ -80,7 +76,6 @@ def test_a_pod_stays_until_the_playbook_has_removed_it(clone):
     assert [pod["name"] for pod in clone.inventory["cloudvip_generated_pods"]] == ["pod1"]
 
 
-@in_turns
 def test_a_failed_apply_leaves_the_inventory_and_the_next_one_repairs_it(clone):
     clone.tofu("apply")
     before = clone.hosts.read_text()
@@ -97,7 +92,6 @@ def test_a_failed_apply_leaves_the_inventory_and_the_next_one_repairs_it(clone):
     assert len(clone.inventory["cloudvip_pods"]) == 1
 
 
-@in_turns
 def test_a_route_of_a_vip_stays_in_the_table_of_the_nodes(clone):
     clone.tofu("apply")
     table = clone.cloud.route_tables[ocid("routetable", "first-nodes")]
@@ -108,7 +102,6 @@ def test_a_route_of_a_vip_stays_in_the_table_of_the_nodes(clone):
     assert "No changes." in clone.tofu("plan")
 
 
-@in_turns
 def test_the_nodes_change_one_at_a_time(clone):
     clone.tofu("apply")
 
@@ -127,7 +120,6 @@ def test_the_nodes_change_one_at_a_time(clone):
     assert of_nodes(clone, "fault_domain") == ["FAULT-DOMAIN-1", "FAULT-DOMAIN-2"]
 
 
-@in_turns
 def test_another_architecture_needs_a_destroy_also_after_a_shortage_of_capacity(clone):
     clone.lab.fault(
         effect="status", status=400, message="Out of host capacity.", method="POST", path="instances", count=1
@@ -143,7 +135,6 @@ def test_another_architecture_needs_a_destroy_also_after_a_shortage_of_capacity(
     assert of_nodes(clone, "lifecycle_state") == ["RUNNING", "RUNNING"]
 
 
-@in_turns
 def test_one_variable_puts_the_nodes_into_two_availability_domains(clone):
     clone.tofu("apply", availability_domain=[1, 2])
 
