@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from bench.stats import Measure, Series, calls, first_put, per_minute
+from bench.stats import Measure, Series, calls, first_put, parse_depends, per_minute, required
 
 MS = 1_000_000
 VIP = "/20160918/privateIps/ocid1.privateip.x"
@@ -71,3 +71,10 @@ def test_a_window_without_a_renewal_of_the_token_gets_its_share_of_one() -> None
     assert per_minute(audits, 180, renewal=6, renewal_every=600) == pytest.approx(3.6)
     renewal = [request(10, service="imds"), request(11, service="federation"), request(12)]
     assert per_minute([*audits, *renewal], 180, renewal=6, renewal_every=600) == pytest.approx(4)
+
+
+def test_a_package_brings_its_installed_dependencies_and_theirs():
+    depends = parse_depends("python3.11:any (>= 3.5~), debconf | debconf-2.0, ")
+    assert depends == ["python3.11", "debconf", "debconf-2.0"]
+    packages = {"python3": depends, "python3.11": ["libc6"], "libc6": [], "jq": []}
+    assert required(packages, ["python3"]) == {"python3", "python3.11", "libc6"}

@@ -7,16 +7,18 @@ import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Any
+from typing import Any, get_args
 
 import pytest
 
 from lab import campaign
 from lab.campaign import Outcome, Sight, Strike, draw, problems
+from lab.cloud.faults import Effect, Fault, Service
 from lab.control import Act, Direction, FloatingIp, LabError, Machine, Status, Vnic
 from lab.engines import View
 from lab.probe import NS_PER_S, Sample, Target, steady
 from lab.report import Kind
+from tests.unit.lab.test_engines import crm_mon
 
 NODES = tuple(
     Machine(name, f"id-{name}", "RUNNING", (Vnic("ens3", f"{name}-ens3", "10.0.1.2", "10.0.1.0/24"),
@@ -45,10 +47,6 @@ WELL = Sight(
     addresses={"vr1": frozenset({"10.0.2.2", VIP}), "vr2": frozenset({"10.0.2.3"}), "vr3": frozenset()},
     samples={TARGET: packets()},
 )
-
-
-def test_nothing_is_wrong_when_all_is_well() -> None:
-    assert problems(WELL, IDS) == []
 
 
 @pytest.mark.parametrize(
@@ -88,18 +86,32 @@ def test_a_seed_says_what_happens_whichever_strike_is_the_first() -> None:
     assert [draw(7, n) for n in range(1, 30)] != [draw(8, n) for n in range(1, 30)]
 
 
+def test_two_hundred_strikes_have_every_fault():
+    strikes = [draw(1, n) for n in range(1, 201)]
+    assert {s.kind for s in strikes} == {None, *get_args(Kind)}
+    assert {s.direction for s in strikes if s.kind == "partition"} == set(get_args(Direction))
+    assert {s.victim for s in strikes if s.kind} == {"holder", "other"}
+    faults = [Fault.from_json(fault) for s in strikes for fault in s.faults]
+    # These effects only concern policies, power actions, AWS or older releases.
+    unused = {"iam_lag", "slow_power", "slow_turn", "stale_reads", "listed_rules"}
+    assert {f.effect for f in faults} == {*get_args(Effect)} - unused
+    assert {f.service for f in faults} == {None, *get_args(Service)}
+    assert {f.status for f in faults} >= {400, 401, 404, 429, 500, 503}
+    assert {(bool(s.kind), bool(s.faults)) for s in strikes} == {(True, True), (True, False), (False, True)}
+    assert min(s.seconds for s in strikes) < 2 < 15 < max(s.seconds for s in strikes)
+
+
+def test_without_a_cloud_only_nodes_are_struck():
+    assert all(s.kind and not s.faults for s in (draw(7, n, cloud=False) for n in range(1, 30)))
+
+
+def test_with_playbooks_every_fiftieth_strike_is_a_run_and_the_others_stay_the_same():
+    changed = [s for n in range(1, 101) if (s := draw(7, n, work=True)) != draw(7, n)]
+    assert [(s.number, s.work) for s in changed] == [(50, "leave"), (100, "rerun")]
+    assert not any(s.kind or s.faults for s in changed)
+
+
 # -- a whole campaign --------------------------------------------------------------------------------------------------
-
-
-def crm_mon(offline: str = "") -> str:
-    nodes = "".join(
-        f'<node name="{n.name}" online="{str(n.name != offline).lower()}" pending="false" unclean="false"/>'
-        for n in NODES
-    )
-    return (
-        f'<pacemaker-result><summary><current_dc with_quorum="true"/></summary><nodes>{nodes}</nodes><resources>'
-        '<resource id="main" role="Started"><node name="vr1"/></resource></resources></pacemaker-result>'
-    )
 
 
 @dataclass
@@ -107,6 +119,8 @@ class World:
     """A lab, its nodes, its probe and its clock. `recovers` seconds after the healing all is well again, or never."""
 
     recovers: float | None = 3.0
+    engine: str = "pacemaker"
+    refused: str = ""
     now_ns: int = 100 * NS_PER_S
     broken: bool = False
     fault: int | None = None
@@ -139,6 +153,8 @@ class World:
 
     def nemesis(self, act: Act, node: str, *, interface: str | None = None, direction: Direction = "both") -> None:
         self.done.append((act, node, interface, direction))
+        if act == self.refused:
+            raise LabError("the fabric said no")
         self.broken = act not in ("start", "thaw", "unhang", "heal", "linkup")
         if self.broken:
             self.fault = self.now_ns
@@ -156,7 +172,16 @@ class World:
     def exec_on(self, node: str, argv: Sequence[str]) -> str:
         match list(argv):
             case ["systemctl", "is-active", *names]:
-                return "".join("active\n" if name == "pacemaker" else "inactive\n" for name in names)
+                return "".join("active\n" if name == self.engine else "inactive\n" for name in names)
+            case ["systemctl", action, _] | ["crm_resource", "--resource", _, action]:
+                self.done.append((action, node))
+            case ["journalctl", *_, "--identifier=Keepalived_vrrp"]:
+                state = "MASTER" if node == "vr1" else "BACKUP"
+                return f"(main) Entering {state if self.well(self.now_ns) else 'FAULT'} STATE\n"
+            case ["cat", "/etc/keepalived/keepalived.conf"]:
+                return "vrrp_instance main {\n"
+            case ["journalctl", _, "--output=json", _]:
+                return ""
             case ["crm_mon", *_]:
                 return crm_mon() if self.well(self.now_ns) else crm_mon(offline="vr1")
             case ["cibadmin", "--query", "--scope", _]:
@@ -185,31 +210,41 @@ class World:
     def samples(self, target: Target, since: int = 0) -> list[Sample]:
         assert target in self.targets
         times = range(max(since, 100 * NS_PER_S), self.now_ns, NS_PER_S // 100)
-        return [Sample(n, t, t + 1, "vr1") if self.well(t) else Sample(n, t) for n, t in enumerate(times)]
+        # While the probe runs, the answer to its last packet is still on its way. That is no outage.
+        lost = {t for t in times if not self.well(t) or (self.probing and t == times[-1])}
+        return [Sample(n, t) if t in lost else Sample(n, t, t + 1, "vr1") for n, t in enumerate(times)]
 
     def steady(self, target: Target, now: int, window: int, since: int = 0) -> bool:
         return steady(self.samples(target), now, window, since)
 
-    def run(self, numbers: Sequence[int], evidence: Path, within: float = 20.0) -> list[Outcome]:
+    def remove(self, node):
+        self.done.append(("remove", node))
+
+    def build(self):
+        self.done.append(("build",))
+
+    def run(self, numbers: Sequence[int], evidence: Path, within: float = 20.0, **options: Any) -> list[Outcome]:
         return list(
             campaign.run(
                 7, numbers, control=self, evidence=evidence, within=within,
-                exec_on=self.exec_on, probe_of=self.probe, clock=self,
+                exec_on=self.exec_on, probe_of=self.probe, clock=self, **options,
             )
         )  # fmt: skip
 
 
-def strikes(monkeypatch: pytest.MonkeyPatch, *kinds: Kind | None) -> None:
+def strikes(monkeypatch: pytest.MonkeyPatch, *kinds: Kind | None, **changes: Any) -> None:
     """Have the strikes 1, 2, … be of these kinds."""
-    fault = {"effect": "drop"}
-    drawn = [Strike(n, kind, "holder", 0, "out", 4.0, True, (fault,)) for n, kind in enumerate(kinds, 1)]
+    strike = Strike(0, None, "holder", 0, "out", 4.0, True, ({"effect": "drop"},))
+    drawn = [replace(strike, number=n, kind=kind, **changes) for n, kind in enumerate(kinds, 1)]
     monkeypatch.setattr(campaign, "draw", lambda seed, number, **_: drawn[number - 1] if seed == 7 else None)
 
 
 def test_faults_come_and_go_and_each_ends_well(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     strikes(monkeypatch, "kill", "partition", "linkdown", None)
-    world = World()
-    outcomes = world.run([1, 2, 3, 4], tmp_path / "evidence")
+    world, drawn = World(), []
+    outcomes = world.run([1, 2, 3, 4], tmp_path / "evidence", draw_in=drawn)
+    assert [[lane.name for lane in picture.lanes] for picture in drawn] == [["pod1"]] * 4
+    assert json.loads(json.dumps(outcomes[0].to_json()))["ok"] is True
     assert [(o.strike.number, o.node, o.problems) for o in outcomes] == [
         (1, "vr1", ()), (2, "vr1", ()), (3, "vr1", ()), (4, "", ()),
     ]  # fmt: skip
@@ -230,6 +265,25 @@ def test_faults_come_and_go_and_each_ends_well(monkeypatch: pytest.MonkeyPatch, 
     assert not (tmp_path / "evidence").exists()
 
 
+@pytest.mark.parametrize(
+    ("engine", "kind", "changes", "steps"),
+    [
+        ("pacemaker", "move", {}, "--move vr1, clear, --clear vr1, clear"),
+        ("keepalived", "move", {}, "restart vr1, clear, clear"),
+        ("keepalived", "freeze", {"victim": "other", "which": 3}, "freeze vr3, clear, thaw vr3, clear"),
+        ("pacemaker", "freeze", {"cloud_heals_first": False}, "freeze vr1, thaw vr1, clear"),
+        ("pacemaker", None, {"work": "leave", "victim": "other"}, "remove vr2, clear, build, clear"),
+        ("pacemaker", None, {"work": "rerun"}, "clear, build, clear"),
+    ],
+)
+def test_the_steps_of_a_strike(monkeypatch, tmp_path, engine, kind, changes, steps):
+    strikes(monkeypatch, kind, **changes)
+    world = World(engine=engine)
+    (outcome,) = world.run([1], tmp_path, upkeep=world)
+    assert outcome.problems == ()
+    assert ", ".join(" ".join(act[:2]) for act in world.done[1:]) == steps
+
+
 def test_what_does_not_end_well_ends_the_campaign_and_is_kept(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     strikes(monkeypatch, "hang", "kill")
     world = World(recovers=None)
@@ -248,9 +302,26 @@ def test_what_does_not_end_well_ends_the_campaign_and_is_kept(monkeypatch: pytes
     assert kept["problems"] == list(outcome.problems)
 
 
-def test_no_campaign_against_what_is_not_well_to_begin_with(tmp_path: Path) -> None:
-    world = World(broken=True)
-    with pytest.raises(LabError, match="before any fault, vr1 does not see all nodes online"):
+def test_with_keepalived_its_own_state_and_configuration_are_kept(monkeypatch, tmp_path):
+    strikes(monkeypatch, "kill")
+    (outcome,) = World(engine="keepalived", recovers=None).run([1], tmp_path)
+    assert "vr2: main is in state FAULT" in outcome.problems
+    assert (tmp_path / "vr3.keepalived.conf").read_text() == "vrrp_instance main {\n"
+
+
+@pytest.mark.parametrize(
+    ("changes", "reason", "acts"),
+    [
+        ({"broken": True}, "before any fault, vr1 does not see all nodes online", []),
+        ({"status": lambda: replace(status(), floating=())}, "set up a cluster", []),
+        ({"refused": "kill"}, "the fabric said no", ["kill", "start"]),
+    ],
+)
+def test_a_campaign_that_cannot_go_on_leaves_no_fault_and_no_probe(monkeypatch, tmp_path, changes, reason, acts):
+    strikes(monkeypatch, "kill")
+    world = World()
+    vars(world).update(changes)
+    with pytest.raises(LabError, match=reason):
         world.run([1], tmp_path, within=5.0)
-    assert [act for act in world.done if act != ("clear",)] == []
-    assert world.probing == 0
+    assert [act[0] for act in world.done if act != ("clear",)] == acts
+    assert (world.faults, world.probing) == ([], 0)

@@ -1,15 +1,158 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lab's commands never run a program outside of the lab that was named."""
+"""The lab's commands, with a fake host and a fake daemon."""
 
 from __future__ import annotations
 
+import contextlib
+import json
 import os
 from pathlib import Path
+from types import SimpleNamespace
 
+import httpx
 import pytest
 from typer.testing import CliRunner
 
-from lab import cli, control
+from lab import cli, cli_drill, control, drill, host, paths, topology
+from lab.cloud import pki
+from lab.cloud.faults import Fault
+from lab.nodes import image
+from lab.probe import Target, analyse
+from tests.unit.interpreter import ROOT
+from tests.unit.lab.test_drill import World
+from tests.unit.lab.test_probe import samples
+
+
+def lab(command, status=0):
+    """Run a command, and return its output as one line."""
+    result = CliRunner().invoke(cli.app, command.split())
+    assert result.exit_code == status, result.output
+    return " ".join(result.output.replace("│", " ").split())
+
+
+@pytest.fixture
+def labs(monkeypatch, tmp_path):
+    """The status of each lab that `lab up` has started. None stands for a teardown."""
+    labs = []
+
+    def start(shape, nodes, node_image, cloud):
+        with contextlib.chdir("/"):
+            digest = topology.load(shape).with_nodes(nodes).digest
+        labs.append({"digest": digest, "image": node_image, "cloud": cloud, "ready": True, "nodes": []})
+
+    def pull(reference):
+        if reference != "mine:1":
+            raise host.HostError(f"no image {reference}")
+        return reference
+
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(paths, "STATE", tmp_path)
+    monkeypatch.setattr(host, "missing", lambda: None)
+    monkeypatch.setattr(host, "tear_down", lambda: labs.append(None))
+    monkeypatch.setattr(host, "set_up", lambda *_: None)
+    monkeypatch.setattr(host, "daemon_pid", lambda: len(labs) or None)
+    monkeypatch.setattr(pki, "ensure", lambda *_: SimpleNamespace(ca_file=None))
+    monkeypatch.setattr(image, "ensure_ssh_keys", lambda: None)
+    monkeypatch.setattr(image, "pull", pull)
+    monkeypatch.setattr(image, "tag", lambda source, _: source)
+    monkeypatch.setattr(image, "exists", lambda _: True)
+    monkeypatch.setattr(cli, "_start_daemon", start)
+    monkeypatch.setattr(cli, "_wait_for_ssh", lambda *_: None)
+    monkeypatch.setattr(cli, "Control", lambda: SimpleNamespace(raw_status=lambda: labs[-1], status=lambda: None))
+    return labs
+
+
+def test_up_replaces_the_lab_only_for_another_image_cloud_or_topology(labs):
+    def starts(options):
+        before = len(labs)
+        lab(f"up {options}")
+        return labs[-1]["image"] if len(labs) > before else None
+
+    assert [starts(o) for o in ("", "--image mine:1", "--image mine:1", "")] == ["bookworm", "mine:1", None, "bookworm"]
+    assert starts("--release trixie") == "trixie"
+    assert [bool(starts(f"--cloud none {more}")) for more in ("", "", "--nodes 3")] == [True, False, True]
+    text = (ROOT / "lab/topologies/pair.yml").read_text()
+    for edited, is_new in ((text, True), (f"# The same.\n{text}", False), (text.replace("AD-2", "AD-3"), True)):
+        Path("mine.yml").write_text(edited)
+        assert bool(starts("--topology mine.yml")) is is_new
+
+
+@pytest.mark.parametrize(
+    ("options", "reason"),
+    [
+        ("--release bookworm --image mine:1", "--release bookworm and --image mine:1"),
+        ("--image none:1", "no image none:1"),
+        ("--topology none.yml", "No such file or directory"),
+    ],
+)
+def test_an_up_that_is_refused_tears_nothing_down(labs, options, reason):
+    assert reason in lab(f"up {options}", status=1)
+    assert labs == []
+
+
+@pytest.fixture
+def faults(monkeypatch):
+    """The faults of a fake daemon."""
+    faults = []
+
+    def answer(request):
+        if request.method == "POST":
+            faults.append(Fault.from_json(json.loads(request.content)).to_json())
+        elif request.method == "DELETE":
+            faults.clear()
+        return httpx.Response(200, json=faults)
+
+    monkeypatch.setattr(cli_drill, "Control", lambda: control.Control(transport=httpx.MockTransport(answer)))
+    return faults
+
+
+@pytest.mark.parametrize(
+    ("options", "fault"),
+    [
+        ("--status 429 --count 3 --node vr1", {"effect": "status", "status": 429, "count": 3, "node": "vr1"}),
+        ("--latency 2s --jitter 500ms", {"effect": "latency", "latency_ms": 2000, "jitter_ms": 500}),
+        ("--latency 2m --jitter 1.5", {"effect": "latency", "latency_ms": 120_000, "jitter_ms": 1500}),
+        ("--effect hang --method PUT --path /vnics", {"effect": "hang", "method": "PUT", "path": "/vnics"}),
+        ("--effect drop --service imds --probability 0.5", {"effect": "drop", "service": "imds", "probability": 0.5}),
+    ],
+)
+def test_a_fault_is_added_listed_and_cleared(faults, options, fault):
+    lab(f"api add {options}")
+    assert json.loads(lab("api list --json")) == [Fault.from_json(fault).to_json()]
+    lab("api clear")
+    assert faults == []
+
+
+@pytest.mark.parametrize(
+    ("command", "status", "reason"),
+    [
+        *((f"probe --for={text}", 2, "expected a duration") for text in ("", "s", "3h", "-1s", "3slater")),
+        *((f"{name} --report missing/x.html", 2, "a directory that exists") for name in ("drill kill", "campaign")),
+        *((name, 1, "the lab is not up") for name in ("drill kill", "probe", "api list", "api add --status 500")),
+    ],
+)
+def test_a_command_with_bad_input_or_without_a_lab_says_why(monkeypatch, tmp_path, command, status, reason):
+    monkeypatch.chdir(tmp_path)
+    # `lab probe` would leave its handlers of SIGINT and SIGTERM in pytest.
+    monkeypatch.setattr("signal.signal", lambda *_: None)
+    for module in (cli_drill, cli.cli_campaign):
+        monkeypatch.setattr(module, "Control", lambda: control.Control(tmp_path / "nobody.sock"))
+    assert reason in lab(command, status)
+
+
+@pytest.mark.usefixtures("faults")
+def test_a_drill_is_drawn(monkeypatch, tmp_path):
+    world, run = World(), drill.run
+    fakes = {"control": world, "exec_on": world.exec_on, "probe_of": world.probe, "clock": world}
+    monkeypatch.setattr(drill, "run", lambda *arguments, **options: run(*arguments, **options | fakes))
+    lab(f"drill kill --report {tmp_path}/drill.html")
+    assert "The VIPs moved from vr1 to vr2" in (tmp_path / "drill.html").read_text()
+
+
+def test_a_measurement_as_json():
+    data = cli_drill.measurement_to_json(Target("vip", "pod1", "c", "10.0.0.4"), analyse(samples("aa..a")))
+    assert (data["name"], data["sent"], data["lost"], data["longest_outage_ms"]) == ("pod1", 5, 2, 20)
+    assert [(o["lost"], o["ms"]) for o in json.loads(json.dumps(data))["outages"]] == [(2, 20)]
 
 
 def test_nothing_runs_beside_a_lab_that_is_down(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:

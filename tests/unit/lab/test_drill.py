@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When a drill passes and when it fails, against a fake lab with a fake clock."""
+"""The course, the verdict and the timeline of a drill, against a fake lab with a fake clock."""
 
 from __future__ import annotations
 
@@ -12,25 +12,17 @@ from typing import Any
 import pytest
 from rich.console import Console
 
-from lab import drill, probe
+from lab import drill, probe, timeline, timing
 from lab.cli_drill import print_report
 from lab.control import Act, Direction, FloatingIp, Flow, LabError, Machine, Status, Vnic
+from lab.page import Outage
 from lab.probe import NS_PER_MS, NS_PER_S, Sample, Target
 from lab.report import DrillReport, Kind
-from lab.timing import Breakdown
+from lab.timing import Breakdown, Line
+from tests.unit.lab.test_engines import crm_mon
 
 FAULT = 100 * NS_PER_S
 MEMBERSHIP = "[TOTEM ] A new membership (2.3) was formed. Members left: 1"
-
-
-def crm_mon(vr1: str) -> str:
-    return f"""<pacemaker-result>
-      <nodes>
-        <node name="vr1" {vr1}/>
-        <node name="vr2" online="true" pending="false" unclean="false"/>
-      </nodes>
-      <resources><resource id="main"><node name="vr1"/></resource></resources>
-    </pacemaker-result>"""
 
 
 _SUBNETS = {"ens3": "10.0.1", "ens5": "10.0.2", "ens6": "10.0.3"}
@@ -63,6 +55,7 @@ class World:
     answers: bool = True
     rebooted_ids: bool = False
     moves: bool = True
+    refuses: bool = False
     rejoin_after: float = 4.0
     blip_after_heal: float | None = None
     stale_address: bool = False
@@ -125,6 +118,8 @@ class World:
             self.healed = self.now_ns
         else:
             self.fault = self.now_ns
+            if self.refuses:
+                raise LabError("the fabric said no")
         self.acts.append((act, node, interface, direction, self._since_fault()))
 
     # the nodes
@@ -143,14 +138,19 @@ class World:
             case ["crm_mon", *_]:
                 back = self.healed is None or self._since_heal() >= self.rejoin_after
                 # The node that failed does not know that it was away.
-                return crm_mon(vr1=f'online="{str(back or node == "vr1").lower()}" pending="false" unclean="false"')
+                return crm_mon(offline="" if back or node == "vr1" else "vr1")
+            case ["crm_resource", *_, "--move"]:
+                self.fault = self.now_ns
+            case ["crm_resource", *_, "--clear"]:
+                self.healed = self.now_ns
             case ["journalctl", *_]:
                 assert self.fault is not None
                 if node == "vr1":
                     raise LabError("off")
                 record = {"MESSAGE": MEMBERSHIP, "SYSLOG_IDENTIFIER": "corosync",
                           "__MONOTONIC_TIMESTAMP": str((self.fault + NS_PER_S) // 1000)}  # fmt: skip
-                return json.dumps(record)
+                # journalctl prints a message that is not UTF-8 as a list of numbers.
+                return "\n".join(map(json.dumps, [record, {**record, "MESSAGE": [255, 254]}]))
             case ["ip", *_]:
                 holds = node == "vr2" if self.moves else node == "vr1"
                 mine = [*VIPS.values()] if holds or (self.stale_address and node == "vr1") else []
@@ -188,8 +188,8 @@ class World:
     def steady(self, target: Target, now: int, window: int, since: int = 0) -> bool:
         return probe.steady(self.samples(target, now - window - probe.IN_FLIGHT_NS), now, window, since)
 
-    def drill(self, kind: Kind, **options: Any) -> DrillReport:
-        return drill.run(kind, None, control=self, exec_on=self.exec_on, probe_of=self.probe, clock=self, **options)
+    def drill(self, kind: Kind, node: str | None = None, **options: Any) -> DrillReport:
+        return drill.run(kind, node, control=self, exec_on=self.exec_on, probe_of=self.probe, clock=self, **options)
 
 
 def test_a_kill() -> None:
@@ -210,12 +210,42 @@ def test_a_kill() -> None:
     assert not world.probing
 
 
-def test_a_node_that_goes_down_in_order_serves_for_a_while() -> None:
-    world = World(fails_after=6.0, move_after=6.2, back_after=6.3)
-    result = world.drill("stop")
+@pytest.mark.parametrize(
+    ("world", "node", "outage", "earliest_healing"),
+    [
+        (World(fails_after=6.0, move_after=6.2, back_after=6.3), None, 300.0, 7.3),
+        (World(fails_after=2.5, move_after=2.0, back_after=3.5), None, 1000.0, 4.5),
+        (World(moves=False, back_after=0.0), "vr3", 0.0, 5.0),
+        (World(engine="none"), None, 2100.0, 3.1),
+    ],
+    ids=["the holder serves for a while", "the outage begins after the move", "a standby", "no engine"],
+)
+def test_a_node_is_healed_only_when_the_whole_outage_was_seen(world, node, outage, earliest_healing):
+    result = world.drill("stop", node)
     assert result.ok, result.problems
-    assert result.vips[0].outage_ms == 300.0
-    assert world.acts[1][4] >= 7.3, "healed before the addresses had moved and answered for a second"
+    assert (result.node, result.vips[0].outage_ms) == (node or "vr1", outage)
+    assert world.acts[1][4] >= earliest_healing
+
+
+@pytest.mark.parametrize(
+    ("kind", "options", "interface", "direction"),
+    [
+        ("partition", {"direction": "in"}, None, "in"),
+        ("linkdown", {}, "ens6", None),
+        ("linkdown", {"interface": "ens3"}, "ens3", None),
+    ],
+)
+def test_the_fault_has_the_chosen_interface_and_direction(kind, options, interface, direction):
+    world = World()
+    result = world.drill(kind, **options)
+    assert [act[1:4] for act in world.acts] == [("vr1", interface, direction or "both"), ("vr1", interface, "both")]
+    assert (result.interface, result.direction) == (interface, direction)
+
+
+def test_the_constraint_of_a_move_is_cleared():
+    world = World()
+    assert world.drill("move").ok
+    assert world.healed > world.fault
 
 
 def test_what_never_answers_again_is_healed_and_reported() -> None:
@@ -234,18 +264,43 @@ def test_the_node_is_back_only_when_all_others_see_it() -> None:
     assert world.now_ns - world.healed >= 13 * NS_PER_S, "did not wait for vr2 to see vr1, and 5 s more"
 
 
+def drawn(world):
+    """The report of a power cut, and its timeline."""
+    records = []
+    result = world.drill("kill", keep=records.append, within=20)
+    return result, timeline.of_drill(records[0], result)
+
+
 def test_an_outage_that_healing_causes() -> None:
-    result = World(blip_after_heal=5.0).drill("kill")
+    result, picture = drawn(World(blip_after_heal=5.0))
     assert result.rejoined
     assert [v.healing_ms for v in result.vips] == [pytest.approx(300, abs=10)] * 2
     assert result.vips[0].outage_ms == 2100.0
+    pod1, _, flow = picture.lanes
+    assert pod1.outages[0] == flow.outages[0] == Outage(0, 2100)
+    assert ([held.node for held in pod1.held], flow.held) == (["vr1", "vr2", "vr2"], ())
+    assert (pod1.held[0].end, pod1.held[1].start) == (-10, 2100)
+    assert {(line.node, line.at) for line in picture.journal} == {("vr2", 1000), ("vr3", 1000)}
 
 
-def test_no_drill_when_something_is_silent_to_begin_with() -> None:
-    world = World(answers=False)
-    with pytest.raises(LabError, match=r"before any fault.* pod1, pod2, c1 → c2"):
-        world.drill("kill", within=5.0)
-    assert world.acts == []
+def test_an_outage_that_does_not_end_is_drawn_as_a_problem():
+    _, picture = drawn(World(back_after=None))
+    assert picture.lanes[0].outages == (Outage(0, None),)
+    assert picture.problems
+
+
+@pytest.mark.parametrize(
+    ("world", "node", "reason", "acts"),
+    [
+        (World(answers=False), None, r"before any fault.* pod1, pod2, c1 → c2", []),
+        (World(), "vr9", "node 'vr9': expected one of vr1, vr2, vr3", []),
+        (World(refuses=True), None, "the fabric said no", ["start"]),
+    ],
+)
+def test_a_drill_that_cannot_be_done_leaves_no_fault_and_no_probe(world, node, reason, acts):
+    with pytest.raises(LabError, match=reason):
+        world.drill("kill", node, within=5.0)
+    assert [act[0] for act in world.acts] == acts
     assert not world.probing
 
 
@@ -300,3 +355,58 @@ def test_a_fencing_does_not_excuse_vips_that_stay_silent() -> None:
 @pytest.mark.parametrize(("kind", "fenced"), [("kill", ()), ("stop", ()), ("freeze", ("vr1",))])
 def test_a_node_that_the_drill_switches_off_was_not_fenced(kind: Kind, fenced: tuple[str, ...]) -> None:
     assert World(off=("vr1",)).drill(kind).fenced == fenced
+
+
+def api(ms, instance="vr2"):
+    return {"t": (ms + 20) * NS_PER_MS, "kind": "api", "instance": instance, "started": ms * NS_PER_MS}
+
+
+def moved(ms, port="cv-vr2-ens5", ip="ip1"):
+    return {"t": ms * NS_PER_MS, "kind": "moved", "private_ip_id": ip, "port": port}
+
+
+def breakdown(events, journal, answered):
+    """The breakdown of vr2's takeover. Times are ms after the fault, and a line is (time, node, message)."""
+    lines = [Line(node, ms * NS_PER_MS, "x", message) for ms, node, message in journal]
+    return timing.breakdown(
+        fault_at=0, holder="vr2", private_ip_id="ip1", ports=frozenset({"cv-vr2-ens5"}),
+        events=events, journal=lines, answered_at=answered and answered * NS_PER_MS,
+    )  # fmt: skip
+
+
+UNRELATED = [api(5), api(22, "vr3"), moved(24, ip="ip2"), moved(26, "cv-vr3-ens5")]
+
+
+@pytest.mark.parametrize(
+    ("events", "noticed", "answered", "expected"),
+    [
+        pytest.param([*UNRELATED, api(30), moved(45)], [20], 50, (20, 10, 15, 5), id="all four steps"),
+        pytest.param([api(30), moved(45)], [-5, 60], 50, (None, 30, 15, 5), id="noticed too early and too late"),
+        pytest.param([moved(45)], [20], 50, (20, None, 25, 5), id="no request"),
+        pytest.param([], [20], 50, (20, None, None, 30), id="no move"),
+        pytest.param([api(30), moved(45)], [20], None, (20, 10, 15, None), id="no packet lost"),
+        pytest.param([{**moved(45), "announced": True}], [20], 50, (20, 25, None, 5), id="no cloud"),
+        pytest.param([api(30), moved(45)], [20], 40, (20, 10, 15, 0), id="answered before the move"),
+    ],
+)
+def test_the_breakdown_of_a_takeover(events, noticed, answered, expected):
+    result = breakdown(events, [(ms, "vr2", MEMBERSHIP) for ms in noticed], answered)
+    assert (result.detection_ms, result.decision_ms, result.api_ms, result.data_plane_ms) == expected
+
+
+@pytest.mark.parametrize(
+    ("node", "message", "counts"),
+    [
+        ("vr1", MEMBERSHIP, False),
+        ("vr2", "(VI_1) Entering MASTER STATE", True),
+        ("vr1", "(VI_1) Entering MASTER STATE", False),
+        ("vr1", "(VI_1) Entering FAULT STATE", True),
+        ("vr2", "(VI_1) Entering BACKUP STATE (init)", False),
+        ("vr1", "Result of monitor operation for cloudvip-main on vr1: not running", True),
+        ("vr1", "Result of monitor operation for cloudvip-main on vr1: ok", False),
+        ("vr3", "State transition S_IDLE -> S_POLICY_ENGINE", True),
+        ("vr3", "State transition S_POLICY_ENGINE -> S_TRANSITION_ENGINE", False),
+    ],
+)
+def test_which_journal_lines_count_as_detection(node, message, counts):
+    assert breakdown([], [(20, node, message)], 50).detected_by == (f"{node} x: {message}" if counts else None)

@@ -118,6 +118,15 @@ def test_whether_all_are_members(vr1: str, expected: bool) -> None:
     assert engines.all_online(LISTED.replace(f'{ONLINE} type="member"', vr1)) is expected
 
 
+def test_a_move_spares_clones_and_fence_devices_and_is_cleared_once():
+    commands = []
+    engine = Pacemaker(lambda node, argv: commands.append((node, *argv[2:])) or LISTED)
+    engine.move("vr1")
+    engine.settle("vr2")
+    engine.settle("vr2")
+    assert commands[1:] == [("vr1", "web", "--move"), ("vr2", "web", "--clear")]
+
+
 # -- keepalived --------------------------------------------------------------------------------------------------------
 
 # The words of 2.1.5, 2.2.7 and 2.3.3.
@@ -194,6 +203,19 @@ def test_an_instance_that_is_not_configured_any_more_has_no_state() -> None:
 
 
 # -- which one ---------------------------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("states", "name"),
+    [("failed\nactive\n", "keepalived"), ("active\nactive\n", "pacemaker"), ("inactive\nreloading\n", None)],
+)
+def test_the_engine_is_the_active_service_of_a_node_that_answers(states, name):
+    def exec_on(node, _argv):
+        if node == "vr1":
+            raise LabError("off")
+        return states
+
+    assert engines.find(NODES, exec_on).name == name
 
 
 def test_where_no_engine_runs_nothing_is_well_and_nothing_is_missing() -> None:

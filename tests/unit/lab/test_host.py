@@ -68,3 +68,13 @@ def test_the_cgroups_of_the_nodes_go_whichever_version_it_is(tmp_path: Path, pla
     host.remove_cgroups(tmp_path)
 
     assert [path.name for path in (tmp_path / place).iterdir()] == ["system.slice"]
+
+
+def test_the_complaints_of_the_daemon_are_its_errors_or_the_end_of_its_crash(tmp_path):
+    log, at = tmp_path / "server.log", "2026-01-02 03:04:05,678"
+    crash = 'Traceback (most recent call last):\n  File "x.py", line 1\nOSError: address in use\n'
+    log.write_text(f"{at} INFO lab: built\n{at} ERROR lab: boot failed\n{crash}{at} INFO lab: shutting down\n")
+    assert host.complaints(log).splitlines() == ["lab: boot failed", "  OSError: address in use"]
+
+    log.write_text(crash)
+    assert host.complaints(log).endswith("OSError: address in use")

@@ -52,6 +52,8 @@ def test_labs_come_and_go_in_any_order_and_leave_the_machine_as_it_was() -> None
         reached = subprocess.run(["ip", "netns", "exec", first, "ip", "route", "get", "192.0.2.1"], check=False)
         assert reached.returncode == 0
         assert links() == [f"{first}-up", f"{second}-up"]
+        routes = subprocess.check_output(["ip", "route"], text=True).splitlines()
+        assert len({route.split()[0] for route in routes}) == 2, "the uplinks overlap"
 
         network.remove(names[0])
         assert (links(), FORWARD.read_text()) == ([f"{second}-up"], "1\n")

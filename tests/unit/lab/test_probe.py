@@ -121,6 +121,13 @@ def test_who_asks(subnet: str, clients: tuple[Machine, ...], source: str) -> Non
     assert probe.plan_targets(status) == [Target("vip", "vip", source, "10.0.7.7")]
 
 
+def test_a_probe_without_its_client_is_refused():
+    with pytest.raises(LabError, match=r"no client .* 10\.0\.7\.7"):
+        probe.plan_targets(Status("t", (NODE,), (), (FloatingIp("ip", "10.0.7.7", "n1-0", "pod", "vip"),), ()))
+    with pytest.raises(LabError, match=r"no-such-client .* is the lab up"):
+        probe.client_socket("no-such-client")
+
+
 def test_without_a_cloud_every_client_that_knows_the_way_asks() -> None:
     vip = FloatingIp("ip", "10.0.7.7", None, "pod", "", {"neighbour": "n1", "outside": None})
     status = Status("t", (NODE,), (NEIGHBOUR, OUTSIDE), (vip,), (), "none")
@@ -138,9 +145,9 @@ def udp(_: str = "", family: int = socket.AF_INET) -> socket.socket:
 
 
 @contextlib.contextmanager
-def echo_server(address: str, name: str, port: int = 0) -> Iterator[int]:
+def echo_server(address: str, name: str, port: int = 0, kind: type = socket.socket) -> Iterator[int]:
     stop = threading.Event()
-    with udp() as sock:
+    with kind(socket.AF_INET, socket.SOCK_DGRAM) as sock:
         echo.bind(sock, address, port)
         thread = threading.Thread(target=echo.serve, args=(sock, name, stop))
         thread.start()
@@ -157,6 +164,20 @@ def wait_until(condition: Callable[[], bool]) -> None:
     while not condition():
         assert time.monotonic() < deadline, "did not happen within 20 s"
         tick.wait(0.01)
+
+
+def test_the_echo_server_survives_a_refused_answer_and_answers_from_the_address_that_was_asked():
+    class Firewalled(socket.socket):
+        def sendmsg(self, buffers, *more):
+            if buffers[0].startswith(b"refused"):
+                raise PermissionError
+            return super().sendmsg(buffers, *more)
+
+    with echo_server("0.0.0.0", "vr9", kind=Firewalled) as port, udp() as client:
+        client.settimeout(5)
+        for payload in (b"refused", b"0 17"):
+            client.sendto(payload, ("127.0.0.9", port))
+        assert client.recvfrom(2048) == (b"0 17 vr9", ("127.0.0.9", port))
 
 
 def test_who_answers_before_and_after_an_outage() -> None:

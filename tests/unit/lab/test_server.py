@@ -4,123 +4,56 @@
 from __future__ import annotations
 
 import asyncio
+import re
 import threading
-from collections.abc import Coroutine
-from pathlib import Path
-from typing import Any, Literal
+from typing import Literal
 
 import pytest
 
-from lab import paths, region, server
-from lab.cloud import pki
+from lab import server
 from lab.cloud.state import Action
-from lab.fabric import kernel
-from lab.fabric.view import Port, View
-from lab.nodes import inside, podman
+from lab.nodes import podman
 from lab.topology import load
+from tests.unit.lab.nodes.test_machine import run, world
+
+__all__ = ["world"]
 
 
-class Fabric(kernel.Fabric):
-    """A fabric without a kernel. It refuses VNICs that are attached to a running node as long as `refuses` says so."""
-
-    def __init__(self, _: Any) -> None:
-        self.view = View((), (), (), ())
-        self.plugged: set[str] = set()
-        self.refuses = False
-
-    async def apply(self, view: View, _commands: str) -> None:
-        self.view = view
-
-    async def plug(self, port: Port, *_: Any, **__: Any) -> None:
-        self.plugged.add(port.vnic_id)
-
-    async def plug_bare(self, port: Port, *_: Any) -> None:
-        if self.refuses:
-            raise OSError("the kernel said no")
-        self.plugged.add(port.vnic_id)
-
-    async def unplug(self, port: Port) -> None:
-        self.plugged.discard(port.vnic_id)
-
-    async def silence(self, *_: Any, **__: Any) -> None:
-        pass
-
-
-class Site(region.Region):
-    fabric: Fabric
-
-
-class Lab(server.Lab):
+async def started() -> server.Lab:
     """The daemon of the topology `pair`, whose first node is up."""
-
-    site: Site
-
-    @classmethod
-    async def up(cls) -> Lab:
-        lab = cls(load("pair"), "image", "oci")
-        await lab.machines["n1"].power_on()
-        return lab
+    lab = server.Lab(load("pair"), "image", "oci")
+    await lab.machines["n1"].power_on()
+    return lab
 
 
-@pytest.fixture
-def nodes(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    """A podman whose nodes stay up and refuse to go down, and a daemon that has neither a kernel nor keys."""
-
-    async def init(*_: object) -> tuple[int, int]:
-        return 100, 101
-
-    async def done(_: str) -> None:
-        pass
-
-    async def gone(_: int) -> None:
-        await asyncio.Event().wait()
-
-    async def refuse(_: str) -> None:
-        raise podman.NodeError("the node is paused")
-
-    monkeypatch.setattr(paths, "RUN", tmp_path)
-    monkeypatch.setattr(inside, "_birth", lambda _: "0")
-    monkeypatch.setattr(region, "Fabric", Fabric)
-    monkeypatch.setattr(pki, "ensure", lambda *_: None)
-    for name, fake in {"init": init, "start": done, "gone": gone, "stop": refuse, "kill": refuse}.items():
-        monkeypatch.setattr(podman, name, fake)
-    monkeypatch.setattr(podman, "has_ended", lambda _: False)
-
-
-def run(test: Coroutine[Any, Any, None]) -> None:
-    """Run a test; one that would wait for ever fails."""
-    asyncio.run(asyncio.wait_for(test, 10))
-
-
-@pytest.mark.usefixtures("nodes")
-def test_a_vnic_that_a_node_cannot_get_is_in_the_fabric_no_more_than_in_the_cloud() -> None:
+def test_a_vnic_that_a_node_cannot_get_is_in_the_fabric_no_more_than_in_the_cloud(world) -> None:
     async def test() -> None:
-        lab = await Lab.up()
-        before, plugged = lab.site.cloud.view(), set(lab.site.fabric.plugged)
+        lab = await started()
+        before = lab.site.cloud.view()
         attach = (lab.topology.instance("n1").id, lab.topology.subnet("app").id)
-        lab.site.fabric.refuses = True
-        with pytest.raises(OSError, match="the kernel said no"):
+        world.refused = {"plug_bare"}
+        with pytest.raises(podman.NodeError, match="plug_bare refused"):
             await lab.site.cloud.attach_vnic(*attach)
-        assert (lab.site.cloud.view(), lab.site.fabric.view, lab.site.fabric.plugged) == (before, before, plugged)
-        lab.site.fabric.refuses = False
+        assert (lab.site.cloud.view(), world.view, set(world.plugged)) == (before, before, {"ens3"})
+        world.refused = set()
         await lab.site.cloud.attach_vnic(*attach)
-        assert lab.site.fabric.view == lab.site.cloud.view() != before
-        assert len(lab.site.fabric.plugged) == len(plugged) + 1
+        assert world.view == lab.site.cloud.view() != before
+        assert set(world.plugged) == {"ens3", "ens5"}
 
     run(test())
 
 
 @pytest.mark.parametrize("action", ["STOP", "SOFTSTOP", "RESET"])
-@pytest.mark.usefixtures("nodes")
 def test_a_power_action_that_a_node_refuses_is_logged_and_the_lab_goes_on(
-    action: Action, caplog: pytest.LogCaptureFixture
+    world, action: Action, caplog: pytest.LogCaptureFixture
 ) -> None:
     async def test() -> None:
         stop = asyncio.Event()
         server.stop_on_failure(stop)
-        lab = await Lab.up()
+        lab = await started()
+        world.refused = {"kill", "stop"}
         await lab.site.cloud.instance_action(lab.topology.instance("n1").id, action)
-        while f"{action} of n1: the node is paused" not in caplog.text:
+        while not re.search(rf"{action} of n1: \w+ refused", caplog.text):
             await asyncio.sleep(0)
         assert lab.site.cloud.instance_named("n1").lifecycle_state == "RUNNING"
         assert not stop.is_set()

@@ -82,6 +82,7 @@ def test_more_nodes_are_like_the_last_one() -> None:
     more = topology.load("vrouters").with_nodes(4)
     assert [n.name for n in more.nodes] == ["vr1", "vr2", "vr3", "vr4"]
     assert [str(v.address) for v in more.instance("vr4").vnics] == ["172.20.136.134", "10.0.0.8", "10.0.0.40"]
+    assert [n.availability_domain for n in more.nodes[:3]] == ["AD-1", "AD-2", "AD-3"]
     assert {v.instance for v in more.instance("vr4").vnics} == {"vr4"}
     assert more.with_nodes(3) == topology.load("vrouters")
 

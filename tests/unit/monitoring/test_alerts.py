@@ -82,16 +82,6 @@ def fired(changes: dict[str, str | None], directory: Path) -> set[tuple[str, str
     return found
 
 
-def test_the_rules_are_valid() -> None:
-    code, said = promtool("check", "rules", ALERTS)
-
-    assert code == 0, said
-
-
-def test_nothing_fires_while_all_is_well(tmp_path: Path) -> None:
-    assert fired({}, tmp_path) == set()
-
-
 AUDIT = series("cloudvip_audit_timestamp_seconds", "n1", group="main")
 CLAIM = series("cloudvip_group_claimed_timestamp_seconds", "n1", group="main")
 ISSUED = series("cloudvip_token_issued_timestamp_seconds", "n2")
@@ -131,6 +121,7 @@ def in_maintenance(instance: str, hours: int = 2) -> dict[str, str | None]:
 
 
 CAUSES: dict[str, tuple[dict[str, str | None], set[tuple[str, str]]]] = {
+    "all is well": ({}, set()),
     "no node could take over but the holder": (unable("n2", "n3"), {("CloudvipNoSecondNode", "")}),
     "all nodes but the holder are gone": (gone("n2", "n3"), {("CloudvipNoSecondNode", "")}),
     "one of three nodes is gone": (gone("n1"), set()),

@@ -48,3 +48,11 @@ def test_the_release_of_development_is_in_the_matrix() -> None:
     assert {pin for pin in project["dependencies"] if pin.startswith("ansible-core")} < {
         f"ansible-core=={release.core}" for release in RELEASES
     }
+
+
+def test_a_release_is_named_by_its_minor_or_its_full_number_and_by_default_all_are_run():
+    assert matrix.choose([RELEASES[0].core, RELEASES[1].core.rpartition(".")[0]]) == (list(RELEASES[:2]), False)
+    assert matrix.choose(["--write"]) == (list(RELEASES), True)
+    for unknown in ("2.15", f"{RELEASES[0].core}0", "2"):
+        with pytest.raises(SystemExit, match="2"):
+            matrix.choose([RELEASES[1].core, unknown])

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import http.client
 import json
 import os
 import subprocess
@@ -11,9 +10,11 @@ import time
 from collections.abc import Callable
 from dataclasses import replace
 from email.utils import parsedate_to_datetime
+from functools import partial
 from pathlib import Path
 from typing import Any
 
+import httpx
 import oci
 import pytest
 from oci.core.models import (
@@ -26,10 +27,7 @@ from oci.core.models import (
     UpdatePublicIpDetails,
     UpdateVnicDetails,
 )
-from oci.identity.models import (
-    CreateDynamicGroupDetails,
-    CreatePolicyDetails,
-)
+from oci.identity.models import CreateDynamicGroupDetails, CreatePolicyDetails
 
 from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.state import IPV6_PER_VNIC
@@ -99,8 +97,24 @@ def test_lists_filter_and_refuse_conflicting_parameters(lab: Running, network: A
     assert network.list_private_ips(vnic_id=vnic(lab, "vr1")).data[0].availability_domain == "CvIp:LAB-EMU-1-AD-1"
     both = {"vnic_id": vnic(lab, "vr1"), "ip_address": VIP}
     assert refusal(lambda: network.list_private_ips(**both)) == (400, "InvalidParameter")
-    assert refusal(network.list_private_ips) == (400, "InvalidParameter")
+    for wrong in ({}, {"subnet_id": subnet, "page": "?"}, {"subnet_id": subnet, "limit": 1001}):
+        assert refusal(partial(network.list_private_ips, **wrong)) == (400, "InvalidParameter")
     assert refusal(lambda: network.list_private_ips(vnic_id="ocid1.vnic.none")) == (404, "NotAuthorizedOrNotFound")
+
+
+def test_a_retry_token_creates_once(lab, network):
+    def create(node):
+        return network.create_private_ip(CreatePrivateIpDetails(vnic_id=vnic(lab, node)), opc_retry_token="once")
+
+    assert create("vr1").data.id == create("vr1").data.id
+    assert refusal(lambda: create("vr2")) == (409, "InvalidatedRetryToken")
+
+
+def test_a_region_without_reserved_addresses_refuses_to_reserve_an_existing_one(lab, network):
+    lab.cloud.reserved_private_ips = False
+    made = network.create_private_ip(CreatePrivateIpDetails(vnic_id=vnic(lab, "vr1"))).data
+    reserved = UpdatePrivateIpDetails(lifetime="RESERVED")
+    assert refusal(lambda: network.update_private_ip(made.id, reserved)) == (400, "InvalidParameter")
 
 
 def test_what_the_lab_cannot_do_is_refused(lab: Running, network: Any) -> None:
@@ -121,18 +135,6 @@ def publish(network: Any, private_ip_id: str | None = None, **details: Any) -> A
 
 def public_ip_of(network: Any, private_ip_id: str) -> Any:
     return network.get_public_ip_by_private_ip_id(GetPublicIpByPrivateIpIdDetails(private_ip_id=private_ip_id)).data
-
-
-def test_a_public_ip_follows_its_private_ip_to_another_vnic(lab: Running, network: Any) -> None:
-    vip = reserve(lab, network).data
-    public = publish(network, vip.id, display_name="front")
-    for name in ("vr1", "vr2"):
-        network.update_private_ip(vip.id, UpdatePrivateIpDetails(vnic_id=vnic(lab, name)))
-        after = network.get_public_ip(public.data.id)
-        assert (after.data, after.headers["etag"]) == (public.data, public.headers["etag"])
-        assert public_ip_of(network, vip.id).ip_address == public.data.ip_address
-    assert (after.data.lifecycle_state, after.data.assigned_entity_id) == ("ASSIGNED", vip.id)
-    assert (after.data.scope, after.data.lifetime, after.data.display_name) == ("REGION", "RESERVED", "front")
 
 
 def test_a_public_ip_is_lost_by_deleting_its_private_ip_and_can_be_given_to_another(lab: Running, network: Any) -> None:
@@ -157,13 +159,16 @@ def test_a_public_ip_that_cannot_be_had_is_refused(lab: Running, network: Any) -
     assert refusal(lambda: publish(network, lifetime="EPHEMERAL")) == (400, "InvalidParameter")
 
 
-def test_a_vnic_shows_the_public_ip_of_its_primary_address_only(lab: Running, network: Any) -> None:
+def test_a_public_ip_shows_only_in_its_own_listing_and_on_the_vnic_of_a_primary(lab: Running, network: Any) -> None:
     primary = network.list_private_ips(vnic_id=vnic(lab, "vr1")).data[0]
     vip = reserve(lab, network, vnic_id=vnic(lab, "vr1"), subnet_id=None).data
     publish(network, vip.id)
     assert network.get_vnic(vnic(lab, "vr1")).data.public_ip is None
     address = publish(network, primary.id).data.ip_address
     assert network.get_vnic(vnic(lab, "vr1")).data.public_ip == address
+    assert network.list_public_ips("REGION", COMPARTMENT_ID, lifetime="EPHEMERAL").data == []
+    for place in (("AVAILABILITY_DOMAIN", COMPARTMENT_ID), ("REGION", TENANCY_ID)):
+        assert network.list_public_ips(*place).data == []
 
 
 # ---- IPv6 ----
@@ -190,13 +195,16 @@ def test_ipv6s_are_found_by_vnic_by_subnet_and_by_address_however_it_is_written(
     assert refusal(network.list_ipv6s) == (400, "InvalidParameter")
 
 
-def test_an_etag_guards_an_ipv6(lab: Running, network: Any) -> None:
-    created = reserve6(lab, network)
-    stale = created.headers["etag"]
-    first = UpdateIpv6Details(vnic_id=vnic(lab, "vr1"))
-    network.update_ipv6(created.data.id, first, if_match=stale)
-    late = UpdateIpv6Details(vnic_id=vnic(lab, "vr2"))
-    assert refusal(lambda: network.update_ipv6(created.data.id, late, if_match=stale)) == (412, "NoEtagMatch")
+def test_a_stale_etag_is_refused_for_each_kind_of_address(lab, network):
+    for created, update, details in (
+        (reserve(lab, network), network.update_private_ip, UpdatePrivateIpDetails),
+        (reserve6(lab, network), network.update_ipv6, UpdateIpv6Details),
+        (publish(network), network.update_public_ip, UpdatePublicIpDetails),
+    ):
+        change = partial(update, created.data.id, if_match=created.headers["etag"])
+        change(details(display_name="first"))
+        assert refusal(partial(change, details(display_name="late"))) == (412, "NoEtagMatch")
+    assert refusal(lambda: network.delete_public_ip(created.data.id, if_match="old")) == (412, "NoEtagMatch")
 
 
 def test_an_ipv6_that_cannot_be_had_is_refused(lab: Running, network: Any) -> None:
@@ -247,27 +255,26 @@ def test_vnics_attachments_subnets_vcns_and_tables_are_what_the_topology_says(
     assert len(network.list_route_tables(COMPARTMENT_ID).data) == len(topology.subnets)
 
 
+def test_the_tenancy_and_its_instances_are_listed(lab, identity, compute):
+    assert [r.name for r in identity.list_regions().data] == ["lab-emu-1", "lab-emu-2"]
+    assert [c.id for c in identity.list_compartments(TENANCY_ID).data] == [COMPARTMENT_ID, FURTHER_COMPARTMENT_ID]
+    assert identity.get_compartment(COMPARTMENT_ID).data.compartment_id == TENANCY_ID
+    assert len(identity.list_availability_domains(COMPARTMENT_ID).data) == 3
+    stopped = lab.call(lab.cloud.set_instance_state, "vr2", "STOPPED")
+    assert [i.id for i in compute.list_instances(COMPARTMENT_ID, lifecycle_state="STOPPED").data] == [stopped.id]
+    assert refusal(lambda: compute.instance_action(stopped.id, "EXPLODE")) == (400, "InvalidParameter")
+
+
 # ---- authentication and faults on the wire ----
 
 
-def ask(lab: Running, method: str, path: str, headers: dict[str, str] | None = None) -> tuple[int, Any]:
-    host = lab.url.removeprefix("http://")
-    connection = http.client.HTTPConnection(host, timeout=5)
-    try:
-        connection.request(method, path, headers=headers or {})
-        answer = connection.getresponse()
-        return answer.status, json.loads(answer.read())
-    finally:
-        connection.close()
-
-
 def test_an_unsigned_request_gets_the_services_401(lab: Running) -> None:
-    status, body = ask(lab, "GET", "/20160918/vnics/x")
-    assert status == 401
-    assert set(body) == {"code", "message"}
-    assert body["code"] == "NotAuthenticated"
-    assert ask(lab, "GET", "/nowhere")[1]["code"] == "NotFound"
-    assert ask(lab, "DELETE", "/20160918/privateIps")[1]["code"] == "MethodNotAllowed"
+    answer = httpx.get(f"{lab.url}/20160918/vnics/x")
+    assert answer.status_code == 401
+    assert set(answer.json()) == {"code", "message"}
+    assert answer.json()["code"] == "NotAuthenticated"
+    assert httpx.get(f"{lab.url}/nowhere").json()["code"] == "NotFound"
+    assert httpx.delete(f"{lab.url}/20160918/privateIps").json()["code"] == "MethodNotAllowed"
 
 
 def test_a_dropped_request_changes_nothing_and_an_applied_one_does(lab: Running, network: Any) -> None:
@@ -306,30 +313,28 @@ def test_a_server_whose_clock_is_off_refuses_the_signature_and_tells_the_time(
     network.get_vnic(vnic(lab, "vr1"))
 
 
-def test_the_clock_can_be_off_for_one_node(lab: Running) -> None:
+def test_a_fault_of_the_clock_or_the_metadata_can_hit_one_node(lab: Running) -> None:
     lab.fault(effect="clock", shift_s=3600, node="vr1")
+    lab.fault(effect="status", status=503, service="imds", node="vr2")
 
-    def ahead(url: str, path: str) -> float:
-        connection = http.client.HTTPConnection(url.split("/")[2], timeout=5)
-        connection.request("GET", path)
-        try:
-            return seconds_ahead(connection.getresponse().headers)
-        finally:
-            connection.close()
+    first, second = (
+        httpx.get(f"{lab.metadata_url(node)}/instance/id", headers={"Authorization": "Bearer Oracle"})
+        for node in ("vr1", "vr2")
+    )
 
-    assert abs(ahead(lab.metadata_url("vr1"), "/opc/v2/instance/id") - 3600) < 5
-    assert abs(ahead(lab.metadata_url("vr2"), "/opc/v2/instance/id")) < 5
+    assert (first.status_code, second.status_code) == (200, 503)
     # On loopback the API takes everybody for the user.
-    assert abs(ahead(lab.url, "/20160918/vnics/x")) < 5
+    for answer, shift in ((first, 3600), (second, 0), (httpx.get(f"{lab.url}/20160918/vnics/x"), 0)):
+        assert abs(seconds_ahead(answer.headers) - shift) < 5
 
 
 # ---- instance principals ----
 
 
-def principal(lab: Running, monkeypatch: pytest.MonkeyPatch, instance: str) -> Any:
+def principal(lab, monkeypatch, instance, client=oci.core.VirtualNetworkClient):
     monkeypatch.setenv("OCI_METADATA_BASE_URL", lab.metadata_url(instance))
     signer = oci.auth.signers.InstancePrincipalsSecurityTokenSigner(federation_endpoint=lab.federation_endpoint)
-    return oci.core.VirtualNetworkClient({}, signer=signer, service_endpoint=lab.url)
+    return client({}, signer=signer, service_endpoint=lab.url)
 
 
 def test_a_node_may_do_what_its_policy_says_and_no_more(
@@ -355,6 +360,16 @@ def test_a_node_may_do_what_its_policy_says_and_no_more(
     assert {e["instance"] for e in lab.events if e["method"] == "PUT" and e["status"] == 200} == {"vr1"}
 
 
+def test_a_node_that_may_manage_ipv6s_needs_more_to_move_one_or_to_list_a_subnet(lab, network, identity, monkeypatch):
+    created, node = reserve6(lab, network).data, principal(lab, monkeypatch, "vr1")
+    nothing = (404, "NotAuthorizedOrNotFound")
+    assert refusal(lambda: node.delete_ipv6(created.id)) == nothing
+    let(lab, identity, "vr1", f"manage ipv6s in compartment id {COMPARTMENT_ID}")
+    assert node.update_ipv6(created.id, UpdateIpv6Details(display_name="front")).data.display_name == "front"
+    assert refusal(lambda: node.update_ipv6(created.id, UpdateIpv6Details(vnic_id=vnic(lab, "vr1")))) == nothing
+    assert refusal(lambda: node.list_ipv6s(subnet_id=created.subnet_id)) == nothing
+
+
 def test_a_subnet_of_another_compartment_takes_a_policy_there(
     lab: Running, network: Any, identity: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -378,11 +393,13 @@ def test_to_move_an_address_with_a_public_ip_takes_no_permission_on_the_public_i
     lab: Running, network: Any, identity: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     vip = reserve(lab, network).data
-    public = publish(network, vip.id).data
+    published = publish(network, vip.id)
+    public = published.data
     node = principal(lab, monkeypatch, "vr1")
     let(lab, identity, "vr1", *MOVE)
     node.update_private_ip(vip.id, UpdatePrivateIpDetails(vnic_id=vnic(lab, "vr1")))
-    assert public_ip_of(network, vip.id).id == public.id
+    assert public_ip_of(network, vip.id) == public
+    assert network.get_public_ip(public.id).headers["etag"] == published.headers["etag"]
     nothing = (404, "NotAuthorizedOrNotFound")
     assert refusal(lambda: node.get_public_ip(public.id)) == nothing
     assert refusal(lambda: node.list_public_ips("REGION", COMPARTMENT_ID)) == nothing

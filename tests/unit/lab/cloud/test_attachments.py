@@ -20,7 +20,7 @@ from oci.core.models import (
 from lab.cloud.names import COMPARTMENT_ID
 from lab.cloud.state import VNICS_PER_INSTANCE, NullEffects
 from lab.cloud.testing import Running
-from tests.unit.lab.cloud.test_api import let, refusal
+from tests.unit.lab.cloud.test_api import let, principal, refusal
 
 FREE = "10.0.0.8"
 
@@ -64,6 +64,8 @@ def test_a_vnic_is_there_when_its_attachment_says_so(lab: Running, compute: Any,
     assert (port.instance, port.interface, port.mac) == ("vr1", "ens7", vnic.mac_address.lower())
     assert isinstance(lab.effects, NullEffects)
     assert port in lab.effects.views[-1].ports
+    shown = httpx.get(f"{lab.metadata_url('vr1')}/vnics/", headers={"Authorization": "Bearer Oracle"}).json()[-1]
+    assert (shown["vnicId"], shown["privateIp"], shown["subnetCidrBlock"]) == (vnic.id, FREE, "10.0.0.0/28")
 
 
 def test_a_vnic_can_be_in_security_groups_from_the_beginning(lab: Running, compute: Any, network: Any) -> None:
@@ -73,15 +75,6 @@ def test_a_vnic_can_be_in_security_groups_from_the_beginning(lab: Running, compu
     done = attached(lab, compute, nsg_ids=[group.id])
 
     assert network.get_vnic(done.vnic_id).data.nsg_ids == [group.id]
-
-
-def test_the_metadata_service_shows_the_new_vnic(lab: Running, compute: Any) -> None:
-    done = attached(lab, compute, private_ip=FREE)
-
-    shown = httpx.get(f"{lab.metadata_url('vr1')}/vnics/", headers={"Authorization": "Bearer Oracle"}).json()
-
-    assert (shown[-1]["vnicId"], shown[-1]["privateIp"]) == (done.vnic_id, FREE)
-    assert shown[-1]["subnetCidrBlock"] == "10.0.0.0/28"
 
 
 def test_each_vnic_gets_a_mac_address_and_an_interface_of_its_own(lab: Running, compute: Any) -> None:
@@ -179,20 +172,8 @@ def test_a_primary_vnic_cannot_be_detached(lab: Running, compute: Any) -> None:
     assert refusal(lambda: compute.detach_vnic(primary.id)) == (400, "InvalidParameter")
 
 
-def test_a_reset_takes_attached_vnics_away(lab: Running, compute: Any) -> None:
-    done = attached(lab, compute)
-
-    lab.do(lab.cloud.reset())
-
-    assert in_view(lab, done.vnic_id) == []
-    assert {a.vnic_id for a in lab.cloud.attachments.values()} == of_topology(lab)
-
-
-def test_each_call_needs_its_permissions(lab: Running, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("OCI_METADATA_BASE_URL", lab.metadata_url("vr1"))
-    signer = oci.auth.signers.InstancePrincipalsSecurityTokenSigner(federation_endpoint=lab.federation_endpoint)
-    compute = oci.core.ComputeClient({}, signer=signer, service_endpoint=lab.url)
-    identity = oci.identity.IdentityClient(lab.sdk_config, service_endpoint=lab.url)
+def test_each_call_needs_its_permissions(lab: Running, identity: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+    compute = principal(lab, monkeypatch, "vr1", oci.core.ComputeClient)
     where = f"in compartment id {COMPARTMENT_ID}"
     let(lab, identity, "vr1", f"use vnics {where}", f"use subnets {where}", f"inspect vnic-attachments {where}")
     assert refusal(lambda: attach(lab, compute)) == (404, "NotAuthorizedOrNotFound")

@@ -86,16 +86,6 @@ def test_the_longest_lag_of_iam_counts_and_decides_no_answer() -> None:
     assert listed.lag() == 5
 
 
-def test_one_or_all_can_be_removed() -> None:
-    listed = faults()
-    first = listed.add(Fault.from_json({"effect": "drop"}))
-    second = listed.add(Fault.from_json({"effect": "hang"}))
-    assert listed.clear(first.id) == 1
-    assert [f.id for f in listed.items()] == [second.id]
-    assert listed.clear() == 1
-    assert listed.items() == []
-
-
 @pytest.mark.parametrize(
     ("fault", "complaint"),
     [

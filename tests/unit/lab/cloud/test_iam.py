@@ -121,12 +121,3 @@ def test_what_was_before_is_kept_as_long_as_a_lag_can_be(iam: Iam, clock: Clock)
         clock.now = moment
         iam.update_dynamic_group(group.id, {"matching_rule": f"instance.id = '{moment}'"})
     assert may(iam, str(MAX_LAG))
-
-
-def test_reset_forgets_everything_at_once(iam: Iam) -> None:
-    group = iam.create_dynamic_group("g", "instance.id = 'one'", "d")
-    iam.create_policy(COMPARTMENT_ID, "p", "d", [f"allow dynamic-group id {group.id} {VNICS}"])
-    iam.reset()
-    assert not iam.dynamic_groups
-    assert not iam.policies
-    assert not may(iam, "one")

@@ -120,6 +120,16 @@ def test_the_rule_is_returned_only_when_it_is_asked_for(domain: Any) -> None:
     assert [g.matching_rule for g in listed.resources] == [RULE]
 
 
+def test_a_group_is_found_by_a_quoted_name_and_replaced_but_not_renamed(domain):
+    name, listed, put = 'b "two"', domain.list_dynamic_resource_groups, domain.put_dynamic_resource_group
+    for each in ("a", name):
+        domain.create_dynamic_resource_group(dynamic_resource_group=new(each, description="d"))
+    (group,) = listed(filter=r'displayName eq "b \"two\""').data.resources
+    assert put(group.id, dynamic_resource_group=new(name), attribute_sets=["all"]).data.description == ""
+    assert refusal(put, group.id, dynamic_resource_group=new("h")).status == 400
+    assert refusal(listed, filter="displayName").status == refusal(listed, count=-1).status == 400
+
+
 @pytest.mark.parametrize(
     ("group", "status", "detail"),
     [

@@ -22,24 +22,14 @@ from oci.core.models import (
     UpdateSecurityRuleDetails,
     UpdateVnicDetails,
 )
-from oci.identity.models import CreateDynamicGroupDetails, CreatePolicyDetails
 
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.state import NullEffects
 from lab.cloud.testing import Running
 from lab.fabric.view import ANYTHING, Admission, View
+from tests.unit.lab.cloud.test_api import let, principal, refusal, vnic
 
 ANYWHERE = {"direction": "INGRESS", "source": "0.0.0.0/0", "source_type": "CIDR_BLOCK"}
-
-
-def refusal(act: Callable[[], Any]) -> tuple[int, str]:
-    with pytest.raises(oci.exceptions.ServiceError) as caught:
-        act()
-    return caught.value.status, caught.value.code
-
-
-def vnic(lab: Running, instance: str) -> str:
-    return lab.cloud.topology.instance(instance).vnics[0].id
 
 
 def create(lab: Running, network: Any, name: str = "cluster") -> Any:
@@ -89,16 +79,27 @@ def test_an_etag_guards_a_group(lab: Running, network: Any) -> None:
     assert refusal(lambda: late(created.data.id, if_match=stale)) == (412, "NoEtagMatch")
 
 
+def test_groups_are_listed_by_name_vcn_and_compartment(lab, network):
+    create(lab, network)
+    other, listed = create(lab, network, "other").data, network.list_network_security_groups
+    assert [g.id for g in listed(compartment_id=COMPARTMENT_ID, display_name="other").data] == [other.id]
+    assert listed(compartment_id=COMPARTMENT_ID, vcn_id="none").data == listed(compartment_id=TENANCY_ID).data == []
+    assert refusal(listed) == (400, "MissingParameter")
+
+
 # ---- members ----
 
 
 def test_a_change_of_something_else_keeps_the_groups(lab: Running, network: Any) -> None:
     group = create(lab, network).data.id
     join(network, vnic(lab, "vr1"), group)
+    members = network.list_network_security_group_vnics(group).data
 
     changed = network.update_vnic(vnic(lab, "vr1"), UpdateVnicDetails(skip_source_dest_check=True)).data
 
     assert changed.nsg_ids == [group]
+    join(network, vnic(lab, "vr1"), create(lab, network).data.id, group)
+    assert network.list_network_security_group_vnics(group).data == members
 
 
 def test_a_vnic_takes_five_groups(lab: Running, network: Any) -> None:
@@ -234,31 +235,6 @@ def test_the_fabric_is_told_what_list_and_groups_let_in(lab: Running, network: A
 # ---- permissions ----
 
 
-def let(lab: Running, instance: str, *permissions: str) -> None:
-    """Allow the instance exactly these permissions in the compartment."""
-    identity = oci.identity.IdentityClient(lab.sdk_config, service_endpoint=lab.url)
-    group = identity.create_dynamic_group(
-        CreateDynamicGroupDetails(
-            compartment_id=TENANCY_ID,
-            name=instance,
-            description="d",
-            matching_rule=f"ALL {{instance.id = '{lab.cloud.topology.instance(instance).id}'}}",
-        )
-    ).data
-    statement = f"allow dynamic-group id {group.id} to {{{', '.join(permissions)}}} in compartment id {COMPARTMENT_ID}"
-    identity.create_policy(
-        CreatePolicyDetails(compartment_id=COMPARTMENT_ID, name=instance, description="d", statements=[statement])
-    )
-
-
-@pytest.fixture
-def as_node(lab: Running, monkeypatch: pytest.MonkeyPatch) -> Any:
-    """A client that signs as the instance vr1."""
-    monkeypatch.setenv("OCI_METADATA_BASE_URL", lab.metadata_url("vr1"))
-    signer = oci.auth.signers.InstancePrincipalsSecurityTokenSigner(federation_endpoint=lab.federation_endpoint)
-    return oci.core.VirtualNetworkClient({}, signer=signer, service_endpoint=lab.url)
-
-
 UPDATE_RULES = "NETWORK_SECURITY_GROUP_UPDATE_SECURITY_RULES"
 ASSOCIATE = ("VNIC_UPDATE", "NETWORK_SECURITY_GROUP_UPDATE_MEMBERS", "VNIC_ASSOCIATE_NETWORK_SECURITY_GROUP")
 
@@ -278,10 +254,11 @@ ASSOCIATE = ("VNIC_UPDATE", "NETWORK_SECURITY_GROUP_UPDATE_MEMBERS", "VNIC_ASSOC
     ],
 )
 def test_an_operation_needs_every_permission_of_the_policy_reference(
-    lab: Running, network: Any, as_node: Any, granted: tuple[str, ...], allowed: set[str]
-) -> None:
+    lab, network, identity, monkeypatch, granted, allowed
+):
     group = create(lab, network).data.id
-    let(lab, "vr1", *granted)
+    as_node = principal(lab, monkeypatch, "vr1")
+    let(lab, identity, "vr1", f"{{{', '.join(granted)}}} in compartment id {COMPARTMENT_ID}")
     peers = {**ANYWHERE, "protocol": "all", "source": group, "source_type": "NETWORK_SECURITY_GROUP"}
     operations: dict[str, Callable[[], Any]] = {
         "list": lambda: as_node.list_network_security_groups(compartment_id=COMPARTMENT_ID),

@@ -25,14 +25,10 @@ def contents(base: Path) -> dict[str, bytes]:
     return {str(p.relative_to(base)): p.read_bytes() for p in base.rglob("*") if p.is_file() and p.name != "config"}
 
 
-def test_a_second_call_changes_nothing(own_base: Path, topology: Topology) -> None:
+def test_a_second_call_changes_nothing_and_another_topology_adds_its_instances(own_base, topology):
     before = contents(own_base)
     ensure(own_base, topology)
     assert contents(own_base) == before
-
-
-def test_another_topology_keeps_the_keys_and_adds_its_instances(own_base: Path) -> None:
-    before = contents(own_base)
     pki = ensure(own_base, load("pair"))
     after = contents(own_base)
     assert set(pki.instances) == {"n1", "n2", "client"}

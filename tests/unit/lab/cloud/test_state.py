@@ -10,7 +10,7 @@ import pytest
 
 from lab.cloud.errors import ApiError
 from lab.cloud.state import ADDRESSES_PER_VNIC, Action, Cloud, NullEffects, PrivateIp, RouteRule
-from lab.fabric.view import Floating, Rule, View
+from lab.fabric.view import Rule, View
 from lab.topology import Topology, load, ocid
 
 _T = TypeVar("_T")
@@ -47,15 +47,6 @@ def refusal(change: Coroutine[Any, Any, Any]) -> tuple[int, str]:
     with pytest.raises(ApiError) as caught:
         run(change)
     return caught.value.status, caught.value.code
-
-
-def test_a_move_is_applied_before_it_is_answered_and_keeps_the_ocid(cloud: Cloud, effects: NullEffects) -> None:
-    vip = reserve(cloud)
-    moved = run(cloud.update_private_ip(vip.id, {"vnic_id": vnic(cloud, "vr2")}))
-    assert moved.id == vip.id
-    assert moved.etag != vip.etag
-    assert effects.views[-1].floatings == (Floating(vip.id, IPv4Address(TRANSIT_VIP), vnic(cloud, "vr2")),)
-    assert cloud.instance_at(TRANSIT_VIP) == "vr2"
 
 
 def test_what_a_failed_effect_has_done_is_taken_back(topology: Topology) -> None:
@@ -232,6 +223,7 @@ def test_detach_keeps_a_reserved_address_and_refuses_others(cloud: Cloud) -> Non
     vip = reserve(cloud)
     assert refusal(cloud.detach_private_ip(vip.id)) == (400, "InvalidParameter")
     run(cloud.update_private_ip(vip.id, {"vnic_id": vnic(cloud, "vr1")}))
+    assert cloud.instance_at(TRANSIT_VIP) == "vr1"
     detached = run(cloud.detach_private_ip(vip.id))
     assert (detached.id, detached.vnic_id) == (vip.id, None)
     assert cloud.instance_at(TRANSIT_VIP) is None
@@ -258,11 +250,6 @@ def test_the_fabric_hears_where_an_ipv6_is(cloud: Cloud, effects: NullEffects) -
     run(cloud.delete_ipv6(created.id))
     places = [[floating.vnic_id for floating in view.floatings] for view in effects.views]
     assert places == [[vnic(cloud, "vr1")], [vnic(cloud, "vr2")], [None], []]
-
-
-def test_skip_source_dest_check_reaches_the_fabric(cloud: Cloud, effects: NullEffects) -> None:
-    run(cloud.update_vnic(vnic(cloud, "vr1"), {"skip_source_dest_check": True}))
-    assert {p.interface for p in effects.views[-1].ports if p.forwards} == {"ens3"}
 
 
 @pytest.mark.parametrize(

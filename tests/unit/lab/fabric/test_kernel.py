@@ -219,32 +219,21 @@ def attached(*places: str) -> View:
     return View((SubnetView("s", IPv4Network("10.0.0.0/28"), IPv4Address("10.0.0.1")),), ports, (), ())
 
 
-def test_a_silence_holds_for_a_port_that_comes_and_leaves_nothing_of_one_that_went() -> None:
+def test_a_silence_and_a_partition_hold_for_a_port_that_comes_and_leave_nothing_of_one_that_went() -> None:
     fabric = Fabric(Steady())
 
     async def test() -> None:
         await fabric.apply(attached("vr1 ens3", "vr1 ens5", "vr2 ens3"))
         await fabric.silence("vr1", silent=True)
+        await fabric.cut(["vr1", "gone"], ["vr2"], cut=True)
         assert fabric.nft.members("silent") == {'"cv-vr1-ens3"', '"cv-vr1-ens5"'}
-        await fabric.apply(attached("vr1 ens3", "vr1 ens7", "vr2 ens3"))
+        await fabric.apply(attached("vr1 ens3", "vr1 ens7", "vr2 ens3", "vr3 ens3"))
         assert fabric.nft.members("silent") == {'"cv-vr1-ens3"', '"cv-vr1-ens7"'}
-        await fabric.silence("vr1", silent=False)
-        assert fabric.nft.members("silent") == set()
-
-    asyncio.run(test())
-
-
-def test_a_partition_holds_for_a_port_that_comes_and_leaves_nothing_of_one_that_went() -> None:
-    fabric = Fabric(Steady())
-
-    async def test() -> None:
-        await fabric.apply(attached("vr1 ens3", "vr1 ens5", "vr2 ens3"))
-        await fabric.cut(["vr1"], ["vr2"], cut=True)
-        await fabric.apply(attached("vr1 ens3", "vr1 ens7", "vr2 ens3"))
         assert fabric.nft.members("cut") == {'"cv-vr1-ens3" . "cv-vr2-ens3"', '"cv-vr1-ens7" . "cv-vr2-ens3"'}
+        await fabric.silence("vr1", silent=False)
         await fabric.cut(["vr1"], ["vr2"], cut=False)
         await fabric.apply(attached("vr1 ens3", "vr1 ens5", "vr2 ens3"))
-        assert fabric.nft.members("cut") == set()
+        assert fabric.nft.members("silent") == fabric.nft.members("cut") == set()
 
     asyncio.run(test())
 

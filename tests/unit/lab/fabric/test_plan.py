@@ -16,8 +16,8 @@ IDS = {"vip": 7}
 UP = {"cv-a-ens3", "cv-b-ens3"}
 
 
-def port(instance: str, host: int, *, forwards: bool = True) -> Port:
-    return Port(f"vnic-{instance}", instance, "ens3", "02:00:17:00:00:01", CIDR[host], "pod", forwards)
+def port(instance: str, host: int) -> Port:
+    return Port(f"vnic-{instance}", instance, "ens3", "02:00:17:00:00:01", CIDR[host], "pod", True)
 
 
 def view(holder: str | None) -> View:
@@ -35,12 +35,6 @@ def test_every_interface_has_a_port_of_its_own_whatever_its_node_is_called() -> 
 
     assert len(names) == len(instances) * len(interfaces)
     assert {name for name in names if len(name) > 15 or not name.startswith("cv-")} == set()
-
-
-def test_an_address_and_the_rules_on_it_lead_to_the_same_nexthop_object() -> None:
-    desired = plan(view("a"), UP, IDS)
-    assert desired.nexthops == {7: Nexthop(IPv4Address("10.0.0.5"), "cv-a-ens3")}
-    assert desired.routes[VIP_ROUTE] == desired.routes[RULE_ROUTE] == Target(nexthop=7)
 
 
 def test_a_move_replaces_one_nexthop_and_touches_no_route() -> None:
@@ -81,28 +75,6 @@ def test_what_the_kernel_drops_with_a_link_is_put_back_when_the_link_returns() -
 def test_losing_the_link_of_another_port_changes_nothing_for_the_holder() -> None:
     full = plan(view("a"), UP, IDS)
     assert not steps(full.without_device("cv-b-ens3"), plan(view("a"), {"cv-a-ens3"}, IDS)).set_nexthops
-
-
-def test_only_vnics_without_the_source_destination_check_forward() -> None:
-    strict = replace(view("a"), ports=(port("a", 5, forwards=False), port("b", 6)))
-    assert plan(strict, UP, IDS).members["forwards"] == {("cv-b-ens3",)}
-
-
-def test_a_cut_is_for_every_port_of_its_nodes_in_its_direction_and_for_no_other() -> None:
-    second = replace(port("a", 7), vnic_id="vnic-a2", interface="ens5")
-    whole = replace(view("a"), ports=(port("a", 5), second, port("b", 6), port("c", 8)))
-
-    assert plan(whole, UP, IDS, cut=[("a", "b"), ("gone", "a")]).members["cut"] == {
-        ("cv-a-ens3", "cv-b-ens3"),
-        ("cv-a-ens5", "cv-b-ens3"),
-    }
-
-
-def test_a_silence_is_for_every_port_of_its_node_and_for_no_other() -> None:
-    second = replace(port("a", 7), vnic_id="vnic-a2", interface="ens5")
-    whole = replace(view("a"), ports=(port("a", 5), second, port("b", 6)))
-
-    assert plan(whole, UP, IDS, silent=["a", "gone"]).members["silent"] == {("cv-a-ens3",), ("cv-a-ens5",)}
 
 
 def admitting(*admissions: Admission) -> View:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which images of nodes are kept, and which packages the Enterprise Linux shapes have."""
+"""What goes into the image of a node, and which images are kept."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ import pytest
 import yaml
 
 from lab import paths
+from lab.host import HostError
 from lab.nodes import image
 from tests.unit.roles.test_platform import called
 
@@ -59,6 +60,85 @@ def test_an_image_is_named_by_what_goes_into_it(ca: Path, monkeypatch: pytest.Mo
 
 
 ORACLE = image.Base("registry.example/os/oraclelinux:9", "0d163dfa5b98")
+
+
+def built(source, ca, monkeypatch):
+    """The command that builds the image, and the files in its scratch directory."""
+    calls, files = [], {}
+
+    def run(*argv):
+        calls.append(argv)
+        if scratch := re.search(r"(\S*cloudvip-lab-image-\w+)", " ".join(argv)):
+            found = (file for file in Path(scratch[1]).rglob("*") if file.is_file())
+            files.update({str(file.relative_to(scratch[1])): file.read_text() for file in found})
+        return subprocess.CompletedProcess(argv, 0, "", "")
+
+    monkeypatch.setattr(image, "run", run)
+    image.build(source, image.tag(source, ca), ca)
+    return calls[0], files
+
+
+@pytest.mark.parametrize(("major", "debian"), [(8, "bookworm"), (9, "bookworm"), (10, "trixie")])
+def test_a_shape_is_a_debian_with_one_more_step(ca, monkeypatch, major, debian):
+    for release, more in ((debian, []), (f"el{major}-shaped", [f"/enterprise/build.sh {major}"])):
+        command, files = built(release, ca, monkeypatch)
+        assert command[-2] == debian
+        assert [word.split(" sh ")[1] for word in command if "hook=chroot" in word] == ["/lab/customize.sh", *more]
+    # That step has no network, so the first one has to fetch its packages.
+    assert files["enterprise/debian-packages"] == files["lab/cached-packages"]
+    assert set(re.findall(r"/(enterprise/[\w.-]+)", files["enterprise/build.sh"])) <= {*files, "enterprise/rpmbuild"}
+
+
+def test_a_container_image_becomes_a_machine_with_the_packages_of_a_debian(ca, monkeypatch):
+    bootstrap, debian = built("bookworm", ca, monkeypatch)
+    command, files = built(ORACLE, ca, monkeypatch)
+
+    assert command[command.index("--tag") + 1] == image.tag(ORACLE, ca)
+    assert files["Containerfile"].startswith(f"FROM {ORACLE.id}\n")
+    assert re.findall(r"sh (/lab/\S+)", files["Containerfile"]) == ["/lab/install.sh", "/lab/customize.sh"]
+    used = re.findall(r"/(lab/[\w.-]+)", files["lab/install.sh"] + files["lab/customize.sh"])
+    assert set(used) <= {*files, "lab/network.sh"}
+    assert f"--include={','.join(files['lab/debian-packages'].split())}" in bootstrap
+    # Ubuntu 24.04 has the agents in parts, and Enterprise Linux has no crmsh.
+    left_out = {*debian["lab/cached-packages"].split()} - {*files["lab/cached-packages"].split()}
+    assert left_out == {"crmsh", "resource-agents"}
+
+
+def test_the_tag_follows_the_id_of_a_container_image_and_is_short_enough_for_podman(ca):
+    assert image.tag(ORACLE._replace(id="7d9002923983"), ca) != image.tag(ORACLE, ca)
+    assert len(image.tag(ORACLE._replace(reference="x" * 150), ca).partition(":")[2]) < 128
+
+
+def test_only_a_missing_image_is_pulled_and_a_failure_names_the_image(ca, monkeypatch):
+    def run(*argv):
+        if "inspect" not in argv:
+            raise HostError(f"{argv[1]} refused")
+        return subprocess.CompletedProcess(argv, 0, "0d16\n", "")
+
+    monkeypatch.setattr(image, "run", run)
+    monkeypatch.setattr(image, "exists", lambda name: name == "mine:1")
+
+    assert image.pull("mine:1") == image.Base("mine:1", "0d16")
+    with pytest.raises(HostError, match="no image other:1: pull refused"):
+        image.pull("other:1")
+    with pytest.raises(HostError, match=f"the image {ORACLE.reference} .* refused"):
+        image.build(ORACLE, "name", ca)
+
+
+def test_the_installer_needs_a_package_manager_and_keeps_the_curl_of_the_image(tmp_path):
+    def install():
+        command = ["/bin/sh", ROOT / "lab/nodes/rootfs/install.sh"]
+        done = subprocess.run(command, env={"PATH": str(tmp_path)}, capture_output=True, text=True, check=False)
+        return done.returncode, done.stdout + done.stderr
+
+    assert install() == (1, "there is neither apt-get nor dnf in this image\n")
+    # The package curl conflicts with curl-minimal. The fake dnf fails, which ends the script.
+    for name in ("dnf", "curl"):
+        (tmp_path / name).write_text('#!/bin/sh\necho "$@"\nexit 3\n')
+        (tmp_path / name).chmod(0o755)
+    asked = set(install()[1].split())
+    assert {"install", "--assumeyes", "NetworkManager", "firewalld", "iproute", "openssh-server", "sudo"} <= asked
+    assert "curl" not in asked
 
 
 def test_only_predecessors_of_the_same_source_are_dropped(ca: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -78,8 +78,8 @@ class World(kernel.Fabric):
     async def power(self, *_: Any) -> None:
         """The test sees to it."""
 
-    async def apply(self, _: View, _commands: str) -> None:
-        """There is no kernel."""
+    async def apply(self, view: View, _commands: str) -> None:
+        self.view = view
 
     async def init(self, *_: Any) -> tuple[int, int]:
         await self._step("init")
@@ -247,9 +247,9 @@ def test_a_shutdown_that_is_refused_leaves_a_node_whose_power_can_be_cut(world: 
     assert world.machine.state == "STOPPED"
 
 
-def test_a_node_without_power_gets_its_new_vnic_at_every_boot_and_bare(world: World) -> None:
+def test_a_node_without_power_gets_its_new_vnic_bare_at_every_boot_until_it_is_detached(world: World) -> None:
     async def test() -> None:
-        await world.attach()
+        attachment_id = await world.attach()
         await world.machine.follow()
         assert world.plugged == {}
         for _ in range(2):
@@ -257,15 +257,6 @@ def test_a_node_without_power_gets_its_new_vnic_at_every_boot_and_bare(world: Wo
             assert world.plugged == {"ens3": "addressed", "ens5": "bare"}
             await world.machine.power_off()
             assert world.plugged == {}
-
-    run(test())
-
-
-def test_a_vnic_that_went_while_the_power_was_off_is_not_plugged_again(world: World) -> None:
-    async def test() -> None:
-        attachment_id = await world.attach()
-        await world.machine.power_on()
-        await world.machine.power_off()
         await world.cloud.detach_vnic(attachment_id)
         await world.machine.power_on()
 
@@ -292,18 +283,21 @@ def test_a_node_that_dies_while_it_gets_a_vnic_gets_it_at_its_next_boot(world: W
     assert world.plugged == {"ens3": "addressed", "ens5": "bare"}
 
 
-def test_a_vnic_that_the_kernel_refuses_is_refused_and_can_be_tried_again(world: World) -> None:
+def test_a_vnic_that_the_kernel_refuses_can_be_tried_again_and_detached(world: World) -> None:
     async def test() -> None:
         await world.machine.power_on()
-        await world.attach()
+        attachment_id = await world.attach()
         world.refused = {"plug_bare"}
         with pytest.raises(podman.NodeError):
             await world.machine.follow()
         world.refused = set()
         await world.machine.follow()
+        assert world.plugged == {"ens3": "addressed", "ens5": "bare"}
+        await world.cloud.detach_vnic(attachment_id)
+        await world.machine.follow()
 
     run(test())
-    assert world.plugged == {"ens3": "addressed", "ens5": "bare"}
+    assert world.plugged == {"ens3": "addressed"}
 
 
 def test_a_vnic_is_attached_during_a_shutdown_that_takes_its_time(world: World) -> None:

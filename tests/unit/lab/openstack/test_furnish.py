@@ -52,7 +52,8 @@ def told(metadata: ASGIApp, address: str, document: str) -> Any:
 
 
 def test_an_instance_is_told_who_it_is_and_whose(control_plane: Plane, servers: Mapping[str, Server]) -> None:
-    (port,) = control_plane.connect("member").network.ports(fixed_ips="ip_address=10.30.1.11")
+    (port,) = control_plane.connect("admin").network.ports(fixed_ips="ip_address=10.30.1.11")
+    assert (port.status, port.binding_vif_type) == ("ACTIVE", "ovs")
     metadata = create_metadata(servers, Faults(), lambda _: None)
 
     itself = told(metadata, "10.30.1.11", "meta_data.json")

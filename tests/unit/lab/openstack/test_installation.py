@@ -39,9 +39,9 @@ def test_of_two_who_need_it_at_once_one_makes_it_and_the_other_waits(home: Path)
 def test_what_was_not_finished_is_made_anew() -> None:
     def fail(directory: Path) -> None:
         (directory / "half").touch()
-        raise installation.OpenStackError("no network")
+        installation.run("sh", "-c", "echo no network >&2; exit 1")
 
-    with pytest.raises(installation.OpenStackError):
+    with pytest.raises(installation.OpenStackError, match="no network"):
         installation.once("it", fail)
     assert not (installation.once("it", lambda _: None) / "half").exists()
 
