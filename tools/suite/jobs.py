@@ -24,8 +24,8 @@ MARKERS = {
 }
 # Each part is a job, without the parts that lie inside it.
 _UNIT_PARTS = (
-    "tests/unit/roles/vip_agent", "tests/unit/roles", "tests/unit/plugins", "tests/unit/contract", "tests/unit",
-    "tests/collection",
+    "tests/unit/roles/vip_agent", "tests/unit/roles", "tests/unit/plugins", "tests/unit/contract",
+    "tests/unit/terraform", "tests/unit", "tests/collection",
 )  # fmt: skip
 # These files start first, so that no long job keeps one lab busy while the other has finished.
 _LONGEST = ("life", "release", "interruptions")
