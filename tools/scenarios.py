@@ -168,7 +168,8 @@ def main() -> None:
             if write:
                 PAGE.write_text(table(PAGE.read_text(encoding="utf-8"), {run: outcomes[run].result}), encoding="utf-8")
     finally:
-        subprocess.run(["molecule", "destroy"], cwd=ROOT, env=ENVIRONMENT, check=True)
+        # `molecule destroy` does the same, but prints warnings about the state that the scenarios share.
+        subprocess.run(["lab", "down"], check=True)
     sys.exit(any(outcome.result != "passed" for outcome in outcomes.values()))
 
 

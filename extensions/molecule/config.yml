@@ -23,6 +23,10 @@ verifier:
     ansible-inventory: ${MOLECULE_PROJECT_DIRECTORY}/inventory/lab-pair
     hosts: ansible://cloudvip?sudo=True
 scenario:
+  # Molecule's own sequences have steps that no scenario has, and would start a lab only to remove it.
+  create_sequence: [create]
+  converge_sequence: [create, converge]
+  destroy_sequence: [destroy]
   test_sequence:
     - cleanup
     - check
