@@ -32,7 +32,7 @@ class Cluster(Routers):
     may_lose_packets = may_lack_an_engine = False
     # corosync must run only on nodes that the others know, so they count a third one that is down after these steps.
     steps_without_a_vote = ()
-    # Beginnings of the failures that the change may cause for a while.
+    # Parts of the texts of failures that the change may cause for a while.
     tolerated = ()
 
     @property
@@ -69,7 +69,7 @@ class Cluster(Routers):
         findings = json.loads(self.lab.sh(node, f"cloudvip doctor --json --wait {seconds}", check=False))
         failures = [f"{each['subject']}: {each['text']}" for each in findings if each["level"] == "failure"]
         status = self.status(node)
-        found = [failure for failure in failures if not failure.startswith(self.tolerated)]
+        found = [failure for failure in failures if not any(part in failure for part in self.tolerated)]
         found += [each["text"] for each in status["missing"]]
         if not failures and not status["would_take_over"]:
             found.append(f"it would not take over: {status['reasons']}")
@@ -179,6 +179,9 @@ def groups(cluster):
     cluster.vips.append(apart)
     cluster.run("playbooks/vips.yml")
     apart["group"], cluster.apart = "edge", ("172.20.136.142",)
+    # The nodes learn of a new group before the engine does. Until then, its VIPs fail over with their old group, which
+    # the verdict does not consider: test_killed_runs.py cuts the power there.
+    cluster.tolerated = ("group edge", "group renamed", "a resource for each VIP group")
     yield
     for vip in others:
         vip["group"] = "renamed"
