@@ -32,8 +32,6 @@ class Cluster(Routers):
     may_lose_packets = may_lack_an_engine = False
     # corosync must run only on nodes that the others know, so they count a third one that is down after these steps.
     steps_without_a_vote = ()
-    # Parts of the texts of failures that the change may cause for a while.
-    tolerated = ()
 
     @property
     def vips(self):
@@ -69,8 +67,7 @@ class Cluster(Routers):
         findings = json.loads(self.lab.sh(node, f"cloudvip doctor --json --wait {seconds}", check=False))
         failures = [f"{each['subject']}: {each['text']}" for each in findings if each["level"] == "failure"]
         status = self.status(node)
-        found = [failure for failure in failures if not any(part in failure for part in self.tolerated)]
-        found += [each["text"] for each in status["missing"]]
+        found = failures + [each["text"] for each in status["missing"]]
         if not failures and not status["would_take_over"]:
             found.append(f"it would not take over: {status['reasons']}")
         return [f"{node}: {each}" for each in found]
@@ -146,10 +143,7 @@ def contents(cluster):
     cluster.networks.append({"name": "customer4", "destination": "172.16.0.0/24"})
     cluster.vips[2]["snat"] = False
     cluster.settings |= {"cloudvip_pods": [pod], "cloudvip_services": [{"name": "site", "unit": "web"}]}
-    # The POD's interface gets its addresses and routes after config.json, or from a timer if the run has ended.
-    cluster.tolerated = ("ens7: has lost the node's own address", "own interfaces: not done")
     yield
-    del cluster.tolerated
     assert [node for node in cluster.nodes if pid(cluster.lab, node)] == [cluster.holder]
     vip["state"] = pod["state"] = "absent"
     cluster.networks.pop()
@@ -179,9 +173,6 @@ def groups(cluster):
     cluster.vips.append(apart)
     cluster.run("playbooks/vips.yml")
     apart["group"], cluster.apart = "edge", ("172.20.136.142",)
-    # The nodes learn of a new group before the engine does. Until then, its VIPs fail over with their old group, which
-    # the verdict does not consider: test_killed_runs.py cuts the power there.
-    cluster.tolerated = ("group edge", "group renamed", "a resource for each VIP group")
     yield
     for vip in others:
         vip["group"] = "renamed"
