@@ -71,7 +71,7 @@ def choose(
     if not name or "--help" in itertools.takewhile(lambda word: word != "--", sys.argv):
         return
     network.check_name(name)
-    # All labs share the saved ones.
+    # Saved labs belong to the machine, so these commands need no lab's network.
     if context.invoked_subcommand in ("saved", "forget"):
         return
     # Whoever has set LAB in a network of their own has it already.
