@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a node tells people and monitoring. Nothing here moves a VIP."""
+"""Reports for people and monitoring (status, doctor, metrics, history, notifications), and the health service."""

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How many of the holder's connections this node knows, as the service cloudvip-sync has noted it."""
+"""Report how well this router's conntrack table is synchronized with the holder's, from cloudvip-sync's state file."""
 
 import contextlib
 from typing import Any, Dict, Optional
@@ -10,14 +10,14 @@ from cloudvip.core.mover import Mover
 from cloudvip.core.router.settings import routing_of
 from cloudvip.core.router.sync import REPORT, RUNNING, differs
 
-# Seconds. The service notes it every two, but not while it commits.
+# Seconds after which the report of cloudvip-sync is stale. It is written every 2 s, except during a conntrack commit.
 _OLDEST = 30.0
-# For so long a standby may be behind the holder, as it is after each move and each start.
+# Seconds for which a standby's connections may lag behind the holder's, as they do after every move and every start.
 _CATCHING_UP = 15.0
 
 
 def connections(mover: Mover, config: Config) -> Optional[Dict[str, Any]]:
-    """The part `connections` of the status; None if the nodes share none. Raises ConfigError."""
+    """Return the `connections` section of the status, or None if connection sync is off. Raises ConfigError."""
     sync = routing_of(config).sync
     if sync is None:
         return None
@@ -48,7 +48,7 @@ def connections(mover: Mover, config: Config) -> Optional[Dict[str, Any]]:
 
 
 def _why_unknown(mover: Mover, noted: Dict[str, Any], is_fresh: bool) -> str:
-    """Why the state of the connections is unknown although nothing is known to have failed; else empty."""
+    """Return why the state of connection sync is unknown (a slow daemon, a late report), or "" if it is known."""
     if is_fresh:
         slow = () if noted.get("problems") else sorted(noted.get("unknown", ()))
         return f"conntrackd for {' and '.join(slow)} has not answered in time" if slow else ""
@@ -59,13 +59,13 @@ def _why_unknown(mover: Mover, noted: Dict[str, Any], is_fresh: bool) -> str:
 
 
 def table_usage() -> Optional[float]:
-    """How full the kernel's table of connections is, from 0 to 1; None if it has none."""
+    """Return how full the kernel's conntrack table is, from 0 to 1, or None if conntrack is not loaded."""
     count, limit = (int(sysctl("../netfilter/nf_conntrack_" + name) or 0) for name in ("count", "max"))
     return count / limit if limit else None
 
 
 def in_words(found: Dict[str, Any], node: str) -> str:
-    """The numbers of connections(), if there are any."""
+    """Describe the connection counts in a result of connections() in one phrase."""
     if found["known"] is None:
         return "no connections are known"
     if found["holder"] == node:

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decide whether a holder that cannot serve all of a group gives way to a healthier node, and make that move.
+"""Move a group away from a holder that cannot serve all of it, if another node is healthier ("giving way").
 
-A move takes two steps. The holder first records it in the budget, and moves only when a healthier node has stored that
-record too and is still healthier. So the move is counted even if the holder dies or its later messages are lost.
+A move takes two steps. The holder first records the move in the budget that rate-limits such moves (core/budget.py). It
+moves the group only when a healthier node has stored that record too and is still healthier. So the move is counted
+even if the holder dies or its later messages are lost.
 """
 
 import contextlib
@@ -23,16 +24,17 @@ from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.report.doctor import staying
 from cloudvip.report.inquiry import fit_first
 
-# Seconds for which another node has to be healthier. That outlasts the reload of a firewall or a network manager.
+# Seconds for which another node must stay healthier before a move. Outlasts a firewall or network manager reload.
 _PATIENCE = 10.0
 # Seconds within which a peer has to confirm a recorded move.
 _CONFIRMATION = 30.0
-# For each group, the configuration with which this node has last served all of it or was a standby.
+# Name of the state file that stores, for each group, the digest of the last configuration with which this node either
+# served the whole group or was its standby.
 _PROVEN = "proven"
 
 
 def better(own: Health, others: Dict[str, Health], group: str) -> List[str]:
-    """The nodes that are known to serve all that this one serves of a group, and more. The best one comes first."""
+    """Return the peers that are known to serve strictly more of the group's VIPs than this node, the best one first."""
     able = {
         name: health
         for name, health in others.items()
@@ -46,22 +48,22 @@ def better(own: Health, others: Dict[str, Health], group: str) -> List[str]:
 
 
 class GiveWay:
-    """The decision for the groups that this node holds."""
+    """Decides when this node hands a group that it cannot fully serve to a healthier peer, and makes the move."""
 
     def __init__(self, mover: Mover, config: Config, engine: Engine) -> None:
         self._mover, self._config, self._engine = mover, config, engine
         self._budget = Budget(mover)
         self._digest = hashlib.sha256(json.dumps(config.file.values(), sort_keys=True).encode("ascii")).hexdigest()
         self._proven = mover.durable.read(_PROVEN) or {}
-        # By group: since when this holder is healthy, since when another node is healthier, and the move that waits
-        # for a confirmation, with its deadline.
+        # By group: since when this holder has been healthy, since when a peer has been healthier, and the recorded move
+        # that awaits a peer's confirmation, with its deadline.
         self._healthy: Dict[str, float] = {}
         self._outdone: Dict[str, float] = {}
         self._recorded: Dict[str, Tuple[VoluntaryMove, float]] = {}
 
     @property
     def is_pending(self) -> bool:
-        """Whether a move is being considered, so that step() needs a fresh examination in every round."""
+        """Return whether a move is under consideration, in which case step() needs fresh health data in every round."""
         return bool(self._outdone or self._recorded)
 
     def step(self, own: Health, others: Dict[str, Health]) -> None:
@@ -102,7 +104,7 @@ class GiveWay:
                 self._mover.log.warning(f"health: {group} stays on this node: no healthier node has confirmed the move")
             elif confirmed:
                 del self._recorded[group]
-                # Among equally fit nodes, those that have confirmed the move come first.
+                # Among equally healthy nodes, prefer the ones that have confirmed the move.
                 self._move(group, own, {name: healthier[name] for name in (*confirmed, *healthier)})
             return
         cause = self._cause_to_stay(group)
@@ -120,8 +122,8 @@ class GiveWay:
     def _cause_to_stay(self, group: str) -> str:
         if self._config.site.get("give_way") is False:
             return staying.OFF
-        # A run reaches the nodes one by one, and may break off. Until the holder has once served the new configuration,
-        # a standby that does better has merely been reached first.
+        # A playbook run updates the nodes one by one, and may be interrupted. Until the holder has served the new
+        # configuration once, a standby may look healthier only because the run updated it first.
         if self._proven.get(group) != self._digest:
             return staying.RUN
         return staying.LIMIT if self._budget.is_exhausted(group) else ""
@@ -149,9 +151,9 @@ class GiveWay:
             move(mover, self._config, {group: steering}, lambda ended: mover.log.warning("health: " + ended.result))
 
     def _steering(self, group: str, nodes: Sequence[str]) -> Steering:
-        """Return how to move a group to one of these nodes. Raises MoveError and ProcessError if it cannot move."""
+        """Return how to make the engine move the group to one of `nodes`. Raises MoveError and ProcessError."""
         steering = steering_to(self._engine, self._mover, self._config, group, nodes)
-        # Without the cloud, no node could claim what this one still serves.
+        # Raises if the cloud API is unreachable: no other node could then claim the VIPs that this node still serves.
         delivered_to(self._mover, self._config, group)
         return steering
 

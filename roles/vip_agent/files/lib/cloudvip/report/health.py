@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The health service: examine this node, tell the peers and the engine, and let give_way.py decide about moves.
+"""The health service: check this node, publish its health to the peers and the engine, and run give_way.py.
 
-A standby that could claim a group but not serve it is the last choice for that group.
+A standby that could claim a group but not serve it is marked, so that the engine picks it last for that group.
 """
 
 import contextlib
@@ -34,14 +34,14 @@ from cloudvip.report.outdated import Comparison, addresses_of
 from cloudvip.report.responder import Responder
 from cloudvip.report.verdict import UNKNOWN, Verdict
 
-# Seconds: between two rounds, and between two examinations while the kernel tells of no change.
+# Seconds between two rounds of the service, and between two health examinations if no netlink event arrives.
 _ROUND, _LONGEST = 2.0, 30.0
 # Seconds between two rounds while a peer waits for this node's verdict.
 _SHORT_ROUND = 0.25
 
 
 def revision_of(config: Config) -> str:
-    """A digest of the work that the nodes have to do. Only nodes with the same one can compare their health."""
+    """Return a digest of the VIP groups, routing and agent version. Nodes compare their health only if it matches."""
     routing = routing_of(config)
     work = [
         sorted((name, group.revision) for name, group in config.groups.items()),
@@ -55,7 +55,7 @@ def revision_of(config: Config) -> str:
 
 
 def health_of(mover: Mover, config: Config) -> Health:
-    """Examine this node, except for its connections. Raises ConfigError."""
+    """Return which VIPs this node could not serve, and why. Connection sync is not checked. Raises ConfigError."""
     node = Node(mover, config, Deadline(mover.clock, math.inf))
     findings = [finding for step in SERVING for finding in step(node)]
     if not node.interfaces:
@@ -77,12 +77,12 @@ def health_of(mover: Mover, config: Config) -> Health:
 
 
 class Watcher:
-    """What one node does while its configuration and its engine stay the same."""
+    """The state of the health service's loop. A new instance is made when the configuration or the engine changes."""
 
     def __init__(self, mover: Mover, config: Config, engine: Engine, exchange: Exchange) -> None:
         self._mover, self._config, self._engine, self._exchange = mover, config, engine, exchange
         self._health = Health("", {}, "", "")
-        # The groups with a known defect. A probe without an answer neither adds one nor clears one.
+        # The groups that this node is known to be unable to serve. A probe that times out never removes a group.
         self._unserved: Set[str] = set()
         self._due = 0.0
         self._comparison = Comparison(mover, config)
@@ -91,7 +91,10 @@ class Watcher:
         self._responder = Responder(mover, config, exchange.verdict_channel())
 
     def step(self, has_changed: bool) -> None:
-        """Do one round. has_changed: the kernel has told of a change. Raises ConfigError and OSError."""
+        """Run one round: read the peers' health, update this node's, give way if due, and publish the result.
+
+        has_changed: a netlink event has arrived since the last round. Raises ConfigError and OSError.
+        """
         mover, config = self._mover, self._config
         others = self._exchange.heard()
         note_stable_standbys(mover, [g for g in config.groups if any(h.is_stable(g) for h in others.values())])
@@ -99,8 +102,8 @@ class Watcher:
         note_responders(mover, others)
         self._responder.step()
         outdated = config.groups if self._comparison.step(others) else ()
-        # A peer's defect may be this node's too, and the kernel does not report every change. So look again before
-        # the peer relies on this node's health, and before confirming its move.
+        # This node may share a peer's defect, and not every change causes a netlink event. So re-examine this node
+        # before the peer relies on its health, and before confirming the peer's move.
         trouble = {name: (h.unserved, [m.key for m in h.moves]) for name, h in others.items() if h.unserved}
         is_news, self._peers_trouble = trouble != self._peers_trouble, trouble
         if has_changed or is_news or self._give_way.is_pending or mover.clock.monotonic() >= self._due:
@@ -109,12 +112,13 @@ class Watcher:
         self._give_way.step(own, others)
         shared = connections(mover, config) or {"problem": "", "running": True}
         behind = [] if shared["running"] else config.routed
-        # A holder is never marked: the engine might then move its group to a node whose health is unknown.
+        # A holder is never marked as the last choice: the engine might move its group to a node of unknown health.
         unfit = {*self._unserved, *behind, *outdated, *damped_groups(mover, config)}
         if not self._engine.steers:
             unfit |= self._responder.last_choice(lacks_connections=bool(shared["problem"]))
         if mover.maintenance.in_force():
-            # Somebody may have ended its standby. The node would refuse the claim, which delays a failover.
+            # Somebody may have taken this node out of the engine's standby although it is in maintenance. It would then
+            # refuse a claim, which delays a failover.
             unfit.update(config.groups)
         last_choice = unfit.difference(mover.state.claimed_groups())
         own = own._replace(
@@ -141,11 +145,11 @@ class Watcher:
 
 
 def compare_once(mover: Mover) -> None:
-    """Ask the peers whether this node is out of date, before its engine can win an election.
+    """Check with the peers whether this node's configuration is out of date, before its engine can win an election.
 
     Raises ConfigError, MoveError, ProcessError and OSError.
     """
-    # The start of the engine must not be delayed on a node that serves.
+    # Do not delay the start of the engine on a node that already holds a group.
     if mover.state.claimed_groups():
         return
     config = mover.config()
@@ -155,8 +159,8 @@ def compare_once(mover: Mover) -> None:
 
 
 def watch(mover: Mover) -> NoReturn:
-    """Run the service. Raises ConfigError and OSError; systemd then starts it again."""
-    # So that a move that is under way takes back what it has told the engine.
+    """Run the health service forever. Raises ConfigError and OSError, after which systemd restarts it."""
+    # Turn SIGTERM into SystemExit, so that a move in progress can undo its temporary changes to the engine.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     changes = Changes()
     while True:

@@ -73,7 +73,7 @@ class HistoryWriter:
     def keep(self) -> int:
         """Store the new events, and return their number. Raises OSError."""
         while True:
-            # A person may ask while the service is at work.
+            # `cloudvip history` and the history service may run at the same time, so wait for the lock.
             with contextlib.suppress(BusyError), self._history.lock(_FILE):
                 return self._keep()
             self._mover.clock.sleep(0.1)
@@ -100,9 +100,10 @@ class HistoryWriter:
             event.update(node=node, id=f"{node}-{event['at'] * 1000:.0f}-{event['event']}-{about}")
         events.sort(key=_time)
         known = {event.get("id") for event in before}
-        # An earlier run may have ended before it could clear up.
+        # Skip duplicates: an earlier run may have stored events and died before it deleted their files.
         new = [event for event in events if event["id"] not in known]
-        # Queue first: a hook can recognise a duplicate by its id, but not a loss.
+        # Queue notifications before storing the events. After a crash in between, a hook gets a duplicate, which it can
+        # recognise by the id, instead of missing an event.
         self._enqueue([event for event in new if _should_notify(event, node, members)], config)
         self._history.write(_FILE, {"events": sorted(before + new, key=_time)[-_KEPT:]})
         for name in noted:
@@ -111,7 +112,7 @@ class HistoryWriter:
         return len(new)
 
     def _explained(self, event: Dict[str, Any], members: Members, config: Optional[Config]) -> Dict[str, Any]:
-        """The event with a reason. The mover often has none, because the engine does not give one."""
+        """Return the event, with a reason derived from the engine's state if the mover has recorded none."""
         if event.get("reason"):
             return event
         vrrp = last_state(self._mover.state, str(event.get("group")))
@@ -149,10 +150,13 @@ class HistoryWriter:
 
 
 def enqueue(event: Dict[str, Any], beside: State, spool: str, owner: pwd.struct_passwd) -> None:
-    """Put an event into the notifier's spool. beside: a directory of root on the same file system. Raises OSError."""
+    """Put an event into the notifier's spool directory. Raises OSError.
+
+    beside: a root-owned directory on the same file system, for the temporary file.
+    """
     os.makedirs(spool, mode=0o700, exist_ok=True)
     os.chown(spool, owner.pw_uid, owner.pw_gid)
-    # It is complete, and its owner's, before it is there.
+    # Write and chown the file first, then rename it, so that the notifier never sees a partial or unreadable file.
     name = "news-" + event["event"]
     beside.write(name, event)
     os.chown(beside.path(name), owner.pw_uid, owner.pw_gid)
@@ -160,7 +164,10 @@ def enqueue(event: Dict[str, Any], beside: State, spool: str, owner: pwd.struct_
 
 
 def _should_notify(event: Dict[str, Any], node: str, members: Members) -> bool:
-    """Whether this node notifies. All others notice what happens to a node, and only the first of them notifies."""
+    """Return whether this node sends the event to the hooks.
+
+    An event about a peer is seen by all other members, so only the first of them sends it.
+    """
     witnesses = [name for name in members.present if name != alerts.about(event)]
     return event["event"] not in _OF_PEER or node not in witnesses or node == witnesses[0]
 
@@ -170,13 +177,13 @@ def _time(event: Dict[str, Any]) -> float:
 
 
 def stored(state: State) -> List[Dict[str, Any]]:
-    """The events that a node has kept, the oldest first."""
+    """Return the events in the history file of a state directory, the oldest first."""
     events = (state.read(_FILE) or {}).get("events")
     return [event for event in events if isinstance(event, dict)] if isinstance(events, list) else []
 
 
 def sentence(event: Dict[str, Any]) -> str:
-    """An event in words."""
+    """Describe an event in one line of text."""
     if event["event"] == TEST:
         return f"Test from {event['node']}: this hook works; nothing has moved"
     if event["event"] in _OF_PEER:
@@ -197,11 +204,11 @@ def sentence(event: Dict[str, Any]) -> str:
 
 
 def table(events: Sequence[Dict[str, Any]]) -> str:
-    """The events as lines for people, in this node's time."""
+    """Format the events as the output of `cloudvip history`, with times in this node's time zone."""
     lines = [f"{time.strftime('%Y-%m-%d %H:%M:%S', time.localtime(_time(e)))}  {sentence(e)}\n" for e in events]
     return "".join(lines) or "nothing has moved since this node keeps a history\n"
 
 
 def history(directory: str = DURABLE_DIRECTORY) -> List[Dict[str, Any]]:
-    """What this node has kept."""
+    """Return this node's stored events, the oldest first."""
     return stored(State(directory))

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ask the peers for their own verdicts before a planned move. responder.py is the other side.
+"""Request the peers' takeover verdicts before a planned move. responder.py answers these requests.
 
-`objections` is the counterpart of the controller's function of that name: it adds to a node's verdict only what that
-node cannot know alone.
+`objections` mirrors the controller's function of the same name: it adds to a node's own verdict only the checks that
+need data from another node.
 """
 
 import contextlib
@@ -18,9 +18,9 @@ from cloudvip.report.responder import EXAMINATION
 from cloudvip.report.verdict import NOT_FORWARDING, UNSERVED
 
 _RESPONDERS = "responders"
-# Seconds: between two polls, and until a silent node counts as down.
+# Seconds between two polls for replies, and until a node that does not reply counts as down.
 _PAUSE, _SILENCE = 0.2, 8.0
-# Seconds to wait for a node that is examining itself; less if the holder is sick or is shutting down.
+# Seconds to wait for a peer's self-examination: normally, and when the holder is unhealthy or shutting down.
 PATIENT, HURRIED = EXAMINATION + 5.0, 20.0
 _DOCTOR = "see cloudvip doctor there"
 SILENT = Reason("it does not answer", "start it; if it is up, run cloudvip doctor there")
@@ -28,9 +28,9 @@ _SLOW = Reason("it has not finished examining itself", _DOCTOR)
 
 
 def note_responders(mover: Mover, told: Mapping[str, Health]) -> Set[str]:
-    """Remember and return the peers whose version sends verdicts. It is the first version that has generations.
+    """Store and return the peers known to answer verdict requests, as every version with a generation number does.
 
-    The silence of any other peer means nothing, because older versions run the health service only on routers.
+    If any other peer does not reply, it may still be up: older versions run the health service only on routers.
     """
     before = set(mover.durable.read(_RESPONDERS) or ())
     known = before.difference(told).union(node for node, health in told.items() if health.generation.number)
@@ -43,9 +43,10 @@ def note_responders(mover: Mover, told: Mapping[str, Health]) -> Set[str]:
 def inquire(
     engine: Engine, mover: Mover, config: Config, nodes: Sequence[str], told: Mapping[str, Health], seconds: float
 ) -> Dict[str, Sequence[Reason]]:
-    """Have these peers examine themselves, and return their verdicts. Raises ProcessError and OSError.
+    """Request a fresh takeover verdict from each of `nodes`, and return each node's reasons against a takeover.
 
-    told: the peers' health. A peer that may run an older version, and has not replied, is missing in the result.
+    told: the health that the peers have published. A peer that has not replied and may run an older version is left out
+    of the result. Raises ProcessError and OSError.
     """
     known = note_responders(mover, told)
     asked = [node for node in nodes if node in known or node not in told]
@@ -54,7 +55,8 @@ def inquire(
     limits = dict.fromkeys(asked, _SILENCE)
     with contextlib.closing(engine.exchange(mover, config).verdict_channel()) as channel:
         while any(mover.clock.monotonic() < began + limit for limit in limits.values()):
-            # A node that has replied is asked too, so that it stays the last choice if it is unfit.
+            # Keep sending the request to nodes that have replied: an unfit node stays marked as the engine's last
+            # choice only while requests arrive.
             for node, reply in channel.ask(token, asked).items():
                 if node in limits and token in reply.answered:
                     verdicts[node] = reply.reasons
@@ -68,10 +70,10 @@ def inquire(
 def objections(
     config: Config, group: str, source: Optional[Health], target: Optional[Health], verdict: Optional[Sequence[Reason]]
 ) -> List[Reason]:
-    """Why a group must not move from one node to another, by their health and the target's verdict, if known."""
+    """Return the reasons not to move a group from `source` to `target`. verdict: the target's own, if it sent one."""
     if verdict is None:
         verdict = list(_of_older_version(source, target)) if target else []
-    # A move loses nothing by a defect that the holder has too.
+    # Ignore the target's defects if the holder has them too: the move makes nothing worse.
     is_shared = source and target and set() < target.lacks(group) <= source.lacks(group)
     found = [r for r in verdict if r.concerns(group) and not (is_shared and r.kind in (UNSERVED, NOT_FORWARDING))]
     if target and target.connections and group in config.routed:
@@ -80,7 +82,7 @@ def objections(
 
 
 def _of_older_version(source: Optional[Health], target: Health) -> Iterator[Reason]:
-    """Derive the verdict of a node that sends none, and that does not notice when it has missed a change."""
+    """Derive a verdict from the health of an older agent, which sends no verdicts and cannot detect a missed change."""
     if source and target.generation.lacks(source.generation):
         yield Reason("out of date: it has missed a change that the holder has got", "run site.yml")
     if target.unserved:
@@ -92,6 +94,6 @@ def _of_older_version(source: Optional[Health], target: Health) -> Iterator[Reas
 def fit_first(
     engine: Engine, mover: Mover, config: Config, group: str, own: Health, targets: Mapping[str, Health]
 ) -> List[str]:
-    """Sort the targets of a holder that gives way. An unfit one comes last, because it is still better than none."""
+    """Sort the targets for giving way, those without objections first. The others remain as a fallback."""
     verdicts = inquire(engine, mover, config, list(targets), targets, HURRIED) if len(targets) > 1 else {}
     return sorted(targets, key=lambda node: bool(objections(config, group, own, targets[node], verdicts.get(node))))

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What monitoring has to know of this node, in the text format of Prometheus.
+"""This node's metrics, in the Prometheus text format.
 
-Monitoring asks every minute, so the cloud's part of the verdict is mostly a remembered one: see doctor/cloud_cache.py.
+Metrics are collected every minute, so the cloud checks of the verdict mostly come from doctor/cloud_cache.py.
 """
 
 import os
@@ -24,7 +24,7 @@ FILE = "cloudvip.prom"
 
 
 class Sample(NamedTuple):
-    """One value. suffix: what the name of a summary's series ends with."""
+    """One value of a metric. suffix: `_sum` or `_count` for the series of a summary."""
 
     value: float
     labels: Mapping[str, str] = {}
@@ -32,7 +32,7 @@ class Sample(NamedTuple):
 
 
 class Family(NamedTuple):
-    """A metric with all its samples. Without samples, nothing is known."""
+    """A metric with all its samples. A metric without samples is left out of the output."""
 
     name: str
     kind: str
@@ -41,13 +41,13 @@ class Family(NamedTuple):
 
 
 def metrics(mover: Mover) -> str:
-    """Everything that is known about this node. Raises ConfigError."""
+    """Return all metrics of this node in the Prometheus text format. Raises ConfigError."""
     config = mover.config()
     return render(collect(mover, config), {"vip_cluster": config.cluster})
 
 
 def render(families: "Iterator[Family]", labels: Mapping[str, str]) -> str:
-    """Families in the text format. labels: what every sample gets besides its own."""
+    """Format metric families in the Prometheus text format, adding `labels` to every sample."""
     lines = []
     for family in families:
         if family.samples:
@@ -63,8 +63,8 @@ def _escape(text: str) -> str:
 
 
 def write(directory: str, text: str) -> None:
-    """Replace the file that node_exporter reads in its directory, in one step. Raises OSError."""
-    # node_exporter reads what ends in .prom, and it does not run as root.
+    """Atomically replace our file in the directory of node_exporter's textfile collector. Raises OSError."""
+    # node_exporter reads every *.prom file, so the temporary file has another suffix. It is not root: hence 0644.
     descriptor, temporary = tempfile.mkstemp(prefix="." + FILE, dir=directory)
     try:
         with os.fdopen(descriptor, "w", encoding="utf-8") as stream:
@@ -77,7 +77,7 @@ def write(directory: str, text: str) -> None:
 
 
 def collect(mover: Mover, config: Config) -> Iterator[Family]:
-    """The metrics of a node."""
+    """Yield all metric families of this node."""
     known = checks.load(mover.checks_file)
     node = cached_node(mover, config)
     verdict = examine(node)
@@ -110,7 +110,7 @@ def _maintenance(mover: Mover, config: Config) -> Iterator[Family]:
 
 def _membership(engine: EngineStatus, config: Config) -> Iterator[Family]:
     kinds = {obstacle.kind for obstacle in engine.obstacles}
-    # Only a member of the cluster can tell.
+    # Only a current member of the cluster knows its standby and quorum state.
     if not engine.name or not ENGINES[engine.name].has_membership or engine.unknown or NO_MEMBER in kinds:
         return
     text = "Whether a person has put this node into standby."
@@ -148,7 +148,7 @@ def _groups(mover: Mover, config: Config) -> Iterator[Family]:
             )
             for name in names
             for seen in observations(config.groups.get(name), claims[name], interfaces)
-            # Interfaces that cannot be read say nothing.
+            # Emit no sample if the interfaces could not be read.
             if seen.local is not Presence.UNKNOWN
         ],
     )
@@ -174,7 +174,7 @@ def _audits(mover: Mover, held: Mapping[str, Claim]) -> Iterator[Family]:
 
 def _durations(mover: Mover, group: str) -> Iterator[Sample]:
     counted = mover.state.read(CLAIMS + group) or {}
-    # These two from the start on: a series that only appears with its first claim has no increase.
+    # Export `success` and `failed` from 0: Prometheus sees no increase in a series that first appears with 1.
     for outcome in sorted({"success", "failed", *counted}):
         number, seconds = counted.get(outcome, (0, 0))
         labels = {"group": group, "outcome": outcome}
@@ -202,7 +202,7 @@ def _token(mover: Mover, config: Config) -> Iterator[Family]:
     if "token_seconds_left" not in facts:
         return
     now = mover.clock.now()
-    # Without a token it is 0, which every alert takes for too old.
+    # Without a token both timestamps are 0, so that the alerts on an old or expiring token fire.
     for name, text, distance in (
         ("issued", "When this node got the token with which it moves VIPs; 0 without one.", "token_age_seconds"),
         ("expiry", "When that token expires; 0 without one.", "token_seconds_left"),

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Send notifications to the hooks: in order, with retries, and each event once.
+"""Send the spooled events to the notification hooks: in order, with retries, and once for each hook.
 
-Runs as a user without privileges, long after the takeover, and ends when the spool is empty.
+Runs as an unprivileged user, separately from the takeover, and exits when the spool is empty.
 """
 
 import contextlib
@@ -24,17 +24,17 @@ from cloudvip.core.events import TEST
 from cloudvip.report.history import SPOOL, sentence
 
 RUN_DIRECTORY = "/run/cloudvip-notify"
-# There, with the key of a hook: how its last message went, and its last test message.
+# Prefixes of the files in RUN_DIRECTORY with the result of a hook's last message, and of its last test message.
 LAST, TESTED = "last-", "tested-"
 _URL = re.compile(r"(https?://([^/?]*))(.*)", re.IGNORECASE | re.DOTALL)
-# A part of a URL or an argument that is shorter is no secret, and may well be a word of an error.
+# Shorter parts of a URL or command are not masked: they are unlikely to be secrets, and may be ordinary words.
 _SHORTEST_SECRET = 6
 _TIMEOUT = 10.0
 _COMMAND_TIMEOUT = 30.0
-# Seconds until a hook that has failed is tried again, and for how long an event is tried.
+# Shortest and longest retry back-off for a failing hook, and (_GIVE_UP) the time until an event is dropped, in seconds.
 _FIRST, _LONGEST = 2.0, 60.0
 _GIVE_UP = 900.0
-# How often the spool is looked at while a hook is waited for.
+# Seconds between two polls of the spool while a retry is pending.
 _PAUSE = 1.0
 
 
@@ -47,47 +47,47 @@ class Hook(NamedTuple):
 
     @property
     def label(self) -> str:
-        """What messages call it. The path of a web hook and the arguments of a command are often secret."""
+        """Return the hook's name for messages: only the host or program, because paths and arguments may be secret."""
         return self._parts()[0]
 
     @property
     def key(self) -> str:
-        """What stands for it in files, which need not have its secret."""
+        """Return a hash that identifies the hook in state files without revealing its secrets."""
         return hashlib.sha256(f"{self.kind} {self.target}".encode()).hexdigest()[:16]
 
     def masked(self, text: str) -> str:
-        """An error without the hook's secrets, which servers and programs tend to repeat."""
+        """Replace the hook's secrets in an error text with "...". Servers and programs often echo them."""
         for secret in self.secrets():
             text = text.replace(secret, "...")
         return text
 
     def secrets(self) -> List[str]:
-        """The secret parts of the target, and the words in them, the longest first."""
+        """Return the strings to mask: the URL's path or the command's arguments, and their words, the longest first."""
         label, *secrets = self._parts()
         pieces = {piece for secret in secrets for piece in (secret, *re.split(r"[/?&=:@\s]", secret))}
         return sorted((p for p in pieces if len(p) >= _SHORTEST_SECRET and p not in label), key=len, reverse=True)
 
     def _parts(self) -> List[str]:
-        """The part that may be shown, and then the others."""
+        """Split the target into a list: first the part that is safe to show, then the secret parts."""
         if self.kind == "url":
             return list(_split(self.target)[1:])
         return shlex.split(self.target) if self.kind == "command" else [self.target]
 
 
 def hooks_of(settings: Mapping[str, Any]) -> List[Hook]:
-    """The hooks in the content of notify.json. Raises KeyError and TypeError."""
+    """Return the hooks in the parsed content of notify.json. Raises KeyError and TypeError."""
     return [Hook(hook["kind"], hook["target"], tuple(hook["on"])) for hook in settings["hooks"]]
 
 
 def _split(url: str) -> Tuple[str, str, str]:
-    """A URL without its path, its host with the port, and its path with the query."""
+    """Split a URL into (scheme://host:port, host:port, path with query)."""
     found = _URL.match(url)
     server, host, rest = found.groups() if found else ("", "", url)
     return server.lower(), host, rest if rest.startswith("/") else "/" + rest
 
 
 class Sender:
-    """Knows the kinds of hooks."""
+    """Delivers an event to a hook, by running a command, posting to a URL or publishing to a cloud topic."""
 
     def __init__(self, settings: Mapping[str, Any], state: State, clock: Clock) -> None:
         self._settings = settings
@@ -100,7 +100,7 @@ class Sender:
         {"command": self._run, "url": self._post, "topic": self._publish}[hook.kind](hook.target, event)
 
     def _run(self, command: str, event: Mapping[str, Any]) -> None:
-        # Imported here: it loads TLS, and `cloudvip doctor` needs this module only to name the hooks.
+        # Imported late because it loads TLS, which `cloudvip doctor` does not need when it imports this module.
         from cloudvip.base.proxy import variables
 
         environment = {f"CLOUDVIP_{key.upper()}": str(value) for key, value in event.items()}
@@ -110,14 +110,14 @@ class Sender:
         try:
             process.run(shlex.split(command), data, _COMMAND_TIMEOUT, session=True, environment=environment)
         except process.ProcessError as error:
-            # The program may repeat the URL of the proxy, with its password.
+            # Mask credentials: the command's error output may contain the proxy URL with its password.
             raise process.ProcessError(re.sub(r"[^\s/'\"=]+:[^\s/]*@", "...@", str(error))) from None
 
     def _post(self, url: str, event: Mapping[str, Any]) -> None:
         from cloudvip.base.proxy import post
 
         server, _host, target = _split(url)
-        # Slack and Mattermost show the text and pass over the rest.
+        # Slack and Mattermost display the `text` field and ignore the other fields.
         body = json.dumps(dict(event, text=sentence(dict(event)))).encode("ascii")
         headers = {"content-type": "application/json", "content-length": str(len(body))}
         post(server, target, headers, body, _TIMEOUT)
@@ -128,7 +128,7 @@ class Sender:
         self._publisher(topic, text.partition(":")[0], text + "\n\n" + json.dumps(event, indent=2))
 
     def _connect_publisher(self) -> Publish:
-        """That of the cloud for which notify.json has settings. Raises CloudError."""
+        """Return the topic publisher of the cloud that has settings in notify.json. Raises CloudError."""
         for name, cloud in CLOUDS.items():
             if cloud.publisher and name in self._settings:
                 return cloud.publisher(self._settings[name], self._state, self._clock)
@@ -136,7 +136,7 @@ class Sender:
 
 
 class _Queue:
-    """The retries of one hook: how often it has failed in a row, and when it is due again."""
+    """The retry state of one hook: its consecutive failures, and the time of the next attempt."""
 
     def __init__(self, hook: Hook) -> None:
         self.hook = hook
@@ -145,9 +145,10 @@ class _Queue:
 
 
 class Notifier:
-    """Works off the spool.
+    """Delivers the spooled events to the hooks, with a separate retry back-off for each hook.
 
-    send: tells one hook of one event, or raises CloudError or ProcessError. results: where it notes how that went.
+    send: sends one event to one hook, or raises CloudError or ProcessError. results: the directory that stores the
+    result of each hook's last message.
     """
 
     def __init__(
@@ -170,12 +171,12 @@ class Notifier:
         self._since: Dict[str, float] = {}
 
     def run(self) -> None:
-        """Go on until every event has been sent to every hook, or given up. Raises OSError."""
+        """Loop until every event has been delivered to every hook, or its retries have timed out. Raises OSError."""
         while self._round():
             self._clock.sleep(_PAUSE)
 
     def _round(self) -> bool:
-        """Send what is due. Returns whether something is left."""
+        """Attempt the deliveries that are due, and return whether events remain in the spool."""
         events = {name: self._spool.read(name) for name in self._spool.names()}
         for name, event in events.items():
             if event and event.get("event") == TEST:
@@ -184,7 +185,7 @@ class Notifier:
         for queue in self._queues:
             for name, event in events.items():
                 if event and not self._deliver(queue, name, event):
-                    # The next one waits too, so that a hook hears of them in order.
+                    # Hold back the later events too, so that the hook receives events in order.
                     break
         left = False
         for name, event in events.items():
@@ -192,11 +193,11 @@ class Notifier:
                 left = True
             else:
                 self._spool.remove(name)
-        # What has come meanwhile.
+        # New events may have arrived in the spool during this round.
         return left or bool(set(self._spool.names()) - set(events))
 
     def _test(self, event: Mapping[str, Any]) -> None:
-        """Send a test message once to each hook, ahead of the events that wait: a person waits for the result."""
+        """Send a test message once to each hook, ahead of the queued events, because a user is waiting for it."""
         for queue in self._queues:
             error = self._attempt(queue.hook, event)
             self._note(TESTED, queue.hook, event, error)
@@ -204,20 +205,20 @@ class Notifier:
                 queue.due = 0.0
 
     def _attempt(self, hook: Hook, event: Mapping[str, Any]) -> str:
-        """Send one message. Returns why it has not arrived; empty if it has."""
+        """Send one event to one hook and store the result. Return the error text, or "" on success."""
         error = ""
         try:
             self._send(hook, {key: value for key, value in event.items() if key != "told"})
         except (CloudError, process.ProcessError) as failure:
             error = " ".join(hook.masked(str(failure)).split())
         except Exception as failure:
-            # The other hooks still get their messages.
+            # An unexpected exception in one hook must not stop the deliveries to the others.
             error = crash.report(failure)
         self._note(LAST, hook, event, error)
         return error
 
     def _note(self, kind: str, hook: Hook, event: Mapping[str, Any], error: str) -> None:
-        # A note that cannot be written must not cost a message, or send one twice.
+        # A failure to store the result must not cause a lost or duplicate message.
         with contextlib.suppress(OSError):
             self._results.write(kind + hook.key, {"id": event["id"], "error": error})
 
@@ -226,7 +227,7 @@ class Notifier:
         return event.get("event") in hook.on and hook.key not in event.get("told", [])
 
     def _deliver(self, queue: _Queue, name: str, event: Dict[str, Any]) -> bool:
-        """Send an event to a hook that still lacks it. Returns whether it has arrived or was given up."""
+        """Send the event unless the hook has it or is in back-off. Return whether the hook is done with the event."""
         if not self._waits(queue.hook, event):
             return True
         now = self._clock.monotonic()
@@ -245,28 +246,28 @@ class Notifier:
                 return False
         else:
             queue.failures = 0
-        # Written for each hook, so that none is told twice when this program ends in between.
+        # Save the progress after each hook, so that no hook gets a duplicate if the notifier is killed.
         event.setdefault("told", []).append(queue.hook.key)
         self._spool.write(name, event)
         return True
 
 
 def notify(source: TextIO, spool: str = SPOOL, log: Optional[Log] = None) -> int:
-    """Send what is in the spool, and return the exit status.
+    """Deliver all events in the spool, and return the exit status.
 
-    source: /etc/cloudvip/notify.json, which only root can open.
+    source: /etc/cloudvip/notify.json, already open, because only root can open it.
     """
     log, clock = log or Log(), Clock()
     try:
         settings = json.load(source)
         hooks = hooks_of(settings)
     except (ValueError, KeyError, TypeError) as error:
-        # The error itself may quote the file.
+        # Log only the exception's type: its message may quote secrets from the file.
         log.warning(f"notify: the hooks cannot be read: {type(error).__name__}")
         return 1
     for name in os.listdir(spool):
-        # Left by a hook, whose home this is, or by a notifier that ended while it wrote. The path unit starts this
-        # again as long as anything but hidden files is there.
+        # Delete stray files, left by a hook (the spool is its home directory) or by an interrupted write. The systemd
+        # path unit would restart the notifier as long as any non-hidden file exists.
         path = os.path.join(spool, name)
         if not name.endswith(".json") and not name.startswith("."):
             (shutil.rmtree if os.path.isdir(path) and not os.path.islink(path) else os.unlink)(path)

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The health service's part for a node that has missed a change: remember it, and keep off other groups' VIPs.
+"""Detect that this node has missed a configuration change, and withhold the VIPs that have left its groups since.
 
-Such a node never gives way. It could not tell a missed change from a run that is under way, and the playbook brings it
-up to date without a move.
+An out-of-date node never gives way to a peer. It cannot distinguish a missed change from a playbook run in progress,
+and the next run updates it without a move.
 """
 
 from typing import List, Mapping, Sequence, Set, Tuple
@@ -18,7 +18,7 @@ _APPLY_SECONDS = 30.0
 
 
 def addresses_of(config: Config) -> Addresses:
-    """The addresses of each group. During a run, a VIP that changes groups is in both, see Config.startable()."""
+    """Return the addresses by group. During a run, a VIP that changes groups is in both: see Config.startable()."""
     found = {name: [vip.address for vip in group.vips] for name, group in config.groups.items()}
     for name, left in (config.file.values().get("former_groups") or {}).items():
         found[name] = [*found.get(name, ()), *left]
@@ -26,14 +26,14 @@ def addresses_of(config: Config) -> Addresses:
 
 
 class Comparison:
-    """Compares one configuration of this node with the configurations of its peers."""
+    """Compares this node's configuration generation with the peers' generations, to detect a missed change."""
 
     def __init__(self, mover: Mover, config: Config) -> None:
         self._mover, self._config = mover, config
         self._generation, self._addresses = generation_of(config), addresses_of(config)
 
     def step(self, others: Mapping[str, Health]) -> bool:
-        """Act on the health of the peers that are alive, and return whether this node is out of date.
+        """Call listen(), adjust this node's claims to the withheld VIPs, and return whether this node is out of date.
 
         Raises OSError.
         """
@@ -43,14 +43,17 @@ class Comparison:
         return is_out_of_date
 
     def listen(self, others: Mapping[str, Health]) -> bool:
-        """Return whether this node is out of date, without changing its claims. Raises OSError."""
+        """Store the peers' newest generation and the VIPs to withhold, and return whether this node is out of date.
+
+        Changes no claim. Raises OSError.
+        """
         self._remember(others)
         own = self._generation
         newer = [each for each in others.values() if own.lacks(each.generation) and each.generation.number > own.number]
         number = max((each.generation.number for each in newer), default=0)
         newest = [(e.groups, e.held) for e in newer if e.generation.number == number and e.groups is not None]
         gone = {name: self._gone(name, newest) for name in self._addresses} if newest else self._still_gone(others)
-        # A peer that is not heard for a moment is not dead yet, so without its word the list only expires.
+        # A peer that is briefly silent may still be alive, so without its data let the list expire; do not clear it.
         if newest or any(gone.values()):
             self._mover.withheld.renew(gone)
         return bool(missed_change(self._mover, self._config))
@@ -77,9 +80,10 @@ class Comparison:
             mover.durable.remove(HEARD)
 
     def _gone(self, name: str, newest: Sequence[Tuple[Addresses, Sequence[str]]]) -> List[str]:
-        """The addresses that have left a group. This node goes on serving a claimed one until a peer serves it.
+        """Return the addresses to withhold because the peers' newer configuration has removed them from group `name`.
 
-        newest: the groups of each peer with the newest generation, and the names of those that it holds.
+        An address that this node has claimed is not withheld until a peer serves it. newest: for each peer with the
+        newest generation, its addresses by group and the names of the groups that it holds.
         """
         staying = {address for groups, _held in newest for address in groups.get(name, ())}
         served = {address for groups, held in newest for each in held for address in groups.get(each, ())}
@@ -87,7 +91,10 @@ class Comparison:
         return [address for address in self._addresses[name] if address not in kept]
 
     def _still_gone(self, others: Mapping[str, Health]) -> Addresses:
-        """The addresses that stay withheld after a run has updated this node, until the run has switched its engine."""
+        """Return the withheld addresses that a peer still serves in another group.
+
+        They stay withheld after a run has updated this node's configuration, until the run has updated the engine too.
+        """
         groups = self._config.groups
         held = {name for each in others.values() for name in each.held if name in groups}
         holders = {vip.address: name for name in held for vip in groups[name].vips}
@@ -105,7 +112,7 @@ class Comparison:
     def _correct_claim(self, name: str) -> None:
         """Release the claimed VIPs that are withheld now, and claim those that no longer are."""
         mover, claim, group = self._mover, self._mover.state.claim(name), self._config.groups.get(name)
-        # Only the engine may apply a new revision: a run writes the configuration long before it switches.
+        # Only the engine may apply a new revision: a run writes the configuration long before it updates the engine.
         if not (claim and claim.complete and group and group.revision == claim.revision):
             return
         withheld, claimed = set(mover.withheld.read().get(name, ())), self._claimed(name)

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Answer a peer that asks for this node's verdict before it moves a group. inquiry.py is the other side.
+"""Answer a peer's request for this node's takeover verdict before a planned move. inquiry.py sends the requests.
 
-The verdict is that of `cloudvip doctor`, made after the request. It runs in a transient unit: the health service has to
-go on answering meanwhile, and its sandbox would hide files from health checks and fence agents.
+Each verdict comes from a fresh run of `cloudvip doctor`. That runs in a transient systemd unit, because the health
+service must stay responsive, and because its sandbox would hide files from health checks and fence agents.
 """
 
 from typing import Dict, Sequence, Set, Tuple
@@ -19,16 +19,16 @@ from cloudvip.report.verdict import UNKNOWN, Verdict
 _FILE = "verdict"
 # Time limit of the examination, in seconds. It makes dozens of calls to a cloud that may be slow.
 EXAMINATION = 60
-# Seconds for which a verdict is kept after the last request for it. That covers the election that follows.
+# Seconds for which a verdict is kept after the last request for it: long enough for the engine's election that follows.
 _VALID = 30.0
-# Characters for the texts and remedies of all reasons. A reply has to fit into one packet.
+# Maximum total length of the texts and remedies in a reply, which has to fit into one packet.
 _ROOM = 900
 _REMEDY = "see cloudvip doctor there"
 
 
 def write_verdict(mover: Mover, tokens: Sequence[str]) -> None:
-    """Examine this node, and store the reply to these requests for the health service. Raises OSError."""
-    # One reason of each sort keeps the message short. The peer decides by the kind and the groups.
+    """Run doctor, and store its verdict as the reply to the requests `tokens`. Raises OSError."""
+    # Keep one reason for each kind and set of groups: that shortens the reply, and the peer decides by those fields.
     distinct: Dict[Tuple[str, Tuple[str, ...]], Reason] = {}
     for reason in sorted(Verdict(doctor(mover)).objections(), key=lambda each: each.temporary):
         distinct.setdefault((reason.kind, reason.groups), reason)
@@ -38,7 +38,7 @@ def write_verdict(mover: Mover, tokens: Sequence[str]) -> None:
 
 
 class Responder:
-    """The health service's part. At most one examination runs at a time."""
+    """Answers the peers' verdict requests from within the health service, with at most one doctor run at a time."""
 
     def __init__(self, mover: Mover, config: Config, channel: VerdictChannel) -> None:
         self._mover, self._config, self._channel = mover, config, channel
@@ -51,7 +51,7 @@ class Responder:
 
     @property
     def is_busy(self) -> bool:
-        """Whether a peer is waiting for the next publish()."""
+        """Return whether a peer is waiting for a reply, so that publish() should be called again soon."""
         return self._is_busy
 
     def step(self) -> None:
@@ -69,16 +69,15 @@ class Responder:
             self._start()
 
     def publish(self) -> None:
-        """Reply. Call this once the engine knows of last_choice(), because the peer then starts its move."""
+        """Send the reply. Call this only after the engine has got last_choice(): the peer then starts its move."""
         self._channel.publish(self._reply._replace(pending=(*self._examined, *sorted(self._waiting))))
 
     def last_choice(self, lacks_connections: bool) -> Set[str]:
-        """The groups that another node should win in the election that follows a reply."""
+        """Return the groups for which the engine should pick this node last, according to its latest reply."""
         groups = {group for group in self._config.groups if any(r.concerns(group) for r in self._reply.reasons)}
         return groups.union(self._config.routed if lacks_connections and self._reply.answered else ())
 
     def close(self) -> None:
-        """Close the channel."""
         self._channel.close()
 
     def _start(self) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What people ask most: where every VIP is, and whether this node would take over. Moves nothing."""
+"""Collect the data of `cloudvip status`: where every VIP is, and whether this node would take over."""
 
 from typing import Any, Dict, Optional, Tuple
 
@@ -17,19 +17,19 @@ from cloudvip.report.connections import connections, in_words
 from cloudvip.report.doctor import cached_node, examine
 from cloudvip.report.verdict import CHECK, ENGINE, UNKNOWN, Verdict
 
-# How long the cloud may take to answer before its part of the picture is "unknown".
+# Timeout, in seconds, for asking the cloud who has the VIPs. After it, their location is reported as "unknown".
 _SECONDS = 5.0
-# How the subjects of the warnings begin for which the status has keys of its own.
+# Subject prefixes of the findings that are left out of `warnings`, because other keys of the status report them.
 _SAID = (ENGINE, "quorum", "holder of ", "service ")
 
 
 def status(mover: Mover) -> Dict[str, Any]:
-    """Everything that is known about this node, as JSON-ready data. Raises ConfigError."""
+    """Return the data that `cloudvip status --json` prints. Raises ConfigError."""
     return status_and_verdict(mover)[0]
 
 
 def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], Verdict]:
-    """status(), and the verdict in it. Raises ConfigError."""
+    """Return the data of status() together with the Verdict that it is based on. Raises ConfigError."""
     config = mover.config()
     where, held = places(mover, config)
     node = cached_node(mover, config, held)
@@ -47,7 +47,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], Verdict]:
         "engine": engine.name,
         "maintenance": period._asdict() if period else None,
         "would_take_over": verdict.would_take_over,
-        # The keys beside it have the others.
+        # Failing checks and an unresponsive engine are left out: see `failing_checks` and `engine_problem`.
         "obstacles": [reason["text"] for reason in verdict.reasons() if reason["kind"] not in (CHECK, UNKNOWN)],
         "reasons": verdict.reasons(),
         "warnings": [f"{finding.subject}: {finding.text}" for finding in warnings if finding.kind != DEFECT],
@@ -68,7 +68,7 @@ def status_and_verdict(mover: Mover) -> Tuple[Dict[str, Any], Verdict]:
 
 
 def places(mover: Mover, config: Config) -> Tuple[Dict[str, Any], Dict[str, Location]]:
-    """The part of status() that says where the VIPs are, and who has each by its address."""
+    """Return the groups and VIPs section of status(), and the cloud's Location of each VIP by address."""
     problem = ""
     try:
         interfaces = mover.netdev.read()
@@ -107,7 +107,7 @@ def _lingering(mover: Mover, name: str) -> Optional[Dict[str, Any]]:
 
 
 def _audit(mover: Mover, name: str, now: float) -> Optional[Dict[str, Any]]:
-    """What the last audit said, None if there was none since the group was claimed."""
+    """Return the age and the problem of a group's last audit, or None if there was none since the claim."""
     found = mover.state.read("audit-" + name)
     if not found or not isinstance(found.get("at"), (int, float)):
         return None
@@ -115,7 +115,7 @@ def _audit(mover: Mover, name: str, now: float) -> Optional[Dict[str, Any]]:
 
 
 def _pending(seen: Observation, claim: Optional[Claim], holder: Location) -> Optional[str]:
-    """Why the holder does not serve a VIP, or not all of it. The cloud's answer is newer than the last audit."""
+    """Return why this node does not fully serve a VIP, or None. The cloud's fresh answer overrides the last audit."""
     if seen.claimed and (holder.missing or holder.presence is Presence.HERE):
         return holder.missing or None
     return claim.pending.get(seen.vip.address) if claim else None

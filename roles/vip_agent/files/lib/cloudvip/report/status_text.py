@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The status in words: the table of `cloudvip status`, and the lines of `cloudvip audit`."""
+"""Format the status as text: the table of `cloudvip status`, and the lines of `cloudvip audit`."""
 
 from typing import Any, Dict, List, Tuple
 
@@ -10,7 +10,7 @@ from cloudvip.report.verdict import Verdict
 
 
 def disagreements(group: Dict[str, Any]) -> Tuple[List[str], List[str]]:
-    """What does not agree with this node's claim in one group of status(), and what is unknown."""
+    """Return two lists of messages for one group of status(): conflicts with this node's claim, and unknown states."""
     wrong, unknown = [], []
     for vip in group["vips"]:
         address, interface = vip["address"], vip["interface"]
@@ -48,7 +48,7 @@ def _note(vip: Dict[str, Any]) -> str:
 
 
 def table(data: Dict[str, Any], verdict: Verdict) -> str:
-    """status() for people."""
+    """Format the result of status() as the text that `cloudvip status` prints."""
     rows = [("GROUP", "VIP", "ADDRESS", "INTERFACE", "WANTED", "CLAIMED", "CLOUD", "LOCAL", "LINK", "NOTE")]
     lines: List[str] = []
     for name, group in data["groups"].items():
@@ -75,7 +75,7 @@ def table(data: Dict[str, Any], verdict: Verdict) -> str:
         if group["lingering"]:
             left = duration(group["lingering"]["seconds_left"])
             lines.append(f"{name} lingers for another {left}: this node answers what still arrives here")
-        # They are not to run anywhere else.
+        # On a standby the services should be inactive, so list only the ones that are not.
         shown = [(unit, state) for unit, state in group["services"].items() if group["claimed"] or state != "inactive"]
         lines += [f"service {unit} of {name}: {state}" for unit, state in shown]
     for name, agent in data["agents"].items():

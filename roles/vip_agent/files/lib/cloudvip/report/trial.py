@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`cloudvip trial`: whether a new program and configuration work on this node, before the playbook switches to them.
+"""`cloudvip trial`: test a new agent version and configuration on this node before the playbook activates them.
 
-The playbook has put both into a directory of their own, and runs this from there. Nothing outside of it is written.
-What the playbook only sets up after the switch (interfaces, services, the engine) is left to `cloudvip doctor`.
+The playbook stages both in a separate directory and runs this command from there. Nothing outside that directory is
+written. Interfaces, services and the engine are set up only after the activation, so `cloudvip doctor` checks those.
 """
 
 import importlib
@@ -36,17 +36,18 @@ _PYTHON = "set vip_agent_python to a Python that all users can run, such as the 
 
 
 def trial(directory: str) -> List[Finding]:
-    """The failures of the program and the configuration in a directory."""
+    """Test the agent and the configuration that are staged in a directory, and return the failures."""
     mover = Mover(f"{directory}/config.json", State(f"{directory}/run"), checks_file=f"{directory}/checks.json")
     archive = f"{directory}/cloudvip.zip"
-    # A new configuration comes without a program if that has not changed.
+    # The directory has no archive if the agent is unchanged. The installed one is tested then.
     broken = [*_modules(archive if os.path.exists(archive) else PROGRAM), *_agents(directory)]
-    # The work on a node in maintenance must not block a run. The node proves its configuration when it returns.
+    # A node in maintenance may be broken on purpose, and must not block a run. It is checked when it leaves
+    # maintenance.
     return broken or ([] if mover.maintenance.read() else configuration(mover))
 
 
 def configuration(mover: Mover, in_force: str = CONFIG_FILE) -> List[Finding]:
-    """What would make a claim with the mover's configuration fail, or make the holder let go."""
+    """Return the failures that would make a claim fail, or a holder release, under the mover's configuration."""
     try:
         node = Node(mover, mover.config(), Deadline(mover.clock, _SECONDS))
         node.interfaces = mover.netdev.read()
@@ -58,7 +59,7 @@ def configuration(mover: Mover, in_force: str = CONFIG_FILE) -> List[Finding]:
 
 
 def _modules(archive: str) -> Iterator[Finding]:
-    """Load all modules. Most are only loaded when they are needed, which may be in the middle of a failover."""
+    """Import every module of the agent. Most imports are lazy, so an error would otherwise surface in a failover."""
     with zipfile.ZipFile(archive) as packed:
         sources = [name[len("src/") : -len(".py")] for name in packed.namelist() if name.startswith("src/")]
     for name in sorted(source.replace("/__init__", "").replace("/", ".") for source in sources):
@@ -71,7 +72,7 @@ def _modules(archive: str) -> Iterator[Finding]:
 
 
 def _agents(directory: str) -> Iterator[Finding]:
-    """Start the resource agents. /run may forbid to execute them directly."""
+    """Run each OCF resource agent's `meta-data` action, through the interpreter because /run may be mounted noexec."""
     for name in ("vips", "unit"):
         try:
             process.run([sys.executable, "-IS", f"{directory}/{name}", "meta-data"], timeout=_SECONDS)
@@ -80,10 +81,10 @@ def _agents(directory: str) -> Iterator[Finding]:
 
 
 def _checks(file: str) -> Iterator[Finding]:
-    """Whether keepalived, which does not run health checks as root, could start this Python. Raises ConfigError."""
+    """Check that a non-root user can run this Python, as keepalived's health checks must. Raises ConfigError."""
     if not checks.load(file) or read(file).get("user", "root") == "root":
         return
-    # keepalived's user may not exist yet.
+    # Test as `nobody`, because keepalived's user may not exist yet.
     nobody = pwd.getpwnam("nobody")
 
     def drop_root() -> None:
@@ -105,14 +106,14 @@ def _interfaces(node: Node) -> Iterator[Finding]:
 
 
 def _nftables(node: Node) -> Iterator[Finding]:
-    """Have the kernel check a router's table without committing it, and see whether the kernel could set the gate."""
+    """Dry-run the router's nftables table, and check that the kernel supports the XFRM policies of router/gate.py."""
     routing, subject = routing_of(node.config), "SNAT and isolation"
     chains = rules.chains_of(routing, node.interfaces, routing.isolated, is_waiting=True)
     try:
         if routing.is_gated:
             chains.update(rules.gate_chains(routing.snat_addresses))
             gate.listing(node.mover.netdev)
-        # The playbooks install nft before the trial. Who runs the role vip_agent alone may not have it yet.
+        # The playbooks install nft before the trial, but it may be missing if the role vip_agent is used alone.
         if chains and shutil.which("nft"):
             process.run(["nft", "--check", "--file", "-"], (rules.DELETE + rules.table(chains)).encode("utf-8"))
     except (NetdevError, process.ProcessError) as error:
@@ -121,7 +122,7 @@ def _nftables(node: Node) -> Iterator[Finding]:
             return
         modules = "the module xfrm_user" if isinstance(error, NetdevError) else "the netfilter modules"
         remedy = f"install {modules} of the running kernel {os.uname().release}, or boot one that is complete"
-        # nft prints the reason and the refused line, and then the errors that follow from the first one.
+        # Keep nft's first two lines, the reason and the rejected rule. The rest are follow-up errors.
         yield failure(subject, ": ".join(line.strip() for line in str(error).splitlines()[:2])[:300], remedy)
 
 
@@ -129,14 +130,14 @@ def _engines(node: Node, in_force: str) -> Iterator[Finding]:
     try:
         before = load(in_force)
     except ConfigError:
-        # The run is about to repair it.
+        # The active configuration is missing or broken, so there is nothing to compare. The run is about to rewrite it.
         return
     for engine in ENGINES.values():
         yield from engine.examine_change(node, before)
 
 
 def _objects(node: Node) -> Iterator[Finding]:
-    """The VIPs that the cloud does not have as the configuration names them."""
+    """Yield a failure for each VIP whose cloud object is missing or does not match the configuration."""
     for address, holder in node.held.items():
         if holder.detail and holder.presence is not Presence.UNKNOWN:
             yield failure(address, holder.detail, "correct or remove vip_agent_private_ips")

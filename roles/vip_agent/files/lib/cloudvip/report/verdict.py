@@ -1,54 +1,54 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether this node would take over: the one answer of `cloudvip status`, `cloudvip doctor` and the metrics."""
+"""Decide whether this node would take over. `cloudvip status`, `cloudvip doctor` and the metrics share this verdict."""
 
 from typing import Any, Dict, List, NamedTuple, Optional
 
 from cloudvip.base.findings import DEFECT, MISSING, Finding, Level
 from cloudvip.engines.reply import Reason
 
-# The subject of what the engine says. During a run it may not be there yet, or the run may be about to start it.
+# The subject of findings about the engine. A run ignores them until it has installed and started the engine.
 ENGINE = "cluster"
 WOULD_NOT = "this node would not take over: "
-# Kinds of findings, beside those of the engine's obstacles.
+# Values of Finding.kind, in addition to the kinds of the engine's obstacles.
 NO_ENGINE, UNKNOWN, CHECK, NOT_FORWARDING = "no engine", "unknown", "check", "not forwarding"
 # The node could claim some VIPs, but not serve their clients. NOT_FORWARDING is a special case of this.
 UNSERVED = "unserved"
 
 
 class Verdict(NamedTuple):
-    """What the findings of doctor.examine() amount to."""
+    """This node's readiness for a takeover, derived from the findings of doctor.examine()."""
 
     findings: List[Finding]
 
     @property
     def failures(self) -> List[Finding]:
-        """Why a takeover would not work."""
+        """Return the findings that would prevent a takeover."""
         return [finding for finding in self.findings if finding.level is Level.FAILURE]
 
     @property
     def missing(self) -> List[Finding]:
-        """What the cloud lacks, for this node as for any other."""
+        """Return the findings about missing cloud objects. They affect all nodes alike, and prevent no takeover."""
         return [finding for finding in self.findings if finding.kind == MISSING]
 
     @property
     def defects(self) -> List[Finding]:
-        """What is not well, although it does not prevent a takeover."""
+        """Return the findings that need repair but do not prevent a takeover."""
         return [finding for finding in self.findings if finding.kind == DEFECT]
 
     @property
     def would_take_over(self) -> Optional[bool]:
-        """None if nothing is known against it, but there is no engine yet or it does not answer."""
+        """Return whether this node would take over, or None if the only doubt is an unanswered probe or no engine."""
         if any(finding.kind != UNKNOWN for finding in self.failures):
             return False
         return None if any(finding.kind in (NO_ENGINE, UNKNOWN) for finding in self.findings) else True
 
     @property
     def exit_status(self) -> int:
-        """That of `cloudvip status` and `cloudvip doctor`."""
+        """Return the exit status of `cloudvip status` and `cloudvip doctor`."""
         return 1 if self.failures or self.missing or self.defects else 0
 
     def sentence(self) -> str:
-        """The last line of both commands."""
+        """Return the summary line with which `cloudvip status` and `cloudvip doctor` end."""
         if self.would_take_over and self.missing:
             return "this node would take over, but the cloud lacks something that the configuration names"
         if self.would_take_over and self.defects:
@@ -62,11 +62,11 @@ class Verdict(NamedTuple):
         return "a claim would work on this node, but it has no engine yet that would have it take over"
 
     def objections(self) -> List[Reason]:
-        """The failures, each with a text that can stand alone."""
+        """Return the failures as Reasons, whose texts need no separate subject."""
         return [Reason(_text(f), f.remedy, f.temporary, f.kind, f.groups) for f in self.failures]
 
     def reasons(self) -> List[Dict[str, Any]]:
-        """objections() as JSON-ready data."""
+        """Return objections() as JSON-ready data."""
         return [dict(reason._asdict(), groups=list(reason.groups)) for reason in self.objections()]
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a takeover would work, and what to do if not: everything that one needs, tried without moving anything."""
+"""`cloudvip doctor`: check every prerequisite of a takeover without moving anything, and name the remedies."""
 
 import errno
 import math
@@ -40,24 +40,25 @@ from cloudvip.report.doctor.maintenance import with_maintenance
 from cloudvip.report.doctor.node import Node
 from cloudvip.report.verdict import CHECK, ENGINE, NO_ENGINE, UNKNOWN, WOULD_NOT, Verdict
 
-# How long the health checks may take, and the cloud to say who has the VIPs, in seconds.
+# Timeout, in seconds, for the health checks, and for asking the cloud who has the VIPs.
 _SECONDS = 20.0
-# For all that status and the metrics look at. The unit of the metrics is ended after 50 s.
+# Total timeout, in seconds, of the examination for status and metrics. systemd kills the metrics unit after 50 s.
 _CACHED_SECONDS = 40.0
-# Between two rounds.
+# Seconds between two rounds of `doctor --wait`.
 _PAUSE = 3.0
 _STARTING = "is it starting? Look again"
 _HOLDER = "holder of "
 _RECREATE = "run the playbook, which creates what is missing; or set the VIP absent"
-# The kernel may take so many seconds longer to end a linger, and doctor has read the interfaces a while ago.
+# Seconds for which an address on the loopback is not reported as stale after its linger has ended: the kernel removes
+# it up to 5 s late, and doctor's list of addresses may be old.
 _KERNEL_LATE = 5.0 + _CACHED_SECONDS
 
 
 def doctor(mover: Mover, wait: float = 0.0) -> List[Finding]:
-    """All findings, in the order in which a person would troubleshoot.
+    """Run all checks and return their findings, in the order in which a person would troubleshoot.
 
-    wait: for how many seconds to look again while there are failures that may go away by themselves, and no other ones.
-    The first round takes the time that it needs. What is returned is the last one that was not cut short.
+    wait: retry for up to this many seconds while all failures are temporary. The first round has no time limit. The
+    result is that of the last complete round.
     """
     deadline = Deadline(mover.clock, wait)
     began = mover.clock.monotonic()
@@ -69,14 +70,14 @@ def doctor(mover: Mover, wait: float = 0.0) -> List[Finding]:
         mover.clock.sleep(_PAUSE)
         began = mover.clock.monotonic()
         latest = _examine(mover, deadline)
-        # One that was cut short says less than the one before it.
+        # Discard a round that the deadline has cut short: its findings are incomplete.
         if deadline.remaining() > 0:
             findings = latest
     return findings
 
 
 def _may_recover(findings: List[Finding]) -> bool:
-    # The run that waits for permissions starts the engine after that.
+    # Ignore the engine's failures: a playbook that waits here for cloud permissions starts the engine only afterwards.
     failures = [f for f in findings if f.level is Level.FAILURE and f.subject != ENGINE]
     return bool(failures) and all(finding.temporary for finding in failures)
 
@@ -90,7 +91,7 @@ def _examine(mover: Mover, deadline: Deadline) -> List[Finding]:
 
 
 def examine(node: Node) -> Verdict:
-    """Go through every step that a takeover needs on this node."""
+    """Run every check in _STEPS and return the verdict. An exception in a step becomes a failure finding."""
     findings: List[Finding] = []
     for step in _STEPS:
         try:
@@ -103,9 +104,9 @@ def examine(node: Node) -> Verdict:
 
 
 def cached_node(mover: Mover, config: Config, held: Optional[Dict[str, Location]] = None) -> Node:
-    """The node for examine() with cached answers of the cloud, for status and metrics.
+    """Return a Node for which examine() uses cached cloud checks, as status and metrics do.
 
-    held: who has each VIP, if that has just been asked.
+    held: the Location of each VIP by address, if the caller has just fetched them.
     """
     node = Node(mover, config, Deadline(mover.clock, _CACHED_SECONDS))
     node.uses_cache, node.held = True, held or {}
@@ -118,7 +119,7 @@ def _configuration(node: Node) -> Iterator[Finding]:
 
 
 def _engine(node: Node) -> Iterator[Finding]:
-    """Whether the cluster would have this node take over."""
+    """Check that the engine would let this node take over."""
     found = node.engine_status = engine_status(node.mover, node.config)
     if own_address.changed(node):
         # The engine's obstacles follow from the new address, and their remedies would not help.
@@ -140,7 +141,7 @@ def _engine(node: Node) -> Iterator[Finding]:
 
 
 def _quorum(node: Node) -> Iterator[Finding]:
-    """Whether one more node could be lost."""
+    """Warn if the cluster would lose its quorum with one more node."""
     votes = quorum(node.config)
     if votes.text:
         yield warning("quorum", votes.text, votes.remedy) if votes.remedy else ok("quorum", votes.text)
@@ -165,7 +166,8 @@ def _checks(node: Node) -> Iterator[Finding]:
     reasons = checks.failing_later(configured, node.at_most(_SECONDS))
     node.failing = reasons
     for name, reason in reasons.items():
-        # It is the engine that keeps the node from serving, and what is checked may start after the engine.
+        # Reported under ENGINE, which a run ignores at first: the engine is what bars this node, and the checked
+        # service may start only after the engine.
         remedy = f"cloudvip check {name}; until it passes, this node holds no group"
         yield Finding(Level.FAILURE, ENGINE, f"{WOULD_NOT}check {name} fails: {reason}", remedy, True, kind=CHECK)
     if configured and not reasons:
@@ -173,7 +175,7 @@ def _checks(node: Node) -> Iterator[Finding]:
 
 
 def _services(node: Node) -> Iterator[Finding]:
-    """Whether the units that follow a group run where it is, and could run here."""
+    """Check that each group's systemd units run if this node is the holder, and could be started if it is a standby."""
     for name in node.config.groups:
         claim = node.mover.state.claim(name)
         for unit, state in states(node.config.file, name).items():
@@ -189,7 +191,7 @@ def _services(node: Node) -> Iterator[Finding]:
 
 
 def _cloud(node: Node) -> Iterator[Finding]:
-    """Whether the cloud or the network would let this node have the VIPs, and who has them."""
+    """Check that the cloud or network would let this node claim the VIPs, and report who has them now."""
     if not node.uses_cache:
         asked = _ask_cloud(node)
         if Verdict(asked).failures:
@@ -197,7 +199,7 @@ def _cloud(node: Node) -> Iterator[Finding]:
         yield from asked
         return
     now = _with_unknown_holders(node, list(_holders(node))) if node.held else []
-    # What is wrong now counts at once, and a cloud that does not answer is not waited for a second time.
+    # A fresh failure invalidates the cache. Skip the other cloud checks then, so as not to wait for a second timeout.
     if Verdict(now).failures:
         cloud_cache.forget(node)
     else:
@@ -206,7 +208,7 @@ def _cloud(node: Node) -> Iterator[Finding]:
 
 
 def _cached(node: Node) -> List[Finding]:
-    # Who has a VIP changes, so the warnings about that are not kept.
+    # Do not cache the warnings about who holds a VIP, because holders change.
     return cloud_cache.cached(
         node, lambda _: [f for f in _ask_cloud(node) if f.level is Level.FAILURE or not f.subject.startswith(_HOLDER)]
     )
@@ -218,7 +220,7 @@ def _ask_cloud(node: Node) -> List[Finding]:
 
 
 def _with_unknown_holders(node: Node, findings: List[Finding]) -> List[Finding]:
-    """The findings, and a failure if they have none although the cloud or the neighbours cannot be asked."""
+    """Return the findings, plus a failure if they contain none although the location of a VIP is unknown."""
     unknown = [place for place in node.held.values() if place.presence is Presence.UNKNOWN]
     if not unknown or Verdict(findings).failures:
         return findings
@@ -241,7 +243,8 @@ def _holders(node: Node) -> Iterator[Finding]:
             elif holder.detail:
                 yield Finding(Level.WARNING, subject, holder.detail, _RECREATE, kind=MISSING)
             elif holder.rival:
-                # One that no node has would be answered by two as soon as one has it.
+                # A foreign device answers for the address. If no node has the VIP yet, a claim would create an address
+                # conflict, so that is a failure.
                 finding = warning if mine or holder.owner in node.config.nodes else failure
                 text = f"give that device another address; on a node: cloudvip release {name}"
                 yield finding(subject, holder.rival, text)
@@ -259,7 +262,7 @@ def _holders(node: Node) -> Iterator[Finding]:
 
 
 def _lingering(node: Node) -> Iterator[Finding]:
-    """What lingers here, and what keeps a VIP from it."""
+    """Report the groups that linger here after a planned move, and the ARP settings that prevent lingering."""
     for name in node.mover.lingering.groups():
         yield ok("group " + name, "lingers after a planned move")
     vips = (vip for name, group in node.config.groups.items() for vip in permitted(node.config, name, group.vips))
@@ -285,7 +288,7 @@ def _stale(node: Node) -> Iterator[Finding]:
     lingering = (node.mover.lingering.of(name, lately) for name in config.groups)
     on_loopback = {vip.address for linger in lingering if linger for vip in linger.vips}
     configured = {vip.address: name for name, group in config.groups.items() for vip in group.vips}
-    # The mover puts every address on as a /32. In a cloud nothing else on the interfaces of VIPs does.
+    # The mover adds VIPs as /32. In a cloud nothing else does on these interfaces, so an unknown /32 is a leftover VIP.
     vips = node.by_interface.values() if config.exclusive else ()
     ours = {interface.name for interface in interfaces if any(find([interface], vip) for vip in vips)}
     found = False
@@ -303,9 +306,9 @@ def _stale(node: Node) -> Iterator[Finding]:
         yield ok("addresses", "none on the interfaces that is not claimed")
 
 
-# The steps that find out which VIPs the node could claim, but not serve. They ask only its kernel.
+# The steps that detect VIPs which the node could claim but not serve. They query only the local kernel.
 SERVING = (links.examine, router.examine, forwarding.examine)
-# A step may use what an earlier one has stored in the node.
+# The order matters: a step may use results that an earlier one has stored in the Node.
 _STEPS: Tuple[Callable[[Node], Iterator[Finding]], ...] = (
     _configuration,
     generation.examine,

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Cache what the cloud has answered to the calls of a takeover, so that status and metrics need not repeat them.
+"""Cache the results of doctor's cloud checks, so that status and metrics need not repeat the API calls.
 
-A cloud limits the calls of a whole account, and monitoring asks every node each minute. `cloudvip doctor` always asks
-the cloud, and neither reads nor writes this.
+Clouds rate-limit the calls of a whole account, and monitoring queries every node each minute. `cloudvip doctor` itself
+always calls the cloud, and only clears this cache when it finds a failure.
 """
 
 import contextlib
@@ -15,12 +15,12 @@ from cloudvip.base.findings import Finding, Level
 from cloudvip.report.doctor.node import Node
 
 _FILE = "proof"
-# Seconds for which a result counts. A failure is forgotten soon, so that a repair shows.
+# Seconds for which a passed and a failed result are cached. Failures expire sooner, so that a repair shows quickly.
 _PASSED, _FAILED = 600.0, 20.0
 
 
 def cached(node: Node, ask: Callable[[Node], Iterable[Finding]]) -> List[Finding]:
-    """What `ask` has found wrong lately with the same program, configuration and token. Else it is asked now."""
+    """Return the warnings and failures of `ask`, from the cache unless it has expired or its fingerprint differs."""
     state, clock = node.mover.state, node.mover.clock
     known = state.read(_FILE) or {}
     if known.get("of") == _fingerprint(node) and clock.monotonic() < known["until"]:
@@ -34,7 +34,7 @@ def cached(node: Node, ask: Callable[[Node], Iterable[Finding]]) -> List[Finding
         "primary": sorted(node.primary),
         "findings": [(f.level.value, f.subject, f.text, f.remedy, f.temporary) for f in findings],
     }
-    # A runtime directory that takes no file is a finding of its own.
+    # Ignore write errors: prerequisites.py reports an unwritable runtime directory.
     with contextlib.suppress(OSError):
         state.write(_FILE, record)
     return findings
@@ -47,6 +47,6 @@ def forget(node: Node) -> None:
 
 
 def _fingerprint(node: Node) -> str:
-    # The configuration names the program's version. A new token ends every older result.
+    # A new interpreter, configuration (which includes the agent's version) or cloud token invalidates the cache.
     basis = (sys.executable, node.config.file.values(), node.mover.state.read("token"))
     return hashlib.sha256(json.dumps(basis, sort_keys=True).encode("ascii")).hexdigest()

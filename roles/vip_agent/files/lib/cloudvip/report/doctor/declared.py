@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compare the node with what the roles have declared in its record: files, units, users and kernel settings."""
+"""Detect drift from the files, units, users and kernel settings that the roles have listed in the node's record."""
 
 import contextlib
 import hashlib
@@ -24,7 +24,7 @@ _SECONDS = 5.0
 
 
 def examine(node: Node) -> Iterator[Finding]:
-    """What somebody has deleted, edited, stopped or disabled."""
+    """Report the roles' files, units, users and kernel settings that were deleted, edited, stopped or disabled."""
     if not node.config.site:
         return
     try:
@@ -39,12 +39,12 @@ def _differences(node: Node, record: Dict[str, Any]) -> Iterator[Finding]:
     is_standby = STANDBY in kinds or node.mover.maintenance.in_force()
     units: List[str] = []
     for role, entry in record.get("converged", {}).items():
-        # A former engine stays in the record until a teardown.
+        # Skip the role of an engine that is no longer used: it stays in the record until a teardown.
         if "declared" not in entry or (role in ENGINES and role != node.config.site.get("engine")):
             continue
         declared = entry["declared"]
         for path in declared["files"]:
-            # A role that deletes a file takes it out of the record.
+            # Skip a file that is not in the record, because its role has deleted it on purpose.
             if path in record["files"] or os.path.dirname(path) in record.get("trees", ()):
                 yield from _file(path, record["files"].get(path, {}).get("digests", ()))
         yield from (defect("user " + name, "is missing", PLAYBOOK) for name in declared["users"] if not _is_user(name))
@@ -67,7 +67,7 @@ def _file(path: str, digests: Sequence[str]) -> Iterator[Finding]:
 
 def _settings(text: str) -> Iterator[Finding]:
     for key, wanted in _SETTING.findall(text):
-        # An interface that is missing is a finding of its own.
+        # Ignore the settings of a missing interface, which links.py reports.
         with contextlib.suppress(FileNotFoundError), open("/proc/sys/" + dotted(key), encoding="ascii") as stream:
             value = stream.read().strip()
             if value != wanted:
@@ -93,6 +93,6 @@ def _units(units: Sequence[str]) -> Iterator[Finding]:
             yield defect(unit, "is masked", f"systemctl unmask {unit}; systemctl enable --now {unit}")
         elif at_boot not in ("enabled", "static"):
             yield defect(unit, "would not start at the next boot", f"systemctl enable --now {unit}")
-        # A unit with a job waits for its turn in the boot.
+        # A unit with a queued systemd job is not a defect: it is waiting to be started during boot.
         elif state["ActiveState"] not in RUNNING and state.get("Job", "") in ("", "0"):
             yield defect(unit, f"does not run ({state['ActiveState']})", f"systemctl restart {unit}")

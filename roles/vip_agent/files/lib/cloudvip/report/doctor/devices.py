@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether this node can read the power of the others through their fence devices."""
+"""Check that this node can read the other nodes' power state through their fence devices."""
 
 from typing import Iterator
 
@@ -15,7 +15,7 @@ _REMEDY = "repair the device, or correct cloudvip_fence_device; fence_cloudvip -
 
 
 def examine(node: Node, file: str = FILE) -> Iterator[Finding]:
-    """Switches nothing. Raises ConfigError."""
+    """Query each peer's fence device, without powering anything on or off. Raises ConfigError."""
     clock, engine = node.mover.clock, node.engine_status
     devices = Devices(clock, file)
     for name in (name for name in node.config.fence_agents if name != node.config.node):
@@ -24,7 +24,8 @@ def examine(node: Node, file: str = FILE) -> Iterator[Finding]:
             state = devices.state(name, Deadline(clock, node.at_most(ANSWER_SECONDS)))
         except CloudError as error:
             text, remedy = f"its power cannot be read: {error}", _REMEDY.format(name)
-            # Only groups with an agent wait for fencing, and a node that has lost its power has often lost its device.
+            # A failure only if a group has a resource agent (only such groups wait for fencing) and the peer is up: a
+            # node that has lost power has often lost its fence device too.
             if engine.agents and is_member:
                 yield Finding(Level.FAILURE, ENGINE, f"{WOULD_NOT}it could not fence {name}: {text}", remedy)
             else:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a router forwards between its VIPs' interfaces, by the kernel's settings, its routing and its firewall."""
+"""Check that a router forwards between its VIPs' interfaces: the sysctl settings, the routes and the firewall."""
 
 from typing import Dict, Iterator, List, Sequence
 
@@ -16,18 +16,18 @@ from cloudvip.report.verdict import NOT_FORWARDING
 _SUBJECT = paths.SUBJECT
 _DOCKER = "DOCKER-USER"
 _KEEP = "# and for the next boot, where these rules come from"
-# For each interface through which packets are routed, those to which it may forward.
+# Maps each routed interface to the interfaces to which it may forward packets.
 _Partners = Dict[str, List[str]]
 
 
 def examine(node: Node) -> Iterator[Finding]:
-    """Whether a router forwards, and what drops its traffic."""
+    """Report the settings, routes and firewall rules that keep this router from forwarding."""
     routing = routing_of(node.config)
     partners = _partners(node, routing)
     if not partners:
         return
     found = list(_settings(node, partners))
-    # Without forwarding, the kernel would refuse every route.
+    # With forwarding switched off every route lookup fails, so skip the routing check.
     for step in (_firewall,) if found else (_routing, _firewall):
         try:
             found += step(node, routing, partners)
@@ -68,7 +68,10 @@ def _routing(node: Node, routing: Routing, partners: _Partners) -> Iterator[Find
 
 
 def _firewall(node: Node, routing: Routing, partners: _Partners) -> Iterator[Finding]:
-    """An interface from and to which nothing passes is cut off. Less than that, somebody may have wanted."""
+    """Report a failure if the firewall drops all forwarded traffic of an interface.
+
+    A partial block may be intended, and gives only a warning.
+    """
     ways = {name: _packets(node, routing, name, others) for name, others in partners.items()}
     ruleset = Ruleset()
     dropped = ruleset.lost({packet for packets in ways.values() for packet in packets})
@@ -96,7 +99,7 @@ def _quarantines(ruleset: Ruleset, places: Sequence[paths.Place], partners: _Par
 
 
 def _packets(node: Node, routing: Routing, name: str, others: Sequence[str]) -> List[Packet]:
-    """The packets of which at least one has to pass for an interface to be of any use."""
+    """Return test packets for interface `name`. If the firewall drops them all, the interface is cut off."""
     if others:
         return [packet for other in others for packet in (Packet(name, other), Packet(other, name))]
     every = [interface.name for interface in node.interfaces if interface.name != LOOPBACK]
@@ -106,7 +109,7 @@ def _packets(node: Node, routing: Routing, name: str, others: Sequence[str]) -> 
 
 
 def remedy(chain: Filter, interfaces: Sequence[str]) -> str:
-    """What lets all pass between these interfaces."""
+    """Return the command or advice that makes a firewall chain accept all traffic between these interfaces."""
     if "ufw-before-forward" in chain.chains:
         return f"{PLAYBOOK}; with firewall_provider = none: ufw route allow in on ONE out on OTHER"
     if chain.table == "inet firewalld":
@@ -116,8 +119,8 @@ def remedy(chain: Filter, interfaces: Sequence[str]) -> str:
         rule = f"iifname {{ {names} }} oifname {{ {names} }} accept"
         return f"nft 'insert rule {chain.table} {chain.chain} {rule}'; {_KEEP}"
     names = " ".join(interfaces)
-    # Docker leaves this one to its users. It drops only if it has switched forwarding on itself, and at the next boot
-    # the kernel's settings come first.
+    # DOCKER-USER is the chain that Docker reserves for user rules. The rule need not be made persistent: Docker sets a
+    # DROP policy only if it enables forwarding itself, and at the next boot our sysctl settings do that first.
     docker = _DOCKER in chain.chains
     rule = f"{chain.program} -t {chain.table} -I {_DOCKER if docker else chain.chain} -i $i -o $o -j ACCEPT"
     command = f"for i in {names}; do for o in {names}; do {rule}; done; done"

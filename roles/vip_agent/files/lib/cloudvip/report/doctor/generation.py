@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether this node has missed a change of the configuration, by what the health service has heard from its peers."""
+"""Check whether this node has missed a configuration change, from the peer data that the health service stores."""
 
 from typing import Iterator, NamedTuple, Optional
 
@@ -10,20 +10,20 @@ from cloudvip.core.mover import Mover
 from cloudvip.report.doctor.node import Node
 
 OUT_OF_DATE = "out of date"
-# The durable file with the newest generation that a peer has had. The playbook reads it too. While the disk
-# is full, a runtime file of the same name stands in for it.
+# Name of the persistent state file with the newest configuration generation seen on a peer. The playbook reads it too.
+# If the disk is full, a runtime file of the same name is used instead.
 HEARD = "generation"
 
 
 class Heard(NamedTuple):
-    """A generation, and the peer that has had it."""
+    """A configuration generation, and the peer on which it was seen."""
 
     generation: Generation
     node: str
 
 
 def newest_heard(mover: Mover) -> Optional[Heard]:
-    """What the file says; None without a usable one."""
+    """Return the stored newest generation of a peer, or None if the file is missing or damaged."""
     stored = mover.state.read(HEARD) or mover.durable.read(HEARD) or {}
     try:
         return Heard(decode_generation(stored), str(stored["node"]))
@@ -32,7 +32,7 @@ def newest_heard(mover: Mover) -> Optional[Heard]:
 
 
 def missed_change(mover: Mover, config: Config) -> str:
-    """Which change this node has missed, in words; empty if it knows of none. Raises ConfigError."""
+    """Describe the configuration change that this node missed, or return "" if none is known. Raises ConfigError."""
     own, heard = generation_of(config), newest_heard(mover)
     if heard is None or not own.lacks(heard.generation):
         return ""
@@ -43,7 +43,7 @@ def missed_change(mover: Mover, config: Config) -> str:
 
 
 def examine(node: Node) -> Iterator[Finding]:
-    """The failure ends as soon as the playbook has written the configuration, so a run never waits for it."""
+    """Report a missed configuration change. The failure is not temporary: only a playbook run clears it."""
     missed = missed_change(node.mover, node.config)
     if missed:
         yield Finding(Level.FAILURE, "configuration", f"{OUT_OF_DATE}: {missed}", "run site.yml", kind=OUT_OF_DATE)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether notifications arrive: the findings of `cloudvip doctor`, and the message of `cloudvip notify --test`.
+"""Check the notification hooks, for `cloudvip doctor` and `cloudvip notify --test`.
 
-No takeover depends on a hook, so no finding here is a failure.
+No takeover depends on a hook, so all findings here are warnings at most.
 """
 
 import json
@@ -23,13 +23,13 @@ from cloudvip.report.notify import Hook
 _SUBJECT = "notifications"
 _TRY = "cloudvip notify --test"
 _SERVICE = "systemctl status cloudvip-notify.path cloudvip-notify.service"
-# Seconds after which an event that still waits is late, and that a test waits for each hook.
+# Seconds after which a queued event counts as late. `notify --test` also waits this long for each hook.
 _LATE = 60.0
 _PAUSE = 0.1
 
 
 def _hooks() -> List[Hook]:
-    """The hooks of this node. Raises ConfigError."""
+    """Return this node's notification hooks. Raises ConfigError."""
     if not os.path.exists(history.NOTIFY_FILE):
         return []
     try:
@@ -39,7 +39,10 @@ def _hooks() -> List[Hook]:
 
 
 def _noted(name: str) -> Dict[str, Any]:
-    """What the notifier has noted. Its user owns the directory, so root opens no link and waits for no pipe there."""
+    """Read a result file of the notifier, or return {}.
+
+    The unprivileged notifier owns the directory, so root must neither follow a symlink nor block on a FIFO there.
+    """
     try:
         descriptor = os.open(State(notify.RUN_DIRECTORY).path(name), os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
         with os.fdopen(descriptor, encoding="ascii") as stream:
@@ -50,7 +53,7 @@ def _noted(name: str) -> Dict[str, Any]:
 
 
 def _ages(now: float) -> Iterator[float]:
-    """For how many seconds each event in the spool has waited."""
+    """Yield the age, in seconds, of each event in the notification spool."""
     spool = State(history.SPOOL)
     for name in spool.names():
         try:
@@ -65,7 +68,7 @@ def _advice(hook: Hook, config: Config) -> str:
 
 
 def examine(node: Node) -> Iterator[Finding]:
-    """Whether each hook's program exists, its last message has arrived, and no event is late."""
+    """Warn of hooks whose program is missing or whose last message has failed, and of overdue events."""
     try:
         hooks = _hooks()
     except ConfigError as error:
@@ -89,7 +92,7 @@ def examine(node: Node) -> Iterator[Finding]:
 
 
 def send_test(mover: Mover, output: TextIO) -> int:
-    """Have the notifier send a test message to each hook, as it sends real ones, and return the exit status.
+    """Send a test message to each hook through the notifier service, print the results, and return the exit status.
 
     Raises ConfigError and OSError.
     """

@@ -17,7 +17,7 @@ _RESET = "then, on each node: cloudvip reset-damping"
 
 
 def examine(node: Node) -> Iterator[Finding]:
-    """Needs the results of the health checks, and the holders of the VIPs."""
+    """Report exhausted retry limits and active flap damping. Must run after the health check and cloud steps."""
     for name, group in node.config.groups.items():
         subject, reason = "group " + name, given_up(node.mover, name)
         places = (node.held.get(vip.address) for vip in group.vips)
@@ -34,7 +34,7 @@ def examine(node: Node) -> Iterator[Finding]:
 
 
 def _suppresses_failover(node: Node, group: str, cause: str) -> bool:
-    """Whether this node holds the group although the cause is present, and is not about to give it up."""
+    """Return whether flap damping keeps the group on this node although its service or health check is failing."""
     state = node.mover.state
     if not state.has_claim(group) or state.read(TROUBLE + group) is not None:
         return False

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether each VIP has an interface that can carry it."""
+"""Check that each VIP's interface exists, has a carrier and its own address, and has no strict reverse-path filter."""
 
 from typing import Iterator
 
@@ -15,7 +15,7 @@ from cloudvip.report.doctor.router import unanswered
 
 
 def examine(node: Node) -> Iterator[Finding]:
-    """Read the interfaces, and say what is wrong with each."""
+    """Store the node's interfaces in `node.interfaces`, and report the problems of those that carry VIPs."""
     try:
         node.interfaces = node.mover.netdev.read()
     except NetdevError as error:
@@ -36,7 +36,7 @@ def examine(node: Node) -> Iterator[Finding]:
 
 
 def _interface(node: Node, vip: Vip) -> Iterator[Finding]:
-    """What is wrong with the interface of a VIP."""
+    """Report the problems of a VIP's interface."""
     interface = find(node.interfaces, vip)
     name = interface.name if interface else vip.interface
     vips, own = node.on(name, node.vips), _own_address(node, vip)
@@ -50,7 +50,7 @@ def _interface(node: Node, vip: Vip) -> Iterator[Finding]:
         yield node.cannot_serve(vips, failure(name, text, _configure(node, name, own), temporary=True))
     if name != vip.interface:
         yield warning(name, f"was called {vip.interface} when it was configured", PLAYBOOK)
-    # The kernel takes the higher one.
+    # The kernel uses the higher of the global and the interface's rp_filter value; 1 is strict.
     if max(sysctl(f"conf/{scope}/rp_filter") for scope in ("all", name)) == "1":
         text = "strict reverse-path check: what arrives here and is answered through another is dropped"
         key = f"net.ipv4.conf.{name.replace('.', '/')}.rp_filter"
@@ -58,13 +58,13 @@ def _interface(node: Node, vip: Vip) -> Iterator[Finding]:
 
 
 def _own_address(node: Node, vip: Vip) -> str:
-    """The node's address on the interface of a VIP; empty if the configuration does not say."""
+    """Return the node's own address on a VIP's interface, or "" if the configuration has none."""
     vnics = node.config.site.get("members", {}).get(node.config.node, {}).get("vnics", ())
     return vip.primary or next((vnic["private_ip"] for vnic in vnics if vnic["mac"].lower() == vip.mac), "")
 
 
 def _configure(node: Node, name: str, own: str) -> str:
-    """The command of whatever gives an interface its address."""
+    """Return the command that restores an interface's address, for the network manager that this node uses."""
     if any(each.mtu and each.address == own for each in vip_interfaces(node.config.file)):
         return "cloudvip interfaces apply"
     if is_active("NetworkManager.service"):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How maintenance shows in a node's findings."""
+"""Adjust doctor's findings for a node that is in maintenance."""
 
 from typing import List
 
@@ -13,7 +13,10 @@ SUBJECT = "maintenance"
 
 
 def with_maintenance(node: Node, findings: List[Finding]) -> List[Finding]:
-    """On a node in maintenance, name that as the cause in place of the engine's standby, with the one way back."""
+    """Return the findings, with a maintenance failure in place of the engine's standby if the node is in maintenance.
+
+    Adds a defect if the node still holds a group or is still in service in the engine.
+    """
     period = node.mover.maintenance.in_force()
     if not period:
         return findings

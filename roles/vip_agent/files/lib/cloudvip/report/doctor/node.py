@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the steps of `cloudvip doctor` share."""
+"""The context object that the steps of `cloudvip doctor` share."""
 
 from typing import Dict, Iterable, List, Set
 
@@ -15,9 +15,9 @@ from cloudvip.report.verdict import UNSERVED
 
 
 class Node(NodeView):
-    """This node with its mover, and with what doctor has learnt so far.
+    """This node's mover and configuration, and the results that doctor's steps have collected so far.
 
-    engine_status: what the engine says. failing: why each health check fails that does.
+    engine_status: the state that the engine reports. failing: the reason for each failing health check, by name.
     """
 
     def __init__(self, mover: Mover, config: Config, deadline: Deadline) -> None:
@@ -26,22 +26,22 @@ class Node(NodeView):
         self.driver = mover.cloud(config)
         self.engine_status = EngineStatus("")
         self.failing: Dict[str, str] = {}
-        # Whether what the cloud has answered lately may stand for a new answer.
+        # Whether the cloud checks may use cached results instead of calling the API.
         self.uses_cache = False
         # The addresses of the VIPs whose clients this node could not serve, although it could claim them.
         self.unserved: Set[str] = set()
 
     @property
     def routed(self) -> List[Vip]:
-        """The VIPs through which packets are routed."""
+        """Return the IPv4 VIPs of the groups that route packets."""
         return [vip for name in self.config.routed for vip in self.config.groups[name].vips if not vip.ipv6]
 
     def on(self, interface: str, vips: Iterable[Vip]) -> List[Vip]:
-        """Those of the VIPs that an interface carries."""
+        """Filter `vips` down to the ones that belong to an interface."""
         return [vip for vip in vips if name_of(self.interfaces, vip) == interface]
 
     def cannot_serve(self, vips: Iterable[Vip], finding: Finding) -> Finding:
-        """Note which VIPs a failure concerns, and return the failure with their groups."""
+        """Add `vips` to `unserved`, and return the finding restricted to the groups of these VIPs."""
         addresses = {vip.address for vip in vips}
         self.unserved.update(addresses)
         groups = (name for name, group in self.config.groups.items() if any(v.address in addresses for v in group.vips))

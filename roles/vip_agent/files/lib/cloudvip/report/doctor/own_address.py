@@ -9,13 +9,13 @@ from cloudvip.report.doctor.node import Node
 
 
 def changed(node: Node) -> Optional[LostAddress]:
-    """Return the change, if another address has replaced the node's own. `links` reports one that is only missing."""
+    """Return the node's old and new address if its own address was replaced. links.py reports one that is only gone."""
     lost = lost_address(node.config, node.interfaces)
     return lost if lost and lost.new else None
 
 
 def examine(node: Node) -> Iterator[Finding]:
-    """Name both addresses, and the two ways out."""
+    """Report a changed node address as a failure. The remedy is to restore it or to update the inventory."""
     lost = changed(node)
     if lost:
         remedy = (

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ask the kernel whether it routes between a router's networks, and tell a defect from a person's decision.
+"""Check with `ip route get` that the kernel routes between a router's networks.
 
-A route or rule that names a network is a decision, such as a quarantine, and only gets a warning. It is a defect if an
-interface's own subnet is not routed and no such entry explains that.
+A foreign route or rule for a specific network is taken as deliberate, such as a quarantine, and gives only a warning.
+It is a failure if an interface's own subnet is not routed and no such route or rule explains that.
 """
 
 from ipaddress import IPv4Address, IPv4Network, ip_address
@@ -16,12 +16,16 @@ from cloudvip.core.router.settings import Routing
 from cloudvip.report.doctor.node import Node
 
 SUBJECT = "forwarding"
-# A blocklist may have thousands of entries for one network.
+# How many foreign routes and rules are examined for one network. A blocklist may have thousands.
 _MOST_ENTRIES = 8
 
 
 class Place(NamedTuple):
-    """The subnet of a VIP, or a network behind it. hosts: its first and last one. via: empty for the subnet."""
+    """A VIP's subnet, or a network that is routed through that subnet.
+
+    via: the next hop; empty for the subnet itself. hosts: the first and last host address, as samples for route
+    lookups.
+    """
 
     name: str
     network: IPv4Network
@@ -34,7 +38,7 @@ class Place(NamedTuple):
 
 
 class _Path(NamedTuple):
-    """A connection between two hosts, with the interface behind which each one is."""
+    """Two sample hosts for a route lookup: `host` is reached through `interface`, and `peer` through `other`."""
 
     host: str
     interface: str
@@ -42,24 +46,25 @@ class _Path(NamedTuple):
     other: str
 
     def questions(self) -> Tuple[str, str]:
-        """The arguments of `ip route get` for both directions."""
+        """Return the arguments of `ip route get` for both directions."""
         return f"{self.host} from {self.peer} iif {self.other}", f"{self.peer} from {self.host} iif {self.interface}"
 
 
 def decision(place: Place, cause: str, undo: str) -> Finding:
-    """The warning that somebody's route or rule affects a network."""
+    """Return the warning that a foreign route or rule blocks or diverts the traffic of a network."""
     text = f"{cause} blocks or diverts traffic of {place}; a failover ends it, unless all nodes have the same"
     return warning(SUBJECT, text, f"set it on all nodes; or, if it is not meant: {undo}")
 
 
 def places(node: Node, routing: Routing) -> List[Place]:
-    """The subnets of the VIPs, followed by the networks behind them."""
+    """Return the subnets of the VIPs, followed by the networks that are routed through them."""
     subnets = {
         IPv4Network((vip.address, vip.prefix), strict=False): vip
         for vip in node.vips
         if not vip.ipv6 and vip.prefix < 32
     }
-    # A VIP may lie outside of the node's subnets, and two interfaces may share one.
+    # Keep only subnets that are attached to the VIP's interface and to no other: a VIP may lie outside the node's
+    # subnets, and two interfaces may share a subnet.
     found = [
         (f"the subnet of {vip.name}", subnet, vip, "")
         for subnet, vip in subnets.items()
@@ -79,7 +84,7 @@ def places(node: Node, routing: Routing) -> List[Place]:
 
 
 def examine(node: Node, routing: Routing, partners: Dict[str, List[str]]) -> Iterator[Tuple[str, Finding]]:
-    """Yield each finding with its interface. Raises NetdevError and ProcessError.
+    """Yield (interface, finding) for each network that is misrouted. Raises NetdevError and ProcessError.
 
     partners: for each interface, those to which it may forward.
     """
@@ -88,7 +93,7 @@ def examine(node: Node, routing: Routing, partners: Dict[str, List[str]]) -> Ite
     suspects = [(place, _suspects(place, entries)) for place in every if place.interface in partners]
 
     def paths(place: Place, network: IPv4Network) -> List[_Path]:
-        """The paths between a part of a place and the subnets of the other interfaces."""
+        """Return sample paths from the part of `place` that is within `network` to the other interfaces' subnets."""
         part = network if network.prefixlen > place.network.prefixlen else place.network
         peers = [(peer, other) for other in partners[place.interface] if other in first for peer in first[other].hosts]
         return [_Path(host, place.interface, *peer) for host in _hosts(part, own) for peer in peers]
@@ -112,14 +117,14 @@ def examine(node: Node, routing: Routing, partners: Dict[str, List[str]]) -> Ite
             text = f"the kernel does not route between {unexplained[0].other} and {place.network} on {place.interface}"
             advice = "; ".join(["ip rule", *("ip route get " + question for question in unexplained[0].questions())])
             if place is first[place.interface]:
-                # A service of ours may be about to put a route back.
+                # Temporary, because one of our services may be about to restore the route.
                 yield place.interface, failure(SUBJECT, text, advice, temporary=True)
             elif not any(vip.address in node.unserved for vip in node.on(place.interface, node.routed)):
                 yield place.interface, warning(SUBJECT, text, advice)
 
 
 def _suspects(place: Place, entries: Sequence[Entry]) -> List[Entry]:
-    """The entries that may lead packets of a place another way than the inventory says."""
+    """Return the foreign routes and rules that might divert a network's traffic from its configured path."""
     low, high = int(place.network.network_address), int(place.network.broadcast_address)
     found = []
     for entry in entries:
@@ -134,12 +139,12 @@ def _suspects(place: Place, entries: Sequence[Entry]) -> List[Entry]:
 
 
 def _is_cause(place: Place, entry: Entry, paths: Sequence[_Path], broken: Set[_Path]) -> bool:
-    # The kernel's answers name only the interface, so they do not show a route through another router on the same one.
+    # Route lookups return only the interface, so they miss a diversion to another next hop on the same interface.
     return (entry.table == foreign.MAIN and bool(place.via)) or (bool(paths) and broken.issuperset(paths))
 
 
 def _broken(paths: Set[_Path], mark: str) -> Set[_Path]:
-    """The paths that the kernel does not route in both directions. Raises ProcessError."""
+    """Return the paths that the kernel misroutes in at least one direction. Raises ProcessError."""
     answers = routes.ways_out({question + mark for path in paths for question in path.questions()})
     return {
         path
@@ -163,7 +168,7 @@ def _hosts(network: IPv4Network, own: Set[str]) -> List[str]:
 
 
 def _attached(node: Node, subnet: IPv4Network) -> List[str]:
-    """The interfaces that have an address with this subnet."""
+    """Return the names of the interfaces that have an address in this subnet, with its prefix length."""
     return [
         interface.name
         for interface in node.interfaces

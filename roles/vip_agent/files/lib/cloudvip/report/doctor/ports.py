@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether the node's firewall lets in what the other nodes send.
+"""Check that the node's firewall accepts the cluster traffic from the other nodes.
 
-A flow that the kernel tracks outlives its rule, so a closed port may only show in the next failover.
+A tracked connection survives the removal of its rule, so a closed port may go unnoticed until the next failover.
 """
 
 import contextlib
@@ -15,7 +15,7 @@ from cloudvip.report.doctor.node import Node
 
 
 def examine(node: Node) -> Iterator[Finding]:
-    """What is dropped for certain."""
+    """Report a defect for each kind of peer traffic that the firewall is certain to drop."""
     own = node.config.site.get("addresses", {}).get(node.config.node)
     packets = {
         Packet(interface.name, "", address, each["protocol"], each["port"]): f"{each['name']} from {name}"
@@ -24,7 +24,7 @@ def examine(node: Node) -> Iterator[Finding]:
         for address, name in peers(node.config).items()
         if own in interface.addresses and ":" not in address
     }
-    # Rules that cannot be read are not known to drop anything.
+    # If the firewall rules cannot be read, report nothing.
     with contextlib.suppress(ProcessError):
         for packet, chain in lost(packets).items() if packets else ():
             remedy = f"{PLAYBOOK}; with firewall_provider = none, or in a second firewall, open it yourself"

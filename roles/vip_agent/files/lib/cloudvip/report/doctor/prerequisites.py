@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a claim needs on the node itself: room for its state, the group's lock, and a kernel that takes the address."""
+"""Check the local prerequisites of a claim: a writable runtime directory, a free group lock, and IPv6 where needed."""
 
 import contextlib
 import os
@@ -12,15 +12,15 @@ from cloudvip.base.netdev import find
 from cloudvip.report.doctor.node import Node
 
 _IPV6 = "/proc/sys/net/ipv6/conf/{}/disable_ipv6"
-# Seconds. A monitor holds the lock for much less.
+# Seconds to wait for a group's lock. A monitor operation holds it for much less.
 _LOCK_SECONDS = 2.0
-# Pacemaker's programs write their files and their IPC buffers there, and fail without naming the cause.
+# Pacemaker writes its files and IPC buffers to these directories, and fails with no clear error if one is full.
 _ENGINE_DIRECTORIES = ("/tmp", "/var/lib", "/var/lib/pacemaker", "/var/log", "/run", "/dev/shm")
 _LEAST_BYTES = 1 << 20
 
 
 def examine(node: Node) -> Iterator[Finding]:
-    """What would make a claim fail before it asks the cloud. Leaves nothing behind."""
+    """Report local problems that would make a claim fail before it calls the cloud. Changes nothing."""
     yield from _directory(node)
     for group in node.config.groups:
         yield from _lock(node, group)
@@ -29,7 +29,7 @@ def examine(node: Node) -> Iterator[Finding]:
 
 def _directory(node: Node) -> Iterator[Finding]:
     directory = os.path.dirname(node.mover.state.path("any"))
-    # A claim makes the directory if there is none.
+    # A claim creates a missing directory, so test its parent in that case.
     place = directory if os.path.lexists(directory) else os.path.dirname(directory)
     try:
         with tempfile.TemporaryFile(dir=place, buffering=0) as stream:
@@ -40,7 +40,7 @@ def _directory(node: Node) -> Iterator[Finding]:
 
 
 def full_file_systems() -> List[str]:
-    """Those of the engines' directories whose file system has no space or no inodes left."""
+    """Return the engine's directories whose file system is out of space or inodes."""
     full = []
     for directory in _ENGINE_DIRECTORIES:
         with contextlib.suppress(OSError):
@@ -56,7 +56,7 @@ def _lock(node: Node, group: str) -> Iterator[Finding]:
     state, clock = node.mover.state, node.mover.clock
     deadline = Deadline(clock, _LOCK_SECONDS)
     try:
-        # Whoever has the lock of a claimed group is at work for this node, and may be for a minute.
+        # Skip a claimed group: a legitimate operation of the holder may keep its lock for a minute.
         while not state.has_claim(group) and state.is_locked(group):
             if deadline.remaining() <= 0:
                 text = "another cloudvip process holds it, so a claim would wait in vain"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a router has its routes and its table of nftables, and knows the holder's connections."""
+"""Check a router's routes, its nftables table and its connection sync."""
 
 from typing import Callable, Iterator, Set
 
@@ -18,13 +18,13 @@ _TABLE = "SNAT and isolation"
 
 
 def unanswered(subject: str, reason: object) -> Finding:
-    """The finding for a probe that has timed out or failed. It says nothing about the router's state."""
+    """Return a failure of kind UNKNOWN for a probe that timed out or could not run, and so proves no defect."""
     remedy = "look again; if it lasts, try that command as root, and see whether the node is overloaded"
     return failure(subject, f"unknown: {reason}", remedy, temporary=True)._replace(kind=UNKNOWN)
 
 
 def examine(node: Node) -> Iterator[Finding]:
-    """How the table and the routes differ from the configuration."""
+    """Report how the router's nftables table and routes differ from the configuration."""
     routing = routing_of(node.config)
     # Without the interfaces, which could not be read, the expected rules and routes are unknown.
     if not (routing.subnets or routing.sync or routing.aliases) or not node.interfaces:
@@ -38,7 +38,7 @@ def examine(node: Node) -> Iterator[Finding]:
 
 
 def _lasts(node: Node, is_wrong: Callable[[], object]) -> bool:
-    """Whether something is wrong now and a second later. The services may be in the middle of a change."""
+    """Return whether `is_wrong()` holds both now and a second later, to ignore a change that is in progress."""
     if not is_wrong():
         return False
     node.mover.clock.sleep(1.0)
@@ -47,7 +47,7 @@ def _lasts(node: Node, is_wrong: Callable[[], object]) -> bool:
 
 
 def examine_connections(node: Node) -> Iterator[Finding]:
-    """Whether connections would survive, and have room. That keeps no node from taking over."""
+    """Check connection sync and the usage of the conntrack table. Problems are defects, which prevent no takeover."""
     found = connections(node.mover, node.config)
     if found and found["unknown"]:
         yield unanswered("connections", found["problem"])
@@ -81,7 +81,7 @@ def _table(node: Node, routing: Routing) -> Iterator[Finding]:
 
 
 def _gate(node: Node, routing: Routing) -> Iterator[Finding]:
-    """Whether the router would stop forwarding if its table were flushed."""
+    """Check the XFRM policies that make the router stop forwarding if its nftables table is flushed."""
     text = "would be bypassed after a flush of the rules: "
     if _lasts(node, lambda: gate.policies(routing.snat_addresses) - gate.read(node.mover.netdev)):
         yield warning(_TABLE, text + "the router's XFRM policies are missing", _REPAIR)

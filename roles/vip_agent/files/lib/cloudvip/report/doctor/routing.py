@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Examine the interfaces' addresses and routing rules, and by which interface the VIPs answer."""
+"""Check the interfaces' addresses and policy routing, and that replies from a VIP leave through its interface."""
 
 import json
 from typing import Iterator
@@ -10,13 +10,13 @@ from cloudvip.base.netdev import Ip, NetdevError, find
 from cloudvip.report.doctor.node import Node
 from cloudvip.report.doctor.router import unanswered
 
-# Addresses for documentation are in no local subnet, so they are routed like outside clients. There are two, because
-# somebody's route may divert one of their networks.
+# Sample clients for route lookups. Documentation addresses are in no local subnet, so they are routed like external
+# clients. There are two for each IP version, because a foreign route may divert one of them.
 _OUTSIDE = {False: ("198.51.100.1", "203.0.113.1"), True: ("2001:db8:ffff:ffff::1", "3fff::1")}
 
 
 def examine(node: Node) -> Iterator[Finding]:
-    """Whether the interfaces have what this node gives them, and whether that is enough."""
+    """Report drift in the addresses, rules and tables that the agent configures; without any, check the reply paths."""
     desired = vip_interfaces(node.config.file)
     configured = [interface for interface in desired if interface.mtu or interface.vips]
     subject = "own interfaces" if any(interface.mtu for interface in configured) else "answers of the VIPs"
@@ -27,7 +27,7 @@ def examine(node: Node) -> Iterator[Finding]:
         yield unanswered(subject, error)
         return
     for text in wrong:
-        # A timer does it too.
+        # Temporary, because a systemd timer also runs `cloudvip interfaces apply`.
         yield failure(subject, text, "cloudvip interfaces apply", temporary=True)
     if wrong:
         return
@@ -42,13 +42,13 @@ def examine(node: Node) -> Iterator[Finding]:
 
 
 def _misrouted(node: Node) -> Iterator[Finding]:
-    """The VIPs on this node whose answers to other networks leave by an interface that does not have them.
+    """Report the VIPs whose replies to other networks would leave through the wrong interface.
 
-    The kernel has no route from an address that is not here, so nothing is said of VIPs that are elsewhere.
+    Only VIPs that are on this node can be checked: the kernel refuses a route lookup from an address that it lacks.
     """
     ways = {address for interface in vip_interfaces(node.config.file) for address in interface.vips}
     for vip in [] if node.config.router else node.vips:
-        # Only a cloud is known to drop them. Elsewhere it is a fault if the playbook has given them a routing table.
+        # Only clouds are known to drop such replies. Elsewhere, check only the VIPs that have their own routing table.
         if not node.config.exclusive and vip.address not in ways:
             continue
         interface = find(node.interfaces, vip)
@@ -63,7 +63,7 @@ def _misrouted(node: Node) -> Iterator[Finding]:
 
 
 def _device(client: str, address: str) -> str:
-    """The interface by which an address answers a client; empty if there is none, as without a default route."""
+    """Return the interface through which packets from `address` to `client` leave, or "" if there is no route."""
     try:
         (way,) = json.loads(Ip().ask("-json", "route", "get", client, "from", address))
         return str(way["dev"])

@@ -8,28 +8,28 @@ from cloudvip.core.budget import TOO_OFTEN, Budget
 from cloudvip.core.mover import Mover
 from cloudvip.report.doctor.node import Node
 
-# The causes: the budget is used up, giving way is switched off, a run has not finished on this node.
+# Why a group stays: the limit of automatic moves is reached, giving way is off, or a playbook run is unfinished here.
 LIMIT, OFF, RUN = "limit", "off", "run"
 _FILE = "stays-"
 
 
 def note(mover: Mover, group: str, why: str) -> None:
-    """Store the health service's decision that a group stays. Raises OSError."""
+    """Store why the health service keeps a group on this node instead of giving way. Raises OSError."""
     mover.state.write(_FILE + group, {"cause": why})
 
 
 def forget(mover: Mover, group: str) -> None:
-    """Remove that decision. Raises OSError."""
+    """Delete the stored cause for which a group stays on this node. Raises OSError."""
     mover.state.remove(_FILE + group)
 
 
 def cause(mover: Mover, group: str) -> str:
-    """Why a group stays on this node; empty if there is no such decision."""
+    """Return why the health service keeps a group on this unhealthy holder (LIMIT, OFF or RUN), or ""."""
     return str((mover.state.read(_FILE + group) or {}).get("cause", "")) if mover.state.has_claim(group) else ""
 
 
 def explanation(mover: Mover, group: str, why: str) -> Tuple[str, str]:
-    """Return a cause in words, and the remedy."""
+    """Return the message and the remedy for a cause (LIMIT, OFF or RUN)."""
     by_hand = f"or move the group yourself: cloudvip move {group}"
     if why == RUN:
         return (
@@ -41,8 +41,8 @@ def explanation(mover: Mover, group: str, why: str) -> Tuple[str, str]:
 
 
 def examine(node: Node) -> Iterator[Finding]:
-    """Say why each such group stays."""
-    # After a repair, the health service may take some seconds to withdraw its decision.
+    """Report a defect for each group that stays on this node although another node is healthier."""
+    # Skip a node that is healthy again: the health service may take some seconds to delete the stored cause.
     for group in node.config.groups if node.unserved else ():
         why = cause(node.mover, group)
         if why:
