@@ -13,7 +13,7 @@ from typing import Any
 
 ROOT = Path(__file__).resolve().parent.parent
 sys.path.append(str(ROOT / "collections"))
-TABLE = importlib.import_module("ansible_collections.cloudvip.ha.plugins.plugin_utils._settings").TABLE
+TABLE = importlib.import_module("ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings").TABLE
 
 _GENERATED = re.compile(r"^( *)(# begin of what `make reference` writes.*\n)(?s:.*?)(?= *# end of what)", re.MULTILINE)
 _TYPES = {str: "str", int: "int", bool: "bool"}

@@ -8,8 +8,8 @@ import base64
 import json
 from typing import Any
 
-from ..plugin_utils._action import Action
 from ..plugin_utils._agent import check_trial
+from ..plugin_utils._base.action import Action
 
 
 class ActionModule(Action):

@@ -7,9 +7,9 @@ from __future__ import annotations
 import base64
 from typing import Any
 
-from ..plugin_utils import _oci_cli as cli
-from ..plugin_utils._action import Action
-from ..plugin_utils._problems import RefusalError
+from ..plugin_utils._base.action import Action
+from ..plugin_utils._base.problems import RefusalError
+from ..plugin_utils._roles import oci_cli as cli
 
 
 class ActionModule(Action):

@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ..plugin_utils._clouds.action import CloudAction
-from ..plugin_utils._clouds.objects import Request, do_step
-from ..plugin_utils._problems import RefusalError
+from ..plugin_utils._base.problems import RefusalError
+from ..plugin_utils._provisioning.action import CloudAction
+from ..plugin_utils._provisioning.objects import Request, do_step
 
 # Seconds. Whoever asks for the status during an outage of the cloud is not to wait for its end.
 _EXAMINING = 5

@@ -8,7 +8,7 @@ from typing import Any
 
 from ansible.module_utils.common.validation import check_type_list
 
-from ..plugin_utils._action import Action
+from ..plugin_utils._base.action import Action
 from ..plugin_utils._inventory.inputs import play_problems, refuse
 from ..plugin_utils._run.cluster import Steps, check_inventory
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
-from ..plugin_utils._action import Action
+from ..plugin_utils._base.action import Action
 from ..plugin_utils._reports.answers import Cluster
 from ..plugin_utils._reports.status import DOCTOR, STATUS, may_change
 from ..plugin_utils._reports.takeover import Occasion, is_excused, objections

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..plugin_utils._clouds.action import CloudAction
-from ..plugin_utils._clouds.preview import succeeded
+from ..plugin_utils._provisioning.action import CloudAction
+from ..plugin_utils._provisioning.preview import succeeded
 
 
 class ActionModule(CloudAction):

@@ -8,9 +8,9 @@ from dataclasses import fields
 from functools import partial
 from typing import Any
 
-from ..plugin_utils._clouds.action import CloudAction
-from ..plugin_utils._clouds.oci import identity, pods
-from ..plugin_utils._clouds.oci.inputs import Inputs
+from ..plugin_utils._provisioning.action import CloudAction
+from ..plugin_utils._provisioning.oci import identity, pods
+from ..plugin_utils._provisioning.oci.inputs import Inputs
 
 STEPS = {"pods": pods.plan_pods, "permissions": identity.plan_permissions, "administrator": identity.plan_administrator}
 

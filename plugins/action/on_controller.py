@@ -9,7 +9,7 @@ from typing import Any
 from ansible.plugins.action.normal import ActionModule as Normal
 
 from ..module_utils._unexpected import describe
-from ..plugin_utils._action import with_own_python
+from ..plugin_utils._base.action import with_own_python
 
 
 class ActionModule(Normal):

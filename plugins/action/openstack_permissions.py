@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..plugin_utils._clouds.action import CloudAction
-from ..plugin_utils._clouds.objects import Request
-from ..plugin_utils._clouds.openstack.failures import openstack_failures, partial_model
+from ..plugin_utils._provisioning.action import CloudAction
+from ..plugin_utils._provisioning.objects import Request
+from ..plugin_utils._provisioning.openstack.failures import openstack_failures, partial_model
 
 
 class ActionModule(CloudAction):

@@ -6,10 +6,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..plugin_utils._action import Action
 from ..plugin_utils._agent.site import program
+from ..plugin_utils._base.action import Action
 from ..plugin_utils._inventory.inputs import facts_of
-from ..plugin_utils._reports.changes import changes
+from ..plugin_utils._run.changes import changes
 from ..plugin_utils._run.plan import placement_warnings, roles_with_work
 
 

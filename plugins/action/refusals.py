@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..plugin_utils._action import Action
+from ..plugin_utils._base.action import Action
 from ..plugin_utils._inventory.inputs import facts_of
 from ..plugin_utils._run.new_address import units_to_stop
 from ..plugin_utils._run.refusals import QUESTIONS, entry_points

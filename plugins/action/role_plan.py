@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..plugin_utils._action import Action
+from ..plugin_utils._base.action import Action
 from ..plugin_utils._roles import PLANNERS
 from ..plugin_utils._roles.role import compare
 

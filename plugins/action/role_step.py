@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ..plugin_utils._action import StepAction
+from ..plugin_utils._base.action import StepAction
 from ..plugin_utils._roles.steps import STEPS
 
 

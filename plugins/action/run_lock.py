@@ -13,7 +13,7 @@ from urllib.parse import quote
 from ansible import constants
 from ansible.errors import AnsibleError
 
-from ..plugin_utils._action import Action
+from ..plugin_utils._base.action import Action
 from ..plugin_utils._run import background, lock
 
 _NODE_FAILURES = (AnsibleError, lock.NodeError)

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..plugin_utils._action import Action
+from ..plugin_utils._base.action import Action
+from ..plugin_utils._base.problems import RefusalError
 from ..plugin_utils._inventory.clusters import shared_addresses
-from ..plugin_utils._problems import RefusalError
 
 
 class ActionModule(Action):

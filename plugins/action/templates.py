@@ -7,9 +7,9 @@ from __future__ import annotations
 import posixpath
 from typing import Any
 
-from ..plugin_utils._action import Action
-from ..plugin_utils._drift import rendered
-from ..plugin_utils._files import sources
+from ..plugin_utils._base.action import Action
+from ..plugin_utils._roles.drift import rendered
+from ..plugin_utils._roles.files import sources
 
 
 class ActionModule(Action):

@@ -7,11 +7,11 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from ..plugin_utils._action import Action
+from ..plugin_utils._base.action import Action
+from ..plugin_utils._base.rounds import pause, rounds
 from ..plugin_utils._inventory.clusters import nodes_of
 from ..plugin_utils._reports.answers import Cluster
 from ..plugin_utils._reports.verdict import judge, left_out, report
-from ..plugin_utils._rounds import pause, rounds
 
 # Seconds between two rounds.
 _SHORTEST_PAUSE = 2

@@ -12,13 +12,13 @@ from ansible.errors import AnsibleFilterError
 
 from ..plugin_utils._agent.bindings import vip_interfaces
 from ..plugin_utils._agent.config import notify_hooks, vip_revisions
+from ..plugin_utils._base.problems import RefusalError
 from ..plugin_utils._clouds import cloud_name, cloud_named
 from ..plugin_utils._inventory import clusters, files
 from ..plugin_utils._inventory.start_at_task import start_problem
 from ..plugin_utils._model.devices import fence_devices
-from ..plugin_utils._problems import RefusalError
+from ..plugin_utils._operations.removal import without_vips
 from ..plugin_utils._reports.nodes import doctor_report
-from ..plugin_utils._reports.removal import without_vips
 
 
 def cluster_of(

@@ -11,46 +11,46 @@ from typing import Any
 from ansible.errors import AnsibleFilterError
 from jinja2 import pass_context
 
-from ..plugin_utils._problems import RefusalError
+from ..plugin_utils._base.problems import RefusalError
 
 # The names of the filters, by the module that has their functions.
 _FILTERS = {
     "_agent.config": "agent_config",
     "_agent.site": "site_changes",
-    "_clouds.oci.pods": "oci_new_addresses oci_new_vnics oci_old_vnics",
-    "_clouds.oci.released": """
-        oci_foreign_group oci_foreign_members oci_foreign_policy oci_foreign_routes oci_is_own oci_old_rules
-        oci_peer_rules oci_shared_addresses oci_features oci_permissions oci_statements
-    """,
-    "_clouds.oci.requests": """
-        oci_foreign_references oci_forwarding_vnics oci_model oci_private_ip_requests oci_public_ip_requests
-        oci_route_rules oci_unlisted_vips
-    """,
-    "_clouds.openstack.failures": "openstack_failures",
-    "_clouds.openstack.released": """
-        openstack_model openstack_needed openstack_old_rules openstack_requests openstack_shared_addresses
-        openstack_unlisted_vips
-    """,
     "_engines.keepalived.instances": "keepalived_first_groups keepalived_instances",
     "_engines.keepalived.lines": "keepalived_own_lines",
     "_engines.pacemaker.membership": "pacemaker_membership",
     "_engines.pacemaker.node_ids": "corosync_ids",
     "_engines.pacemaker.resources": "pacemaker_resources unit_problems",
-    "_files": "file_tree is_written",
-    "_firewall": "rich_rules",
-    "_inventory.role_inputs": "role_input_problems",
-    "_model.review": """
+    "_inventory.review": """
         absent_nodes absent_problems cluster_conflicts cluster_differences former_nodes
         inventory_problems silent_nodes vip_model vip_problems vip_review virtual_router_conflicts
         virtual_routers
     """,
-    "_reports.drill": "drill_plan drill_result",
+    "_inventory.role_inputs": "role_input_problems",
+    "_operations.drill": "drill_plan drill_result",
+    "_operations.removal": "belongings removal_plan",
+    "_provisioning.oci.pods": "oci_new_addresses oci_new_vnics oci_old_vnics",
+    "_provisioning.oci.released": """
+        oci_foreign_group oci_foreign_members oci_foreign_policy oci_foreign_routes oci_is_own oci_old_rules
+        oci_peer_rules oci_shared_addresses oci_features oci_permissions oci_statements
+    """,
+    "_provisioning.oci.requests": """
+        oci_foreign_references oci_forwarding_vnics oci_model oci_private_ip_requests oci_public_ip_requests
+        oci_route_rules oci_unlisted_vips
+    """,
+    "_provisioning.openstack.failures": "openstack_failures",
+    "_provisioning.openstack.released": """
+        openstack_model openstack_needed openstack_old_rules openstack_requests openstack_shared_addresses
+        openstack_unlisted_vips
+    """,
     "_reports.history": "cluster_history",
     "_reports.nodes": """
         checks_report doctor_awaited update_order vip_disagreements vip_holders vip_unsettled
     """,
-    "_reports.removal": "belongings removal_plan",
     "_reports.status": "cluster_status",
+    "_roles.files": "file_tree is_written",
+    "_roles.firewall_opening": "rich_rules",
 }
 # These get the variables of the task as their first argument.
 _WITH_CONTEXT = ("role_input_problems",)

@@ -41,7 +41,7 @@ from typing import Any
 from ansible.plugins.loader import lookup_loader
 from ansible.plugins.lookup import LookupBase
 
-from ..plugin_utils._action import SharedVariables
+from ..plugin_utils._base.action import SharedVariables
 
 
 class LookupModule(LookupBase):

@@ -59,7 +59,7 @@ def checkout(lab, tmp_path_factory):
 
 def test_a_new_setting_file_and_task_reach_a_cluster_that_stands(lab, checkout):
     row = '    greeting: str = setting("hello", "What the nodes say.")\n'
-    replace(checkout / "plugins/plugin_utils/_settings.py", "    engine: str =", f"{row}    engine: str =")
+    replace(checkout / "plugins/plugin_utils/_base/settings.py", "    engine: str =", f"{row}    engine: str =")
     settings = "import settings\nfor path, text in settings.files().items(): path.write_text(text)"
     subprocess.run([sys.executable, "-E", "-c", settings], cwd=checkout / "tools", check=True)
     write(checkout / "templates/pacemaker/greeting.j2", "{{ pacemaker_model.greeting }}\n")

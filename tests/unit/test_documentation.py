@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cloudvip.ha.plugins.filter import compat
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._action import argument_spec
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.action import argument_spec
 
 from tests.unit.interpreter import ENVIRONMENT, ROOT, interpreter
 from tests.unit.sources import parse_yaml

@@ -19,9 +19,9 @@ from typing import Any, NoReturn
 
 import pytest
 import typer
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import TABLE
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.inputs import settings_of
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import review, vip_problems
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._settings import TABLE
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import review, vip_problems
 from cloudvip import cli as cloudvip
 from cloudvip.base.state import State
 from cloudvip.core import checks

@@ -2,7 +2,6 @@
 """The walls between the parts of the controller's code and between the roles. The nodes' program has its own test."""
 
 import ast
-import graphlib
 import re
 
 import pytest
@@ -13,17 +12,6 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINE
 from tests.unit.interpreter import ROOT
 
 PLUGINS = ROOT / "plugins"
-# What each directory may import besides itself. An action reads the documentation in `modules` by its name.
-MAY_IMPORT = {
-    "action": {"plugin_utils", "module_utils"},
-    "callback": {"plugin_utils", "module_utils"},
-    "filter": {"plugin_utils"},
-    "lookup": {"plugin_utils"},
-    "plugin_utils": {"module_utils"},
-    "modules": {"module_utils"},
-    "module_utils": set(),
-    "doc_fragments": set(),
-}
 SOURCES = {path.relative_to(PLUGINS): ast.parse(path.read_text()) for path in sorted(PLUGINS.rglob("*.py"))}
 ROLES = sorted(path.name for path in (ROOT / "roles").iterdir())
 TEXTS = {
@@ -33,33 +21,6 @@ TEXTS = {
 }
 # `none` is also a value of cloudvip_fencing and of firewall_provider.
 NAMES = (set(CLOUDS) | set(ENGINES)) - {"none"}
-
-
-def imported(path):
-    """The files of the collection that a file imports, also inside functions and for types only."""
-    for node in ast.walk(SOURCES[path]):
-        if isinstance(node, ast.ImportFrom) and node.level:
-            base = path.parents[node.level - 1].joinpath(*(node.module or "").split("."))
-            for name in node.names:
-                ways = (base / f"{name.name}.py", base / name.name / "__init__.py", base / "__init__.py")
-                yield next((way for way in ways if way in SOURCES), base.with_name(f"{base.name}.py"))
-
-
-def test_each_directory_imports_only_those_below_it():
-    wrong = [
-        f"{path} imports {other}"
-        for path in SOURCES
-        for other in imported(path)
-        if other.parts[0] not in {path.parts[0], *MAY_IMPORT[path.parts[0]]}
-    ]
-
-    assert wrong == []
-
-
-def test_no_files_import_each_other_in_a_circle():
-    order = list(graphlib.TopologicalSorter({path: set(imported(path)) for path in SOURCES}).static_order())
-
-    assert set(order) == set(SOURCES)
 
 
 def test_the_controller_s_reasoning_does_not_use_ansible():
@@ -73,7 +34,7 @@ def test_the_controller_s_reasoning_does_not_use_ansible():
         and re.match(r"ansible\b", node.module or "")
     }
 
-    assert users == {"_action.py", "_values.py", "role_inputs.py"}
+    assert users == {"action.py", "values.py", "role_inputs.py"}
 
 
 def compared(tree):

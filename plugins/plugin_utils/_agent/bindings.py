@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
+from .._base.types import Model
 from .._clouds import cloud_of
 from .._model.interfaces import Key, interfaces
-from .._types import Model
 
 
 def bound(group: Mapping[str, Any], node: str) -> list[tuple[Mapping[str, Any], Mapping[str, Any]]]:

@@ -16,10 +16,10 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from .._base.paths import ROLES
+from .._base.types import Model
 from .._engines import engine_of
 from .._model.checks import as_service_check
-from .._paths import ROLES
-from .._types import Model
 
 Reports = Mapping[str, Mapping[str, Any]]
 

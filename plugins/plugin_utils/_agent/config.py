@@ -8,13 +8,13 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from .._base.problems import Problems, RefusalError
+from .._base.types import Model
 from .._clouds import CLOUDS, cloud_name
-from .._clouds.oci.requests import oci_model
 from .._engines import engine_of, traffic_of
 from .._model import elector
 from .._model.notify import parse_hooks
-from .._problems import Problems, RefusalError
-from .._types import Model
+from .._provisioning.oci.requests import oci_model
 from . import routing
 from .bindings import bound, configured_interfaces, neighbours
 from .generation import Generation, next_generation

@@ -13,8 +13,8 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Any, TypedDict
 
+from .._base.types import Model
 from .._clouds import cloud_of
-from .._types import Model
 from .bindings import bound
 
 # The keys of the model, beside the groups, without whose latest value a node would take over or serve wrongly.

@@ -8,8 +8,8 @@ from __future__ import annotations
 import shlex
 from collections.abc import Sequence
 
+from .._base.problems import Problems
 from .._model.notify import parse_hooks
-from .._problems import Problems
 
 USER = "cloudvip-notify"
 

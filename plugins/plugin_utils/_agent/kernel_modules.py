@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from .._types import Routing
+from .._base.types import Routing
 
 # Prints the kernel's release, and each module that can neither be found nor loaded. Loads none. In a container, which
 # has no directory of modules, that cannot be known.

@@ -9,7 +9,7 @@ import posixpath
 from collections.abc import Mapping
 from typing import Any
 
-from .._types import Model
+from .._base.types import Model
 from .bindings import configured_interfaces
 from .config import with_former_groups
 

@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from .._base.types import Model
 from .._clouds import cloud_name, cloud_of
 from .._clouds.record import Inputs
 from .._engines import engine_of
+from .._engines.systemd import of_services
 from .._model.devices import DEVICES
-from .._types import Model
-from .._units import of_services
 from .check_trial import SERVICE_CHECK, new_checks
 
 _DROP_IN = "/etc/systemd/system/{}.service.d/50-cloudvip.conf"

@@ -10,7 +10,7 @@ from ipaddress import IPv4Address, IPv4Network
 from typing import Any
 
 from ...module_utils._peers import CONNTRACKD_PORTS, COROSYNC, PCS
-from .._types import Model
+from .._base.types import Model
 from .bindings import bound
 
 Vnics = Sequence[Mapping[str, Any]]

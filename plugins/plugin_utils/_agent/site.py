@@ -11,9 +11,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...module_utils._secrets import masked
+from .._base.paths import ROLES
+from .._base.types import Model
 from .._model.settings import VARIABLES
-from .._paths import ROLES
-from .._types import Model
 from .bindings import vip_interfaces
 
 # The keys of the model that are no settings for `site_changes` to compare. Every other key is one that only the site

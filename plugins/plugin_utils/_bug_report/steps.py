@@ -20,15 +20,15 @@ from typing import Any
 import yaml
 
 from ...module_utils._unexpected import describe
-from .._action import Action
 from .._agent.site import program
+from .._base.action import Action
+from .._base.paths import ROLES
+from .._base.problems import ModelError, RefusalError
+from .._base.secret_values import secret_values
 from .._clouds import cloud_named
 from .._engines import ENGINES
 from .._inventory.clusters import nodes_of, why_silent
-from .._paths import ROLES
-from .._problems import ModelError, RefusalError
 from .._run.cluster import Steps, check_inventory
-from .._secret_values import secret_values
 from . import contents, variables
 from .document import render
 from .pseudonyms import Pseudonyms

@@ -12,10 +12,10 @@ from typing import Any
 
 from ...module_utils._redaction import HIDDEN
 from ...module_utils._secrets import without_secrets
+from .._base.paths import ROLES
+from .._base.values import structure
 from .._inventory.role_inputs import declared_inputs
 from .._model.settings import VARIABLES
-from .._paths import ROLES
-from .._values import structure
 
 _OF_ANSIBLE = ("ansible_become", "ansible_become_method", "ansible_connection", "ansible_python_interpreter")
 # The playbooks derive or gather these.

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from .._settings import TABLE
-from .._types import Model
+from .._base.settings import TABLE
+from .._base.types import Model
 from . import aws, oci, openstack
 from .record import Cloud
 

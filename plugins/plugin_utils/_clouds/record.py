@@ -9,9 +9,9 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from .._problems import Problems
-from .._settings import Settings
-from .._types import Model
+from .._base.problems import Problems
+from .._base.settings import Settings
+from .._base.types import Model
 
 # Returns the value of a variable by its name.
 Inputs = Callable[[str], Any]

@@ -9,8 +9,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...module_utils._peers import CONNTRACKD, Traffic
-from .._settings import TABLE
-from .._types import Model
+from .._base.settings import TABLE
+from .._base.types import Model
 from . import external, keepalived, pacemaker
 from .record import Engine
 

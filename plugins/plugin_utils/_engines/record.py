@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from ...module_utils._peers import Traffic
-from .._types import Model
+from .._base.types import Model
 
 
 class Range(NamedTuple):

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ...module_utils._secrets import masked, masked_key
-from .._problems import ModelError, Problems
+from .._base.problems import ModelError, Problems
 
 # The playbooks put nodes into these groups.
 MADE_BY_PLAYBOOKS = {

@@ -16,7 +16,7 @@ from pathlib import Path
 import yaml
 
 from ...module_utils._secrets import without_lines
-from .._problems import too_long
+from .._base.problems import too_long
 
 # These directories may stand beside the files of an inventory.
 NO_INVENTORY = ("group_vars", "host_vars")

@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from .._base.problems import RefusalError
+from .._base.settings import TABLE, Settings
 from .._clouds.record import Inputs
-from .._problems import RefusalError
-from .._settings import TABLE, Settings
 
 HostVars = Mapping[str, Mapping[str, Any]]
 

@@ -9,9 +9,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from .._base.problems import Problems
 from .._model import present_vips
 from .._model.vips import Vip
-from .._problems import Problems
 from .clusters import nodes_of
 
 

@@ -16,8 +16,8 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.common.yaml import yaml_load
 from jinja2 import Undefined, UndefinedError
 
-from .._paths import ROLES
-from .._problems import Problems, expected_choice
+from .._base.paths import ROLES
+from .._base.problems import Problems, expected_choice
 from . import timers
 
 _EXPECTED = {

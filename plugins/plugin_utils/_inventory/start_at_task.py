@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterator
 from fnmatch import fnmatch
 
-from .._paths import ROLES
+from .._base.paths import ROLES
 
 _NAME = re.compile(r"^ *- name: (.+)$", re.MULTILINE)
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from .._base.problems import Problems
 from .._engines import engine_named
-from .._problems import Problems
 
 
 def names(engine: str) -> list[str]:

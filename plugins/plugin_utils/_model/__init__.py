@@ -10,10 +10,10 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any, cast
 
+from .._base.problems import ModelError, Problems, check_placeholders
+from .._base.settings import Settings
+from .._base.types import Group, Model, ModelVip
 from .._clouds import CLOUDS, cloud_named
-from .._problems import ModelError, Problems, check_placeholders
-from .._settings import Settings
-from .._types import Group, Model, ModelVip
 from .absence import memory
 from .checks import parse_checks
 from .elector import parse_elector

@@ -10,8 +10,8 @@ from collections.abc import Container, Iterable, Mapping, Sequence
 from ipaddress import ip_network
 from typing import Any
 
+from .._base.problems import Problems, RefusalError, suggest
 from .._engines import engine_of
-from .._problems import Problems, RefusalError, suggest
 
 # What of a node's `cloudvip_vnic` fact stays the same while it is up, so that a second run remembers the same.
 _OF_NODE = ("instance_id", "tenancy_id", "compartment_id", "region", "realm_domain", "availability_domain")

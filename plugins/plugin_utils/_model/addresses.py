@@ -10,8 +10,8 @@ from collections.abc import Mapping
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_address
 from typing import Any
 
-from .._problems import Problems
-from .._values import whole
+from .._base.problems import Problems
+from .._base.values import whole
 
 Address = IPv4Address | IPv6Address
 Network = IPv4Network | IPv6Network

@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlsplit
 
-from .._problems import Problems, given_values, read_choice, read_entries, read_name
-from .._values import text, whole
+from .._base.problems import Problems, given_values, read_choice, read_entries, read_name
+from .._base.values import text, whole
 
 HOST = re.compile(r"[A-Za-z0-9.:_-]+")
 # keepalived.conf has the program's name without quotes.

@@ -10,9 +10,9 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ...module_utils._secrets import masked_key
-from .._problems import Problems, check_keys
-from .._settings import Settings
-from .._values import structure, text
+from .._base.problems import Problems, check_keys
+from .._base.settings import Settings
+from .._base.values import structure, text
 from .device_targets import have_one_target
 
 # The value of cloudvip_fencing.

@@ -9,11 +9,11 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from .._base.problems import Problems, check_keys
+from .._base.settings import Settings
+from .._base.types import Model
+from .._base.values import structure, text
 from .._engines import engine_named
-from .._problems import Problems, check_keys
-from .._settings import Settings
-from .._types import Model
-from .._values import structure, text
 from .checks import HOST, http_url
 
 # The service that asks has a /tmp of its own.

@@ -8,11 +8,11 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from .._base.problems import Problems
+from .._base.settings import Settings
+from .._base.types import Model
 from .._clouds import CLOUDS
 from .._engines import engine_named
-from .._problems import Problems
-from .._settings import Settings
-from .._types import Model
 from .devices import DEVICES, parse_devices
 from .vips import Vip
 

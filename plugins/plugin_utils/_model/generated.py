@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from .._problems import Entries, Problems
+from .._base.problems import Entries, Problems
 from .addresses import read_address
 
 

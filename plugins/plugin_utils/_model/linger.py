@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from .._base.settings import Settings
+from .._base.types import Model
 from .._engines import engine_named
-from .._settings import Settings
-from .._types import Model
 
 
 def linger_of(model: Model, settings: Settings) -> Model:

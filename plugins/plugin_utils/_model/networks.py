@@ -9,8 +9,8 @@ from collections.abc import Mapping
 from ipaddress import IPv4Address, IPv4Network
 from typing import Any, NamedTuple
 
-from .._problems import Problems, given_values, read_entries, read_text
-from .._values import switch
+from .._base.problems import Problems, given_values, read_entries, read_text
+from .._base.values import switch
 from .routes import parse_destination
 
 ROUTER_KEYS = ("networks", "snat", "isolated")

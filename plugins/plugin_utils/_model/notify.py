@@ -11,9 +11,9 @@ from collections.abc import Mapping
 from typing import Any
 from urllib.parse import urlsplit
 
+from .._base.problems import Problems, given_values, read_entries, suggest
+from .._base.values import one_of, structure
 from .._clouds import cloud_named
-from .._problems import Problems, given_values, read_entries, suggest
-from .._values import one_of, structure
 
 EVENTS = (
     "moved",

@@ -10,15 +10,15 @@ from dataclasses import dataclass
 from ipaddress import IPv4Address, IPv4Interface, IPv6Interface, IPv6Network, ip_address, ip_interface, ip_network
 from typing import TYPE_CHECKING, Any
 
+from .._base.problems import Problems
 from .._clouds import CLOUDS
 from .._clouds.record import Cloud
 from .._engines import engine_named
-from .._problems import Problems
 from .addresses import Address, Network, octal
 from .interfaces import own_interfaces
 
 if TYPE_CHECKING:
-    from .._settings import Settings
+    from .._base.settings import Settings
     from .vips import Vip
 
 

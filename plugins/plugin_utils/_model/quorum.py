@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
+from .._base.problems import Problems
+from .._base.settings import Settings
 from .._engines import engine_named
-from .._problems import Problems
-from .._settings import Settings
 
 
 def check_quorum_device(settings: Settings, problems: Problems) -> None:

@@ -10,8 +10,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from ipaddress import IPv4Network
 
-from .._problems import Problems, check_keys, read_entries
-from .._values import quoted, shown, structure, text
+from .._base.problems import Problems, check_keys, read_entries
+from .._base.values import quoted, shown, structure, text
 
 ROUTE_KEYS = {"route_table_id": "the ID of a route table", "destination": "an IPv4 network, such as 192.0.2.0/24"}
 

@@ -9,9 +9,9 @@ from collections.abc import Mapping, Sequence
 from ipaddress import ip_network
 from itertools import pairwise
 
-from .._problems import Problems
-from .._settings import Settings
-from .._types import Model, Routing, Subnet
+from .._base.problems import Problems
+from .._base.settings import Settings
+from .._base.types import Model, Routing, Subnet
 from .addresses import Network
 from .ports import Port
 from .vips import Vip

@@ -9,10 +9,10 @@ import re
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
+from .._base.problems import Problems, given_values, read_entries, read_name, suggest
+from .._base.values import shown, switch, text
 from .._clouds import cloud_named
 from .._engines import engine_named
-from .._problems import Problems, given_values, read_entries, read_name, suggest
-from .._values import shown, switch, text
 from .checks import as_service_check, parse_service_check
 from .devices import DEVICES
 

@@ -13,11 +13,11 @@ from dataclasses import replace
 from typing import Any
 
 from ...module_utils._secrets import masked
+from .._base.problems import Problems, read_choice
+from .._base.settings import TABLE, Settings
+from .._base.values import shown, switch, text, whole
 from .._clouds import CLOUDS
 from .._engines import ENGINES
-from .._problems import Problems, read_choice
-from .._settings import TABLE, Settings
-from .._values import shown, switch, text, whole
 from .devices import DEVICES
 
 CHOICES = {

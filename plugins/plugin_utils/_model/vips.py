@@ -9,11 +9,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from .._base.problems import Entries, Problems, given_values, read_choice, read_entries, read_name, read_text, suggest
+from .._base.settings import Settings
+from .._base.values import node as meant_node
+from .._base.values import switch
 from .._clouds import CLOUDS, cloud_named
-from .._problems import Entries, Problems, given_values, read_choice, read_entries, read_name, read_text, suggest
-from .._settings import Settings
-from .._values import node as meant_node
-from .._values import switch
 from .addresses import Address, read_address
 from .generated import combine
 from .networks import ROUTER_KEYS, Behind, parse_behind

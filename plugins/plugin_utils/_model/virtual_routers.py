@@ -8,10 +8,10 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Mapping, Sequence
 
+from .._base.problems import Problems, suggest
+from .._base.settings import Settings
+from .._base.values import structure, whole
 from .._engines import engine_named
-from .._problems import Problems, suggest
-from .._settings import Settings
-from .._values import structure, whole
 from .vips import Vip
 
 VIRTUAL_ROUTER_IDS = 255

@@ -9,9 +9,8 @@ import json
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from .._base.types import Model
 from .._engines import engine_named
-from .._types import Model
-from .update import least_serving_first
 from .verdict import split_groups
 
 
@@ -172,6 +171,11 @@ def vip_holders(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]])
         ]
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
+
+
+def least_serving_first(statuses: Mapping[str, Mapping[str, Any]]) -> list[str]:
+    """Return the nodes by the number of groups that they hold."""
+    return sorted(statuses, key=lambda node: sum(group["claimed"] for group in statuses[node]["groups"].values()))
 
 
 def update_order(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], register: str) -> list[str]:

@@ -10,8 +10,8 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from .._base.problems import RefusalError
 from .._inventory.clusters import nodes_of, why_silent
-from .._problems import RefusalError
 from .answers import Cluster
 from .verdict import ALL_IS_WELL, judge, tables
 

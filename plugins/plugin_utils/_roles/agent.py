@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from .. import _router
 from .._agent import network, plan
 from .._agent.config import agent_config
 from .._agent.generation import known_generations
 from .._clouds import cloud_of
 from .._inventory.inputs import facts_of
+from . import conntrackd
 from .role import Role
 
 
@@ -62,7 +62,7 @@ class Router(Role):
     def plan(self) -> dict[str, Any]:
         """Return the plan, with the file of each conntrackd."""
         configured = self.task.command(["ls", "/etc/cloudvip/conntrackd"])["stdout"].split()
-        planned = _router.plan(self.model, self.task.node, configured)
+        planned = conntrackd.plan(self.model, self.task.node, configured)
         files = [
             {"src": "conntrackd.conf.j2", "dest": peer["file"], "vars": {"__router_peer": peer}}
             for peer in planned["peers"]

@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from .. import _firewall
+from .._base.problems import RefusalError
+from .._base.values import switch
 from .._engines import ENGINES
-from .._problems import RefusalError
-from .._values import switch
+from . import firewall_opening
 from .role import Role
 
 _FIREWALLD = "firewalld.service"
@@ -46,8 +46,8 @@ class Firewall(Role):
         """Return what the firewall has to let through, with `keeps` in addition to what it lets through now."""
         task, (states, stored) = self.task, self._look()
         fact = task.variables["ansible_facts"].get("cloudvip_vnic", {})
-        kept = _firewall.in_force(stored, fact, task.node) if keeps else None
-        plan = _firewall.plan(self.model, task.node, states, bool(switch(self.input("pcs"))), kept)
+        kept = firewall_opening.in_force(stored, fact, task.node) if keeps else None
+        plan = firewall_opening.plan(self.model, task.node, states, bool(switch(self.input("pcs"))), kept)
         return {**plan, "firewalld_runs": states[_FIREWALLD] == "active"}
 
     def other_work(self) -> Iterator[str]:

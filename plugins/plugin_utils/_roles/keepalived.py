@@ -10,9 +10,9 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from .._base.problems import RefusalError
 from .._engines.keepalived import owner
 from .._engines.keepalived.instances import keepalived_first_groups, keepalived_instances
-from .._problems import RefusalError
 from .role import Role
 
 

@@ -9,10 +9,10 @@ from collections.abc import Iterator
 from functools import cached_property
 from typing import Any
 
-from .. import _units
+from .._base.problems import RefusalError
+from .._engines import systemd
 from .._engines.pacemaker import agents, plan, repositories
 from .._engines.pacemaker.resources import AGENT, pacemaker_resources
-from .._problems import RefusalError
 from .role import Role
 
 
@@ -55,8 +55,8 @@ class Pacemaker(Role):
         if serves and self.purpose != "forget":
             result["repositories"] = self._repositories(is_member=task.node in result["members"])
             services = model.get("services", [])
-            result["units"] = self._units(_units.of_services(services))
-            if self.purpose == "check" and (unwatched := _units.unwatched(services, _units.parse(result["units"]))):
+            result["units"] = self._units(systemd.of_services(services))
+            if self.purpose == "check" and (unwatched := systemd.unwatched(services, systemd.parse(result["units"]))):
                 result["warnings"] = unwatched
             result["lacks_agents"] = self._lacks_agents(agents.paths(services))
         if self.purpose in ("configure", "survey"):
@@ -128,8 +128,8 @@ class Pacemaker(Role):
             )
 
     def _units(self, units: list[str]) -> str:
-        shown: str = self.task.command(_units.command(units))["stdout"] if units else ""
-        if problems := _units.problems(self.task.node, units, _units.parse(shown)):
+        shown: str = self.task.command(systemd.command(units))["stdout"] if units else ""
+        if problems := systemd.problems(self.task.node, units, systemd.parse(shown)):
             raise RefusalError("\n".join(problems))
         return shown
 

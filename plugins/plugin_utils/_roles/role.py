@@ -13,10 +13,10 @@ from typing import Any, ClassVar, TypedDict
 
 from ...module_utils._maintenance import MAINTENANCE_FILE
 from ...module_utils._program import fingerprint
-from .._action import Action
-from .._drift import Files, differences, differing, has_old_lists, rendered, role_version
-from .._files import sources
-from .._types import Model
+from .._base.action import Action
+from .._base.types import Model
+from .drift import Files, differences, differing, has_old_lists, rendered, role_version
+from .files import sources
 
 _WANTS = "/etc/systemd/system/multi-user.target.wants/"
 

@@ -11,19 +11,19 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from .._action import Action
 from .._agent import check_trial, trial
 from .._agent.network import has_leftovers
-from .._drift import rendered
+from .._base.action import Action
+from .._base.problems import RefusalError
+from .._base.types import Model
 from .._engines.pacemaker import devices
-from .._files import sources
 from .._model.devices import fence_devices
-from .._problems import RefusalError
 from .._reports import takeover
 from .._reports.nodes import doctor_awaited, doctor_report, vip_unsettled
 from .._reports.status import DOCTOR, STATUS
 from .._reports.verdict import split_groups
-from .._types import Model
+from .drift import rendered
+from .files import sources
 from .pacemaker import Pacemaker
 
 Result = dict[str, Any]

@@ -7,16 +7,16 @@ from __future__ import annotations
 
 from typing import Any
 
-from .._action import Action
 from .._agent.site import site_changes
+from .._base.action import Action
+from .._base.problems import RefusalError, too_long
+from .._base.settings import TABLE, Settings
+from .._base.types import Model
 from .._clouds import cloud_named
 from .._engines import ENGINES, engine_name, engine_named
-from .._inventory import clusters, inputs, rivals
+from .._inventory import clusters, inputs, review, rivals
 from .._inventory.role_inputs import role_input_problems
-from .._model import absence, review
-from .._problems import RefusalError, too_long
-from .._settings import TABLE, Settings
-from .._types import Model
+from .._model import absence
 
 Result = dict[str, Any]
 

@@ -22,7 +22,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from .._problems import RefusalError
+from .._base.problems import RefusalError
 from .background import is_running
 
 FILE = "/run/cloudvip-run.lock"

@@ -12,12 +12,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from .._action import Action
+from .._base.action import Action
+from .._base.problems import RefusalError
+from .._base.types import Model
 from .._engines import engine_of
 from .._model.absence import is_same_machine
-from .._problems import RefusalError
 from .._reports.status import STATUS, status_of
-from .._types import Model
 
 _PROCEDURE = "See docs/operations.md, 'Change the address of a node'. Nothing was touched."
 

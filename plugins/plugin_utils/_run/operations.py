@@ -12,14 +12,14 @@ import secrets
 import time
 from typing import Any
 
-from .. import _handover, _maintenance, _move
-from .._action import Action
-from .._problems import RefusalError
-from .._reports import history, removal, update
+from .._base.action import Action
+from .._base.problems import RefusalError
+from .._base.types import Model
+from .._operations import handover, maintenance, move, removal, update
+from .._operations.drill import drill_plan, drill_result
+from .._reports import history
 from .._reports.answers import Cluster
-from .._reports.drill import drill_plan, drill_result
 from .._reports.status import STATUS, status_of
-from .._types import Model
 
 Result = dict[str, Any]
 
@@ -36,7 +36,7 @@ def plan_move(
     try:
         if len(clusters) > 1:
             raise RefusalError(f"Expected one cluster, not {', '.join(clusters)}: add --limit {clusters[0]}")
-        return _move.plan(_answers(task, nodes, answers), group.strip(), target.strip(), task.check_mode, force)
+        return move.plan(_answers(task, nodes, answers), group.strip(), target.strip(), task.check_mode, force)
     except RefusalError as refusal:
         raise RefusalError(f"{refusal}. Nothing was moved.") from None
 
@@ -48,20 +48,20 @@ def plan_update(task: Action, *, cluster: str, nodes: list[str], answers: str) -
 
 def read_maintenance(task: Action, *, nodes: list[str]) -> Result:
     """Return what the variables `maintenance_*` ask for."""
-    return _maintenance.request(task.values, nodes, task.check_mode)
+    return maintenance.request(task.values, nodes, task.check_mode)
 
 
 def plan_maintenance(task: Action, *, nodes: list[str], answers: str, is_on: bool) -> Result:
     """Refuse a change of the node's maintenance state that cannot work."""
-    _maintenance.check(Cluster.of(_answers(task, nodes, answers)), task.node, is_on)
+    maintenance.check(Cluster.of(_answers(task, nodes, answers)), task.node, is_on)
     return {}
 
 
 def plan_handover(task: Action, *, order: list[str], reason: str) -> Result:
     """Return the commands with which the node leaves service and returns."""
     status = status_of(task.node, task.command(STATUS))
-    units = task.ask("cloudvip.ha.node_info", {"units": list(_handover.control_of(task.node, status).daemons)})
-    return _handover.plan(task.node, order, status, units, reason)
+    units = task.ask("cloudvip.ha.node_info", {"units": list(handover.control_of(task.node, status).daemons)})
+    return handover.plan(task.node, order, status, units, reason)
 
 
 def await_handover(
@@ -69,13 +69,13 @@ def await_handover(
 ) -> Result:
     """Say what the hand-over still needs, and pause if it needs anything. `clock` is that of the round before."""
     looks = {look[look["ansible_loop_var"]]: look for look in seen}
-    found = _handover.judge(task.node, before, looks, clock, time.monotonic())
+    found = handover.judge(task.node, before, looks, clock, time.monotonic())
     if found.overdue:
         raise RefusalError(found.overdue)
     if found.awaited:
         task.progress(f"waiting, as {'; '.join(found.awaited)}")
         time.sleep(found.pause)
-    return {"awaited": found.awaited, "clock": found.clock, "rounds": _handover.ROUNDS if found.awaited else []}
+    return {"awaited": found.awaited, "clock": found.clock, "rounds": handover.ROUNDS if found.awaited else []}
 
 
 def plan_removal(

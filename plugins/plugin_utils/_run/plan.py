@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from .._base.types import Model
 from .._reports.answers import Cluster
 from .._reports.nodes import vip_unsettled
 from .._reports.verdict import judge
-from .._types import Model
 from .survey import PREPARING, Survey, roles_of
 
 

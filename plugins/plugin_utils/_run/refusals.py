@@ -10,14 +10,14 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ...module_utils._maintenance import MAINTENANCE_FILE
-from .._action import Action
 from .._agent import hooks, kernel_modules
 from .._agent.routing import cut_off
+from .._base.action import Action
+from .._base.problems import RefusalError
+from .._base.types import Model
 from .._clouds import cloud_of
 from .._engines import engine_of
 from .._inventory.inputs import refuse
-from .._problems import RefusalError
-from .._types import Model
 
 
 def _hooks(task: Action, model: Model) -> None:

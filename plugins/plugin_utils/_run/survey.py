@@ -7,12 +7,12 @@ from __future__ import annotations
 
 from typing import Any, TypedDict
 
-from .._action import Action
+from .._base.action import Action
+from .._base.types import Model
 from .._reports.status import STATUS
 from .._roles import PLANNERS
 from .._roles.firewall import Firewall
 from .._roles.role import Role, compare
-from .._types import Model
 
 # These only prepare a node. The other roles switch together, so they all play if one of them has work.
 PREPARING = ("node", "firewall")

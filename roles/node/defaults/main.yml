@@ -7,7 +7,7 @@ node_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | regex_findall
 node_leaving_node: ""
 node_vips: "{{ cloudvip_vips | default([] if cloudvip_pods is defined else none) }}"
 
-# begin of what `make reference` writes from plugins/plugin_utils/_settings.py
+# begin of what `make reference` writes from plugins/plugin_utils/_base/settings.py
 node_engine: "{{ cloudvip_engine | default('pacemaker') }}"
 node_cloud: "{{ cloudvip_cloud | default('oci') }}"
 node_profile: "{{ cloudvip_profile | default('balanced') }}"

@@ -23,7 +23,7 @@ argument_specs:
         description: The VIPs, each with a C(name), an C(address) and a C(prefix). The manual's page on the inventory has all keys.
         type: raw
       <<: &settings
-        # begin of what `make reference` writes from plugins/plugin_utils/_settings.py
+        # begin of what `make reference` writes from plugins/plugin_utils/_base/settings.py
         node_engine:
           description: >-
             The program that decides which node serves a VIP group.

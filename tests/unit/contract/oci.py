@@ -5,8 +5,8 @@ from dataclasses import asdict, replace
 from ipaddress import IPv4Network
 
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci import session
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.pods import oci_new_addresses, oci_new_vnics
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.preview import succeeded
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.oci.pods import oci_new_addresses, oci_new_vnics
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.preview import succeeded
 
 from lab import topology
 from lab.cloud.names import COMPARTMENT_ID, TENANCY_ID
@@ -16,7 +16,7 @@ from lab.cloud.state import RouteRule
 from lab.cloud.testing import running
 from tests.unit.contract.sweep import instant_patience
 from tests.unit.contract.tenancy import MACHINES, Tenancy, Thing
-from tests.unit.plugins.plugin_utils._clouds.running import run_module
+from tests.unit.plugins.plugin_utils._provisioning.running import run_module
 
 SHAPE = topology.parse(
     {

@@ -16,7 +16,7 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 
 STAGES = ("first run", "idle run", "teardown")
 

@@ -7,12 +7,12 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.objects import Request, do_step
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.preview import succeeded
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import vip_model
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.removal import without_vips
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_model
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal import without_vips
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.objects import Request, do_step
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.preview import succeeded
 
-from tests.unit.plugins.plugin_utils._clouds.running import run_module
+from tests.unit.plugins.plugin_utils._provisioning.running import run_module
 
 MACHINES = ("m1", "m2", "m3", "m4", "m5", "m6")
 

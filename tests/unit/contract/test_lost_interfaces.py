@@ -7,7 +7,7 @@ from ipaddress import IPv4Address
 
 import pytest
 import yaml
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 
 from lab import topology
 from lab.aws.account import History, furnish, stable_id

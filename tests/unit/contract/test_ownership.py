@@ -6,8 +6,8 @@ import re
 
 import pytest
 import yaml
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 
 from tests.unit.contract.tenancy import MACHINES, Site
 

@@ -9,7 +9,7 @@ from fnmatch import fnmatchcase
 from typing import NamedTuple
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 
 from lab import permissions
 from lab.cloud.names import FURTHER_COMPARTMENT_ID, FURTHER_DOMAIN, USER_ID

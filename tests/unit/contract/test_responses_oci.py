@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._oci import session
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from oci.base_client import BaseClient
 from oci.exceptions import ServiceError
 from oci.response import Response

@@ -10,7 +10,7 @@ import pytest
 from tests.unit.interpreter import ROOT
 from tests.unit.lock_nodes import Node
 from tests.unit.playing import play
-from tests.unit.plugins.plugin_utils._reports.test_drill import PAIR
+from tests.unit.plugins.plugin_utils._operations.test_drill import PAIR
 
 
 def script(path, text):

@@ -10,7 +10,7 @@ import pytest
 
 from tests.unit.playbooks.test_inventory import last_lines
 from tests.unit.playing import play
-from tests.unit.plugins.plugin_utils._reports.test_changes import MODEL
+from tests.unit.plugins.plugin_utils._run.test_changes import MODEL
 
 
 def fail(why: str) -> dict[str, dict[str, str]]:

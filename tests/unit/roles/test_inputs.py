@@ -12,12 +12,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import TABLE
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.settings import CHOICES
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import PLANNERS, Role
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.refusals import entry_points
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._settings import TABLE
 from jinja2 import Environment, StrictUndefined, TemplateError, nodes
 from jinja2.nativetypes import NativeEnvironment
 

@@ -10,7 +10,7 @@ import json
 from collections.abc import Mapping
 from ipaddress import IPv4Network, collapse_addresses
 
-from ..._types import Model, Routing
+from ..._base.types import Model, Routing
 from ..record import Data
 
 # What a VPC reaches without its internet gateway.

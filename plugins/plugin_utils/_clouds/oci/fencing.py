@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import re
 
-from ..._problems import Problems
-from ..._settings import Settings
+from ..._base.problems import Problems
+from ..._base.settings import Settings
 from ..record import Tags
 
 # A defined tag, as policies name it. A quote would end the value in the statement.

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ..._types import Model
+from ..._base.types import Model
 
 # The id of an object that check mode only predicts.
 _PREDICTED = "known after creation"

@@ -8,9 +8,9 @@ from __future__ import annotations
 from typing import Any
 
 from ....module_utils._openstack.access_rules import CREATE
-from ..._problems import Problems
-from ..._settings import Settings
-from ..._types import Model
+from ..._base.problems import Problems
+from ..._base.settings import Settings
+from ..._base.types import Model
 from ..record import Cloud, Data, Inputs, Tags
 
 

@@ -9,8 +9,8 @@ import math
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ..._problems import RefusalError
-from ..._types import Model
+from ..._base.problems import RefusalError
+from ..._base.types import Model
 
 # The priority of a group's first node, and the largest step to the next one.
 _HIGHEST = 240

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ..._problems import RefusalError
+from ..._base.problems import RefusalError
 from .lines import MARK, keepalived_own_lines
 
 

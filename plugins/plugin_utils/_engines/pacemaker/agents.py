@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ..._problems import RefusalError
+from ..._base.problems import RefusalError
 
 DIRECTORY = "/usr/lib/ocf/resource.d"
 

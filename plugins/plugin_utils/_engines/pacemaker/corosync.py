@@ -9,8 +9,8 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
-from ..._problems import RefusalError
-from ..._values import whole
+from ..._base.problems import RefusalError
+from ..._base.values import whole
 
 
 class Member(NamedTuple):

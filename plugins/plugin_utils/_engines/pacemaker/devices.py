@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ..._problems import suggest
+from ..._base.problems import suggest
 
 
 def problems(node: str, agents: Mapping[str, str], answers: Mapping[str, Mapping[str, Any]]) -> Iterator[str]:

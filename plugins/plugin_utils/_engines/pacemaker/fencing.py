@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..._types import Model
+from ..._base.types import Model
 
 AGENT = "stonith:fence_cloudvip"
 # How long a node may take to be off. The agent itself gives up after 150 s, so that it can say why.

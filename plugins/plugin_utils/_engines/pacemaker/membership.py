@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ..._problems import RefusalError
-from ..._types import Model
+from ..._base.problems import RefusalError
+from ..._base.types import Model
 from . import combined, corosync, owner
 from .node_ids import corosync_ids
 from .resources import AGENT, FENCE

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 
-from ..._problems import RefusalError
+from ..._base.problems import RefusalError
 from . import corosync
 
 # The advice for a former member of a cluster that must join as a new node.

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ..._types import Model
+from ..._base.types import Model
 from . import corosync
 from .resources import AGENT
 

@@ -9,8 +9,8 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ..._problems import RefusalError
-from ..._types import Model
+from ..._base.problems import RefusalError
+from ..._base.types import Model
 from . import corosync, out_of_service
 from .membership import Look, pacemaker_membership
 from .node_ids import corosync_ids

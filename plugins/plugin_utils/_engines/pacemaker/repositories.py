@@ -9,7 +9,7 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ..._problems import RefusalError
+from ..._base.problems import RefusalError
 
 _DNF = ("env", "LC_ALL=C", "dnf", "--quiet")
 # ULN puts it into the middle of a name, and OS Management Hub at its end.

@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ... import _units
-from ..._problems import RefusalError
-from ..._types import Model
+from ..._base.problems import RefusalError
+from ..._base.types import Model
+from .. import systemd
 from . import fencing, services
 
 AGENT = "ocf:cloudvip:vips"
@@ -45,7 +45,7 @@ def pacemaker_resources(model: Model, revisions: Mapping[str, str], units: Seque
     if lost:
         raise RefusalError(f"revisions = {dict(revisions)!r}: expected one for each group, {lost} have none")
     following = services.plan(
-        model.get("services", ()), _units.timeouts(map(_units.parse, units)), fencing.is_on(model)
+        model.get("services", ()), systemd.timeouts(map(systemd.parse, units)), fencing.is_on(model)
     )
     fences = [{"id": FENCE, **fencing.device(model)}] if "fencing" in model else []
     vips = [
@@ -74,7 +74,7 @@ def object_ids(model: Model) -> list[str]:
 
 def unit_problems(shown: str, node: str, model: Model) -> list[str]:
     """Say why the units among a model's services cannot run on a node."""
-    return _units.problems(node, _units.of_services(model.get("services", ())), _units.parse(shown))
+    return systemd.problems(node, systemd.of_services(model.get("services", ())), systemd.parse(shown))
 
 
 def _resource_id(group: str) -> str:

@@ -5,7 +5,7 @@ import importlib
 import json
 from types import SimpleNamespace
 
-from ansible_collections.cloudvip.ha.plugins.plugin_utils import _action
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base import action as base
 
 
 def said(value, rc=0):
@@ -20,7 +20,7 @@ def action(name, monkeypatch, answer, node="vr1"):
     def sleep(seconds):
         clock.now += seconds
 
-    monkeypatch.setattr(_action, "time", SimpleNamespace(monotonic=lambda: clock.now, sleep=sleep))
+    monkeypatch.setattr(base, "time", SimpleNamespace(monotonic=lambda: clock.now, sleep=sleep))
     made = object.__new__(
         importlib.import_module(f"ansible_collections.cloudvip.ha.plugins.action.{name}").ActionModule
     )

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import network
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 
 from tests.unit.plugins.action.acting import action, said
 

@@ -4,8 +4,8 @@
 import json
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._drift import differences, rendered
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.drift import differences, rendered
 
 from tests.unit.playing import play
 

@@ -5,7 +5,7 @@ import json
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._redaction import redact
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._secret_values import secret_values
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.secret_values import secret_values
 from hypothesis import given
 from hypothesis import strategies as st
 

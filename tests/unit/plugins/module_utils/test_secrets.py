@@ -19,7 +19,7 @@ from ansible_collections.cloudvip.ha.plugins.module_utils._retry import Patience
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory import clusters as _clusters
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory import files as _inventory
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory import role_inputs as _role_inputs
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import vip_problems
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_problems
 
 from tests.unit.interpreter import ROOT
 

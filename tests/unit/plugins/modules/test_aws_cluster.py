@@ -9,8 +9,8 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._host import Host
 from ansible_collections.cloudvip.ha.plugins.modules import ec2_facts
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import agent_config
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.aws import CLOUD
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 
 from lab.aws.account import LOCAL_ZONE, OWNER, VPC
 from lab.aws.metadata import _values

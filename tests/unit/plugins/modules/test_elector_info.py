@@ -9,7 +9,7 @@ import socket
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils import _host
 from ansible_collections.cloudvip.ha.plugins.modules import elector_info
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import vip_problems
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_problems
 
 from tests.unit.plugins.modules.conftest import Run
 

@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils import _program
 from ansible_collections.cloudvip.ha.plugins.modules import files
 
-from tests.unit.plugins.plugin_utils._clouds import running
+from tests.unit.plugins.plugin_utils._provisioning import running
 
 pytestmark = pytest.mark.ansible
 

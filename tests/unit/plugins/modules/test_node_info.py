@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.modules import files, node_info
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._files import is_written
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.files import is_written
 
 from tests.unit.plugins.modules.conftest import Run
 

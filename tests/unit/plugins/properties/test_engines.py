@@ -10,8 +10,8 @@ import pytest
 from ansible_collections.cloudvip.ha.plugins.filter.compat import target
 from ansible_collections.cloudvip.ha.plugins.module_utils import _packet_filter
 from ansible_collections.cloudvip.ha.plugins.modules import keepalived_info, node_info, pacemaker_info
-from ansible_collections.cloudvip.ha.plugins.plugin_utils import _units
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import systemd
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -134,4 +134,4 @@ def test_a_node_id_that_is_no_number_is_refused() -> None:
 
 
 def test_a_time_that_is_no_number_counts_as_endless() -> None:
-    assert _units.seconds("..s") == _units.seconds("9" * 400 + "s") == _units.ENDLESS
+    assert systemd.seconds("..s") == systemd.seconds("9" * 400 + "s") == systemd.ENDLESS

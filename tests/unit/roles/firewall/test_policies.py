@@ -10,7 +10,7 @@ import pytest
 import yaml
 from ansible_collections.cloudvip.ha.plugins.module_utils import _firewalld as firewalld
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._firewall import plan, rich_rules
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.firewall_opening import plan, rich_rules
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from jinja2.nativetypes import NativeEnvironment
 

@@ -6,14 +6,14 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.objects import Request, do_step
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.preview import succeeded
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.objects import Request, do_step
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.preview import succeeded
 
 from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.testing import Running
 from lab.topology import REGION, Topology, ocid
-from tests.unit.plugins.plugin_utils._clouds.running import run_module
+from tests.unit.plugins.plugin_utils._provisioning.running import run_module
 
 NODES = ("vr1", "vr2", "vr3")
 NAME = "cloudvip-vrouters"

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.cloudvip.ha.plugins.filter.cluster import for_platform
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._oci_cli import installation
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.oci_cli import installation
 
 from tests.unit.interpreter import ROOT
 

@@ -7,8 +7,8 @@ import json
 import shutil
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker import agents
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 
 from tests.unit.interpreter import ROOT
 from tests.unit.playing import play

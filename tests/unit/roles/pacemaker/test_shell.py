@@ -7,8 +7,8 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.plan import check_shell
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 
 from tests.unit.roles.fake_nodes import CONFIGURING, Nodes
 

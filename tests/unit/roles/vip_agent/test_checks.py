@@ -16,8 +16,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import Problems
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.checks import parse_checks
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import Problems
 from cloudvip.base.config import ConfigError
 from cloudvip.core.checks import Check, failing, failing_later, load
 

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import trial
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.answers import Cluster
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.history import cluster_history
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import steps

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.modules.files import Program, pack
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._files import file_tree
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.files import file_tree
 from cloudvip import VERSION
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 

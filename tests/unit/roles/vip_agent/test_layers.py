@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import ast
-import graphlib
 import json
 import shutil
 
@@ -12,34 +11,12 @@ import pytest
 from cloudvip.clouds import CLOUDS
 from cloudvip.engines.registry import ENGINES
 
+from tests.unit.layers import ImportGraph
 from tests.unit.roles.vip_agent.alone import PACKAGE, run_alone
 
 LAYERS = ("base", "clouds", "core", "engines", "report", "cli")
-TREES = {
-    ".".join(file.relative_to(PACKAGE.parent).with_suffix("").parts).removesuffix(".__init__"): ast.parse(
-        file.read_text()
-    )
-    for file in PACKAGE.rglob("*.py")
-}
-
-
-def imported(tree):
-    """The program's modules that a tree imports, wherever the statement stands."""
-    found = set()
-    for node in ast.walk(tree):
-        if isinstance(node, ast.Import):
-            found |= {alias.name for alias in node.names}
-        elif isinstance(node, ast.ImportFrom):
-            assert node.level == 0, "the program has no relative imports"
-            found |= {name if (name := f"{node.module}.{alias.name}") in TREES else node.module for alias in node.names}
-        elif isinstance(node, ast.Constant) and node.value in TREES:
-            # As in a call of importlib.
-            found.add(node.value)
-    return found & set(TREES) - {"cloudvip"}
-
-
-IMPORTS = {name: imported(tree) for name, tree in TREES.items()}
-EDGES = sorted((name, other) for name, others in IMPORTS.items() for other in others)
+GRAPH = ImportGraph(PACKAGE)
+TREES, EDGES = GRAPH.trees, GRAPH.edges
 
 
 def is_in(module, package):
@@ -51,15 +28,16 @@ def folders(layer):
 
 
 def test_a_package_imports_only_those_below_it():
-    def height(module):
-        return LAYERS.index(module.split(".")[1]) if "." in module else -1
+    assert GRAPH.children("cloudvip") == set(LAYERS)
+    assert GRAPH.upward_imports("cloudvip", LAYERS) == []
 
-    assert {name.split(".")[1] for name in TREES if "." in name} == set(LAYERS)
-    assert [(name, other) for name, other in EDGES if height(other) > height(name)] == []
+
+def test_no_import_is_relative():
+    assert [name for name, tree in TREES.items() for node in ast.walk(tree) if getattr(node, "level", 0)] == []
 
 
 def test_no_import_leads_in_a_circle():
-    graphlib.TopologicalSorter(IMPORTS).prepare()
+    GRAPH.check_no_cycle()
 
 
 def test_only_the_registration_imports_a_cloud():

@@ -9,7 +9,7 @@ import sys
 import pytest
 from ansible_collections.cloudvip.ha.plugins.modules.files import Program, pack
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import trial as _trial
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._files import file_tree
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles.files import file_tree
 from cloudvip.base.findings import Level
 from cloudvip.report.doctor import doctor
 from cloudvip.report.trial import configuration

@@ -4,11 +4,11 @@
 import json
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils import _maintenance, _move
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports import answers, update
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.drill import drill_plan
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.removal import removal_plan
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations import maintenance, move, update
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.drill import drill_plan
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal import removal_plan
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports import answers
 from cloudvip.base.findings import failure
 from cloudvip.engines.steering import MoveError
 from cloudvip.report.verdict import ENGINE, NOT_FORWARDING, Verdict
@@ -63,7 +63,7 @@ class Operations:
         return ""
 
     def move(self):
-        return _move.plan(self.answers, "", "")
+        return move.plan(self.answers, "", "")
 
     def drill(self, kind="move"):
         if problems := drill_plan(list(self.answers), self.variables, "answer", kind)["problems"]:
@@ -78,7 +78,7 @@ class Operations:
             raise RefusalError(problems)
 
     def maintenance(self):
-        _maintenance.check(answers.Cluster.of(self.answers), "n1", is_on=True)
+        maintenance.check(answers.Cluster.of(self.answers), "n1", is_on=True)
 
     def cloudvip_move(self):
         return self.cluster.targets().steering("main", "")

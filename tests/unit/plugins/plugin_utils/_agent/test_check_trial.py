@@ -19,8 +19,8 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.check_trial imp
     request,
     without_services,
 )
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import Problems
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.services import parse_services
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import Problems
 
 from tests.unit.roles.vip_agent.checking import http, script
 

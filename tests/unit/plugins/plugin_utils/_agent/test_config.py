@@ -15,7 +15,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.config import (
     vip_revisions,
 )
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import site_changes
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from cloudvip.base import interfaces as on_node
 from cloudvip.core.config_file import parse
 

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import kernel_modules
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.refusals import QUESTIONS
 
 UEK = "5.15.0-300.163.18.el9uek.aarch64"

@@ -8,12 +8,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived.instances import (
     keepalived_first_groups,
     keepalived_instances,
 )
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.keepalived.lines import keepalived_own_lines
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 
 ALL = ["down_timer_adverts"]
 TEMPLATE = (Path(__file__).parents[5] / "templates/keepalived/keepalived.conf.j2").read_text()

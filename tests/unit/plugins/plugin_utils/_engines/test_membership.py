@@ -6,9 +6,9 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.membership import pacemaker_membership
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.plan import Cluster
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 
 MARK = "given up after token"
 ADDRESSES = {f"n{number}": f"192.0.2.1{number}" for number in range(1, 7)}

@@ -6,11 +6,11 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.node_ids import corosync_ids
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker.resources import (
     pacemaker_resources,
 )
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 
 
 def model(*groups: str, absent: tuple[str, ...] = (), preferred: str | None = None) -> dict[str, Any]:

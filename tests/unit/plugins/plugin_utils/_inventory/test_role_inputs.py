@@ -9,9 +9,9 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import TABLE
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.role_inputs import role_input_problems
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.settings import SWITCHES
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._settings import TABLE
 
 from tests.unit.interpreter import ROOT
 from tests.unit.playing import play

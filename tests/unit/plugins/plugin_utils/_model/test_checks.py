@@ -6,8 +6,8 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import Problems
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.checks import parse_checks
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import Problems
 
 TCP = {"name": "web", "type": "tcp", "port": 80}
 HTTP = {"name": "page", "type": "http", "url": "http://127.0.0.1:8080/health"}

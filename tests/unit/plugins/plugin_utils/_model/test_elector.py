@@ -2,10 +2,10 @@
 """An elector on each node's own address, and one with TLS."""
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import TABLE
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.inputs import settings_of
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import review
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.elector import of_node
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import review
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._settings import TABLE
 
 HTTPS = "https://localhost:8008/primary"
 

@@ -5,11 +5,11 @@ from collections import defaultdict
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.inputs import Inputs
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds.oci.pods import plan_pods
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import review
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.removal import belongings
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._settings import Settings
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import Settings
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import review
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal import belongings
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.oci.inputs import Inputs
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.oci.pods import plan_pods
 
 NODES = ["first1", "first2"]
 SERVICE = {"name": "service", "address": "10.20.0.50/24", "public_ip": True}

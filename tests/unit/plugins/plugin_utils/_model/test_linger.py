@@ -2,7 +2,7 @@
 """Which groups linger, and which interfaces get settings for ARP."""
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import vip_model
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_model
 
 from tests.unit.plugins.plugin_utils._model.test_ordinary_hosts import DMZ, WEB, inputs
 

@@ -8,14 +8,14 @@ import re
 from typing import Any
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.clusters import cluster_of
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import (
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import (
     vip_model,
     vip_problems,
     virtual_routers,
 )
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.settings import VARIABLES
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 
 from tests.unit.interpreter import ROOT
 

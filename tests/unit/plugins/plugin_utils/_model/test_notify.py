@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import Problems
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.notify import parse_hooks
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import Problems
 
 URL = {"url": "https://hooks.example/T0/secret"}
 

@@ -4,12 +4,12 @@
 import itertools
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils import _firewall, _router
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent import routing
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import site, site_changes
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.review import review
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import Settings
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import review
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.routing import forwarding_of
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._settings import Settings
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._roles import conntrackd, firewall_opening
 
 CUSTOMER = {"name": "one", "destination": "172.16.1.0/24"}
 TRANSIT = {"name": "transit", "address": "10.0.0.100/24"}
@@ -127,11 +127,11 @@ def test_each_pair_of_nodes_agrees_on_a_port_that_neither_needs_otherwise_and_th
     assert all(
         len(set(own.values())) == count - 1 and set(own.values()) <= set(range(3781, 3797)) for own in ports.values()
     )
-    assert {"protocol": "udp", "ports": "3780-3796"} in _firewall.plan(built, "n0", {}, False)["services"]
+    assert {"protocol": "udp", "ports": "3780-3796"} in firewall_opening.plan(built, "n0", {}, False)["services"]
 
 
 def test_the_daemon_of_a_node_that_has_left_goes():
-    plan = _router.plan(model({}, sync_connections=True), "n0", ["n1.conf", "n7.conf", "notes"])
+    plan = conntrackd.plan(model({}, sync_connections=True), "n0", ["n1.conf", "n7.conf", "notes"])
 
     assert (plan["old_units"], plan["old_files"]) == (
         ["cloudvip-conntrackd@n7.service"],

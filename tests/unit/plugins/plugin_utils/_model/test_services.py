@@ -6,10 +6,10 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.cloudvip.ha.plugins.plugin_utils import _units
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import Problems
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import systemd
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines.pacemaker import services as _service_plan
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.services import parse_services
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import Problems
 
 WEB = {"name": "web", "unit": "nginx"}
 DISK = {"name": "data", "agent": "ocf:heartbeat:Filesystem", "options": {"device": "/dev/vg/data", "run_fsck": True}}
@@ -99,7 +99,7 @@ LoadState=loaded
 
 
 def test_a_unit_that_a_node_lacks_or_that_runs_nothing_is_refused() -> None:
-    found = _units.problems("vr1", ["nginx", "postgresql", "nothing", "mysql"], _units.parse(SHOWN))
+    found = systemd.problems("vr1", ["nginx", "postgresql", "nothing", "mysql"], systemd.parse(SHOWN))
 
     assert len(found) == 3
     assert "write unit: postgresql@VERSION-main" in found[0]
@@ -107,37 +107,37 @@ def test_a_unit_that_a_node_lacks_or_that_runs_nothing_is_refused() -> None:
     assert "write unit: mariadb" in found[2]
 
 
-def oneshot(*programs: str, remains: str = "yes") -> _units.Units:
+def oneshot(*programs: str, remains: str = "yes") -> systemd.Units:
     starts = "".join(
         f"ExecStart={{ path={path} ; argv[]={path} up ; ignore_errors=no ; pid=0 }}\n" for path in programs
     )
-    return _units.parse(f"Type=oneshot\nRemainAfterExit={remains}\n{starts}Id=vpn.service\nLoadState=loaded\n")
+    return systemd.parse(f"Type=oneshot\nRemainAfterExit={remains}\n{starts}Id=vpn.service\nLoadState=loaded\n")
 
 
 @pytest.mark.parametrize("programs", [["/usr/bin/wg-quick"], ["/usr/sbin/rpc.nfsd", "/bin/true"]])
 def test_a_unit_that_systemd_cannot_watch_is_accepted_with_a_warning_unless_it_has_a_check(programs: list[str]) -> None:
     units, service = oneshot(*programs), {"name": "office", "unit": "vpn"}
 
-    assert _units.problems("vr1", ["vpn"], units) == []
-    (warning,) = _units.unwatched([service], units)
+    assert systemd.problems("vr1", ["vpn"], units) == []
+    (warning,) = systemd.unwatched([service], units)
     assert "systemd cannot watch vpn" in warning
-    assert _units.unwatched([{**service, "check": {"type": "tcp", "port": 80}}], units) == []
+    assert systemd.unwatched([{**service, "check": {"type": "tcp", "port": 80}}], units) == []
 
 
 @pytest.mark.parametrize(
     ("units", "why"),
     [(oneshot("/bin/true"), "runs no program"), (oneshot("/bin/work", remains="no"), "RemainAfterExit=yes")],
 )
-def test_an_empty_wrapper_and_a_unit_that_ends_at_once_are_refused(units: _units.Units, why: str) -> None:
-    (problem,) = _units.problems("vr1", ["vpn"], units)
+def test_an_empty_wrapper_and_a_unit_that_ends_at_once_are_refused(units: systemd.Units, why: str) -> None:
+    (problem,) = systemd.problems("vr1", ["vpn"], units)
 
     assert why in problem
 
 
 def test_a_unit_gets_the_time_that_it_needs_on_the_slowest_node() -> None:
-    slow = _units.parse(SHOWN.replace("1min 30s", "5min"))
+    slow = systemd.parse(SHOWN.replace("1min 30s", "5min"))
 
-    assert _units.timeouts([_units.parse(SHOWN), slow])["nginx"] == {"start": 3610, "stop": 310}
+    assert systemd.timeouts([systemd.parse(SHOWN), slow])["nginx"] == {"start": 3610, "stop": 310}
 
 
 def test_a_service_that_is_not_essential_stands_alone() -> None:

@@ -4,8 +4,8 @@
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._model.absence import former
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._problems import RefusalError
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.new_address import units_to_stop
 
 from tests.unit.plugins.action.acting import said

@@ -1,0 +1,304 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""The base of the collection's action plugins, and the only code of the controller that uses Ansible's internals.
+
+An action `NAME` is a subclass of `Action` called `ActionModule` in `plugins/action/NAME.py`. The file of the same
+name in `plugins/modules/` has only its documentation, whose options are the arguments that the action accepts.
+"""
+
+from __future__ import annotations
+
+import importlib
+import inspect
+import re
+import shlex
+import sys
+import time
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from typing import Any, ClassVar
+
+from ansible.constants import LOCALHOST
+from ansible.errors import AnsibleError
+from ansible.module_utils.common.yaml import yaml_load
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.plugins.action import ActionBase
+from ansible.release import __version__
+from ansible.utils.unsafe_proxy import wrap_var
+
+from ...module_utils._redaction import redact
+from ...module_utils._unexpected import UNEXPECTED, describe
+from .paths import ROLES
+from .problems import RefusalError
+from .secret_values import secret_values
+
+# Ansible's names for those annotations of steps that are not its names already.
+_TYPES = {"Any": "raw", "Model": "dict"}
+_SPEC_KEYS = ("type", "elements", "required", "default", "choices")
+# Before ansible-core 2.19, every text is a template unless it is marked. Since then, it is the other way round.
+_TRUSTS_ALL = tuple(map(int, __version__.split(".")[:2])) < (2, 19)
+_AS_TEMPLATE = {} if _TRUSTS_ALL else {"trusted_as_template": True}
+# Those releases also turn a text that looks like JSON into data.
+_AS_TEXT = {"convert_data": False} if _TRUSTS_ALL else {}
+# A command's output begins after this line. Before it, a banner, a login script or sudo may have said something.
+_BEGIN = "cloudvip-output"
+# A terminal receives the line twice, once from each output.
+_PREAMBLE = re.compile(rf"\A.*?(?:{_BEGIN}\r?\n)+", re.DOTALL)
+_OWN_PYTHON = "{{ ansible_playbook_python }}"
+# A task that waits says so this often, in seconds.
+_PROGRESS_INTERVAL = 10
+
+
+class SharedVariables(dict[str, Any]):
+    """Variables whose copies share their values. The lookup `template` would take longer to copy than to render."""
+
+    def __deepcopy__(self, _memo: object) -> dict[str, Any]:
+        """Return a shallow copy."""
+        return dict(self)
+
+
+def fragment_options(name: str) -> dict[str, Any]:
+    """Return the options that a documentation fragment of the collection declares."""
+    module = importlib.import_module(f"...doc_fragments.{name.split('.')[2]}", __package__)
+    return dict(yaml_load(module.ModuleDocFragment.DOCUMENTATION).get("options", {}))
+
+
+def argument_spec(name: str) -> dict[str, dict[str, Any]]:
+    """Return the arguments of an action, as its documentation declares them."""
+    documentation = yaml_load(importlib.import_module(f"...modules.{name}", __package__).DOCUMENTATION)
+    options = documentation.get("options", {})
+    # A cloud's actions also take the options that say how to reach it.
+    if isinstance(fragments := documentation.get("extends_documentation_fragment"), list):
+        options |= fragment_options(fragments[0])
+    return {name: {key: option[key] for key in _SPEC_KEYS if key in option} for name, option in options.items()}
+
+
+def with_own_python(task: Any, variables: dict[str, Any]) -> dict[str, Any]:
+    """Return the variables with which a task that asks for Ansible's own Python gets it.
+
+    That Python has the clouds' libraries. `-e ansible_python_interpreter` is meant for the nodes, but wins everywhere.
+    """
+    name = "ansible_python_interpreter"
+    if task.delegate_to != "localhost" or task.get_vars().get(name) not in (_OWN_PYTHON, sys.executable):
+        return variables
+    delegated = {**variables["ansible_delegated_vars"]["localhost"], name: sys.executable}
+    return {**variables, "ansible_delegated_vars": {"localhost": delegated}}
+
+
+def _outputs(result: Mapping[str, Any]) -> dict[str, Any]:
+    stdout, stderr = (_PREAMBLE.sub("", result.get(name, "")).rstrip() for name in ("stdout", "stderr"))
+    return {"rc": result.get("rc", 1), "stdout": stdout, "stderr": stderr or ("" if stdout else result.get("msg", ""))}
+
+
+class _Values(Mapping[str, Any]):
+    def __init__(self, names: Mapping[str, Any], value: Callable[[str], Any]) -> None:
+        self._names, self._value = names, value
+
+    def __getitem__(self, name: str) -> Any:
+        if name not in self._names:
+            raise KeyError(name)
+        return self._value(name)
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._names)
+
+    def __len__(self) -> int:
+        return len(self._names)
+
+
+class Action(ActionBase):
+    """An action that runs on the controller, once for each node, also in check mode."""
+
+    _supports_check_mode = True
+
+    def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
+        """Return the task's result. Raises RefusalError."""
+        raise NotImplementedError
+
+    def spec(self) -> dict[str, dict[str, Any]]:
+        """Return the arguments that the task may have."""
+        return argument_spec(type(self).__module__.rpartition(".")[2])
+
+    def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Validate the arguments and act. Ansible calls this."""
+        result: dict[str, Any] = {**super().run(tmp, task_vars), "changed": False}
+        self.variables = task_vars or {}
+        try:
+            self.variables = with_own_python(self._task, self.variables)
+            _validation, arguments = self.validate_argument_spec(self.spec())
+            result |= self.act(arguments)
+        except RefusalError as refusal:
+            result |= {"failed": True, "msg": str(refusal)}
+        except AnsibleError:
+            # Such as an unreachable node or an undefined variable, which Ansible reports itself.
+            raise
+        except Exception as error:
+            result |= {"failed": True, "msg": describe(error, secret_values(self.values))}
+        if result.get("failed") and self._task.no_log:
+            # Ansible hides the whole result of such a task, including the reason.
+            self._display.error(f"{self.node}: {self._redacted(result.get('msg'))}")
+        return result
+
+    def _redacted(self, message: object) -> str:
+        return redact(str(message), secret_values(self.values))
+
+    @property
+    def node(self) -> str:
+        """The node for which the task runs."""
+        return str(self.variables["inventory_hostname"])
+
+    def given(self, names: Iterable[str]) -> dict[str, Any]:
+        """Return those of the arguments that the task sets, without defaults."""
+        return {name: self._task.args[name] for name in names if name in self._task.args}
+
+    @property
+    def check_mode(self) -> bool:
+        """Whether the task may only say what it would change."""
+        return bool(self._task.check_mode)
+
+    @property
+    def hostvars(self) -> Mapping[str, Mapping[str, Any]]:
+        """The variables of each host. Ansible combines them again for each look-up."""
+        found: Mapping[str, Mapping[str, Any]] = self.variables["hostvars"]
+        return found
+
+    def in_play(self, nodes: Iterable[str]) -> list[str]:
+        """Return those of the nodes that the play has, and that have not failed."""
+        return [node for node in nodes if node in self.variables["ansible_play_hosts"]]
+
+    def variable(self, name: str) -> Any:
+        """Return the value of a variable of the task, such as an input of its role. None if it is not set."""
+        return self._templar.template(self.variables.get(name))
+
+    def register(self, name: str, value: Any) -> None:
+        """Set a variable for the rest of this task, as `register` does for the next ones."""
+        self._use({**self.variables, name: wrap_var(value) if _TRUSTS_ALL else value})
+
+    def enter(self, role: str) -> None:
+        """Give the rest of this task the defaults, variables and templates of a role, as if it belonged to that."""
+        path, own = ROLES / role, {}
+        for file in (path / "defaults/main.yml", path / "vars/main.yml"):
+            # `unsafe` only spares the loader a copy.
+            own.update(self._loader.load_from_file(str(file), unsafe=True, **_AS_TEMPLATE))
+        self._use({**own, **self.variables, "role_path": str(path), "ansible_search_path": [str(path)]})
+
+    def _use(self, variables: dict[str, Any]) -> None:
+        self.variables = self._templar.available_variables = variables
+
+    def platform(self) -> dict[str, Any]:
+        """Gather the facts of the node's platform unless it has them. The task has to return what this returns."""
+        known = self.variables.get("ansible_facts") or {}
+        if "pkg_mgr" in known and "os_family" in known:
+            return {}
+        subsets = ["!all", "!min", "distribution", "pkg_mgr"]
+        facts = self.ask("ansible.builtin.setup", {"gather_subset": subsets})["ansible_facts"]
+        self.register("ansible_facts", {**known, **{name.removeprefix("ansible_"): facts[name] for name in facts}})
+        return {"ansible_facts": facts}
+
+    @property
+    def values(self) -> Mapping[str, Any]:
+        """The variables of the task, each worked out when it is read."""
+        return _Values(self.variables, self.variable)
+
+    def variable_of(self, host: str, name: str, default: Any = None) -> Any:
+        """Return a variable or a fact of another host."""
+        return self.hostvars[host].get(name, default)
+
+    def becomes_on(self, host: str) -> bool:
+        """Return whether a task that is delegated to a host should use `become`: as configured, but never locally."""
+        # Ansible gives a host that the inventory lacks the variables of `all`, which this node has too.
+        known = self.hostvars[host if host in self.hostvars else self.node]
+        if host in LOCALHOST or str(known.get("ansible_connection")).rpartition(".")[2] == "local":
+            return False
+        return bool(boolean(known.get("ansible_become", self._task.become), strict=False))
+
+    def render(self, template: str, more: Mapping[str, Any] | None = None) -> str:
+        """Return the text of a template of the role, rendered with the task's variables and with more."""
+        lookups = self._shared_loader_obj.lookup_loader
+        lookup = lookups.get("ansible.builtin.template", loader=self._loader, templar=self._templar)
+        text: str = lookup.run([template], SharedVariables({**self.variables, **(more or {})}), **_AS_TEXT)[0]
+        return text
+
+    def module(self, name: str, arguments: Mapping[str, Any], check_mode: bool | None = None) -> dict[str, Any]:
+        """Run a module on the node, and return its result, also if it has failed.
+
+        :param check_mode: whether the module only predicts its change; by default as the task does
+        """
+        of_task = self._task.check_mode
+        self._task.check_mode = of_task if check_mode is None else check_mode
+        try:
+            result = dict(self._execute_module(module_name=name, module_args=dict(arguments), task_vars=self.variables))
+        finally:
+            self._task.check_mode = of_task
+        if result.get("failed") and not result.get("msg"):
+            # Since ansible-core 2.19, a module that crashed outside of `run_module` returns only this summary.
+            reason = getattr(getattr(result.get("exception"), "event", None), "msg", "it gave no reason")
+            result["msg"] = f"The module {name} failed: {self._redacted(reason)}"
+        elif str(result.get("msg")).startswith(UNEXPECTED):
+            # A module knows only its own arguments, but the controller knows all secrets of the inventory.
+            result["msg"] = self._redacted(result["msg"])
+        return result
+
+    def ask(self, name: str, arguments: Mapping[str, Any], check_mode: bool | None = None) -> dict[str, Any]:
+        """Run a module on the node, and return its result. Raises RefusalError if it has failed."""
+        result = self.module(name, arguments, check_mode)
+        if result.get("failed"):
+            raise RefusalError("\n".join(filter(None, (result.get("msg"), result.get("module_stderr")))))
+        return result
+
+    def command(self, argv: Sequence[str]) -> dict[str, Any]:
+        """Run a command on the node, and return `rc`, `stdout` and `stderr`. It also runs in check mode."""
+        if self._pipes():
+            # SSH then uses no terminal, which would mix the two outputs. So the node need not start Python.
+            return self.raw_command(argv)
+        return _outputs(self.module("ansible.builtin.command", {"argv": list(argv)}, check_mode=False))
+
+    def raw_command(self, argv: Sequence[str]) -> dict[str, Any]:
+        """Run a command as `command` does, but never as a module. Without pipelining, `stdout` may include errors."""
+        line = f"echo {_BEGIN}; echo {_BEGIN} >&2; {self._compute_environment_string()} {shlex.join(argv)}"
+        return _outputs(self._low_level_execute_command(line, in_data=b"\n" if self._pipes() else None))
+
+    def _pipes(self) -> bool:
+        return bool(self._connection.transport == "ssh" and self._is_pipelining_enabled("new"))
+
+    def mute(self) -> None:
+        """Keep a process that outlives its task from sending output to the run, whose queue it could block."""
+        self._display.verbosity = 0
+        self._display.set_queue(None)
+
+    def progress(self, line: str) -> None:
+        """Tell the user what a task that takes long is waiting for."""
+        self._display.display(f"{self.node}: {line}")
+
+    def wait(self, awaited: Callable[[], str], timeout: float, pause: float = 1) -> None:
+        """Call `awaited` until it returns no text or the time is up, and tell the user what it says meanwhile."""
+        began, told = time.monotonic(), -_PROGRESS_INTERVAL
+        while (reason := awaited()) and (waited := int(time.monotonic() - began)) < timeout:
+            if waited - told >= _PROGRESS_INTERVAL:
+                self.progress(f"waiting, {waited} of at most {timeout:g} s: {reason}"[:300])
+                told = waited
+            time.sleep(pause)
+
+
+class StepAction(Action):
+    """An action whose argument `step` names a function. That gets the action, and the other arguments as keywords."""
+
+    steps: ClassVar[Sequence[Callable[..., dict[str, Any]]]]
+
+    def spec(self) -> dict[str, dict[str, Any]]:
+        """Return the parameters of the step, so that Ansible converts each argument to the type of its annotation."""
+        spec: dict[str, dict[str, Any]] = {"step": {"required": True, "choices": [s.__name__ for s in self.steps]}}
+        for step in self._named(self._task.args.get("step")):
+            for name, parameter in list(inspect.signature(step).parameters.items())[1:]:
+                kind, is_required = parameter.annotation.partition("[")[0], parameter.default is parameter.empty
+                default = None if is_required else parameter.default
+                spec[name] = {"type": _TYPES.get(kind, kind), "required": is_required, "default": default}
+        return spec
+
+    def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
+        """Return the result of the step. Raises RefusalError."""
+        (step,) = self._named(arguments.pop("step"))
+        return step(self, **arguments)
+
+    def _named(self, name: object) -> list[Callable[..., dict[str, Any]]]:
+        return [step for step in self.steps if step.__name__ == name]

@@ -1,0 +1,194 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Collect the problems of an inventory, and describe them all in the same way."""
+
+from __future__ import annotations
+
+import difflib
+import re
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import Any
+
+from ...module_utils._secrets import masked, masked_key, may_be_secret
+from .values import one_of, quoted, shown, structure, text
+
+# These names become part of cluster resource ids (NCName) and of file names in /run.
+NAME = re.compile(r"[a-z][a-z0-9-]{0,31}")
+NAME_EXPECTED = "a lower-case letter, then up to 31 lower-case letters, digits or '-'"
+PLACEHOLDER = re.compile(r"(?<![a-z])(change|replace)[_-]?me(?![a-z])|^<[^<>]+>$", re.IGNORECASE)
+
+# The longest lists of a cluster: see docs/inventory.md, 'Limits'.
+MOST_ENTRIES = {
+    "cloudvip_vips": 1000,
+    "cloudvip_pods": 256,
+    "cloudvip_services": 64,
+    "cloudvip_checks": 32,
+    "cloudvip_notify": 32,
+    "routes": 1000,
+    "networks": 2000,
+}
+
+# The name of each entry in messages, and the entry.
+Entries = list[tuple[str, Any]]
+
+
+class Problems:
+    """Collects all problems, so that a user sees them at once."""
+
+    def __init__(self) -> None:
+        """Start without problems."""
+        self.messages: list[str] = []
+
+    def add(self, variable: str, value: object, expectation: str) -> None:
+        """Add a problem with the variable, its value without secrets, and what was expected."""
+        value = masked(variable, value)
+        self.say(f"{variable} {'is not set' if value is None else f'= {shown(value)}'}: expected {expectation}")
+
+    def say(self, message: str) -> None:
+        """Add a problem that does not belong to a single variable."""
+        if message not in self.messages:
+            self.messages.append(message)
+
+
+class RefusalError(ValueError):
+    """Fails the task or the filter with a message for the user."""
+
+
+class ModelError(RefusalError):
+    """The input cannot be used. The text lists every problem, one per line."""
+
+    def __init__(self, problems: Sequence[str]) -> None:
+        """Build the text from the collected problems."""
+        self.problems = list(problems)
+        count = f"{len(self.problems)} problem" + ("s" if len(self.problems) > 1 else "")
+        super().__init__("\n".join([f"{count} in the inventory, nothing was touched:", *(f"- {p}" for p in problems)]))
+
+
+def suggest(word: object, known: Iterable[str]) -> str:
+    """Suggest the known word that the user probably meant, as the end of a message."""
+    return "".join(f" (did you mean '{close}'?)" for close in _close(word, known))
+
+
+def _close(word: object, known: Iterable[str]) -> list[str]:
+    return difflib.get_close_matches(str(word).lower().replace("-", "_"), list(known), n=1)
+
+
+def expected_choice(value: object, choices: Collection[str]) -> str:
+    """Describe the choices, and which of them the user probably meant."""
+    return f"{' or '.join(choices)}{suggest(value, choices)}"
+
+
+def read_choice(variable: str, value: object, choices: Collection[str], problems: Problems) -> str | None:
+    """Return the choice that the user means, or report the value."""
+    choice = one_of(value, choices)
+    if choice is None:
+        problems.add(variable, value, expected_choice(value, choices))
+    return choice
+
+
+def read_name(variable: str, value: object, problems: Problems) -> str | None:
+    """Return a name in lower case, as clusters need it."""
+    name = read_text(variable, value, problems)
+    if name is None or NAME.fullmatch(name.lower()):
+        return name and name.lower()
+    possible = re.sub(r"[^a-z0-9]+", "-", name.lower()).strip("-")
+    note = f"; write {variable.rpartition('.')[2]}: {possible}" if NAME.fullmatch(possible) else ""
+    problems.add(variable, value, f"{NAME_EXPECTED}{note}")
+    return None
+
+
+def read_text(variable: str, value: object, problems: Problems) -> str | None:
+    """Return a text, or report an empty one or one that YAML has turned into something else."""
+    read = text(value)
+    if read:
+        return read
+    changed = read is None and not isinstance(value, (Mapping, list))
+    example = f"in quotes, such as {variable.rpartition('.')[2]}: {quoted(value)}" if changed else "that is not empty"
+    problems.add(variable, value, f"a text {example}")
+    return None
+
+
+def read_entries(variable: str, value: object, keys: Iterable[str], expectation: str, problems: Problems) -> Entries:
+    """Return the entries of a list, each with its name in messages. A list that is too long has none.
+
+    The entries may also be in a mapping, by name, and a single entry needs no list.
+    """
+    value = structure(value)
+    if isinstance(value, (list, Mapping)) and (found := too_long(variable, len(value))):
+        problems.say(*found)
+        return []
+    # Templates turn an empty value into a text.
+    if value in (None, ""):
+        return []
+    if isinstance(value, list):
+        return [(f"{variable}[{index}]", entry) for index, entry in enumerate(value)]
+    if not isinstance(value, Mapping):
+        note = "; this is a text, with a mistake in its quotes, commas or brackets" if str(value)[:1] in "[{" else ""
+        problems.add(variable, value, f"{expectation}{note}")
+        return []
+    if any(key in keys and not isinstance(part, Mapping) for key, part in value.items()):
+        return [(variable, value)]
+    return [
+        (
+            f"{variable}.{masked_key(variable, name)}",
+            {"name": name, **entry} if isinstance(entry, Mapping) and "name" in keys else entry,
+        )
+        for name, entry in value.items()
+    ]
+
+
+def too_long(variable: str, count: int) -> list[str]:
+    """Return the problem of a list with so many entries, if it has one."""
+    most = MOST_ENTRIES.get(variable.rpartition(".")[2], count)
+    return [f"{variable} has {count} entries: expected at most {most}"] if count > most else []
+
+
+def check_placeholders(values: object, problems: Problems, path: str = "") -> None:
+    """Report placeholders of the example inventory at any depth."""
+    if isinstance(values, Mapping):
+        for key, value in values.items():
+            check_placeholders(value, problems, f"{path}.{masked_key(path, key)}" if path else str(key))
+    elif isinstance(values, (list, tuple)):
+        for index, value in enumerate(values):
+            check_placeholders(value, problems, f"{path}[{index}]")
+    elif isinstance(values, str) and PLACEHOLDER.search(values):
+        problems.add(path, values, "a value of your own in place of the example's placeholder")
+
+
+def check_keys(
+    entry: Mapping[Any, Any], label: str, keys: Sequence[str], required: Mapping[str, str], problems: Problems
+) -> None:
+    """Report unknown keys and missing ones.
+
+    :param required: required key -> the expected value, for messages
+    """
+    meant = set()
+    for key in entry:
+        if key not in keys:
+            meant.update(_close(key, keys))
+            known = suggest(key, keys) or f"; known are {', '.join(keys)}"
+            name = f"{label}.{masked_key(label, key)}"
+            harmless = not may_be_secret(label) or (_close(key, keys) and isinstance(entry[key], int))
+            value = f" = {shown(masked(name, entry[key]))}" if harmless else ""
+            problems.say(f"{name}{value}: there is no such key{known}")
+    for key, expectation in required.items():
+        if entry.get(key) is None and key not in meant:
+            problems.add(f"{label}.{key}", None, expectation)
+
+
+def given_values(
+    entry: Mapping[Any, Any], label: str, keys: Sequence[str], required: Mapping[str, str], problems: Problems
+) -> tuple[str, dict[str, Any]]:
+    """Check the keys of an entry. Return its label with its name, and the keys that need more checks."""
+    if label.endswith("]") and text(entry.get("name")):
+        label = f"{label} ({masked_key(label, entry['name'])})"
+    check_keys(entry, label, keys, required, problems)
+    given = {key: value for key, value in entry.items() if key in keys and value is not None}
+    for key in list(given):
+        known = len(problems.messages)
+        check_placeholders(given[key], problems, f"{label}.{key}")
+        # Report a placeholder only once, and not also as a bad address.
+        if len(problems.messages) > known:
+            del given[key]
+    return label, given

@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Find the secrets among a host's variables, so that `redact` can mask them in free text."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+from collections.abc import Mapping
+
+from ...module_utils._redaction import SECRET_NAME
+from ...module_utils._secrets import may_be_secret, secrets_in
+from .values import structure
+
+# Ansible's short names for passwords, keys, and the usual prefix of the variables in a vault.
+_MORE_NAMES = re.compile(r"_(pass|authkey|private_key)$|^vault_")
+
+
+def secret_values(variables: Mapping[str, object]) -> set[str]:
+    """Return the texts that may be secrets, whole and in parts."""
+    found: set[str] = set()
+    for name in variables:
+        if SECRET_NAME.search(name) or _MORE_NAMES.search(name) or may_be_secret(name):
+            # Reading a variable evaluates the user's template, which may raise anything. Such a variable has no value.
+            with contextlib.suppress(Exception):
+                value = structure(variables[name]) if may_be_secret(name) else variables[name]
+                found.update(secrets_in("password" if _MORE_NAMES.search(name) else name, value))
+    return found

@@ -1,0 +1,241 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Plan a drill, and judge what it has measured."""
+
+from __future__ import annotations
+
+import ipaddress
+import json
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from .._clouds import CLOUDS, cloud_named
+from .._engines import engine_of
+from .._engines.record import Control, filled
+from .._reports import page as pages
+from .._reports.answers import Cluster
+from .._reports.takeover import Occasion, fit, is_electable, is_excused, refusals
+from .._reports.verdict import of_node
+from .move import PROGRAM, can_move
+
+Answers = Mapping[str, Mapping[str, Any]]
+
+# What is done to the holder; for the report, and as the filter's documentation lists it.
+_WHAT = {
+    "move": "group {group} moved off {holder}",
+    "stop": "{engine} stopped on {holder}",
+    "freeze": "{engine} stood still on {holder}",
+    "reboot": "{holder} rebooted",
+    "assumptions": "group {group} moved off {holder}",
+}
+_MOVES = ("move", "assumptions")
+# Seconds until a node mends by itself what was done to it. The most tolerant profile notices a silent node after 22.
+_MOVED, _BROKEN = 10, 30
+_MOST_CONNECTIONS = 10_000
+
+
+def drill_plan(
+    hosts: Sequence[str],
+    hostvars: Answers,
+    answers: str,
+    kind: str = "move",
+    group: str = "",
+    prober: str = "",
+    flows: Sequence[str] | str = (),
+    connections: int = 0,
+    server: str = "",
+) -> dict[str, Any]:
+    """Return what a drill will do, or as ``problems`` why there will be none."""
+    clusters = sorted({str(hostvars[host]["cloudvip_cluster"]) for host in hosts})
+    if len(clusters) > 1:
+        return {"problems": [f"expected one cluster, not {', '.join(clusters)}: choose with --limit {clusters[0]}"]}
+    problems = []
+    if kind not in _WHAT:
+        problems.append(f"drill_kind = {kind!r}: expected {', '.join(_WHAT)}")
+    if prober in hosts:
+        problems.append(f"drill_prober = {prober!r}: expected a host outside the cluster, as clients are")
+    flows = flows.replace(",", " ").split() if isinstance(flows, str) else list(flows)
+    problems += [f"drill_flows = {flow!r}: expected an IP address" for flow in flows if not _is_address(flow)]
+    problems += _connection_problems(connections, server, flows, [*hosts, prober])
+    cluster = _cluster(hosts, hostvars, answers)
+    statuses = cluster.statuses
+    problems += refusals(cluster, cluster.silent)
+    held = {name: node for node in statuses for name in cluster.held_by(node)}
+    if group and group not in held:
+        problems.append(f"drill_group = {group!r}: expected a group that a node holds ({', '.join(held) or 'none'})")
+    elif not held:
+        problems.append("no node holds a VIP")
+    if problems:
+        return {"problems": problems}
+    group = group or min(held)
+    holder = held[group]
+    if unfit := _unfit(cluster, kind, group, holder):
+        return {"problems": unfit}
+    cloud = cloud_named(hostvars[holder].get("cloudvip_cloud"))
+    if kind == "assumptions" and not (cloud.tries_assumptions and "instance_id" in statuses[holder]):
+        titles = " or ".join(known.title for known in CLOUDS.values() if known.tries_assumptions)
+        return {"problems": [f"drill_kind = {kind!r}: expected a cluster in {titles}"]}
+    engine, control = statuses[holder]["engine"], engine_of(statuses[holder]).control
+    if control is None:
+        return {"problems": ["somebody else's election decides where the VIPs are: have it choose another node"]}
+    return {
+        "problems": [],
+        "cluster": clusters[0],
+        "kind": kind,
+        "group": group,
+        "holder": holder,
+        "engine": engine,
+        "what": _WHAT[kind].format(group=group, holder=holder, engine=engine),
+        "pinged": {
+            **{vip["address"]: vip["name"] for vip in statuses[holder]["groups"][group]["vips"] if _is_served(vip)},
+            **dict.fromkeys(flows, f"{prober} →"),
+        },
+        **({"connections": {"count": connections, "address": flows[0]}} if connections else {}),
+        "command": _command(kind, control, group, can_move(statuses[holder])),
+        "seconds": _BROKEN if kind not in _MOVES else 0 if can_move(statuses[holder]) else _MOVED,
+    }
+
+
+def _unfit(cluster: Cluster, kind: str, group: str, holder: str) -> list[str]:
+    """Return why the drill might leave a group on no node, or on an unfit one."""
+    others = [node for node in cluster.nodes if node != holder]
+    # The other kinds of drill stop the engine, which moves all of the holder's groups.
+    moved, occasion = (group, Occasion.MOVE) if kind in _MOVES else ("", Occasion.DEPARTURE)
+    if not fit(cluster, others, moved, occasion):
+        heading = f"no node could take group {group} over from {holder}"
+        return [". ".join([heading, *refusals(cluster, others, moved, occasion)])]
+    if kind in _MOVES and can_move(cluster.statuses[holder]):
+        return []
+    # Only `cloudvip move` avoids an unfit node. Here the engine chooses.
+    return refusals(cluster, (node for node in others if is_electable(cluster, node)), moved, occasion)
+
+
+def _connection_problems(count: int, server: str, flows: Sequence[str], others: Sequence[str]) -> Iterator[str]:
+    if not 0 <= count <= _MOST_CONNECTIONS:
+        yield f"drill_connections = {count}: expected at most {_MOST_CONNECTIONS}"
+    if count and (not server or server in others):
+        yield f"drill_server = {server!r}: expected the host of the inventory beyond the routers, for drill_connections"
+    if count and (not flows or ":" in flows[0]):
+        yield "drill_flows: expected the IPv4 address of drill_server as its first entry, for drill_connections"
+
+
+def _is_served(vip: Mapping[str, Any]) -> bool:
+    return bool(vip["claimed"]) and not vip.get("gone")
+
+
+def _is_address(text: str) -> bool:
+    try:
+        ipaddress.ip_address(text)
+    except ValueError:
+        return False
+    return True
+
+
+def _cluster(hosts: Sequence[str], hostvars: Answers, answers: str) -> Cluster:
+    return Cluster.of({host: hostvars[host].get(answers) or {} for host in hosts})
+
+
+def _command(kind: str, control: Control, group: str, has_move: bool) -> str:
+    """Return the shell command that says the time and disturbs the holder.
+
+    What mends it is left to the node beforehand, because nobody may be able to reach the node afterwards.
+    """
+
+    def later(seconds: int, command: str) -> str:
+        return f"systemd-run --quiet --on-active={seconds} --timer-property=AccuracySec=10ms {command}"
+
+    units, now = " ".join(control.drilled), "date +%s.%N"
+    if kind == "stop":
+        return f"{later(_BROKEN, f'systemctl start {units}')} && {now} && systemctl stop {units}"
+    if kind == "freeze":
+        thaw = later(_BROKEN, f"systemctl kill --signal=CONT {units}")
+        return f"{thaw} && {now} && systemctl kill --signal=STOP {units}"
+    if kind == "reboot":
+        # The answer has to get out first.
+        return f"{later(1, 'systemctl reboot')} && {now} --date='1 second'"
+    if has_move:
+        return f"{now} && {PROGRAM} move {group}"
+    move, unpin = (" ".join(filled(command, group=group)) for command in (control.move, control.unpin))
+    return f"{later(_MOVED, unpin)} && {now} && {move}" if unpin else f"{now} && {move}"
+
+
+def drill_result(
+    hosts: Sequence[str],
+    hostvars: Answers,
+    answers: str,
+    journals: str,
+    plan: Mapping[str, Any],
+    measured: Mapping[str, Any],
+    began: float,
+    survival: Mapping[str, Any] | None = None,
+) -> dict[str, Any]:
+    """Return the verdict of a drill, its problems, and its page."""
+
+    def ms(at: float) -> float:
+        return (at - began) * 1000
+
+    def taken(at: float) -> float:
+        """Return when a node had the group that says so at this time: it answers a moment before."""
+        ends = [stop for outages in measured["outages"].values() for _start, stop in outages if stop is not None]
+        return max((stop for stop in ends if at - 1 < stop <= at), default=at)
+
+    lines = sorted(line for host in hosts for line in _lines(host, hostvars[host].get(journals) or {}))
+    end, group = ms(measured["ended"]), plan["group"]
+    claimed = re.compile(rf"operation=claim group={re.escape(group)} outcome=success")
+    holders = [
+        (-2000.0, plan["holder"]),
+        *((ms(taken(at)), host) for at, host, _source, text in lines if claimed.match(text)),
+    ]
+    ends = [*(at for at, _host in holders[1:]), end]
+    held = tuple(pages.Held(host, start, until) for (start, host), until in zip(holders, ends, strict=True))
+    cluster = _cluster(hosts, hostvars, answers)
+    problems = [f"{host} does not answer" for host in cluster.silent]
+    for host in (host for host in cluster.statuses if not is_excused(cluster, host)):
+        texts = [*(problem.text for problem in of_node(cluster, host)), cluster.statuses[host].get("quorum_problem")]
+        problems += [f"{host}: {text}" for text in texts if text]
+    if plan["kind"] in _MOVES and holders[-1][1] == plan["holder"]:
+        problems.append(f"group {group} is on {plan['holder']}, where it was")
+    counted = []
+    if survival and "opened" in survival:
+        counted = [f"{survival['survived']} of {survival['opened']} TCP connections survived"]
+        problems += [f"only {counted[0]}"] if survival["survived"] < survival["opened"] else []
+    failover = pages.Failover(
+        what=plan["what"],
+        at=began,
+        lanes=tuple(
+            pages.Lane(
+                plan["pinged"][address],
+                address,
+                tuple(pages.Outage(ms(start), None if stop is None else ms(stop)) for start, stop in outages),
+                held,
+            )
+            for address, outages in measured["outages"].items()
+        ),
+        journal=tuple(
+            pages.Line(ms(at), host, program, text)
+            for at, host, program, text in lines
+            if pages.is_decision(program, text)
+        ),
+        end=end,
+        resolution=measured["resolution"] * 1000,
+        facts=(f"cluster {plan['cluster']}", plan["engine"], *counted),
+        problems=tuple(problems),
+    )
+    return {
+        "verdict": " ".join([pages.verdict(failover), *(f"{text}." for text in counted)]),
+        "well": not problems and pages.longest(failover) is not None,
+        "problems": problems,
+        "page": pages.page(f"Drill of cluster {plan['cluster']}", [failover]),
+    }
+
+
+def _lines(host: str, journal: Mapping[str, Any]) -> Iterator[tuple[float, str, str, str]]:
+    """Return the lines of ``journalctl --output=json`` on a node: when, where, by whom, and what."""
+    for text in str(journal.get("stdout", "")).splitlines():
+        line = json.loads(text)
+        # What is not UTF-8 comes as a list of numbers.
+        if isinstance(line.get("MESSAGE"), str):
+            at = int(line["__REALTIME_TIMESTAMP"]) / 1_000_000
+            yield at, host, str(line.get("SYSLOG_IDENTIFIER", "")), line["MESSAGE"]

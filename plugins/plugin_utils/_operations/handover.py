@@ -1,0 +1,154 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Plan how a node leaves service, and decide whether other nodes have taken over what it served."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from .._base.problems import RefusalError
+from .._base.rounds import pause, rounds
+from .._engines import engine_of
+from .._engines.record import Control, filled
+from .._engines.systemd import ENDLESS, seconds
+from . import maintenance
+from .move import PROGRAM, can_move
+
+Groups = Mapping[str, Mapping[str, Any]]
+Seen = Mapping[str, Mapping[str, Any]]
+
+# Seconds for which the wait goes on while nothing is starting or stopping within its time.
+PATIENCE = 60
+# Seconds after which it ends in any case: enough for a stop and a start of units that have no time limit.
+LONGEST = 3 * ENDLESS
+_SHORTEST_PAUSE = 1
+# For so long the run waits for `cloudvip move`. After that, its rounds say which service takes so long.
+_MOVE_SECONDS = 15
+ROUNDS = rounds(LONGEST, _SHORTEST_PAUSE)
+_VERBS = {"start": "starting", "stop": "stopping", "promote": "being promoted", "demote": "being demoted"}
+_BY_HAND = "Remove the cause. Then run this playbook again, or return the node to service: cloudvip maintenance off"
+_RUNNING = ("active", "reloading")
+
+
+class Round(NamedTuple):
+    """The result of one look at all nodes.
+
+    :param awaited: what has not happened yet
+    :param overdue: why the wait ends without success, or empty
+    :param clock: what the next round needs to know
+    :param pause: seconds until the next round
+    """
+
+    awaited: list[str]
+    overdue: str
+    clock: dict[str, Any]
+    pause: float
+
+
+def control_of(node: str, status: Mapping[str, Any]) -> Control:
+    """Return the commands of the engine that a node's status names. Raises RefusalError if there are none."""
+    control = engine_of(status).control
+    if control is None:
+        raise RefusalError(f"{node} has no engine that could hand its VIPs over. Run cloudvip doctor there.")
+    return control
+
+
+def plan(
+    node: str, order: Sequence[str], status: Mapping[str, Any], units: Mapping[str, Any], reason: str
+) -> dict[str, Any]:
+    """Return the commands with which a node leaves service, stops its engine and returns.
+
+    :param order: the nodes of its cluster, in the order in which they leave service
+    :param units: what ``node_info`` says of the engine's daemons
+    :param reason: of the node's maintenance
+    """
+    control = control_of(node, status)
+    if reason == maintenance.UPDATE and maintenance.reason_of(status) not in (None, reason):
+        raise RefusalError(f"Somebody has put {node} into maintenance meanwhile, so it was not updated.")
+    # The cluster might choose a node whose turn is still to come, and the group would have to move again.
+    target = order[0] if control.steers and node not in (order[0], order[-1]) else ""
+    running = [unit for unit, state in units["states"].items() if state == "active"]
+    enabled = list(units["started"])
+    held = any(group["claimed"] for group in status["groups"].values())
+    planned = {
+        "nodes": list(order),
+        "groups": status["groups"],
+        "has_cib": control.has_cib,
+        "stop": _systemctl(disable=enabled, stop=running),
+        "by_steps": not maintenance.has_command(status),
+        # A node that is in maintenance already has nothing to hand over, and may have no engine to ask.
+        "awaits": held or not status.get("maintenance"),
+    }
+    if not planned["by_steps"]:
+        leave = [*maintenance.on(reason), *(["--prefer", target] if target else [])]
+        return {**planned, "move": [], "leave": leave, "resume": list(maintenance.OFF), "by_hand": _BY_HAND}
+    # The first version cannot even move a group. The engine then does that when the node leaves.
+    move = [PROGRAM, "move", *(["--to", target] if target else []), "--wait", str(_MOVE_SECONDS)]
+    resume = filled(control.resume, node=node)
+    by_hand = [["systemctl", "enable", "--now", *enabled], resume] if enabled else [resume]
+    return {
+        **planned,
+        "move": move if held and can_move(status) else [],
+        "leave": filled(control.leave, node=node),
+        "start": _systemctl(enable=enabled, start=running),
+        "joined": filled(control.joined, node=node),
+        "resume": resume,
+        "by_hand": "Run cloudvip doctor there. When it finds nothing but the cluster, run "
+        + " and, once the node has joined, ".join(map(" ".join, by_hand))
+        + ", and then this playbook again.",
+    }
+
+
+def _systemctl(**verbs: Sequence[str]) -> list[list[str]]:
+    return [["systemctl", verb, *units] for verb, units in verbs.items() if units]
+
+
+def judge(node: str, before: Groups, seen: Seen, clock: Mapping[str, Any], now: float) -> Round:
+    """Judge the hand-over of a node. Each start and stop gets as much time as the cluster gives it.
+
+    :param before: the groups in the node's status from before it left service
+    :param seen: node -> the result of ``handover_info``, which may be a failure
+    :param clock: that of the round before, or empty
+    """
+    began, moved = clock.get("began", now), clock.get("moved", now)
+    since = dict(clock.get("since", {}))
+    awaited = []
+    for name, look in seen.items():
+        for busy in look.get("busy", ()):
+            what = f"{busy['name']} is {_VERBS[busy['operation']]} on {name}"
+            # To Pacemaker, a bare number is seconds.
+            limit = seconds(busy["timeout"] + ("s" if busy["timeout"].isdigit() else ""))
+            spent = now - since.setdefault(what, now)
+            awaited.append(f"{what} ({spent:.0f} s of at most {limit} s)")
+            if spent <= limit:
+                moved = now
+    awaited = awaited or list(_missing(node, before, seen))
+    if not awaited:
+        return Round([], "", {}, 0)
+    overdue = ""
+    if now - moved > PATIENCE or now - began >= LONGEST:
+        overdue = f"The other nodes have not taken over from {node} after {now - began:.0f} s: {'; '.join(awaited)}"
+    return Round(
+        awaited, overdue, {"began": began, "moved": moved, "since": since}, pause(now - began, _SHORTEST_PAUSE)
+    )
+
+
+def _missing(node: str, before: Groups, seen: Seen) -> Iterator[str]:
+    """Return what is not yet as it has to be, while nothing starts or stops."""
+    for name, look in seen.items():
+        if "groups" not in look:
+            yield f"{name} does not answer ({look.get('msg', 'no reason given')})"
+    for group, was in before.items():
+        states = {name: look["groups"][group] for name, look in seen.items() if group in look.get("groups", {})}
+        holder = next((name for name, state in states.items() if state["claimed"] and name != node), None)
+        if holder is None:
+            yield f"no other node serves group {group}"
+            continue
+        for unit, state in was.get("services", {}).items():
+            here, there = (states.get(name, {}).get("services", {}).get(unit) for name in (node, holder))
+            if was["claimed"] and state in _RUNNING and here in _RUNNING:
+                yield f"service {unit} still runs on {node}"
+            elif was["claimed"] and state in _RUNNING and there not in _RUNNING:
+                yield f"service {unit} does not run on {holder} ({there})"

@@ -1,0 +1,92 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Plan which VIP groups move where, and with which commands."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from .._base.problems import RefusalError
+from .._engines import engine_of
+from .._reports.answers import Cluster
+from .._reports.takeover import Occasion, fit, is_electable, refusals
+
+Answers = Mapping[str, Mapping[str, Any]]
+PROGRAM = "/usr/sbin/cloudvip"
+
+
+def can_move(status: Mapping[str, Any]) -> bool:
+    """Tell whether a node's program has the command `move`, by a key of its status that came with it."""
+    return all("lingering" in group for group in status["groups"].values())
+
+
+def plan(answers: Answers, group: str, target: str, check_mode: bool = False, force: bool = False) -> dict[str, Any]:
+    """Return the `moves` and a `summary`. Raises RefusalError.
+
+    :param answers: node -> the result of ``cloudvip status --json``, for all nodes of a cluster
+    :param group: empty for the only group or, with a target, for all
+    :param target: empty for any node that would take over
+    :param force: whether the target may lack the connections
+    """
+    if target and target not in answers:
+        raise RefusalError(f"move_to = {target!r}: expected a node of the cluster: {', '.join(answers)}")
+    cluster = Cluster.of(answers)
+    names = sorted({name for status in cluster.statuses.values() for name in status["groups"]})
+    if not names:
+        raise RefusalError("No node says what it serves; see playbooks/status.yml")
+    if not group and not target and len(names) > 1:
+        raise RefusalError(f"The cluster has the groups {', '.join(names)}: set move_group, move_to or both")
+    if group and group not in names:
+        raise RefusalError(f"move_group = {group!r}: expected a group of the cluster: {', '.join(names)}")
+    moves, summary = [], []
+    for name in [group] if group else names:
+        holder = _holder(cluster, name)
+        if holder == target:
+            summary.append(f"{name} is on {target} already")
+        else:
+            moves.append(_move(cluster, name, holder, _target(cluster, name, holder, target, force), force))
+            summary.append(f"{name} {'would move' if check_mode else 'moves'} from {holder} to {moves[-1]['target']}")
+    return {"moves": moves, "summary": summary}
+
+
+def _holder(cluster: Cluster, group: str) -> str:
+    holders = cluster.holders(group)
+    if len(holders) != 1:
+        found = " and ".join(holders) or "no node that answers"
+        raise RefusalError(f"Group {group} is held by {found}: expected one holder; see playbooks/status.yml")
+    return holders[0]
+
+
+def _target(cluster: Cluster, group: str, holder: str, wanted: str, force: bool) -> str:
+    nodes = [wanted] if wanted else [node for node in cluster.nodes if node != holder]
+    ready, able = fit(cluster, nodes, group), fit(cluster, nodes, group, Occasion.FAILOVER)
+    if ready or (force and able):
+        return (ready or able)[0]
+    reasons = ". ".join(refusals(cluster, nodes, group)) or f"The cluster has no other node than {holder}"
+    raise RefusalError(reasons + (". To insist, add -e move_force=true" if able else ""))
+
+
+def _move(cluster: Cluster, group: str, holder: str, target: str, force: bool) -> dict[str, Any]:
+    """Return one move, with its command and the nodes that have to stand aside."""
+    statuses = cluster.statuses
+    control = engine_of(statuses[holder]).control
+    if control is None:
+        raise RefusalError("Another program decides where the VIPs are: have it choose another node")
+    if old := [node for node, status in statuses.items() if not can_move(status)]:
+        raise RefusalError(f"{', '.join(old)}: expected the program of this version; run site.yml first")
+    rivals = [node for node in statuses if group in statuses[node]["groups"] and is_electable(cluster, node)]
+    return {
+        "group": group,
+        "holder": holder,
+        "target": target,
+        "aside": [] if control.steers else [node for node in rivals if node not in (holder, target)],
+        "argv": [
+            PROGRAM,
+            "move",
+            group,
+            *(["--to", target] if control.steers else []),
+            *(["--force"] if force else []),
+        ],
+    }

@@ -1,0 +1,143 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Decide whether a node may leave its cluster, and say what the removal of a node or a cluster does."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+from .._base.problems import Problems
+from .._base.types import Model, ModelVip
+from .._clouds import cloud_named
+from .._engines import engine_of
+from .._model import complete, present_vips
+from .._model.settings import MIN_NODES
+from .._reports import takeover
+from .._reports.answers import Cluster
+from .._reports.takeover import Occasion
+
+
+def without_vips(model: Model, node: str = "") -> Model:
+    """Return the model of a cluster that is to be removed, in which every VIP is absent.
+
+    :param node: a node that leaves the cluster. The model is then that of a cluster of its own.
+    """
+    if node:
+        return {
+            **without_vips({**model, "groups": [], "absent": [], "unattached": []}),
+            "nodes": [node],
+            "engine": "none",
+        }
+    present = [*(vip for group in model["groups"] for vip in group["vips"]), *model.get("unattached", [])]
+    vips: list[ModelVip] = [{**vip, "state": "absent"} for vip in present]
+    nothing: Model = {"checks": [], "services": [], "notify": [], "groups": [], "router": False}
+    rest: Model = {**model}
+    rest.pop("routing", None)
+    rest.pop("unattached", None)
+    return complete({**rest, **nothing, "absent": [*model["absent"], *vips]}, {})
+
+
+def belongings(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) -> str:
+    """Return what belongs to each cluster, for the person who removes one."""
+    lines: dict[str, list[str]] = {}
+    for host in hosts:
+        own = hostvars[host]
+        name, nodes = str(own["cloudvip_cluster"]), list(own["cloudvip_nodes"])
+        if name in lines:
+            continue
+        vips = present_vips(own, name, nodes)
+        cloud = cloud_named(own.get("cloudvip_cloud")).objects
+        lines[name] = [
+            f"Cluster {name}:",
+            f"  VIPs: {', '.join(f'{vip.name} {vip.address}' for vip in vips) or 'none'}",
+            f"  on {', '.join(nodes)}: the cluster, its configuration and firewall rules, cloudvip and its history",
+            *([f"  in the cloud: {cloud.format(cluster=name)}"] if cloud else []),
+        ]
+    return "\n".join(line for found in lines.values() for line in found)
+
+
+def teardown_summary(
+    cluster: str, model: Model, left: Mapping[str, Sequence[str] | None], check_mode: bool
+) -> list[str]:
+    """Return the lines that say what stays of a cluster.
+
+    :param left: node -> what stays there; None if the node was absent
+    """
+    lines = [
+        f"Cluster '{cluster}' {'would be' if check_mode else 'is'} removed. These stay:",
+        "- the packages",
+    ]
+    if model.get("quorum_device"):
+        lines.append(f"- the quorum device on {model['quorum_device']}, which other clusters may use")
+    everything = ["everything, because the node was absent. It must not start again as it is"]
+    places: dict[str, list[str]] = {}
+    for node, its in left.items():
+        for what in everything if its is None else its:
+            places.setdefault(what, []).append(node)
+    return lines + [f"- {', '.join(nodes)}: {what}" for what, nodes in places.items()]
+
+
+def removal_summary(cluster: str, node: str, remaining: Sequence[str], answers: bool, check_mode: bool) -> str:
+    """Say what became of a removed node, and what is left to do.
+
+    :param answers: whether the run could reach the node
+    """
+    verb = "would leave" if check_mode else "has left"
+    sentences = [f"{node} {verb} cluster '{cluster}', which goes on with {', '.join(remaining)}."]
+    if not answers:
+        sentences.append(f"{node} does not answer, so cloudvip stays on it: keep it switched off.")
+    if not check_mode:
+        sentences.append(f"Delete {node} from hosts.yml now, or the next run of site.yml sets it up again.")
+    return " ".join(sentences)
+
+
+def removal_plan(
+    nodes: Sequence[str], node: str, present: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], register: str
+) -> dict[str, Any]:
+    """Return how a node leaves its cluster, or as ``problems`` why it may not.
+
+    :param present: the nodes that the run does not leave out
+    :param register: the variable with what ``cloudvip status --json`` has said on each node
+    """
+    problems = Problems()
+    answers = {name: hostvars[name][register] for name in nodes}
+    silent = [name for name in nodes if name not in present or answers[name].get("unreachable")]
+    cluster = Cluster.of(answers)
+    others = [name for name in cluster.statuses if name != node]
+    if len(nodes) <= MIN_NODES:
+        problems.add(
+            "cloudvip_removed_node",
+            node,
+            f"a node of a cluster that has {MIN_NODES} without it. If another machine is to replace it, add that to "
+            "hosts.yml first, under a name of its own. To remove the cluster, run playbooks/teardown.yml",
+        )
+    elif lost := [name for name in silent if name != node]:
+        advice = "Bring it back first" if len(lost) == 1 else "Bring them back first"
+        if node in silent:
+            advice = (
+                f"If they are dead as {node} is, delete them all from hosts.yml and run site.yml with "
+                f"-e cloudvip_former_nodes={','.join(silent)}"
+            )
+        problems.say(f"{', '.join(lost)}: expected all other nodes of the cluster to answer. {advice}")
+    elif not others:
+        problems.say(f"{node}: expected another node that serves the cluster's VIPs without it")
+    else:
+        for refusal in _unfit(cluster, node, others):
+            problems.say(refusal)
+    serves = bool(cluster.held_by(node))
+    if serves and engine_of(cluster.statuses[node]).has_elector:
+        problems.say(f"{node} serves VIPs: have whoever elects the leader choose another node first")
+    return {"problems": problems.messages, "answers": node not in silent, "serves": serves, "others": others}
+
+
+def _unfit(cluster: Cluster, node: str, others: Sequence[str]) -> list[str]:
+    """Return why the remaining nodes cannot take the groups of `node`, or would fail the run of site.yml."""
+    for group in cluster.held_by(node):
+        if not takeover.fit(cluster, others, group):
+            return takeover.refusals(cluster, others, group)
+    in_service = (name for name in others if not takeover.is_excused(cluster, name))
+    # The removal ends with site.yml, which brings an out-of-date node up to date.
+    broken = (name for name in in_service if takeover.kinds(cluster, name) - {takeover.OUT_OF_DATE})
+    return takeover.refusals(cluster, broken, occasion=Occasion.FAILOVER)

@@ -1,0 +1,65 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Decide whether a cluster can be updated and in which order, and say what became of it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from .._base.problems import RefusalError
+from .._engines import engine_of
+from .._reports.answers import Cluster
+from .._reports.nodes import least_serving_first
+from .._reports.takeover import NO_MEMBER, Occasion, kinds, refusals
+from .handover import control_of
+from .maintenance import UPDATE, reason_of
+
+
+def plan(cluster: str, node: str, answers: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
+    """Return when a node has its turn. Raises RefusalError if its cluster cannot be updated.
+
+    :param answers: node -> the result of ``cloudvip status --json``, for all nodes of the cluster
+    """
+    asked = Cluster.of(answers)
+    statuses = asked.statuses
+    for status in statuses.values():
+        if engine_of(status).has_elector:
+            raise RefusalError(
+                f"Cluster '{cluster}' has the engine '{status['engine']}'. Move its leader with the program that "
+                "elects it, and update one node after the other by hand. Nothing was touched."
+            )
+    interrupted = [name for name, status in statuses.items() if reason_of(status) == UPDATE][:1]
+    # A node whose engine has stopped takes no further vote with it.
+    has_left = any(NO_MEMBER in kinds(asked, name) for name in interrupted)
+    # Each node serves while another one is updated.
+    others = [name for name in asked.nodes if name not in interrupted]
+    if unfit := refusals(asked, others, occasion=Occasion.MOVE if has_left else Occasion.DEPARTURE):
+        heading = f"Cluster '{cluster}' cannot spare a node for an update. Nothing was touched."
+        raise RefusalError("\n- ".join([heading, *unfit]))
+    for name, status in statuses.items():
+        control_of(name, status)
+    order = sorted(least_serving_first(statuses), key=lambda name: name not in interrupted)
+    turn = order.index(node)
+    return {
+        "order": order,
+        "turn": f"cloudvip_turn_{turn:02}",
+        "previous": order[turn - 1] if turn else "",
+        "reason": UPDATE,
+        "resumes": node in interrupted,
+    }
+
+
+def summary(cluster: str, updates: Mapping[str, Mapping[str, Any]], check_mode: bool) -> list[str]:
+    """Return the lines that say what became of a cluster.
+
+    :param updates: node -> whether it got `new_packages`, and the `reboot_reason`
+    """
+    state = "would be updated" if check_mode else "is updated, and all its nodes are back in service"
+    lines = [f"Cluster '{cluster}' {state}."]
+    for node, update in updates.items():
+        packages = "new packages" if update["new_packages"] else "no new packages"
+        reboot = f"reboot ({update['reboot_reason']})" if update["reboot_reason"] else "no reboot"
+        lines.append(f"- {node}: {packages}, {reboot}")
+    return lines

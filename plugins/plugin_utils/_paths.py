@@ -1,8 +1,0 @@
-# SPDX-License-Identifier: GPL-3.0-or-later
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-# This plugin util is PRIVATE to the collection.
-"""Where the collection keeps its roles."""
-
-from pathlib import Path
-
-ROLES = Path(__file__).resolve().parents[2] / "roles"

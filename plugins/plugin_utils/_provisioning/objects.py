@@ -1,0 +1,158 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Have the module of a cloud's role do one step of a run, and tell the role what came of it."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from itertools import count
+from typing import Any
+
+from ...module_utils._peers import peer_rules
+from .._base.types import Model
+from .._clouds import CLOUDS
+from .._clouds.record import Data
+from .._engines import traffic_of
+from .._model import complete
+
+Result = dict[str, Any]
+# Runs a module with options, and returns its result. With True, the module may only read. Raises RefusalError.
+Run = Callable[[str, Data, bool], Result]
+
+# The step of the module for each step of a role, and whether it is a part of a teardown.
+_STEPS = {
+    "members": ("members", False),
+    "examine": ("examine", False),
+    "plan": ("plan", False),
+    "main": ("steps", False),
+    "references": ("references", False),
+    "absent": ("leftovers", False),
+    "removable": ("plan", True),
+    "remove": ("leftovers", True),
+}
+# What each step hands on to the next one.
+_KEPT = ("pending", "vips", "fingerprint", "found", "completed_model", "new", "brought", "said")
+# What the module of every cloud returns beside the result of its plan.
+_OF_MODULE = ("changed", "diff", "cloud_changes", "pending", "notes", "new", "brought", "invocation", "warnings")
+
+
+@dataclass(frozen=True)
+class Request:
+    """The options of the action `cloud_objects`, which documents them.
+
+    :param facts: the fact ``cloudvip_vnic`` of each node
+    """
+
+    cloud: str
+    model: Model
+    facts: Mapping[str, Data]
+    settings: Data = field(default_factory=dict)
+    former: Collection[str] = ()
+
+    def cluster(self, is_removed: bool) -> dict[str, Any]:
+        """Return the option `cluster` of the cloud's module."""
+        own = {fact["instance_id"] for fact in self.facts.values()}
+        gone = {
+            member["instance_id"]: name
+            for fact in self.facts.values()
+            for name, member in fact.get("site", {}).get("members", {}).items()
+            if member.get("instance_id") and member["instance_id"] not in own
+        }
+        # A machine is replaced when another one has its name. Copies of all nodes would seem to replace them too.
+        is_same = any(own & set(_instances(fact)) for fact in self.facts.values())
+        replaced = [instance for instance, name in gone.items() if is_same and name in self.facts]
+        former = {*self.former, *replaced, *(instance for instance, name in gone.items() if name in self.former)}
+        return {
+            "model": self.model,
+            "nodes": [
+                [name, {key: fact[key] for key in ("instance_id", "vnics")}] for name, fact in self.facts.items()
+            ],
+            "is_removed": is_removed,
+            "rules": peer_rules(traffic_of(self.model, self.settings.get("engine", ""))),
+            "omitted": {key: name for key, name in gone.items() if is_same and key not in former},
+            "former": sorted(former - set(gone.values())),
+            "settings": self.settings,
+        }
+
+    @property
+    def fingerprint(self) -> str:
+        """Tell requests apart, except for what a step adds to the model."""
+        vips = [[{**vip, "cloud": None} for vip in group["vips"]] for group in self.model["groups"]]
+        wanted = [self.model["cluster"], vips, self.model["absent"], self.settings]
+        return hashlib.sha256(json.dumps(wanted, sort_keys=True).encode()).hexdigest()
+
+
+def _instances(fact: Data) -> Iterator[str]:
+    return (member.get("instance_id", "") for member in fact.get("site", {}).get("members", {}).values())
+
+
+def do_step(request: Request, step: str, earlier: Data, run: Run, always: bool = False) -> Result:
+    """Return the result of a step of a role. Raises RefusalError.
+
+    :param earlier: the result of the step before. If that has found no work for this one, the cloud is not asked
+    :param always: whether to ask the cloud all the same
+    """
+    phase, is_removed = _STEPS[step]
+    follows = step in ("main", "references", "absent") and earlier.get("fingerprint") == request.fingerprint
+    if follows and phase not in earlier["pending"] and not always:
+        return {**{key: earlier[key] for key in _KEPT}, "changed": False}
+    options = {"step": phase, "cluster": request.cluster(is_removed)}
+    result = run(f"{request.cloud}_cluster", options, phase in ("members", "examine", "plan"))
+    if step in ("members", "examine"):
+        return result
+    new = [*result["new"], *(earlier["new"] if follows else ())]
+    # Once a step has marked an object, the plans of later steps no longer list it.
+    brought = list(dict.fromkeys([*(earlier["brought"] if follows else ()), *result["brought"]]))
+    found = {key: value for key, value in result.items() if key not in _OF_MODULE}
+    return {
+        **{key: value for key, value in result.items() if key in _OF_MODULE},
+        "vips": found["vips"],
+        "fingerprint": "" if is_removed else request.fingerprint,
+        "found": found,
+        "completed_model": complete(*CLOUDS[request.cloud].of_vips(request.model, found)),
+        "new": new,
+        "brought": brought,
+        "said": [
+            *_public(request.model, result["public"], new),
+            *_brought(brought),
+            *result["notes"],
+            *_unlisted(request.model, found["unlisted"]),
+        ],
+    }
+
+
+def _public(model: Model, public: Mapping[str, str | None], new: Collection[str]) -> list[str]:
+    return [
+        f"VIP {vip['name']} {vip['address']} has the {'new ' if vip['address'] in new else ''}public address {address}."
+        for group in model["groups"]
+        for vip in group["vips"]
+        if (address := public.get(vip["address"]))
+    ]
+
+
+def _brought(subjects: Sequence[str]) -> list[str]:
+    """A run cannot tell a user's objects from those whose tags were removed, so the note has to fit both."""
+    if not subjects:
+        return []
+    return [
+        "These objects had no tag of the cluster, so they count as brought and a teardown will not delete them: "
+        f"{', '.join(subjects)}. If their tags were removed, delete them yourself after a teardown."
+    ]
+
+
+def _unlisted(model: Model, addresses: Sequence[str]) -> list[str]:
+    if not addresses:
+        return []
+    taken = {vip["name"] for vip in [*model["absent"], *(vip for group in model["groups"] for vip in group["vips"])]}
+    names = (name for number in count(1) if (name := f"old{number}") not in taken)
+    return [
+        "These VIPs are still in the cloud, and not in cloudvip_vips. To delete them, put the lines there for one run:",
+        *(
+            f"  - {{name: {name}, address: {each!r}, state: absent}}"
+            for each, name in zip(addresses, names, strict=False)
+        ),
+    ]

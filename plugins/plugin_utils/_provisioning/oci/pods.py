@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Work out which VNICs the nodes need for their PODs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ....module_utils._oci.vnic_attachment import pod_vnic_name
+from ..._base.problems import ModelError, RefusalError
+from ..._base.types import Model
+from ..._model import new_pods
+from ..._model.ports import Port
+from ..._model.vips import Vip
+from ..preview import Preview, Result
+from .inputs import Inputs
+from .requests import vips_of
+
+
+def plan_pods(given: Inputs, cloud: Preview) -> Result:
+    """Return the addresses to reserve and the VNICs to attach for the PODs for which a node has no VNIC."""
+    pods = [pod.written for pod in _new_pods(given.pods, given.cluster, given.vnics, given.generated_pods)]
+    wanted = oci_new_addresses(pods, given.cluster, given.vnics)
+    planned = cloud.ask("oci_private_ip", cluster=given.cluster, private_ips=wanted)["private_ips"] if wanted else {}
+    return {
+        # An existing address keeps its name here: only the cluster's plan knows whether a person has brought it.
+        "private_ips": [{**each, "display_name": None} if planned[each["address"]]["id"] else each for each in wanted],
+        "attachments": oci_new_vnics(pods, given.cluster, given.vnics),
+    }
+
+
+def oci_new_vnics(pods: object, cluster: str, vnics: Mapping[str, Mapping[str, Any]]) -> list[dict[str, Any]]:
+    """Return the option `attachments` of `cloudvip.ha.oci_vnic_attachment` for PODs for which a node has no VNIC."""
+    wanted: dict[tuple[str, str], dict[str, Any]] = {}
+    for pod in _new_pods(pods, cluster, vnics):
+        for node, fact in vnics.items():
+            if any(Port.from_fact(vnic).network_of(pod.address) for vnic in fact["vnics"]):
+                continue
+            attachment = _attachment(fact["instance_id"], str(pod.subnet_id), cluster, pod.name, node, "present")
+            if pod.address.version == 4:
+                attachment["vip"] = str(pod.address)
+            wanted.setdefault((node, str(pod.subnet_id)), attachment)
+    return list(wanted.values())
+
+
+def oci_new_addresses(pods: object, cluster: str, vnics: Mapping[str, Mapping[str, Any]]) -> list[dict[str, Any]]:
+    """Return the option `private_ips` of `cloudvip.ha.oci_private_ip` for PODs for which a node has no VNIC."""
+    lacking = {attachment["subnet_id"] for attachment in oci_new_vnics(pods, cluster, vnics)}
+    return [
+        {
+            "address": str(pod.address),
+            "subnet_id": pod.subnet_id,
+            "vnic_ids": [
+                vnic["vnic_id"]
+                for fact in vnics.values()
+                for vnic in fact["vnics"]
+                if Port.from_fact(vnic).network_of(pod.address)
+            ],
+            "display_name": pod.display_name,
+            "tags": dict(pod.tags),
+            **({"defined_tags": dict(pod.defined_tags)} if pod.defined_tags else {}),
+            "label": f"cloudvip_pods ({pod.name}).address",
+        }
+        for pod in _new_pods(pods, cluster, vnics)
+        if pod.subnet_id in lacking
+    ]
+
+
+def _new_pods(pods: object, cluster: str, nodes: Iterable[str], generated: object = None) -> list[Vip]:
+    try:
+        return new_pods(pods, cluster, list(nodes), generated)
+    except ModelError as error:
+        raise RefusalError(str(error)) from error
+
+
+def oci_old_vnics(model: Model, vnics: Mapping[str, Mapping[str, Any]]) -> list[dict[str, Any]]:
+    """Return the option `attachments` of `cloudvip.ha.oci_vnic_attachment` for the VNICs of absent PODs."""
+    used = {b["vnic_id"] for vip in vips_of(model, "present") for b in vip["bindings"].values()}
+    unwanted = {
+        (node, vip["subnet_id"]): _attachment(
+            vnics[node]["instance_id"], vip["subnet_id"], model["cluster"], vip["name"], node, "absent"
+        )
+        for vip in vips_of(model, "absent")
+        if vip["subnet_id"] is not None
+        for node, binding in vip["bindings"].items()
+        if binding["vnic_id"] not in used
+    }
+    return list(unwanted.values())
+
+
+def _attachment(instance_id: str, subnet_id: str, cluster: str, pod: str, node: str, state: str) -> dict[str, Any]:
+    return {
+        "instance_id": instance_id,
+        "subnet_id": subnet_id,
+        # PODs in the same subnet share a VNIC.
+        "display_name": pod_vnic_name(cluster, subnet_id),
+        "state": state,
+        "label": f"cloudvip_pods ({pod}) on {node}",
+    }

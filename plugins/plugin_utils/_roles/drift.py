@@ -1,0 +1,86 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Render the files that a role declares, and compare what it declares with what a node has."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from .._base.problems import RefusalError
+from .._base.values import switch
+
+_KEYS = ("src", "dest", "mode", "wanted", "when", "vars", "hidden_keys")
+
+
+class Files(NamedTuple):
+    """Files as the module `files` takes them: those to write, and the paths of those to delete."""
+
+    files: list[dict[str, Any]]
+    absent: list[str]
+
+
+def rendered(entries: Iterable[Mapping[str, Any]], render: Callable[..., str]) -> Files:
+    """Return the files of a role's list: see the action `templates`. Raises RefusalError."""
+    found = Files([], [])
+    for entry in entries:
+        is_wanted, applies = switch(entry.get("wanted", True)), switch(entry.get("when", True))
+        needed = {"src", "dest"} if is_wanted else {"dest"}
+        if not needed <= set(entry) <= set(_KEYS) or None in (is_wanted, applies):
+            raise RefusalError(f"files: {dict(entry)}: expected src and dest, and perhaps mode, wanted and when")
+        if not applies:
+            continue
+        paths = [entry["dest"]] if isinstance(entry["dest"], str) else list(entry["dest"])
+        if not is_wanted:
+            found.absent.extend(paths)
+        elif paths:
+            content = render(entry["src"], entry["vars"]) if "vars" in entry else render(entry["src"])
+            options = {"mode": "0644", **{key: entry[key] for key in ("mode", "hidden_keys") if key in entry}}
+            found.files.extend({"path": path, "content": content, **options} for path in paths)
+    return found
+
+
+def differing(files: Iterable[Mapping[str, str]], checksums: Mapping[str, Mapping[str, Any] | None]) -> list[str]:
+    """Return the paths at which a node does not have what is declared.
+
+    :param checksums: what the module `node_info` has found
+    """
+    wanted = {
+        file["path"]: {"sha256": hashlib.sha256(file["content"].encode()).hexdigest(), "mode": int(file["mode"], 8)}
+        for file in files
+    }
+    return [path for path, checksum in wanted.items() if checksums[path] != checksum]
+
+
+def differences(declared: Mapping[str, Any], found: Mapping[str, Any]) -> Iterator[str]:
+    """Name the packages, units, users and kernel settings that a node does not have as they are declared.
+
+    :param found: the result of the module `node_info`
+    """
+    yield from (f"{name} is not installed" for name in declared["packages"] if name not in found["packages"])
+    yield from (f"the user {name} is missing" for name in declared["users"] if name in found["missing_users"])
+    for unit in declared["units"]:
+        if found["states"].get(unit) != "active" or found["file_states"].get(unit) not in ("enabled", "static"):
+            yield f"{unit} is not running and enabled"
+    for unit in declared["stopped_units"]:
+        if found["states"].get(unit) not in ("inactive", "failed") or found["file_states"].get(unit) == "enabled":
+            yield f"{unit} is running or enabled"
+    if declared["settings"] and not found["in_force"]:
+        yield "the kernel has other settings"
+
+
+def has_old_lists(age: int | None, oldest: int | None) -> bool:
+    """Tell whether apt has to fetch its package lists."""
+    return oldest is not None and (age is None or age > oldest)
+
+
+def role_version(role: Path) -> str:
+    """Return a fingerprint of a role's tasks, so that a new or changed one also runs on nodes that have not drifted."""
+    digest = hashlib.sha256()
+    for part in ("tasks", "handlers", "vars"):
+        for path in sorted(role.glob(f"{part}/*.yml")):
+            digest.update(path.read_bytes())
+    return digest.hexdigest()[:16]

@@ -1,0 +1,122 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Say in the words of the inventory how a run changes a cluster, by comparing its model with what its nodes have."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+from .._agent.site import agents, behind
+from .._base.types import Model
+from .new_address import old_address
+
+Data = Mapping[str, Any]
+
+_SWITCHES = {
+    "fencing": "fencing",
+    "notify": "notifications",
+    "router": "packet forwarding",
+    "sync_connections": "sharing of connections",
+}
+
+
+def changes(model: Model, nodes: Mapping[str, Data], program: str) -> list[str]:
+    """Return a line for each difference.
+
+    :param nodes: the fact ``cloudvip_vnic`` of each node in the run, from before any change
+    :param program: the fingerprint of the program that the run installs
+    """
+    renamed = {old: name for name, facts in nodes.items() if (old := _former_name(name, facts, model))}
+    built = {name: facts for name, facts in nodes.items() if _is_built(name, facts) or name in renamed.values()}
+    if not built:
+        lines = [f"new cluster of {', '.join(model['nodes'])} with the engine {model['engine']}", *_settings(model, {})]
+    else:
+        lines = [f"node {name} added" for name in nodes if name not in built]
+        lines += [f"node {old} renamed to {name}" for old, name in renamed.items()]
+        lines += [
+            f"address of node {name} changed from {old} to {model['addresses'][name]}"
+            for name, facts in built.items()
+            if (old := old_address(name, facts, model))
+        ]
+        staying = {*model["nodes"], *renamed}
+        for facts in built.values():
+            site = facts.get("site") or {}
+            lines += [f"node {name} removed" for name in site.get("addresses", ()) if name not in staying]
+            # The oldest versions kept only the VIPs on a node.
+            lines += _settings(model, facts) if site else _vips(model, facts)
+            if site.get("program") != program:
+                lines.append("cloudvip updated")
+    return [f"{model['cluster']}: {line}" for line in dict.fromkeys(lines)]
+
+
+def _is_built(node: str, facts: Data) -> bool:
+    """Tell whether a run has configured the node. The clone of a node has a configuration that does not name it."""
+    site = facts.get("site")
+    return node in site.get("addresses", [node]) if site else bool(facts.get("vips"))
+
+
+def _former_name(node: str, facts: Data, model: Model) -> str:
+    """Return the name that the node's own configuration has for its address, if the inventory has dropped that name."""
+    known = (facts.get("site") or {}).get("addresses", {})
+    names = (name for name, address in known.items() if address == model["addresses"].get(node))
+    return "" if node in known else next((name for name in names if name not in model["nodes"]), "")
+
+
+def _settings(model: Model, facts: Data) -> Iterator[str]:
+    site = facts.get("site") or {}
+    for key in ("engine", "profile"):
+        if site.get(key, model[key]) != model[key]:
+            yield f"{key} changed from {site[key]} to {model[key]}"
+    for key, words in (("linger", "lingering"), ("give_way", "giving way")):
+        if site and site.get(key, True) != model.get(key, True):
+            yield f"{words} switched {'on' if model.get(key) else 'off'}"
+    yield from _vips(model, facts)
+    if "groups" in site:
+        yield from _listed("VIP group", site["groups"], (group["name"] for group in model["groups"]))
+    yield from _routing(site.get("behind") or behind({}), behind(model))
+    units = [service["unit"] for service in model.get("services", ()) if service["unit"]]
+    yield from _listed("service", [*site.get("units", ()), *site.get("agents", ())], [*units, *agents(model)])
+    had, wanted = (_by_name(source.get("checks", ())) for source in (facts.get("health_checks") or {}, model))
+    yield from _listed("health check", had, wanted)
+    yield from (f"health check {name} changed" for name in wanted if had.get(name, wanted[name]) != wanted[name])
+    had_device, wanted_device = (filter(None, [source.get("quorum_device")]) for source in (site, model))
+    yield from _listed("quorum device", had_device, wanted_device)
+    for key, name in _SWITCHES.items():
+        before, after = (bool(source.get(key)) and source.get(key) != "none" for source in (site, model))
+        if before != after:
+            yield f"{name} switched {'on' if after else 'off'}"
+
+
+def _vips(model: Model, facts: Data) -> Iterator[str]:
+    return _listed("VIP", facts.get("vips", ()), (vip["address"] for group in model["groups"] for vip in group["vips"]))
+
+
+def _routing(had: Data, wanted: Data) -> Iterator[str]:
+    yield from _listed("network", had["networks"], wanted["networks"])
+    placed = {place.split()[0] for place in had.get("places", ())}
+    for name, vip in (place.split() for place in wanted["places"] if place not in had.get("places", ())):
+        if name in placed:
+            yield f"network {name} moved behind VIP {vip}"
+    for key, name in (("snat", "SNAT"), ("isolated", "isolation")):
+        yield from (
+            f"{name} of {line}" for line in _listed("VIP", had[key], wanted[key], "switched on", "switched off")
+        )
+
+
+def _by_name(entries: Iterable[Data]) -> dict[str, Data]:
+    return {entry["name"]: entry for entry in entries}
+
+
+def _listed(
+    what: str, before: Iterable[str], after: Iterable[str], added: str = "added", removed: str = "removed"
+) -> Iterator[str]:
+    """Yield one line for all that is added, and one for all that is removed."""
+    old, new = dict.fromkeys(before), dict.fromkeys(after)
+    for verb, these, others in ((added, new, old), (removed, old, new)):
+        names = [name for name in these if name not in others]
+        if len(names) > 8:
+            yield f"{len(names)} {what}s {verb}"
+        elif names:
+            yield f"{what}{'s' if len(names) > 1 else ''} {', '.join(names)} {verb}"

@@ -1,0 +1,107 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a value means, however a person wrote it."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+
+import pytest
+import yaml
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.values import (
+    node,
+    quoted,
+    shown,
+    structure,
+    text,
+    tidy,
+    whole,
+)
+
+pytestmark = pytest.mark.ansible
+
+VIPS = [{"name": "shop", "public_ip": True}]
+
+
+def test_what_nobody_sees_around_a_text_goes() -> None:
+    pasted = {"\ufeffaddress ": ["\u00a010.0.0.4\t", "\u200b10.0.0.5"], "note": "a\u00a0b", "prefix": 24}
+
+    assert tidy(pasted) == {"address": ["10.0.0.4", "10.0.0.5"], "note": "a\u00a0b", "prefix": 24}
+
+
+@pytest.mark.parametrize(
+    "written",
+    [
+        '[{"name": "shop", "public_ip": true}]',
+        "[{'name': 'shop', 'public_ip': True}]",
+        "[{name: shop, public_ip: yes}]",
+        "\n- name: shop\n  public_ip: true\n",
+        VIPS,
+    ],
+    ids=["JSON", "Python", "YAML on one line", "YAML", "a list"],
+)
+def test_a_list_that_has_become_a_text_is_a_list(written: object) -> None:
+    assert structure(written) == VIPS
+
+
+@pytest.mark.parametrize("written", ["shop", "[shop", "2026-13-45", "!!bool x", "&a [*a]", "", None])
+def test_any_other_text_stays_one(written: object) -> None:
+    assert structure(written) == written
+
+
+@pytest.mark.parametrize(
+    ("written", "meant"),
+    [
+        ("4711", "4711"),
+        ("'1.10'", "1.10"),
+        ("2026-01-31", "2026-01-31"),
+        ("yes", None),
+        ("1.10", None),
+        ("2026-01-31 10:00:00", None),
+        ("", None),
+    ],
+)
+def test_a_text_is_taken_where_yaml_has_left_it_as_it_was(written: str, meant: str | None) -> None:
+    assert text(yaml.safe_load(written)) == meant
+
+
+@pytest.mark.parametrize(
+    ("value", "number"), [(24, 24), ("24", 24), (24.0, 24), (0.5, None), (True, None), ("-1", None), (256, None)]
+)
+def test_a_number_may_be_a_text(value: object, number: int | None) -> None:
+    assert whole(value, 1, 255) == number
+
+
+@pytest.mark.parametrize(
+    ("written", "nodes", "meant"),
+    [
+        ("web1", ["web1.example.com", "web2.example.com"], "web1.example.com"),
+        ("WEB1.example.com", ["web1", "web2"], "web1"),
+        ("web1", ["web1", "web1.example.com"], "web1"),
+        ("web1", ["web1.a", "web1.b"], None),
+        ("web1.a", ["web1.b", "web2.b"], None),
+        ("web", ["web1", "web2"], None),
+        (101, ["101", "102"], "101"),
+    ],
+)
+def test_a_node_is_known_by_its_short_and_by_its_full_name(
+    written: object, nodes: list[str], meant: str | None
+) -> None:
+    assert node(written, nodes) == meant
+
+
+def test_a_value_is_shown_as_one_writes_it() -> None:
+    value = {"a": [None, True, 1.5], "b": "x", "c": date(2026, 1, 31)}
+
+    assert shown(value) == "{a: [null, true, 1.5], b: 'x', c: 2026-01-31}"
+
+
+@pytest.mark.parametrize(
+    ("value", "written"),
+    [(True, "'true'"), (1.1, "'1.1'"), (None, "''"), (datetime(2026, 1, 31, 10), "'2026-01-31 10:00:00'")],
+)
+def test_quotes_are_put_around_what_yaml_would_change(value: object, written: str) -> None:
+    assert quoted(value) == written
+
+
+def test_a_number_that_is_too_long_for_python_is_out_of_bounds() -> None:
+    assert whole("9" * 5000, 1, 255) is None

@@ -1,0 +1,147 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The filters of the playbook drill: what it does, what it refuses, and what it makes of what was measured."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.drill import drill_plan, drill_result
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports import page
+
+BEGAN = 1_700_000_000.0
+VIP = {"name": "shop", "address": "192.0.2.50"}
+
+
+def node(
+    *, holds: tuple[str, ...] = (), cluster: str = "web", engine: str = "pacemaker", **values: Any
+) -> dict[str, Any]:
+    """The variables of a node that answers."""
+    vip = {**VIP, "cloud": "elsewhere", "local": "elsewhere", "pending": None}
+    held = {**VIP, "cloud": "here", "local": "here", "pending": None}
+    said = {
+        "engine": engine,
+        "failing_checks": {},
+        "obstacles": [],
+        "would_take_over": not values.get("obstacles"),
+        "groups": {
+            g: {"claimed": g in holds, "vips": [{**(held if g in holds else vip), "claimed": g in holds}]}
+            for g in ("main", "db")
+        },
+        **values,
+    }
+    return {"cloudvip_cluster": cluster, "answer": {"rc": 0, "stdout": json.dumps(said)}}
+
+
+def plan(nodes: dict[str, dict[str, Any]], **options: Any) -> dict[str, Any]:
+    return drill_plan(list(nodes), nodes, "answer", **options)
+
+
+PAIR = {"a": node(holds=("main",)), "b": node(holds=("db",))}
+
+
+def test_the_group_is_moved_by_default() -> None:
+    planned = plan(PAIR, group="main")
+
+    assert planned["problems"] == []
+    assert (planned["cluster"], planned["holder"], planned["pinged"]) == ("web", "a", {"192.0.2.50": "shop"})
+    assert "crm_resource --resource cloudvip-main --move" in planned["command"]
+
+
+def test_a_node_that_has_the_command_for_it_moves_the_group_itself() -> None:
+    groups = {"main": {"claimed": True, "lingering": None, "vips": []}}
+
+    planned = plan({"a": node(groups=groups), "b": node()})
+
+    assert planned["command"].endswith("&& /usr/sbin/cloudvip move main")
+
+
+def test_hosts_behind_the_cluster_are_pinged_too() -> None:
+    for flows in ("10.0.0.44, 2001:db8::44", ["10.0.0.44", "2001:db8::44"]):
+        assert plan(PAIR, group="main", prober="office", flows=flows)["pinged"] == {
+            "192.0.2.50": "shop",
+            "10.0.0.44": "office →",
+            "2001:db8::44": "office →",
+        }
+
+
+@pytest.mark.parametrize(
+    ("kind", "mended"),
+    [
+        ("move", "--clear"),
+        ("stop", "systemctl start corosync pacemaker"),
+        ("freeze", "--signal=CONT corosync pacemaker"),
+    ],
+)
+def test_the_node_is_told_to_mend_what_is_done_before_it_is_done(kind: str, mended: str) -> None:
+    mends, now, does = plan(PAIR, kind=kind)["command"].split(" && ")
+
+    assert mends.startswith("systemd-run ")
+    assert mends.endswith(mended)
+    assert now.startswith("date")
+    assert not does.startswith("systemd-run")
+
+
+@pytest.mark.parametrize("kind", ["stop", "freeze"])
+def test_what_takes_the_addresses_off_goes_on_without_keepalived(kind: str) -> None:
+    pair = {"a": node(engine="keepalived", holds=("main",)), "b": node(engine="keepalived")}
+
+    assert plan(pair, kind=kind)["command"].endswith(" keepalived")
+
+
+@pytest.mark.parametrize(
+    ("nodes", "options", "said"),
+    [
+        ({**PAIR, "c": node(cluster="shop")}, {}, "expected one cluster, not shop, web: choose with --limit shop"),
+        (PAIR, {"kind": "explode"}, "drill_kind = 'explode': expected move, stop, freeze, reboot, assumptions"),
+        (PAIR, {"kind": "assumptions"}, "drill_kind = 'assumptions': expected a cluster in Oracle Cloud"),
+        (PAIR, {"prober": "b"}, "drill_prober = 'b': expected a host outside the cluster"),
+        (PAIR, {"flows": "10.0.0.44,office"}, "drill_flows = 'office': expected an IP address"),
+        (PAIR, {"group": "other"}, "drill_group = 'other': expected a group that a node holds (main, db)"),
+        ({"a": node(), "b": node()}, {}, "no node holds a VIP"),
+        ({"a": node(holds=("main",), engine="external"), "b": node()}, {}, "somebody else's election decides"),
+        ({**PAIR, "c": {"cloudvip_cluster": "web"}}, {}, "c would not take over: it does not answer"),
+        ({**PAIR, "b": node(obstacles=["it is in standby"])}, {}, "no node could take group main over from a"),
+        ({**PAIR, "b": node(failing_checks={"web": "no"})}, {}, "no node could take group main over from a"),
+    ],
+)
+def test_what_is_refused(nodes: dict[str, dict[str, Any]], options: dict[str, str], said: str) -> None:
+    planned = plan(nodes, **options)
+
+    assert [problem[: len(said)] for problem in planned["problems"]] == [said]
+    assert "command" not in planned
+
+
+def judged(*outages: tuple[float, float | None], holder: str = "b", **values: Any) -> dict[str, Any]:
+    """The result of a drill that moved the group from a, with the outages in seconds since then."""
+    found = [[BEGAN + start, None if end is None else BEGAN + end] for start, end in outages]
+    measured = {"outages": {"192.0.2.50": found}, "ended": BEGAN + 9, "resolution": 0.011}
+    after = {name: node(holds=("main",) if name == holder else (), **values) for name in PAIR}
+    line = {"MESSAGE": "operation=claim group=main outcome=success", "SYSLOG_IDENTIFIER": "cloudvip"}
+    lines = [{**line, "__REALTIME_TIMESTAMP": str(int((BEGAN + 0.4) * 1e6))}, {**line, "MESSAGE": [255]}]
+    after[holder]["journal"] = {"stdout": "\n".join(map(json.dumps, lines))}
+    return drill_result(list(after), after, "answer", "journal", plan(PAIR, group="main"), measured, BEGAN)
+
+
+def test_a_drill_that_went_well() -> None:
+    result = judged((0.1, 0.5))
+
+    assert result["verdict"] == "The VIPs moved from a to b, and clients got no answer for 400 ms at most."
+    assert result["well"], result["problems"]
+    assert result["verdict"] in result["page"]
+
+
+def test_the_new_holder_has_the_vip_from_its_first_answer_on(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(page, "page", lambda _title, failovers: failovers[0].lanes[0].held)
+
+    # It says so after 0.4 s.
+    held = judged((0.1, 0.375))["page"]
+
+    assert [(h.node, h.start, h.end) for h in held] == [("a", -2000, 375), ("b", 375, 9000)]
+
+
+def test_what_did_not_go_well() -> None:
+    assert not judged((0.1, None))["well"]
+    assert judged(holder="a")["problems"] == ["group main is on a, where it was"]
+    assert "a: would not take over: banned" in judged(obstacles=["banned"])["problems"]

@@ -1,0 +1,142 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""For how long a run waits until other nodes have taken over."""
+
+from __future__ import annotations
+
+import xml.etree.ElementTree as ET
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.modules.handover_info import busy_resources, busy_units
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.handover import LONGEST, ROUNDS, judge, plan
+
+BEFORE = {"main": {"claimed": True, "services": {"slow": "active"}}}
+
+
+def node(state="inactive", *, claimed=False, stopping=""):
+    busy = [{"name": "service slow", "operation": "stop", "timeout": stopping}] if stopping else []
+    return {"groups": {"main": {"claimed": claimed, "services": {"slow": state}}}, "busy": busy}
+
+
+def wait(seen_at):
+    """Play the rounds; when they end, how many there were, and the last one."""
+    now, clock = 0.0, {}
+    for rounds in (1, *ROUNDS):
+        found = judge("n1", BEFORE, seen_at(now), clock, now)
+        if found.overdue or not found.awaited:
+            return now, rounds, found
+        now, clock = now + found.pause, found.clock
+    pytest.fail("The playbook would go on as if the others had taken over")
+
+
+@pytest.mark.parametrize(("needs", "timeout"), [(75, "100s"), (75, "100"), (280, "5min"), (3000, "infinity")])
+@pytest.mark.parametrize("moves_first", [False, True], ids=["pacemaker", "keepalived"])
+def test_a_service_gets_the_time_that_the_cluster_gives_it(needs, timeout, moves_first):
+    stopping = {
+        "n1": node("deactivating", claimed=not moves_first, stopping=timeout),
+        "n2": node("active", claimed=True) if moves_first else node(),
+    }
+
+    ended, _, last = wait(lambda now: stopping if now < needs else {"n1": node(), "n2": node("active", claimed=True)})
+
+    assert (last.overdue, last.awaited) == ("", [])
+    assert needs <= ended < needs * 1.2
+
+
+def test_a_service_that_never_stops_is_named():
+    ended, _, last = wait(lambda _: {"n1": node("deactivating", claimed=True, stopping="100s"), "n2": node()})
+
+    assert 100 < ended < 200
+    assert "service slow is stopping on n1 (" in last.overdue
+    assert "of at most 100 s)" in last.overdue
+
+
+@pytest.mark.parametrize(
+    ("other", "said"),
+    [
+        (node(), "no other node serves group main"),
+        (node("failed", claimed=True), "service slow does not run on n2 (failed)"),
+        ({"msg": "No route to host"}, "n2 does not answer (No route to host)"),
+    ],
+)
+def test_the_wait_ends_after_a_minute_in_which_nothing_happens(other, said):
+    ended, _, last = wait(lambda _: {"n1": node(), "n2": other})
+
+    assert 60 < ended < 70
+    assert said in last.overdue
+
+
+def test_the_rounds_do_not_run_out_while_one_thing_stops_after_the_other():
+    def seen_at(now):
+        return {"n1": {**node(), "busy": [{"name": f"service at {now}", "operation": "stop", "timeout": "1h"}]}}
+
+    ended, _, last = wait(seen_at)
+
+    assert ended >= LONGEST
+    assert last.overdue
+
+
+def planned(name, engine="pacemaker", started=(), keys=None, **more):
+    keys = {"lingering": None} if keys is None else keys
+    status = {"engine": engine, "groups": {"main": {"claimed": True, **keys}, "db": {"claimed": False, **keys}}, **more}
+    units = {"states": {"a.service": "active", "b.service": "inactive"}, "started": started}
+    return plan(name, ["n1", "n2", "n3"], status, units, "update.yml")
+
+
+def test_groups_are_steered_only_if_the_cluster_could_choose_a_node_that_is_still_to_leave():
+    anywhere = ["/usr/sbin/cloudvip", "move", "--wait", "15"]
+
+    assert " ".join(planned("n2")["move"]) == "/usr/sbin/cloudvip move --to n1 --wait 15"
+    assert planned("n1")["move"] == planned("n3")["move"] == planned("n2", "keepalived")["move"] == anywhere
+
+
+def test_a_node_with_an_earlier_program_only_leaves():
+    assert planned("n2", keys={})["move"] == []
+
+
+def test_a_node_gets_back_only_the_daemons_that_it_had():
+    found = planned("n1", started=["a.service"])
+
+    assert found["start"] == [["systemctl", "enable", "a.service"], ["systemctl", "start", "a.service"]]
+    assert "enable --now a.service and, once the node has joined, crm_standby --node n1 --delete" in found["by_hand"]
+    assert "run systemctl enable --now keepalived.service," in planned("n1", "keepalived")["by_hand"]
+
+
+def test_a_node_that_knows_maintenance_leaves_and_returns_by_it():
+    found = planned("n2", maintenance=None)
+
+    assert (found["move"], found["leave"][1:]) == ([], ["maintenance", "on", "--reason=update.yml", "--prefer", "n1"])
+    assert found["resume"][1:] == ["maintenance", "off"]
+
+
+def test_an_update_does_not_end_the_maintenance_of_a_colleague():
+    with pytest.raises(RefusalError, match="n2 into maintenance"):
+        planned("n2", maintenance={"reason": "new disk", "since": 1})
+
+
+def test_the_time_of_an_operation_is_that_in_the_cib():
+    cib = ET.fromstring(
+        """<cib><configuration><resources><group id="g"><primitive id="cloudvip.service.slow"><operations>
+        <op name="start" timeout="30s"/><op name="stop" timeout="100s"/></operations></primitive></group></resources>
+        </configuration><status><node_state uname="n1"><lrm><lrm_resources>
+        <lrm_resource id="cloudvip.service.slow"><lrm_rsc_op operation="stop" op-status="-1"/></lrm_resource>
+        <lrm_resource id="cloudvip-main"><lrm_rsc_op operation="start" op-status="0"/>
+        <lrm_rsc_op operation="monitor" op-status="-1"/></lrm_resource>
+        <lrm_resource id="theirs:0"><lrm_rsc_op operation="stop" op-status="-1"/></lrm_resource>
+        </lrm_resources></lrm></node_state></status></cib>"""
+    )
+
+    assert list(busy_resources(cib, "n1")) == [
+        {"name": "service slow", "operation": "stop", "timeout": "100s"},
+        {"name": "resource theirs", "operation": "stop", "timeout": "20s"},
+    ]
+    assert list(busy_resources(cib, "n2")) == []
+
+
+def test_without_pacemaker_it_is_that_of_systemd():
+    def systemctl(*argv):
+        return "1min 30s" if argv[-2:] == ("--property=TimeoutStopUSec", "slow.service") else ""
+
+    assert list(busy_units(node("deactivating")["groups"], systemctl)) == [
+        {"name": "service slow", "operation": "stop", "timeout": "1min 30s"}
+    ]

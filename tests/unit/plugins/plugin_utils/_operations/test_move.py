@@ -1,0 +1,57 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the playbook move does, and what it refuses."""
+
+import json
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.move import plan
+
+DEAD = {"msg": "No route to host", "unreachable": True}
+
+
+def node(*holds, engine="pacemaker", obstacle="", new=True):
+    groups = {name: {"claimed": name in holds, "vips": [], **({"lingering": None} if new else {})} for name in "xy"}
+    status = {"engine": engine, "groups": groups, "would_take_over": not obstacle, "failing_checks": {}}
+    return {"rc": 0, "stdout": json.dumps({**status, "obstacles": [obstacle] * bool(obstacle)})}
+
+
+def commands(answers, group="", target=""):
+    moves = plan(answers, group, target)["moves"]
+    return [(move["aside"], f"{move['holder']}: {' '.join(move['argv'][1:])}") for move in moves]
+
+
+def test_the_first_node_that_would_take_over_gets_the_group():
+    answers = {"a": DEAD, "b": node("x"), "c": node(obstacle="in standby"), "d": node("y")}
+
+    assert commands(answers, "x") == [([], "b: move x --to d")]
+
+
+def test_a_target_gets_all_groups_that_it_does_not_have():
+    answers = {"a": node("x"), "b": node("y")}
+
+    assert commands(answers, target="b") == [([], "a: move x --to b")]
+    assert plan(answers, "", "b")["summary"] == ["x moves from a to b", "y is on b already"]
+
+
+def test_with_keepalived_the_other_nodes_stand_aside_first():
+    answers = {name: node(*holds, engine="keepalived") for name, holds in (("a", "xy"), ("b", ""), ("c", ""))}
+
+    assert commands(answers, "x", "c") == [(["b"], "a: move x")]
+
+
+@pytest.mark.parametrize(
+    ("other", "group", "target", "said"),
+    [
+        (node(), "", "", "has the groups x, y: set move_group, move_to or both"),
+        (node(), "z", "", "move_group = 'z'"),
+        (node(), "x", "c", "move_to = 'c': expected a node of the cluster: a, b"),
+        (node(obstacle="in standby"), "x", "b", "b would not take over: .*in standby"),
+        (DEAD, "x", "", "b would not take over: .*No route to host"),
+        (node("x"), "x", "", "Group x is held by a and b"),
+        (node(new=False), "x", "", "b: expected the program of this version"),
+    ],
+)
+def test_what_is_refused(other, group, target, said):
+    with pytest.raises(RefusalError, match=said):
+        plan({"a": node("x", "y"), "b": other}, group, target)

@@ -1,0 +1,55 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which cluster is updated, in which order, and when a node is back."""
+
+import json
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.update import plan, summary
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._reports.status import may_change
+
+from tests.unit.plugins.plugin_utils._reports.test_verdict import node
+
+
+def says(**values):
+    return {"rc": 0, "stdout": json.dumps(node(**values))}
+
+
+def test_the_holder_comes_last():
+    answers = {"a": says(holds=True), "b": says(), "c": says()}
+
+    planned = plan("web", "a", answers)
+
+    assert (planned["order"], planned["turn"], planned["previous"]) == (["b", "c", "a"], "cloudvip_turn_02", "c")
+    assert plan("web", "b", answers)["previous"] == ""
+
+
+@pytest.mark.parametrize(
+    ("answer", "said"),
+    [
+        (says(engine="external"), "has the engine 'external'. Move its leader"),
+        (says(quorum_problem="no spare vote"), "cannot spare a node for an update.*\n- b .*no spare vote"),
+        (says(engine=""), "b .*has no engine"),
+        ({"msg": "No route to host"}, "b .*does not answer: No route to host"),
+    ],
+)
+def test_one_node_is_enough_to_refuse_the_others(answer, said):
+    with pytest.raises(RefusalError, match=said):
+        plan("web", "a", {"a": says(holds=True), "b": answer})
+
+
+def test_nobody_waits_for_a_dead_node_or_for_one_without_the_program():
+    assert [may_change(answer) for answer in ({"unreachable": True}, {"rc": 2}, {"rc": 1})] == [False, False, True]
+
+
+def test_the_summary_names_what_each_node_got():
+    updates = {
+        "a": {"new_packages": True, "reboot_reason": "there is a new kernel"},
+        "b": {"new_packages": False, "reboot_reason": ""},
+    }
+
+    assert summary("web", updates, check_mode=True) == [
+        "Cluster 'web' would be updated.",
+        "- a: new packages, reboot (there is a new kernel)",
+        "- b: no new packages, no reboot",
+    ]

@@ -1,0 +1,102 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a run says that it has changed."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._agent.site import program, site
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._run.changes import changes
+
+
+def vips(*numbers: int) -> list[dict[str, Any]]:
+    bindings = {"a": {"interface": "eth0"}}
+    return [{"name": "main", "vips": [{"address": f"192.0.2.{number}", "bindings": bindings} for number in numbers]}]
+
+
+MODEL: dict[str, Any] = {
+    "cluster": "web",
+    "nodes": ["a", "b"],
+    "addresses": {"a": "192.0.2.1", "b": "192.0.2.2"},
+    "engine": "pacemaker",
+    "profile": "fast",
+    "fencing": "none",
+    "router": False,
+    "groups": vips(50),
+    "checks": [{"name": "page", "port": 80}],
+}
+BUILT = {"site": site(MODEL, "a"), "vips": ["192.0.2.50"], "health_checks": {"checks": MODEL["checks"]}}
+
+
+def test_a_first_run_names_the_cluster_and_what_it_has() -> None:
+    assert changes({**MODEL, "fencing": "oci"}, {"a": {}, "b": {}}, program()) == [
+        "web: new cluster of a, b with the engine pacemaker",
+        "web: VIP 192.0.2.50 added",
+        "web: health check page added",
+        "web: fencing switched on",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("wanted", "said"),
+    [
+        ({}, []),
+        ({"fencing": "oci"}, ["fencing switched on"]),
+        ({"give_way": False}, ["giving way switched off"]),
+        ({"engine": "keepalived"}, ["engine changed from pacemaker to keepalived"]),
+        ({"groups": vips(51, 52)}, ["VIPs 192.0.2.51, 192.0.2.52 added", "VIP 192.0.2.50 removed"]),
+        ({"groups": vips(*range(50, 70))}, ["19 VIPs added"]),
+        ({"checks": [{"name": "page", "port": 81}]}, ["health check page changed"]),
+        ({"services": [{"unit": "nginx"}], "notify": ["url"]}, ["service nginx added", "notifications switched on"]),
+        ({"quorum_device": "q"}, ["quorum device q added"]),
+    ],
+)
+def test_a_later_run_names_what_differs_once(wanted: dict[str, Any], said: list[str]) -> None:
+    assert changes({**MODEL, **wanted}, {"a": BUILT, "b": BUILT}, program()) == [f"web: {line}" for line in said]
+
+
+def routers(*networks: tuple[str, str], snat: bool = False, isolated: bool = False) -> dict[str, Any]:
+    entries = [{"name": name, "destination": destination} for name, destination in networks]
+    subnet = {"vip": "192.0.2.50", "snat": snat, "isolated": isolated, "networks": entries}
+    return {**MODEL, "router": True, "routing": {"subnets": [subnet], "synced_group": ""}}
+
+
+def test_the_networks_of_routers_are_named_with_their_customers() -> None:
+    before = routers(("one", "172.16.1.0/24"), ("two", "172.16.2.0/24"), isolated=True)
+    after = routers(("one", "172.16.1.0/24"), ("three", "172.16.3.0/24"), snat=True)
+
+    assert changes(after, {name: {**BUILT, "site": site(before, "a")} for name in "ab"}, program()) == [
+        "web: network 172.16.3.0/24 of three added",
+        "web: network 172.16.2.0/24 of two removed",
+        "web: SNAT of VIP 192.0.2.50 switched on",
+        "web: isolation of VIP 192.0.2.50 switched off",
+    ]
+    assert changes(after, {name: {**BUILT, "site": site(after, "a")} for name in "ab"}, program()) == []
+
+
+def test_a_node_that_replaces_another_is_named() -> None:
+    said = changes({**MODEL, "nodes": ["a", "c"]}, {"a": BUILT, "c": {}}, program())
+
+    assert said == ["web: node c added", "web: node b removed"]
+
+
+def test_a_cluster_of_an_old_version_is_not_called_new() -> None:
+    assert changes(MODEL, {"a": {"vips": ["192.0.2.50"]}}, program()) == ["web: cloudvip updated"]
+
+
+def test_the_clone_of_a_node_is_a_new_node_whatever_it_remembers():
+    clone = {**BUILT, "vips": ["192.0.2.49"]}
+
+    said = changes({**MODEL, "nodes": ["a", "b", "c"]}, {"a": BUILT, "b": BUILT, "c": clone}, program())
+
+    assert said == ["web: node c added"]
+
+
+def test_renamed_nodes_are_no_new_cluster() -> None:
+    model = {**MODEL, "nodes": ["c", "d"], "addresses": {"c": "192.0.2.1", "d": "192.0.2.2"}}
+
+    assert changes(model, {"c": BUILT, "d": BUILT}, program()) == [
+        "web: node a renamed to c",
+        "web: node b renamed to d",
+    ]
