@@ -55,6 +55,7 @@ class Part(enum.StrEnum):
     PLAIN = "plain"
     CERTAINTY = "certainty"
     PROVISIONING = "provisioning"
+    DECISION = "decision"
     CLUSTERS = "clusters"
 
 
@@ -123,15 +124,17 @@ def _measure_certainty(results: Results, cuts: int) -> None:
     results.certainty = _step("power cuts", lambda: certainty.failovers(pairs, cuts))
 
 
-def _measure_provisioning(results: Results, runs: int, cuts: int) -> None:
+def _measure_against_release(results: Results, only: Part | None, runs: int, cuts: int) -> None:
     host("lab", "down")
     before = provisioning.Site([], _step("released version", provisioning.released))
     now = provisioning.Site(["--name", "now"], ROOT)
     try:
-        results.provisioning = _step("first runs", lambda: provisioning.first_runs(before, now))
-        results.provisioning += _step("runs", lambda: provisioning.provisioning(before, now, runs))
-        results.decision = _step("takeovers", lambda: decision.takeovers(before, now, 10 * cuts))
-        results.decision += _step("power cuts", lambda: decision.failovers(before, now, cuts))
+        first_runs = _step("first runs", lambda: provisioning.first_runs(before, now))
+        if only is not Part.DECISION:
+            results.provisioning = first_runs + _step("runs", lambda: provisioning.provisioning(before, now, runs))
+        if only is not Part.PROVISIONING:
+            results.decision = _step("takeovers", lambda: decision.takeovers(before, now, 10 * cuts))
+            results.decision += _step("power cuts", lambda: decision.failovers(before, now, cuts))
     finally:
         host("lab", "--name", "now", "down")
 
@@ -171,8 +174,8 @@ def main(
             _measure_plain(results, repetitions, failovers)
         if only in (None, Part.CERTAINTY):
             _measure_certainty(results, failovers)
-        if only in (None, Part.PROVISIONING):
-            _measure_provisioning(results, runs, repetitions)
+        if only in (None, Part.PROVISIONING, Part.DECISION):
+            _measure_against_release(results, only, runs, repetitions)
         if only is Part.CLUSTERS:
             _measure_clusters(results, many)
     except (BenchError, LabError) as error:
@@ -201,6 +204,7 @@ def main(
         out.print(report.measures_table(results.certainty, failovers))
     if results.provisioning:
         out.print(report.measures_table(results.provisioning, runs))
+    if results.decision:
         out.print(report.measures_table(results.decision, repetitions))
     if results.clusters:
         out.print(report.measures_table(results.clusters, 1))

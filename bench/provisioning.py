@@ -9,22 +9,29 @@ import resource
 import shutil
 import subprocess
 import time
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from bench.measures import turns
 from bench.rig import CACHE, ROOT, BenchError, host
 from bench.stats import Measure, Series
 
-RELEASED = "00ddd675"
+RELEASED = "41aa3d85"
 _INVENTORY = "inventory/lab"
 _VIPS = [
     {"name": "transit", "address": "172.20.136.140", "prefix": 28},
     {"name": "pod1", "address": "10.0.0.4", "prefix": 28},
     {"name": "pod2", "address": "10.0.0.36", "prefix": 28},
 ]
-_NEW = {"name": "another", "address": "10.0.0.12", "prefix": 28}
+_BY_SITE = {"name": "second", "address": "10.0.0.12", "prefix": 28}
+_BY_VIPS = {"name": "third", "address": "10.0.0.44", "prefix": 28}
+# The runs of one round, each with the VIPs that it has besides the usual ones. A round leaves the cluster as it was.
+_CHANGES = (
+    ("a VIP added by site.yml", "site.yml", [_BY_SITE], 0.8),
+    ("a VIP added by vips.yml", "playbooks/vips.yml", [_BY_SITE, _BY_VIPS], 1.15),
+    ("both removed by vips.yml", "playbooks/vips.yml", [{**v, "state": "absent"} for v in (_BY_SITE, _BY_VIPS)], None),
+)
 _LOG = CACHE / "playbook.log"
 # What a person types on a node to add an address, and to remove it. The cloud learns nothing of it.
 _PCS_ADD = (
@@ -32,7 +39,7 @@ _PCS_ADD = (
     "pcs constraint colocation add by-hand with cloudvip-main",
     "pcs resource enable by-hand --wait=60",
 )
-_PCS_REMOVE = ("pcs resource delete by-hand",)
+_PCS_REMOVE = "pcs resource delete by-hand"
 
 
 class Took(NamedTuple):
@@ -53,15 +60,17 @@ class Site:
         """Build the cluster in a fresh lab, and return what the first run took. Raises BenchError."""
         host(*self._lab, "up")
         host(*self._lab, "reset", "--fresh-cloud")
+        # The released version works only in a tenancy that lists the rules of dynamic groups.
+        host(*self._lab, "api", "add", "--effect", "listed_rules")
         first = self.play()
         # What only a second run finds, such as facts that a node caches, is no part of what is measured.
         self.play()
         return first
 
-    def play(self, playbook: str = "site.yml", *options: str) -> Took:
-        """Run a playbook. Raises BenchError."""
+    def play(self, playbook: str = "site.yml", more_vips: Sequence[Mapping[str, object]] = ()) -> Took:
+        """Run a playbook with the usual VIPs and `more_vips`. Raises BenchError."""
         # The inventories of the two versions differ.
-        options = ("--extra-vars", json.dumps({"cloudvip_vips": _VIPS}), *options)
+        options = ("--extra-vars", json.dumps({"cloudvip_vips": [*_VIPS, *more_vips]}))
         argv = [*self._lab, "run", "--", "ansible-playbook", playbook, "-i", _INVENTORY, *options]
         began, before = time.monotonic(), resource.getrusage(resource.RUSAGE_CHILDREN)
         host(*argv, cwd=self._checkout, log=_LOG)
@@ -109,41 +118,35 @@ def first_runs(before: Site, now: Site) -> list[Measure]:
 
 
 def provisioning(before: Site, now: Site, repetitions: int) -> list[Measure]:
-    """Runs with nothing to do and runs that add or remove a VIP, in turns."""
-    theirs: list[Took] = []
-    idle: list[Took] = []
-    their_daily: list[Took] = []
-    daily: list[Took] = []
+    """Time idle runs, and runs that add or remove VIPs. The two versions take turns at each run."""
+    took: dict[tuple[str, Site], list[Took]] = defaultdict(list)
     by_hand: list[float] = []
 
-    def change(site: Site, playbook: str, runs: list[Took]) -> None:
-        last = {**_NEW, "state": "absent"} if len(runs) % 2 else _NEW
-        runs.append(site.play(playbook, "--extra-vars", json.dumps({"cloudvip_vips": [*_VIPS, last]})))
-
-    def pcs() -> None:
+    for number in range(repetitions):
+        sites = (now, before) if number % 2 else (before, now)
+        for site in sites:
+            took["idle", site].append(site.idle())
+        for name, playbook, more_vips, _budget in _CHANGES:
+            for site in sites:
+                took[name, site].append(site.play(playbook, more_vips))
         began = time.monotonic()
-        before.run(" && ".join(_PCS_REMOVE if len(by_hand) % 2 else _PCS_ADD))
+        before.run(" && ".join(_PCS_ADD))
         by_hand.append(time.monotonic() - began)
+        before.run(_PCS_REMOVE)
 
-    turns(repetitions, lambda: theirs.append(before.idle()), lambda: idle.append(now.idle()))
-    # One turn adds the VIP, the next one removes it.
-    turns(
-        repetitions + repetitions % 2,
-        lambda: change(before, "playbooks/vips.yml", their_daily),
-        lambda: change(now, "playbooks/vips.yml", daily),
-        pcs,
-    )
+    def wall(name: str) -> list[Series]:
+        return [Series(tuple(run.wall for run in took[name, site]), "s") for site in (now, before)]
 
-    def wall(runs: Sequence[Took]) -> Series:
-        return Series(tuple(run.wall for run in runs), "s")
+    def against_release(title: str, series: Sequence[Series], budget: float | None) -> Measure:
+        return Measure(title, "the released version", series[0], series[1], budget)
 
-    def cpu(runs: Sequence[Took]) -> Series:
-        return Series(tuple(run.cpu for run in runs), "s")
-
+    cpu = [Series(tuple(run.cpu for run in took["idle", site]), "s") for site in (now, before)]
+    added = wall("a VIP added by vips.yml")[0]
     return [
-        Measure("run with nothing to do, controller's CPU", "the released version", cpu(idle), cpu(theirs), 0.5),
-        Measure("the same, wall-clock time", "the released version", wall(idle), wall(theirs), None),
-        Measure("a VIP added or removed by vips.yml", "the released version", wall(daily), wall(their_daily), 0.6),
-        Measure("the same", "this version's run with nothing to do", wall(daily), wall(idle), None),
-        Measure("the same", "pcs on a node, without the cloud", wall(daily), Series(tuple(by_hand), "s"), None),
+        against_release("run with nothing to do", wall("idle"), 1),
+        against_release("the same, controller's CPU", cpu, None),
+        *(against_release(name, wall(name), budget) for name, _playbook, _vips, budget in _CHANGES),
+        Measure(
+            "a VIP added by vips.yml", "pcs on a node, without the cloud", added, Series(tuple(by_hand), "s"), None
+        ),
     ]
