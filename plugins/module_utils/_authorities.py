@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Have a cloud's SDK accept the authority that a user has named, with every Python."""
+"""Make a cloud's SDK accept a user's own CA certificate, also with Python 3.13 and newer."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ import importlib
 
 
 def accept_plain_authorities() -> None:
-    """Check certificates as curl does, for the rest of this process, which talks to one cloud only.
+    """Turn off strict X.509 checks for the rest of this process, which connects to one cloud only.
 
-    With Python 3.13 and newer, urllib3 refuses an authority without a key usage, which is what `openssl req -x509`
-    makes. Signatures, names and dates are checked all the same. The SDKs make HTTP sessions that no caller can reach,
-    so the flag is taken away where urllib3 reads it. The SDK of AWS does not set it.
+    With Python 3.13 and newer, urllib3 rejects a CA certificate without the key usage extension, such as one from
+    `openssl req -x509`. curl accepts it. Signatures, host names and dates are still verified. The SDKs do not expose
+    their HTTP sessions, so clear the flag inside urllib3. The AWS SDK does not set the flag.
     """
     vars(importlib.import_module("urllib3.util.ssl_"))["VERIFY_X509_STRICT"] = 0

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Change a cluster's configuration (CIB) as requested; pure functions on XML.
+"""Edit and inspect Pacemaker's configuration (the CIB) and status, as pure functions on XML.
 
-They change only what a request names, and never the status section, which belongs to the cluster. This runs on the
-nodes: Python 3.6 and the standard library only.
+An edit changes only the elements that the request names, and never the status section, which Pacemaker maintains. This
+runs on the nodes: Python 3.6 and the standard library only.
 """
 
 import copy
@@ -22,15 +22,16 @@ DEFAULTS_ID = "rsc_defaults-options"
 
 # Attributes by which a constraint refers to a resource.
 REFERENCES = ("rsc", "with-rsc", "first", "then")
-# What Pacemaker takes for true, in any case. Only the output of crm_mon is always `true` or `false`.
+# Pacemaker's spellings of true, which are case-insensitive. Only crm_mon always prints `true` or `false`.
 _TRUE = ("true", "on", "yes", "y", "1")
-# Properties that Pacemaker has renamed, and the release that did. If both names are set, it reads the new one.
+# Cluster properties that Pacemaker has renamed (old -> new), and the release that renamed them. If both names are set,
+# Pacemaker reads the new one.
 _RENAMED = {"stonith-enabled": "fencing-enabled", "stonith-max-attempts": "fencing-max-attempts"}
 _RENAMED_IN = [3, 0, 2]
 
 
 class CibError(Exception):
-    """The configuration cannot be changed as requested; the text says why."""
+    """The CIB cannot be read or changed as requested. The message gives the reason."""
 
 
 class Operation(NamedTuple):
@@ -49,8 +50,8 @@ class Operation(NamedTuple):
 class Resource(NamedTuple):
     """A primitive resource.
 
-    The request replaces all its parameters and operations. It sets only the given meta attributes, because the
-    cluster's tools keep decisions of operators in the others, such as target-role.
+    A request replaces all parameters and operations of the resource. It sets only the given meta attributes, because
+    Pacemaker's tools store an operator's decisions, such as target-role, in the others.
     """
 
     id: str
@@ -72,7 +73,7 @@ class Location(NamedTuple):
 
 
 class Request(NamedTuple):
-    """Everything that one transaction changes."""
+    """The desired changes to the CIB, which are applied in one transaction."""
 
     properties: Mapping[str, str]
     resource_defaults: Mapping[str, str]
@@ -83,7 +84,7 @@ class Request(NamedTuple):
 
     @classmethod
     def from_params(cls, params: Mapping[str, Any]) -> "Request":
-        """Read the parameters of the module ``pacemaker_cib``."""
+        """Build a request from the options of the module ``pacemaker_cib``."""
         return cls(
             properties=_texts(params["properties"]),
             resource_defaults=_texts(params["resource_defaults"]),
@@ -161,7 +162,7 @@ def serialise(root: ET.Element) -> str:
 
 
 def apply(current: ET.Element, request: Request) -> ET.Element:
-    """Return the configuration with the requested changes. If its text is equal, there is nothing to do."""
+    """Return a copy of the CIB with the requested changes. An equal copy means that there is nothing to do."""
     root = copy.deepcopy(current)
     configuration = _child(root, "configuration")
     if request.properties:
@@ -188,9 +189,10 @@ def apply(current: ET.Element, request: Request) -> ET.Element:
 
 
 def _properties(root: ET.Element, request: Request) -> Dict[str, str]:
-    """Return the requested properties, also by their new names where the cluster knows or has these.
+    """Return the requested cluster properties, plus the new names of those that Pacemaker has renamed.
 
-    The old names stay for a node that still has an older Pacemaker.
+    A new name is added if the cluster's version supports it or the CIB already has it. The old name stays for nodes
+    with an older Pacemaker.
     """
     existing = {pair.get("name"): pair.get("value", "") for pair in root.iterfind("configuration/crm_config/*/nvpair")}
     version = [int(number) for number in re.findall(r"\d+", existing.get("dc-version", ""))[:3]]
@@ -213,7 +215,7 @@ def _child(parent: ET.Element, tag: str) -> ET.Element:
 
 
 def _set(parent: ET.Element, tag: str, new_id: str) -> ET.Element:
-    """Return the set of name-value pairs without a rule, which always applies."""
+    """Return the first set of name-value pairs that has no rule and so always applies. Create one if needed."""
     for found in parent.findall(tag):
         if found.find("rule") is None:
             return found
@@ -271,7 +273,7 @@ def _put_operations(primitive: ET.Element, wanted: Tuple[Operation, ...]) -> Non
 
 
 def _purged(root: ET.Element, request: Request) -> Set[str]:
-    """Return the ids of resources that use the agent to be purged and are not requested."""
+    """Return the ids of unrequested resources that use `purge_agent`, or whose id begins with `purge_prefix`."""
     found = {
         str(primitive.get("id"))
         for primitive in root.iterfind("configuration/resources//primitive")
@@ -308,9 +310,9 @@ def _put_location(constraints: ET.Element, wanted: Location) -> None:
 
 
 def describe(root: ET.Element, request: Request) -> str:
-    """Return the parts of a configuration that the request names, as text for people.
+    """Return the parts of the CIB that the request names, as text for ``--diff``.
 
-    It leaves out everything else, because the parameters of other resources may be secret.
+    Other resources are omitted, because their parameters may be secret.
     """
     return "".join(f"{line}\n" for line in _lines(root, request))
 
@@ -355,7 +357,7 @@ def _pairs(parent: Optional[ET.Element]) -> Dict[str, str]:
 
 
 def contents(root: ET.Element) -> Dict[str, List[Dict[str, Any]]]:
-    """Return the resources of a configuration and the elements that refer to them, without any values."""
+    """Return the CIB's resources, and the groups, constraints and tags that refer to them, without parameters."""
     resources = [
         {
             "id": str(found.get("id")),
@@ -379,13 +381,13 @@ def _named(element: ET.Element) -> List[str]:
 
 
 def departed(root: ET.Element, nodes: List[str]) -> List[str]:
-    """Return the cluster's other nodes, without remote nodes and guests, which belong to resources."""
+    """Return the CIB's nodes that are not in `nodes`, except remote and guest nodes, which belong to resources."""
     members = [node for node in root.iterfind("configuration/nodes/node") if node.get("type") != "remote"]
     return [node.get("uname", "") for node in members if node.get("uname") not in nodes]
 
 
 def in_maintenance(root: ET.Element, nodes: List[str]) -> List[str]:
-    """Return the nodes whose maintenance ends when their Pacemaker stops."""
+    """Return the members of `nodes` that are in transient maintenance, which ends when their Pacemaker stops."""
     attribute = "transient_attributes/instance_attributes/nvpair[@name='maintenance']"
     found = [
         state.get("uname")
@@ -396,7 +398,7 @@ def in_maintenance(root: ET.Element, nodes: List[str]) -> List[str]:
 
 
 def membership_problems(status: str, nodes: List[str]) -> List[str]:
-    """Say why the cluster cannot take a configuration: no coordinator, no quorum, or a node that is not online.
+    """Return why the cluster cannot accept a configuration yet: no coordinator (DC), no quorum, or offline nodes.
 
     :param status: output of ``crm_mon --one-shot --output-as=xml``
     """
@@ -417,7 +419,7 @@ def membership_problems(status: str, nodes: List[str]) -> List[str]:
 
 
 def resource_problems(status: str, request: Request) -> List[str]:
-    """Say which resources are not in their requested state: running on exactly one node, or gone.
+    """Return a message for each resource that is not in its requested state: started on exactly one node, or gone.
 
     :param status: output of ``crm_mon --one-shot --output-as=xml``
     """
@@ -454,7 +456,7 @@ def resource_problems(status: str, request: Request) -> List[str]:
 
 
 def unwatched(status: str, request: Request) -> List[str]:
-    """Say which parts of the cluster an operator has told it to leave alone.
+    """Return warnings if the cluster is in maintenance mode, or if requested resources are unmanaged.
 
     :param status: output of ``crm_mon --one-shot --output-as=xml``
     """
@@ -485,9 +487,9 @@ def _parse_status(status: str) -> ET.Element:
 
 
 def found_missing(root: ET.Element) -> List[Tuple[str, str]]:
-    """Return each node and resource for which a probe has not found our agent.
+    """Return the (node, resource) pairs whose probe failed because cloudvip's resource agent was not installed.
 
-    The cluster never starts the resource there again, even when the agent is back, and shows no failure.
+    Pacemaker never starts the resource on that node again, even after the agent is installed, and shows no failure.
     """
     return [
         (node.get("uname", ""), resource.get("id", ""))

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Groups of resources in a CIB, what ties them to others, and alerts; pure functions on XML.
+"""Edit the resource groups, constraints and alerts of a Pacemaker CIB, as pure functions on XML.
 
 This runs on the nodes: Python 3.6 and the standard library only.
 """
@@ -9,19 +9,19 @@ This runs on the nodes: Python 3.6 and the standard library only.
 import xml.etree.ElementTree as ET
 from typing import Any, Dict, Iterator, List, Mapping, NamedTuple, Set, Tuple
 
-# What an alert can be told of, and the element that selects it.
+# The kinds of event that a Pacemaker alert can subscribe to, each with the XML element that selects it.
 EVENTS = {"nodes": "select_nodes", "fencing": "select_fencing", "resources": "select_resources"}
 
 
 class Group(NamedTuple):
-    """Resources that start in this order on one node, and stop in the reverse."""
+    """A Pacemaker resource group. Its members start in this order on one node, and stop in reverse order."""
 
     id: str
     members: Tuple[str, ...]
 
 
 class Tie(NamedTuple):
-    """A constraint, or an element within one."""
+    """A Pacemaker constraint, or one of its child elements, in a form that can be compared."""
 
     tag: str
     attributes: Mapping[str, str]
@@ -29,18 +29,19 @@ class Tie(NamedTuple):
 
     @classmethod
     def of(cls, element: ET.Element) -> "Tie":
-        """Read an element."""
+        """Convert an XML element and its children."""
         return cls(element.tag, dict(element.attrib), tuple(map(cls.of, element)))
 
     def element(self) -> ET.Element:
-        """Return it as an element."""
+        """Return the constraint as an XML element."""
         element = ET.Element(self.tag, dict(self.attributes))
         element.extend([child.element() for child in self.children])
         return element
 
 
 def _last_choice(entry: Mapping[str, str]) -> Tie:
-    # No negative score for the others: if all nodes had that, the resource would stop.
+    # Prefer the nodes without the attribute instead of penalising those with it: if every node had a negative score,
+    # the resource would stop.
     name = entry["id"]
     test = Tie("expression", {"id": f"{name}.test", "attribute": entry["attribute"], "operation": "not_defined"})
     rule = Tie("rule", {"id": f"{name}.rule", "score": entry["score"]}, (test,))
@@ -48,7 +49,7 @@ def _last_choice(entry: Mapping[str, str]) -> Tie:
 
 
 class Alert(NamedTuple):
-    """A program that the cluster runs when something happens."""
+    """A Pacemaker alert: a program that the cluster runs on the selected kinds of event."""
 
     id: str
     path: str
@@ -56,9 +57,9 @@ class Alert(NamedTuple):
 
 
 class Around(NamedTuple):
-    """What a request wants around its resources.
+    """The resource groups, constraints and alerts of a request to change the CIB.
 
-    :param prefix: everything of these kinds whose id begins with it is removed if nobody asks for it
+    :param prefix: unrequested resources, groups, constraints and alerts whose id begins with this prefix are removed
     """
 
     groups: Tuple[Group, ...]
@@ -68,7 +69,7 @@ class Around(NamedTuple):
 
     @classmethod
     def from_params(cls, params: Mapping[str, Any]) -> "Around":
-        """Read the parameters of the module ``pacemaker_cib``."""
+        """Read the groups, constraints and alerts from the options of the module ``pacemaker_cib``."""
         ties = [
             Tie(
                 "rsc_colocation",
@@ -93,7 +94,7 @@ class Around(NamedTuple):
 
 
 def outdated(resources: ET.Element, around: Around, requested: Set[str]) -> List[str]:
-    """Return the ids of the resources that the prefix claims and nobody asks for."""
+    """Return the ids of the resources that begin with the purge prefix and are no longer requested."""
     found = [str(primitive.get("id")) for primitive in resources.iter("primitive")]
     return [name for name in found if around.prefix and name.startswith(around.prefix) and name not in requested]
 
@@ -101,9 +102,10 @@ def outdated(resources: ET.Element, around: Around, requested: Set[str]) -> List
 def put(
     configuration: ET.Element, resources: ET.Element, constraints: ET.Element, around: Around, requested: Set[str]
 ) -> None:
-    """Set the groups, constraints and alerts, after the resources.
+    """Write the requested groups, constraints and alerts into the CIB. The resources must already be there.
 
-    :param requested: the ids of the requested resources. Others in a group have been added by a person, and stay.
+    :param requested: the ids of the requested resources. Any other member of a group was added by an operator, and
+        stays.
     """
     for group in around.groups:
         _put_group(resources, group, requested)
@@ -111,7 +113,7 @@ def put(
     for group_element in resources.findall("group"):
         name = str(group_element.get("id"))
         if around.prefix and name.startswith(around.prefix) and name not in wanted:
-            # Services that no longer belong to a group go on alone, and so do resources that a person has added to it.
+            # Dissolve an obsolete group. Its members, including any that an operator has added, keep running ungrouped.
             _release(resources, group_element, {str(found.get("id")) for found in group_element.findall("primitive")})
         if group_element.find("primitive") is None:
             resources.remove(group_element)
@@ -145,7 +147,7 @@ def _release(resources: ET.Element, group: ET.Element, names: Set[str]) -> None:
 
 
 def forget(configuration: ET.Element, name: str) -> None:
-    """Remove what refers to a resource or group that is gone from sets of constraints and from tags."""
+    """Remove the references to a deleted resource or group from constraints, resource sets and tags."""
     for section, part in (("constraints", "resource_ref"), ("tags", "obj_ref")):
         for parent in list(configuration.iterfind(section)):
             for holder in list(parent.iter()):
@@ -161,7 +163,7 @@ def forget(configuration: ET.Element, name: str) -> None:
 
 
 def _remove_empty(section: ET.Element, part: str) -> None:
-    """Remove sets without a reference, and constraints and tags without a set."""
+    """Remove the resource sets, constraints and tags that no longer refer to any resource."""
     for entry in list(section):
         for resource_set in entry.findall("resource_set"):
             if resource_set.find(part) is None:
@@ -219,7 +221,7 @@ def _put_alert(section: ET.Element, wanted: Alert) -> None:
 
 
 def lines(root: ET.Element, around: Around) -> Iterator[str]:
-    """Return the groups and alerts of a request as text for people."""
+    """Yield one line for ``--diff`` for each group and alert in the CIB that the request manages."""
     groups = {group.id for group in around.groups}
     for group in root.iterfind("configuration/resources/group"):
         name = str(group.get("id"))
@@ -234,10 +236,10 @@ def lines(root: ET.Element, around: Around) -> Iterator[str]:
 
 
 def interrupted(simulation: str, removed: Set[str]) -> List[str]:
-    """Return what a change would stop, restart or move.
+    """Return the simulated actions that would stop, restart, recover or move a resource.
 
     :param simulation: output of ``crm_simulate --simulate``
-    :param removed: resources that the change is to remove
+    :param removed: resources that the change removes on purpose; their actions are ignored
     """
     found: Dict[str, None] = {}
     summary = simulation.partition("Transition Summary:")[2].partition("\n\n")[0]

@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Prove with Pacemaker's own scheduler that a new configuration serves and fails over as the old one does."""
+"""Check with crm_simulate that a new CIB runs resources and fails them over as well as the current one."""
 
 import re
 from typing import Callable, Collection, Dict, List, Optional
 
-# What crm_simulate prints for a configuration, if a node fails or if none does.
+# Returns the output of crm_simulate for one CIB. The argument is a node whose failure to simulate, or None.
 Simulate = Callable[[Optional[str]], str]
 
 _STARTED = re.compile(r"^[\s*]*(\S+)\s+\(.+?\):\s+Started (\S+)", re.MULTILINE)
@@ -19,9 +19,9 @@ def holders(simulation: str, resources: Collection[str]) -> Dict[str, str]:
 
 
 def losses(old: Simulate, new: Simulate, resources: Collection[str], failover: bool) -> List[str]:
-    """Return which of the resources the old configuration serves and the new one does not.
+    """Return a message for each resource that would run or fail over with the old CIB, but not with the new one.
 
-    :param failover: whether to also compare what happens when a holder fails
+    :param failover: whether to also simulate the failure of each node that runs one of the resources
     """
     before, after = holders(old(None), resources), holders(new(None), resources)
     found = [f"{name} would stop" for name in before if name not in after]

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""The failures of modules that change a cloud, and how a module reports them."""
+"""The exceptions of the cloud modules, and their conversion into a failed module result."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ Kind = Literal["retryable", "absent", "changed", "refused"]
 
 
 class ModuleError(Exception):
-    """A failure that ends the module. The text is for the user."""
+    """An expected failure that ends the module. The message is shown to the user."""
 
 
 class PlanError(ModuleError):
-    """The request is impossible. `problems` has one text per problem."""
+    """The request was refused before anything was changed. `problems` has one message per reason."""
 
     def __init__(self, problems: list[str]) -> None:
         count = f"{len(problems)} problem{'s' if len(problems) > 1 else ''}, nothing was changed:"
@@ -29,7 +29,7 @@ class PlanError(ModuleError):
 
 
 class WaitError(ModuleError):
-    """Something did not happen in time, but still may. `what` names it."""
+    """A wait timed out, although the awaited event may still happen. `what` describes the event."""
 
     def __init__(self, what: str, seconds: float) -> None:
         super().__init__(f"Waited {seconds:.0f} s for {what}, in vain.")
@@ -39,17 +39,18 @@ class WaitError(ModuleError):
 
 @dataclass(eq=False)
 class CloudError(ModuleError):
-    """A call that failed.
+    """A failed call to a cloud's API.
 
     :param operation: the API's name for the call
-    :param kind: `retryable`: the same call may work later; `absent`: not there, or not allowed (the API does not tell
-        which); `changed`: someone else changed the object since it was read; `refused`: everything else
-    :param status: HTTP status, 0 when there was no answer
-    :param code: the API's error code, or the exception's name when there was no answer
-    :param message: the API's text
-    :param request_id: what the cloud's support asks for, if known
-    :param subject: what the call was about, in the user's words
-    :param way_out: what else the user can do
+    :param kind: `retryable`: the same call may succeed later; `absent`: the object does not exist or access is denied,
+        which the API does not distinguish; `changed`: the object was modified since it was read; `refused`: any other
+        failure
+    :param status: HTTP status, or 0 if there was no response
+    :param code: the API's error code, or the exception's name if there was no response
+    :param message: the API's error message
+    :param request_id: the ID by which the cloud's support can find the request, if known
+    :param subject: the object that the call concerns, in words that the user knows
+    :param way_out: a remedy to add to the message
     """
 
     operation: str
@@ -69,15 +70,15 @@ class CloudError(ModuleError):
         return " ".join(part for part in (text, self._hint(), self.way_out, request) if part)
 
     def _hint(self) -> str:
-        """Return the cause of the failure, if this cloud's answer tells it."""
+        """Return a hint at the cause of the failure. A cloud's subclass derives it from the error code."""
         return ""
 
 
 @contextlib.contextmanager
 def reported(module: AnsibleModule) -> Iterator[None]:
-    """End the module with the text of a ModuleError, and with a list if there are several problems.
+    """Turn a ModuleError into `fail_json`. For a PlanError, the result also lists the `problems`.
 
-    If the same call may succeed later, the result says in `awaited` what is missing.
+    After a timeout or a retryable error, the result has `awaited`, which describes the event to wait for.
     """
     try:
         yield

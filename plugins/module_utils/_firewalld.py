@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Work out how a running firewalld learns the rules of policies; pure functions."""
+"""Parse firewalld's policies and zones, and plan the firewall-cmd calls that load rules without a reload."""
 
 import re
 from typing import Dict, List, Mapping, NamedTuple, Optional, Sequence, Tuple
@@ -9,20 +9,20 @@ from xml.etree.ElementTree import Element, ParseError, fromstring
 
 from ._peers import ALL_TRAFFIC, PCS
 
-# Every firewalld with policies has this one. Like the policies for peers, it applies to packets from anywhere to the
-# node.
+# A built-in policy that holds the rules for peers until firewalld has loaded cloudvip's own policy. Every firewalld
+# with policies has it, and it too applies to packets from any zone to the host.
 STAND_IN = "allow-host-ipv6"
 _OPENED = "|".join(
     f'port port="{ports}" protocol="{protocol}"' if ports else f'protocol value="{protocol}"'
     for protocol, ports, _description in (*ALL_TRAFFIC, PCS)
 )
-# Matches the rules of the role for peers. Nobody else puts such rules into that policy.
+# Matches the rules that the role firewall adds for peers. No other program puts such rules into STAND_IN.
 _OF_PEERS = re.compile(rf'rule family="ipv[46]" source address="\S+" ({_OPENED}) accept')
 _TEXT = re.compile(r'"((?:\\.|[^"\\])*)"')
 
 
 class Policy(NamedTuple):
-    """A policy's file: its rules in firewalld's language, whether they are for the node, and from which zones."""
+    """A parsed policy file: its rich rules, whether its egress zone is the host itself, and its ingress zones."""
 
     rules: Sequence[str]
     to_host: bool
@@ -37,7 +37,7 @@ class Zones(NamedTuple):
 
 
 def read(text: str) -> Policy:
-    """Read a policy's file. Raises ValueError."""
+    """Parse the XML of a firewalld policy. Raises ValueError."""
     try:
         policy = fromstring(text)
     except (ParseError, ValueError) as error:
@@ -53,31 +53,32 @@ def _words(element: Element) -> List[str]:
 
 
 def texts(answer: str) -> List[str]:
-    """Return the texts in a list that busctl has printed."""
+    """Return the quoted strings in the output of busctl, unescaped."""
     return [re.sub(r"\\(.)", r"\1", text) for text in _TEXT.findall(answer)]
 
 
 def rules(answer: str) -> List[str]:
-    """Return the rules in the settings of a policy that busctl has printed."""
+    """Return the rich rules from a policy's settings, as busctl prints them."""
     return listed(answer, "rich_rules")
 
 
 def listed(answer: str, setting: str) -> List[str]:
-    """Return any list in these settings."""
+    """Return the value of the list `setting` from a policy's settings, as busctl prints them."""
     found = re.search(rf'"{setting}" as (\d+) (.*)', answer, re.DOTALL)
     return texts(found.group(2))[: int(found.group(1))] if found else []
 
 
 def zones(answer: str) -> Dict[str, List[str]]:
-    """Return the interfaces of each active zone that busctl has printed."""
+    """Return the interfaces of each active zone, from busctl's output for getActiveZones."""
     found = re.findall(r'"([^"]+)" \d+ "interfaces" \d+((?: "[^"]*")*?)(?= "sources"| "[^"]+" \d|$)', answer.strip())
     return {name: texts(interfaces) for name, interfaces in found}
 
 
 def bind(interfaces: Sequence[str], where: Zones) -> List[List[str]]:
-    """Return the calls that put interfaces without a zone into the default zone, which applies to them anyway.
+    """Return the firewall-cmd options that bind interfaces without a zone to the default zone.
 
-    firewalld 2 applies no policy to packets between two interfaces without a zone, and refuses them.
+    The default zone applies to them anyway, but firewalld 2 applies no policy to packets between two unbound
+    interfaces, and rejects those packets.
     """
     free = [name for name in interfaces if not any(name in others for others in where.interfaces.values())]
     options = [f"--zone={where.default}", *(f"--add-interface={name}" for name in free)]
@@ -85,13 +86,13 @@ def bind(interfaces: Sequence[str], where: Zones) -> List[List[str]]:
 
 
 def common(interfaces: Sequence[str], where: Zones) -> str:
-    """Return the zone that contains all interfaces, or will. Empty if there are several zones, or no interfaces."""
+    """Return the one zone that all the interfaces belong to. Empty if there are several zones, or no interfaces."""
     found = zones_of(interfaces, where)
     return found[0] if len(found) == 1 else ""
 
 
 def zones_of(interfaces: Sequence[str], where: Zones) -> List[str]:
-    """Return the zones that contain the interfaces, or will."""
+    """Return the zones of the interfaces. An unbound interface counts as being in the default zone."""
     places = {name: zone for zone, names in where.interfaces.items() for name in names}
     return sorted({places.get(name, where.default) for name in interfaces})
 
@@ -101,11 +102,11 @@ def plan(
 ) -> Tuple[List[List[str]], List[str]]:
     """Return the options of each call of firewall-cmd that loads the rules, and the policies that need a reload.
 
-    firewalld learns of a new policy only when it reloads. That closes ports that were opened temporarily, and removes
-    rules that others have added with iptables. Until somebody else reloads it, rules for packets to the node itself are
-    in an existing policy.
+    firewalld loads a new policy only on a reload, which closes ports that were opened at runtime and removes the
+    iptables rules of other programs. To avoid a reload, a new policy's rules for incoming packets go into the existing
+    policy `STAND_IN`.
 
-    :param in_force: the rules of the wanted policies and of `STAND_IN`; None where firewalld does not know the policy
+    :param in_force: the loaded rules of the wanted policies and of `STAND_IN`; None for a policy that is not loaded
     """
     changes: List[List[str]] = []
     unknown: List[str] = []
@@ -127,12 +128,12 @@ def plan(
 def _change(name: str, wanted: Sequence[str], now: Sequence[str]) -> List[List[str]]:
     added = [f"--add-rich-rule={rule}" for rule in wanted if rule not in now]
     removed = [f"--remove-rich-rule={rule}" for rule in now if rule not in wanted]
-    # firewall-cmd refuses to do both in one call.
+    # firewall-cmd cannot add and remove rules in the same call.
     return [[f"--policy={name}", *options] for options in (added, removed) if options]
 
 
 def lost(running: str, permanent: str, ignored: Sequence[str] = ()) -> List[str]:
-    """Return what a reload would close: settings of zones or policies that are active now but not permanent."""
+    """Return the runtime settings of zones or policies that are not permanent, which a reload would discard."""
     kept = _zones(permanent)
     return [
         f"zone {zone}, {setting}: {value}"
@@ -154,7 +155,7 @@ def _zones(listed: str) -> Dict[str, Dict[str, List[str]]]:
             zones.setdefault(zone, {}).setdefault(setting, []).append(line.strip())
         elif line.strip():
             setting, _colon, values = line.strip().partition(":")
-            # A reload puts an interface back into its zone.
+            # Interfaces are not compared, because a reload puts each interface back into its zone.
             if setting in ("services", "ports", "protocols", "forward-ports", "source-ports", "sources", "masquerade"):
                 zones.setdefault(zone, {})[setting] = values.split()
     return zones

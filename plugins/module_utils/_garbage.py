@@ -10,7 +10,10 @@ import gc
 
 
 def collect_rarely() -> None:
-    """Call this early. In a module that loads a cloud's SDK, the search for garbage takes a third of the time."""
+    """Make garbage collection rare. Call this before importing a cloud's SDK.
+
+    In a module that loads an SDK, the collector otherwise takes a third of the run time.
+    """
     gc.set_threshold(200_000)
-    # Python would search again when the process ends.
+    # Skip the full collection that Python runs at exit.
     atexit.register(gc.freeze)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""What a node itself knows of its interfaces, in any cloud.
+"""Read a node's interfaces, network managers and cloudvip configuration locally, in any cloud.
 
 This runs on the nodes: Python 3.6 and the standard library only.
 """
@@ -17,22 +17,22 @@ CONFIG_FILE = "/etc/cloudvip/config.json"
 # The directory in which NetworkManager keeps profiles that a reboot deletes.
 PROFILES = "/run/NetworkManager/system-connections"
 CHECKS_FILE = "/etc/cloudvip/checks.json"
-# The newest generation that the node has heard of from its peers.
+# Stores the newest generation (version) of the configuration that the node's peers have reported.
 _HEARD_FILE = "/var/lib/cloudvip/generation.json"
 _ROUTER_UNIT = "/etc/systemd/system/cloudvip-router.service"
 
-# The protocol and priority of the rules that the mover makes. No other program uses both.
+# The priority and the routing tables of the mover's `ip rule` entries. A rule with both counts as cloudvip's.
 _RULE_PRIORITY = 7000
 _TABLES = range(7000, 8000)
 
-# An address for examples in documentation, which no subnet contains.
+# A documentation address (RFC 5737). No local subnet contains it, so a route lookup for it finds the default route.
 _OUTSIDE = "198.51.100.1"
 
-# Programs that configure every interface that they find, unless a file tells them to ignore one.
+# Daemons that configure every interface that they find, unless their configuration excludes it.
 NETWORKD = "systemd-networkd"
 NETWORK_MANAGERS = ("NetworkManager", NETWORKD)
 
-# The interesting lines in the output of networkctl status, which has many more for each interface.
+# Matches an interface's heading and its "Network File" line in the output of `networkctl status`.
 _LINK = re.compile(r"^\S+ +\d+: (\S+)\s*$|^ *Network File: (/\S+)$", re.MULTILINE)
 _ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C"}
 _PROGRAM_TIMEOUT = 20.0
@@ -42,27 +42,28 @@ Run = Callable[[Sequence[str]], str]
 
 
 class NodeError(Exception):
-    """The node did not return what is needed. The text says what, where and what was expected."""
+    """Information about the node could not be read. The message names the source and the expected form."""
 
 
 class Host(NamedTuple):
-    """What a node itself knows about its interfaces.
+    """The node's network state and cloudvip configuration, as read on the node itself.
 
     :param interfaces: MAC address -> name of the Linux interface
     :param addresses: name of the interface -> its IPv4 addresses
     :param tables: MAC address -> routing table of each interface that cloudvip configures
-    :param shared: the same for interfaces on which cloudvip only routes the answers of VIPs
+    :param shared: MAC address -> routing table of each interface that the system configures, and on which cloudvip only
+        routes the replies of VIPs
     :param rules: address -> the routing table that cloudvip's rule selects for it
-    :param network_managers: the running ones of NETWORK_MANAGERS
+    :param network_managers: the members of NETWORK_MANAGERS that are running
     :param network_files: name of the interface -> the .network file with which systemd-networkd configures it
     :param permanent: names of the interfaces that have their original MAC address
-    :param automatic: names of the interfaces that NetworkManager configures with a profile of its own
+    :param automatic: names of the interfaces that NetworkManager configures with an auto-generated profile
     :param served: MAC addresses of the interfaces that carry a VIP already
-    :param way_out: name of the interface by which the node reaches other networks, if it does
+    :param way_out: name of the interface with the default route, if there is one
     :param health_checks: the content of CHECKS_FILE
     :param site: the cluster's settings that the site playbook has applied to the node
     :param vips: the addresses of the VIPs in the node's configuration
-    :param tables_by_address: the same as `shared`, by the interface's own address
+    :param tables_by_address: the routing tables of `shared`, by the interface's own IP address
     :param left_to_ocid: names of the interfaces that Oracle's daemon `ocid` may have configured
     """
 
@@ -87,7 +88,7 @@ class Host(NamedTuple):
 def interfaces_by_mac(root: str = "/sys/class/net") -> Dict[str, str]:
     """Return the Linux interface of each MAC address.
 
-    VLANs, bridges and bonds have the address of the interface below them. Return that interface.
+    VLANs, bridges and bonds share the MAC address of their underlying interface, which is the one returned.
     """
     found: Dict[str, str] = {}
     for name in sorted(os.listdir(root)):
@@ -156,7 +157,7 @@ def network_files_by_interface(text: str) -> Dict[str, str]:
 
 
 class Configured(NamedTuple):
-    """What cloudvip's configuration of a node says: see ``Host``."""
+    """The fields of ``Host`` that come from the node's config.json."""
 
     tables: Mapping[str, int]
     shared: Mapping[str, int]
@@ -167,9 +168,9 @@ class Configured(NamedTuple):
 
 
 def configured(path: str = CONFIG_FILE) -> Configured:
-    """Read cloudvip's configuration of the node.
+    """Read the node's config.json. A missing file gives an empty result.
 
-    An unreadable file is an error: cloudvip would stop configuring interfaces that it does not recognise as its own.
+    An unreadable file is an error: cloudvip would no longer recognise its own interfaces, and stop configuring them.
 
     :raises NodeError: when there is a file that cannot be read
     """
@@ -194,7 +195,11 @@ def configured(path: str = CONFIG_FILE) -> Configured:
 
 
 def _site(config: Mapping[str, Any]) -> Dict[str, Any]:
-    """Return what the playbook has noted, with the groups and the router that a run may still have to take away."""
+    """Return the cluster settings that site.yml has stored in config.json, plus the state that a run must know.
+
+    That state is the VIP groups (including former ones that still need cleanup), the configuration's generations, and
+    whether the router service is installed.
+    """
     site = dict(config.get("site", {}))
     if site:
         groups = {name: [vip["address"] for vip in group["vips"]] for name, group in config.get("groups", {}).items()}
@@ -208,9 +213,9 @@ def _site(config: Mapping[str, Any]) -> Dict[str, Any]:
 
 
 def _generations(config: Mapping[str, Any]) -> List[Dict[str, Any]]:
-    """Return the generation of the configuration, and the one that the node has heard of.
+    """Return the generation of the node's configuration, and the newest generation that its peers have reported.
 
-    A run has to reach that one too, even if the peer that had it is gone. Otherwise the node would stay out of date.
+    A run must reach the peers' generation even if the peer that had it is gone, or the node would stay out of date.
     """
     return [
         {"number": each["number"], "digest": each["digest"]}
@@ -220,16 +225,17 @@ def _generations(config: Mapping[str, Any]) -> List[Dict[str, Any]]:
 
 
 def automatic_profiles(run: Run, folder: str = PROFILES) -> FrozenSet[str]:
-    """Return the interfaces that NetworkManager configures with a profile of its own ("Wired connection 2").
+    """Return the interfaces that NetworkManager configures with an auto-generated profile ("Wired connection 2").
 
-    It also makes a profile for each interface that something else configures, and marks that as external.
+    NetworkManager also generates profiles, marked as external, for interfaces that another program configures. Those do
+    not count.
     """
     found = set()
     for name in os.listdir(folder) if os.path.isdir(folder) else []:
         text = _read(os.path.join(folder, name)) or ""
         interface = re.search(r"^interface-name=(\S+)$", text, re.MULTILINE)
         if interface and "nm-generated=true" in text and "external=true" not in text:
-            # The generated profile remains when somebody writes another one.
+            # A generated profile stays on disk after another profile replaces it, so check which one is active.
             active = run(["nmcli", "--get-values", "GENERAL.CONNECTION", "device", "show", interface.group(1)])
             if active.strip() == os.path.splitext(name)[0]:
                 found.add(interface.group(1))
@@ -237,7 +243,7 @@ def automatic_profiles(run: Run, folder: str = PROFILES) -> FrozenSet[str]:
 
 
 def left_to_ocid(run: Run, folder: str = "/etc/oci-utils.conf.d") -> FrozenSet[str]:
-    """Return the interfaces that NetworkManager does not configure, on a node on which `ocid` runs."""
+    """Return the interfaces that Oracle's `ocid` may configure: if it runs, all that NetworkManager does not."""
     if not os.path.isdir(folder) or run(["systemctl", "is-active", "ocid.service"]).strip() != "active":
         return frozenset()
     devices = (line.partition(":") for line in run(["nmcli", "--get-values", "DEVICE,STATE", "device"]).splitlines())
@@ -251,7 +257,7 @@ def way_out(text: str) -> Optional[str]:
 
 
 def health_checks(path: str = CHECKS_FILE) -> Dict[str, Any]:
-    """Return the present health checks, as the playbook has written them. Empty if they cannot be read."""
+    """Return the health checks that are configured on the node. Empty if their file cannot be read."""
     return _json_object(path)
 
 
@@ -282,14 +288,14 @@ def run_program(argv: Sequence[str]) -> str:
 
 
 def read_host(run: Run = run_program, config_file: str = CONFIG_FILE) -> Host:
-    """Collect what a node knows about its interfaces.
+    """Read the node's interfaces, routing rules, network managers and cloudvip configuration.
 
     :raises NodeError: if the node cannot be examined
     """
     managers = [m for m in NETWORK_MANAGERS if run(["systemctl", "is-active", f"{m}.service"]).strip() == "active"]
     links = run(["networkctl", "--no-pager", "--all", "status"]) if NETWORKD in managers else ""
     if NETWORKD in managers and not links.strip():
-        # Fail now: without this output, a later restart of systemd-networkd would remove VIPs.
+        # Fail now: without this output, systemd-networkd cannot be configured to keep the VIPs when it restarts.
         raise NodeError("networkctl status: no output: expected what systemd-networkd, which runs, configures")
     config = configured(config_file)
     return Host(

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Describe the interfaces of a node in a plain network in the form in which a cloud's metadata service does.
+"""Build the ``cloudvip_vnic`` fact from the output of `ip`, for nodes whose interfaces no metadata service lists.
 
 This runs on the nodes: Python 3.6 and the standard library only.
 """
@@ -13,14 +13,14 @@ from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
 
 from ._host import Host, NodeError, Run, run_program
 
-# An address with a longer prefix is a virtual one. The prefix of the interface's own address covers the subnet.
+# An address with a longer prefix, such as /32, is taken for a VIP. An interface's own address has its subnet's prefix.
 _LONGEST_PREFIX = {"inet": 30, "inet6": 126}
 _OPTIONS = (("inet", "-4"), ("inet6", "-6"))
 
 
 @contextlib.contextmanager
 def _understanding() -> Iterator[None]:
-    """Turn output of an unexpected form into a NodeError."""
+    """Turn the exceptions from parsing unexpected output of `ip` into a NodeError."""
     try:
         yield
     except (ValueError, KeyError, TypeError, AttributeError) as error:
@@ -31,7 +31,7 @@ def _understanding() -> Iterator[None]:
 def gather(host: Host, run: Run = run_program, has_ports: bool = False) -> Dict[str, Any]:
     """Return the ``cloudvip_vnic`` fact.
 
-    :param has_ports: whether each interface is the port of a cloud, which has one subnet of each version of IP
+    :param has_ports: whether each interface is an OpenStack port, which has at most one subnet per IP version
     :raises NodeError: when the node has no interface with an address
     """
     links = _decode(run(["ip", "-json", "address", "show"]))
@@ -50,14 +50,14 @@ def gather(host: Host, run: Run = run_program, has_ports: bool = False) -> Dict[
     for port in found:
         if _answers_for_others(port["interface"], links, host):
             port["answers_for_others"] = True
-    # List the interface with the default route first: the node reaches the other nodes through it too.
+    # List the interface with the default route first, because the cluster's own traffic uses the first one.
     found.sort(key=lambda port: (":" in port["private_ip"], not port["way_out"]))
     if not found or ":" in found[0]["private_ip"]:
         raise NodeError("ip address show: no interface has an IPv4 address: expected one at which the nodes meet")
     return {
-        # MAC addresses are unique in a network.
+        # Without a cloud, a MAC address identifies the node, because it is unique in the network.
         "instance_id": found[0]["mac"],
-        # Only a cloud has these.
+        # These fields have a value only in a cloud.
         "tenancy_id": "",
         "region": "",
         "realm_domain": "",
@@ -72,9 +72,9 @@ def gather(host: Host, run: Run = run_program, has_ports: bool = False) -> Dict[
 def places(
     addresses: Sequence[str], run: Run = run_program, interfaces: Optional[Mapping[str, str]] = None
 ) -> List[Tuple[str, str, str, str]]:
-    """Return the name and the MAC address of the interface in the subnet of each address, and both addresses.
+    """Return where to look for each address by ARP or NDP: (interface, its MAC address, address, source address).
 
-    :param interfaces: address -> its interface, for those that are in no subnet of the node
+    :param interfaces: address -> interface to use, for addresses that are in no subnet of the node
     :raises NodeError: when the interfaces cannot be read
     """
     found = []
@@ -84,7 +84,7 @@ def places(
             wanted = ipaddress.ip_address(address)
             senders = [str(mine.ip) for mine in own if wanted in mine.network]
             if (interfaces or {}).get(address) == link["ifname"]:
-                # A request from this address is a probe, which every device answers.
+                # A request from 0.0.0.0 is an ARP probe (RFC 5227), which every device answers.
                 senders.append("0.0.0.0")
             if senders and senders[0] != str(wanted):
                 found.append((link["ifname"], link["address"].lower(), address, senders[0]))
@@ -98,7 +98,7 @@ def _decode(text: str) -> List[Any]:
 
 
 def _gateways(routes: Sequence[Mapping[str, Any]]) -> Dict[str, str]:
-    """Return the router of each interface's default route."""
+    """Return the gateway of each interface's default route."""
     found: Dict[str, str] = {}
     for route in routes:
         if "gateway" in route and "dev" in route:
@@ -109,9 +109,9 @@ def _gateways(routes: Sequence[Mapping[str, Any]]) -> Dict[str, str]:
 def _port(
     link: Mapping[str, Any], own: Sequence[Any], gateways: Mapping[str, Mapping[str, str]], host: Host
 ) -> Dict[str, Any]:
-    """Return an interface that can carry VIPs.
+    """Return the entry of the fact's `vnics` for an interface that can carry VIPs.
 
-    :param own: its own addresses, one in each subnet, and those of IPv4 first
+    :param own: the interface's own addresses, one per subnet, IPv4 first
     """
     name, mac, address = link["ifname"], str(link.get("address", "")).lower(), own[0]
     ipv6 = next((mine for mine in own if mine.version == 6), None)
@@ -126,7 +126,7 @@ def _port(
         "virtual_router_ip": gateways["inet"].get(name) if address.version == 4 else None,
         "ipv6_virtual_router_ip": gateways["inet6"].get(name),
         "interface": name,
-        # Whoever has installed the node has configured its interfaces.
+        # The operating system configures these interfaces, so cloudvip never has to add their addresses.
         "addressed": True,
         "network_file": host.network_files.get(name),
         "permanent": name in host.permanent,
@@ -137,9 +137,10 @@ def _port(
 
 
 def _answers_for_others(name: str, links: Sequence[Mapping[str, Any]], host: Host) -> bool:
-    """Tell whether neighbours may ask an interface for an address that is on another one, as Linux lets them.
+    """Return whether an interface may have to answer ARP requests for an address that is on another interface.
 
-    That is likely for one on a loopback or dummy interface, and for one in the interface's own subnets.
+    Linux answers such requests by default. Neighbours are likely to send them for an address on a loopback or dummy
+    interface, and for an address within this interface's subnets.
     """
     subnets = [own.network for link in links if link["ifname"] == name for own in _own(link, "inet")]
     for link in (link for link in links if link["ifname"] != name):
@@ -152,7 +153,7 @@ def _answers_for_others(name: str, links: Sequence[Mapping[str, Any]], host: Hos
 
 
 def _global(link: Mapping[str, Any], family: str) -> List[Any]:
-    """Return the interface's lasting addresses of a family, each with its network."""
+    """Return the interface's global addresses of a family with their prefixes, except secondary and temporary ones."""
     return [
         ipaddress.ip_interface("{}/{}".format(entry["local"], entry["prefixlen"]))
         for entry in link.get("addr_info", [])
@@ -171,6 +172,6 @@ def _own(link: Mapping[str, Any], family: str) -> List[Any]:
 
 
 def _alone(link: Mapping[str, Any], host: Host) -> List[Any]:
-    """Return the address of a server that has no subnet, and reaches everything through its hoster's gateway."""
+    """Return the /32 address of a server that has no subnet and routes everything through its hoster's gateway."""
     own = [address for address in _global(link, "inet") if str(address.ip) not in host.vips]
     return own[:1] if link["ifname"] == host.way_out else []

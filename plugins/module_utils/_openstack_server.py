@@ -18,8 +18,8 @@ from ._vnics import Metadata, MetadataError
 DRIVES = ("/dev/disk/by-label/config-2", "/dev/disk/by-label/CONFIG-2")
 DMI = "/sys/class/dmi/id"
 
-# Mounts the drive in a namespace of its own, so that the kernel unmounts it however this ends. A drive that is mounted
-# for writing cannot be mounted read-only as well, so this reads a mounted one where it is.
+# Mounts the config drive in a private mount namespace, so that the kernel unmounts it however the script ends. A drive
+# that is already mounted read-write cannot also be mounted read-only, so the script uses an existing mount.
 _READ_DRIVE = (
     'folder=$(findmnt --noheadings --first-only --output TARGET --source "$1")'
     ' || { folder=/mnt; mount --options ro,nosuid,nodev,noexec "$1" /mnt; }'
@@ -28,9 +28,9 @@ _READ_DRIVE = (
 
 
 class Server(NamedTuple):
-    """A server and its project, by their ids. An unknown id is empty.
+    """The ids of an OpenStack server and its project. An unknown id is empty.
 
-    :param problems: why the server is unknown
+    :param problems: the error of each source, if none could identify the server
     """
 
     instance_id: str
@@ -39,11 +39,11 @@ class Server(NamedTuple):
 
 
 def identify(metadata: Metadata, run: Run = run_program, drives: Sequence[str] = DRIVES, dmi: str = DMI) -> Server:
-    """Ask the metadata service, then read the config drive, then the firmware.
+    """Identify the server from the first source that works: the metadata service, the config drive or the firmware.
 
     :param metadata: a client of the service, with a base such as http://169.254.169.254/openstack/latest
     :param drives: the paths that udev may give the config drive
-    :param dmi: the directory in which the kernel shows what the firmware says
+    :param dmi: the sysfs directory with the firmware's DMI data
     """
     sources: Sequence[Callable[[], Server]] = (
         lambda: _described("metadata service", metadata.get("meta_data.json")),
@@ -60,7 +60,7 @@ def identify(metadata: Metadata, run: Run = run_program, drives: Sequence[str] =
 
 
 def _described(source: str, text: str) -> Server:
-    """Read ``meta_data.json``."""
+    """Return the server that the text of a ``meta_data.json`` describes. Raises NodeError."""
     try:
         data = json.loads(text)
         return Server(str(uuid.UUID(data["uuid"])), str(data.get("project_id") or ""))
@@ -77,7 +77,7 @@ def _on_drive(paths: Sequence[str], run: Run) -> Server:
 
 
 def _in_firmware(folder: str) -> Server:
-    """Read the machine's UUID, which is the server's only if Nova has made the machine."""
+    """Read the machine's UUID from DMI. It is the server's id only if Nova has created the machine."""
     try:
         with open(os.path.join(folder, "product_name"), encoding="utf-8") as file:
             made_by_nova = file.read().startswith("OpenStack")

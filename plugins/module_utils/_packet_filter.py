@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Find the places for the rules that let a cluster's nodes hear each other; pure functions.
+"""Plan the iptables, nftables and ufw rules that allow traffic between a cluster's nodes; pure functions.
 
-Our rules have a comment. All other rules keep their text and place.
+cloudvip's rules are recognised by their comment. All other rules keep their text and position.
 """
 
 import re
@@ -14,9 +14,9 @@ from typing import Any, Dict, Iterable, List, Mapping, NamedTuple, Optional, Seq
 
 MARK = "cloudvip"
 INCLUDE = "/etc/cloudvip/firewall.nft"
-# With a pattern, nft accepts a missing file. With a plain name, it would load none of its rules.
+# The wildcard makes nft tolerate a missing file. A missing file with a plain name would abort the whole ruleset.
 INCLUDE_LINE = f'include "{INCLUDE}*";'
-# Debian keeps this file when it removes nftables.
+# Debian keeps this file when the package nftables is removed.
 CONFIGURATION = "/etc/nftables.conf"
 
 SAVED = {
@@ -27,8 +27,8 @@ SAVED = {
 NFTABLES = "nftables.service"
 FIREWALLD = "firewalld.service"
 
-# ufw's own commands know no VRRP before version 0.36.2, and would replace a rule of somebody else for the same packets.
-# Its manual has these files for such rules. Forwarding comes after the user's rules, so that these keep their effect.
+# Edit ufw's rule files, as its manual recommends: the ufw command supports VRRP only since 0.36.2, and would replace a
+# user's rule for the same packets. Forwarding goes into after.rules, so that the user's rules take precedence.
 UFW_SETTINGS = "/etc/ufw/ufw.conf"
 UFW_FILES = (
     *((4, "/etc/ufw/before.rules"), (4, "/etc/ufw/after.rules")),
@@ -51,9 +51,9 @@ class Service(NamedTuple):
 
 
 class Wanted(NamedTuple):
-    """The protocols and peers that the rules allow, and whether packets are forwarded.
+    """The desired firewall openings: the allowed peers and services, and whether to allow forwarding.
 
-    :param interfaces: those between which IPv4 is forwarded; without any, all packets are
+    :param interfaces: limits forwarding to IPv4 between these interfaces; if empty, all packets may be forwarded
     """
 
     peers: Sequence[str] = ()
@@ -63,10 +63,10 @@ class Wanted(NamedTuple):
 
 
 class Rule(NamedTuple):
-    """A rule, with what matters for its place among others.
+    """A firewall rule, reduced to the properties that decide where cloudvip's rules go.
 
-    :param target: ``refuse``, the name of a chain, or something else
-    :param mine: identifies a rule of ours; None for other rules
+    :param target: ``refuse`` for a drop or reject, otherwise the chain to jump to or another verdict
+    :param mine: a comparable identity if cloudvip has added the rule; None for other rules
     """
 
     target: Optional[str]
@@ -75,9 +75,9 @@ class Rule(NamedTuple):
 
 
 def refuses(rule: Rule, chains: Mapping[str, Sequence[Rule]], some: bool) -> bool:
-    """Tell whether a rule refuses all packets that reach it, or with `some` whether it refuses any."""
+    """Return whether a rule drops or rejects all packets that reach it, or with `some`, any of them."""
     targets = [rule.target] if some or not rule.conditional else []
-    # A file may have chains that jump to each other.
+    # Chains may jump to each other in a cycle.
     seen: Set[Optional[str]] = set()
     while targets:
         target = targets.pop()
@@ -87,29 +87,28 @@ def refuses(rule: Rule, chains: Mapping[str, Sequence[Rule]], some: bool) -> boo
     return _REFUSE in seen
 
 
-# systemd
+# systemd units
 
 
 def units(output: str) -> Dict[str, Dict[str, str]]:
-    """Read the properties of some units from ``systemctl show``, by their names instead of their aliases."""
+    """Parse ``systemctl show`` into the properties of each unit, keyed by the unit's real name, not an alias."""
     found = [dict(line.partition("=")[::2] for line in block.splitlines()) for block in output.split("\n\n")]
     return {unit["Id"]: unit for unit in found if "Id" in unit}
 
 
 def active(known: Mapping[str, Mapping[str, str]], unit: str) -> bool:
-    """Tell whether a unit has been started."""
     return known.get(unit, {}).get("ActiveState") == "active"
 
 
 def saved(known: Mapping[str, Mapping[str, str]]) -> List[Tuple[int, str]]:
-    """Return the files from which active services load iptables, with their versions of IP."""
+    """Return (IP version, path) for each file from which an active service loads iptables rules."""
     return [file for unit, files in SAVED.items() if active(known, unit) for file in files.items()]
 
 
 def detect(known: Mapping[str, Mapping[str, str]], files: Sequence[object]) -> str:
-    """Return the program that filters packets on a node.
+    """Return the firewall that a node uses: firewalld, iptables, nftables or none.
 
-    :param files: the files from `saved` that exist
+    :param files: the results of `saved` that exist on disk
     """
     if active(known, FIREWALLD):
         return "firewalld"
@@ -126,11 +125,11 @@ def configuration(known: Mapping[str, Mapping[str, str]]) -> Optional[str]:
     return found.group(1) if found else None
 
 
-# iptables
+# iptables and ufw
 
 
 class Edit(NamedTuple):
-    """The new text of a table, and the lines for ``iptables-restore --noflush`` that produce it."""
+    """The edited text of an iptables table, and the ``iptables-restore --noflush`` lines that make the same edit."""
 
     text: str
     commands: List[str]
@@ -142,7 +141,7 @@ _UNCONDITIONAL = {"-j", "-g", "-m", "--comment", "--reject-with"}
 
 
 def iptables_rules(wanted: Wanted, version: int) -> Dict[str, List[str]]:
-    """Return the rules of each chain for a version of IP."""
+    """Return cloudvip's iptables rules for the chains INPUT and FORWARD, for one IP version."""
     end = f"-m comment --comment {MARK} -j ACCEPT"
     peers = [address for address in map(ip_address, wanted.peers) if address.version == version]
     between = [f"-i {one} -o {other} {end}" for one, other in product(wanted.interfaces, repeat=2) if version == 4]
@@ -157,14 +156,14 @@ def iptables_rules(wanted: Wanted, version: int) -> Dict[str, List[str]]:
 
 
 def ufw_rules(wanted: Wanted, version: int, text: str) -> Dict[str, List[str]]:
-    """Return the same for those chains of ufw that a text declares: one of its files, or the loaded rules."""
+    """Return cloudvip's rules for each ufw chain that `text` declares: a ufw rule file, or the loaded rules."""
     declared = re.findall(r"^:(\S+)", text, re.MULTILINE)
     chains = _UFW_CHAINS[version]
     return {chains[name]: rules for name, rules in iptables_rules(wanted, version).items() if chains[name] in declared}
 
 
 def is_ufw_enabled(settings: str) -> bool:
-    """Tell by the text of its settings whether ufw filters. Its service is active either way."""
+    """Return whether the text of ufw.conf enables ufw. ufw.service is active even if ufw is disabled."""
     return re.search(r"""^\s*ENABLED=["']?yes""", settings, re.MULTILINE | re.IGNORECASE) is not None
 
 
@@ -182,7 +181,7 @@ def _iptables_rule(specification: str) -> Rule:
     target = next((value for option, value in pairs if option in ("-j", "-g")), None)
     mine = None
     if ("--comment", MARK) in pairs:
-        # Releases print the words in different orders, and some print protocols by number.
+        # Normalise the rule: iptables releases print its words in different orders, and some print protocol numbers.
         names = {number: name for name, number in _NUMBERS.items()}
         mine = sorted(names.get(word, word) if before == "-p" else word for before, word in [("", words[0]), *pairs])
     return Rule(
@@ -193,11 +192,11 @@ def _iptables_rule(specification: str) -> Rule:
 
 
 def edit_iptables(text: str, wanted: Mapping[str, Sequence[str]]) -> Edit:
-    """Put our rules into the table ``filter`` in the output of ``iptables-save`` or a file that it has written.
+    """Insert cloudvip's rules into the table ``filter`` of a text in the format of ``iptables-save``.
 
-    In INPUT, they go above the first rule that refuses anything, because they allow only peers. In FORWARD, our rule
-    allows everybody. It goes above the first rule that refuses everything, so that rules against somebody keep their
-    effect. A missing table refuses nothing.
+    In INPUT, the rules allow only peers, so they go above the first rule that drops or rejects anything. In FORWARD,
+    they allow any source, so they go above the first rule that drops or rejects everything, and specific blocks keep
+    their effect. A text without the table blocks nothing, and is returned unchanged.
     """
     commands: List[str] = []
     for chain, rules in wanted.items():
@@ -233,7 +232,7 @@ def _edit_chain(text: str, chain: str, rules: Sequence[str]) -> Edit:
 
 
 def _filter(lines: Sequence[str]) -> Tuple[Dict[str, List[Tuple[int, Rule]]], Optional[int]]:
-    """Return the rules of each chain of the table, each with its line number, and the line that ends the table."""
+    """Parse the table ``filter``. Return each chain's rules with their line numbers, and the line number of COMMIT."""
     rules: Dict[str, List[Tuple[int, Rule]]] = {}
     inside = False
     for number, line in enumerate(lines):
@@ -251,10 +250,10 @@ def _filter(lines: Sequence[str]) -> Tuple[Dict[str, List[Tuple[int, Rule]]], Op
 
 
 class NftablesPlan(NamedTuple):
-    """The changes that put our rules into the filtering chains.
+    """The changes that put cloudvip's rules into the filter chains of nftables.
 
-    :param commands: commands for nft, which runs either all of them or none
-    :param boot: the content of the file from which nftables.service loads the rules; empty for no file
+    :param commands: input for nft, which applies it as one transaction
+    :param boot: the content of INCLUDE, from which nftables.service loads the rules at boot; empty to delete the file
     """
 
     commands: str
@@ -282,7 +281,7 @@ def included(text: str) -> List[str]:
 
 
 def edit_configuration(text: str, present: bool) -> str:
-    """Return the file that nftables.service loads, with or without our file at its end."""
+    """Return the text of nftables.conf, with or without the final line that includes cloudvip's rule file."""
     lines = [line for line in text.split("\n") if line != INCLUDE_LINE]
     if present:
         lines.insert(len(lines) if lines[-1] else len(lines) - 1, INCLUDE_LINE)
@@ -290,11 +289,11 @@ def edit_configuration(text: str, present: bool) -> str:
 
 
 def _nftables_rules(wanted: Wanted, family: str, hook: str) -> Dict[str, str]:
-    """Return the rules, each by the comment that identifies it."""
+    """Return cloudvip's rules for an input or forward chain, keyed by the comment that identifies each."""
     if hook == "forward" and wanted.forward and wanted.interfaces:
         names = "{ " + ", ".join(f'"{name}"' for name in wanted.interfaces) + " }"
         rule = f"{'meta nfproto ipv4 ' if family == 'inet' else ''}iifname {names} oifname {names} accept"
-        # A comment has no room for many names.
+        # A rule's comment is too short for many interface names, so it carries their checksum.
         return {} if family == "ip6" else {f"{MARK} routed {zlib.crc32(names.encode()):08x}": rule}
     if hook == "forward":
         return {MARK: "accept"} if wanted.forward else {}
@@ -328,12 +327,12 @@ def _nftables_rule(rule: Mapping[str, Any]) -> Rule:
 def plan_nftables(
     ruleset: Iterable[Mapping[str, Any]], configured: Iterable[Tuple[str, str]], wanted: Wanted
 ) -> NftablesPlan:
-    """Put our rules into every chain that filters incoming or forwarded packets in the tables of the configuration.
+    """Plan cloudvip's rules for every input and forward filter chain in the tables that nftables.service loads.
 
-    Another chain may still refuse what one chain accepts, so a chain of our own would not help. A file can name only
-    the beginning and the end of a chain. Rules for incoming packets go to the beginning, because they allow only peers.
-    The rule for forwarded packets allows everybody, so it goes to the end and the rules before it keep their effect. If
-    one of these refuses everything, it goes to the beginning.
+    A separate chain would not help, because a packet that one base chain accepts can still be dropped by another. A
+    file can only add rules at the start or the end of a chain. Input rules go to the start, because they allow only
+    peers. The forward rule allows any source, so it goes to the end, where earlier rules keep their effect. If one of
+    those drops everything, it goes to the start instead.
 
     :param ruleset: the output of ``nft --json list ruleset``
     """

@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""List what the nodes of a cluster send to each other, and the rules by which a cloud's security group allows it."""
+"""The protocols and ports between a cluster's nodes, and the security group rules that allow them."""
 
 from typing import Any, Collection, Dict, Iterable, List, Mapping, NamedTuple, Optional
 
 SELF = "self"
-"""The peer that stands for the group itself."""
+"""The value of a rule's `peer` that means the members of the same security group."""
 
 
 class Traffic(NamedTuple):
-    """What the nodes of a cluster send to each other."""
+    """One kind of traffic between the nodes of a cluster."""
 
     protocol: str
     ports: Optional[str]
@@ -20,16 +20,17 @@ class Traffic(NamedTuple):
 # Corosync uses one port per link, and has at most eight links.
 COROSYNC = Traffic("udp", "5405-5412", "Corosync")
 VRRP = Traffic("vrrp", None, "VRRP")
-# At the first port the standbys hear who the holder is. Each pair of at most 16 nodes has one of the others.
+# The holder announces itself to the standbys on the first port. Each pair of nodes uses one of the other ports, which
+# suffices for 16 nodes.
 CONNTRACKD_PORTS = range(3780, 3797)
 CONNTRACKD = Traffic("udp", f"{CONNTRACKD_PORTS[0]}-{CONNTRACKD_PORTS[-1]}", "conntrackd")
 ALL_TRAFFIC = (COROSYNC, VRRP, CONNTRACKD)
-# Only the firewall on the nodes opens this port, not a security group.
+# Only the nodes' host firewall opens pcsd's port; security groups do not.
 PCS = Traffic("tcp", "2224", "pcsd")
 
 
 def peer_rules(traffic: Collection[Traffic]) -> List[Dict[str, Any]]:
-    """Return the traffic of an engine as the option `rules`, limited to members of the group."""
+    """Return entries for the option `rules` that allow this traffic between the members of a security group."""
     return [
         {"direction": direction, "protocol": protocol, "peer": SELF, "ports": ports, "description": description}
         for direction in ("ingress", "egress")
@@ -38,7 +39,7 @@ def peer_rules(traffic: Collection[Traffic]) -> List[Dict[str, Any]]:
 
 
 def old_rules(traffic: Collection[Traffic], rules: Iterable[Mapping[str, Any]]) -> List[Dict[str, Any]]:
-    """Return the rules that the cluster does not need any more, as entries of the option `rules` that remove them.
+    """Return entries for the option `rules` that remove existing peer rules for traffic that is no longer needed.
 
     :param rules: the rules of a group, as the cloud's module returns them
     """
@@ -48,8 +49,8 @@ def old_rules(traffic: Collection[Traffic], rules: Iterable[Mapping[str, Any]]) 
 
 
 def is_peer_rule(rule: Mapping[str, Any]) -> bool:
-    """Tell whether the nodes of a cluster with any engine need a rule for the traffic between them.
+    """Return whether a security group rule is one that cloudvip creates for traffic between nodes, with any engine.
 
-    :param rule: as the cloud's module returns it
+    :param rule: the rule, as the cloud's module returns it
     """
     return any(all(rule[key] == value for key, value in ours.items()) for ours in peer_rules(ALL_TRAFFIC))

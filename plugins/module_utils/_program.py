@@ -33,13 +33,13 @@ class Program(NamedTuple):
     uncompiled: Sequence[str] = ()
 
     def parts(self) -> Dict[str, str]:
-        """Return the parts of its archive as text that can be compared with another one. Raises OSError."""
+        """Return what `packed` would read from an up-to-date archive of this program. Raises OSError."""
         tag = _cache_tag(self.python)
         compiled = (f"{name}c" for name in self.sources if self.is_compiled(name))
         return {**{_SOURCE + name: text for name, text in self.sources.items()}, f"{tag}/": _bytecode(tag, compiled)}
 
     def is_compiled(self, source: str) -> bool:
-        """Tell whether the archive contains the bytecode of a source."""
+        """Return whether the archive includes the bytecode of this source file."""
         return not any(fnmatchcase(source, pattern) for pattern in self.uncompiled)
 
 
@@ -66,7 +66,10 @@ def _run(*argv: str) -> str:
 
 
 def packed(path: Path) -> Dict[str, str]:
-    """Return the parts of an archive. Empty if it does not exist or cannot be read."""
+    """Read a program's zip archive: the text of each source, and a listing of the bytecode for each Python version.
+
+    The result is empty if the archive is missing or unreadable.
+    """
     try:
         with zipfile.ZipFile(path) as archive:
             names = archive.namelist()
@@ -79,7 +82,7 @@ def packed(path: Path) -> Dict[str, str]:
 
 
 def pack(path: Path, program: Program) -> bytes:
-    """Return the archive of a program that will be at `path`. Raises OSError, also if a source is not Python."""
+    """Compile a program, and return the zip archive to install at `path`. Raises OSError, also for a syntax error."""
     tag = next(part for part in program.parts() if not part.startswith(_SOURCE))
     content = io.BytesIO()
     with tempfile.TemporaryDirectory() as directory, zipfile.ZipFile(content, "w", zipfile.ZIP_DEFLATED) as archive:
@@ -87,12 +90,12 @@ def pack(path: Path, program: Program) -> bytes:
             file = Path(directory, name)
             file.parent.mkdir(parents=True, exist_ok=True)
             file.write_text(text, encoding="utf-8")
-        # Tracebacks name the place in the archive. Leave out docstrings and columns, which only a debugger reads.
+        # -d makes tracebacks show paths inside the archive. Docstrings and column numbers are stripped to save space.
         options = ("-ISOO", "-X", "no_debug_ranges", "-m", "compileall", "-q", "-b", "-d", f"{path}/{_SOURCE}")
         _run(program.python, *options, directory)
         for file in sorted(f for f in Path(directory).rglob("*") if f.is_file()):
             name = file.relative_to(directory).as_posix()
-            # compileall has checked all sources, but the archive leaves out some of the bytecode.
+            # compileall has checked the syntax of all sources, but the archive omits the bytecode of `uncompiled` ones.
             if file.suffix == ".pyc" and not program.is_compiled(name[:-1]):
                 continue
             entry = zipfile.ZipInfo((tag if file.suffix == ".pyc" else _SOURCE) + name)
@@ -102,7 +105,7 @@ def pack(path: Path, program: Program) -> bytes:
 
 
 def fingerprint(sources: Mapping[str, str]) -> str:
-    """Return a text that differs whenever the sources of a program do."""
+    """Return a SHA-256 checksum of a program's sources."""
     return hashlib.sha256(json.dumps(sources, sort_keys=True).encode()).hexdigest()
 
 

@@ -14,9 +14,10 @@ SECRET_NAME = re.compile(r"pass(w|_?phrase)|secret|credential|authoriz|api_?key|
 
 # A shorter secret is masked only as a whole word, because it also occurs by chance inside other words.
 _DISTINCTIVE_LENGTH = 6
-# Of a secret that a program has cut short, so many characters are enough to recognise it.
+# A secret that a program has truncated is still masked if this many of its first characters appear.
 _RECOGNISABLE_LENGTH = 12
-# "token: 4 min old", corosync's "token: 3000" and "ExpiredToken: The ..." explain failures, and are no secrets.
+# Matches harmless text after a secret-like name. "token: 4 min old", corosync's "token: 3000" and "ExpiredToken: The
+# ..." explain failures, and stay readable.
 _PROSE = r"[\w-]*: (?-i:[A-Z]?[a-z]{1,12}|(?:[A-Z][a-z]+){2,}|GET|PUT|POST|\d{1,6})(?:[\s:,]|\Z)"
 _NAME = (
     r"(?:pass(?:w|_?phrase)|[_-]pass\b|(?<=[a-z_])pwd|secret|(?:api|access|auth|private)[_-]?key(?![_-]?file)|key_content"
@@ -28,12 +29,13 @@ _USUAL_PATH = r"(?:primary|leader|healthz?|readyz?|status|v\d(?:\.\d)?)(?:[\s'\"
 _PATTERNS = (
     r"(?s)(-----BEGIN [A-Z ]*PRIVATE KEY-----).*?(?:-----END [A-Z ]*PRIVATE KEY-----|\Z)",
     r"(://)[^\s/'\"]+(?=@)",
-    # The path of a web hook is its password. The metadata service, electors and health checks have well-known ones.
+    # A URL's path is masked, because a web hook's path is its password. The well-known paths of the metadata service,
+    # electors and health checks stay.
     rf"(://(?!169\.254\.169\.254/)[^\s/?#'\"]+[/?#])(?!{_USUAL_PATH})[^\s'\"]+",
     r"(?i)(authorization['\"]?\s*[=:]\s*b?['\"]?)[^'\n]+",
     r"(?i)(\bbearer\s+)[\w.~+/=-]+",
     rf"(?i)({_NAME}\\?['\"]?[ \t]*[=:][ \t]*){_VALUE}",
-    # An option of a command, a line of keepalived.conf, and a parameter in the CIB.
+    # Secrets in a command-line option, in keepalived's auth_pass, and in a parameter in the CIB.
     rf"(?i)((?:--[\w-]{{0,40}}{_NAME}|\bauth_pass)[ \t]+|{_NAME}\" value=){_VALUE}",
     # Keystone's tokens, and long runs of base64 such as AWS's session tokens.
     r"()(?:\bgAAAAA[\w=-]+|(?<![\w+/-])[\w+/-]{160,}=*)",
@@ -76,5 +78,5 @@ def redact_values(value: Any, secrets: Collection[str]) -> Any:
 
 @functools.lru_cache(maxsize=None)
 def _spellings(secret: str) -> Iterable[str]:
-    """Return a secret as it is, and as exceptions, the journal and URLs escape its special characters."""
+    """Return a secret's possible spellings: literal, and escaped as in Python's repr, in JSON and in URLs."""
     return secret, repr(secret)[1:-1], json.dumps(secret)[1:-1], quote(secret, safe="", errors="replace")

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Repeat calls and wait, with a deadline. The caller passes the clock."""
+"""Retry cloud API calls and poll for changes, with exponential back-off and a timeout."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ _LONGEST_PAUSE = 30.0
 
 
 class Patience:
-    """How long to repeat a call.
+    """A retry policy with exponential back-off, jitter and a timeout.
 
-    :param timeout: seconds from the first try of a call; no try begins later than this
-    :param clock: monotonic seconds
-    :param sleep: waits the given seconds
-    :param chance: a number from 0 to 1, for the jitter
+    :param timeout: seconds after the first attempt; no attempt starts later
+    :param clock: returns the monotonic time in seconds
+    :param sleep: sleeps for the given seconds
+    :param chance: returns a random number from 0 to 1, for the jitter
     """
 
     def __init__(
@@ -40,14 +40,15 @@ class Patience:
         self._chance = chance
 
     def _pauses(self) -> Iterator[float]:
-        # Half of each pause is random, so that controllers which were throttled together spread out.
+        # Jitter: half of each pause is random, so that controllers that hit a rate limit together do not retry
+        # together.
         pause = _FIRST_PAUSE
         while True:
             yield pause * (0.5 + self._chance() / 2)
             pause = min(2 * pause, _LONGEST_PAUSE)
 
     def call(self, function: Callable[[], T], worth_it: Callable[[CloudError], bool]) -> T:
-        """Call `function` until it raises no error that is `worth_it`. Raises the last CloudError."""
+        """Call `function`, and retry while `worth_it` accepts its CloudError. Raises the last error at the timeout."""
         deadline = self.clock() + self.timeout
         pauses = self._pauses()
         while True:
@@ -60,7 +61,7 @@ class Patience:
             self.sleep(pause)
 
     def until(self, what: str, read: Callable[[], T], done: Callable[[T], bool]) -> T:
-        """Read until `done` accepts the result, and return it. Raises WaitError."""
+        """Poll `read` until `done` accepts its result, and return that result. Raises WaitError at the timeout."""
         deadline = self.clock() + self.timeout
         pauses = self._pauses()
         while True:

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Take the secrets out of a value before a message shows it.
+"""Mask the secrets in the value of an inventory variable before a message shows it.
 
-A value that is refused has the wrong form, so its secret may be anywhere in it. Where secrets are usual, a message
-shows only the parts that are known to be harmless. Runs on nodes too.
+A rejected value is malformed, so its secret may be anywhere in it. For settings that often contain secrets, a message
+therefore shows only the parts that are known to be harmless. Runs on nodes too.
 """
 
 import difflib
@@ -13,12 +13,13 @@ from typing import Iterator, Mapping, Match
 
 from ._redaction import HIDDEN, SECRET_NAME
 
-# The setting of which only the agent is harmless, and with it those whose values are URLs and command lines.
+# The settings that often contain secrets. Only the `agent` of a fence device is harmless; the other settings contain
+# URLs and command lines.
 _DEVICE = "fence_device"
 _GUARDED = (_DEVICE, "notify", "checks", "elector")
-# The keys of a check that take no secret, and none at all.
+# The keys of a health check whose values are not secret. The empty key stands for a value without a key.
 _PLAIN_KEYS = ("", "name", "type", "host", "port", "url", "status", "process", "interval", "timeout", "fall", "rise")
-# What stands before the path of a URL, and the rest. A password may contain every character.
+# Splits a URL into scheme, login, host and the rest. The password in the login may contain any character.
 _URL = re.compile(r"([A-Za-z][A-Za-z0-9+.-]*://)(.*@)?([^/?#\s]*)(.*)", re.S)
 _WORD = re.compile(r"[\w. -]*")
 _PROGRAM = re.compile(r"[\w./+-]+")
@@ -27,21 +28,21 @@ _SERVICE = re.compile(r"\w+_services\b(?:\[\d+\])?(.*)", re.S)
 _PLAIN_OF_SERVICE = (".name", ".unit", ".agent", ".group", ".essential")
 # A message may quote a single argument of a command, or a single part of a URL.
 _SEPARATORS = re.compile(r"""[\s/?#&=:@'",;]+""")
-# Shorter parts are mostly option names and ordinary words.
+# Shorter parts of a secret are not masked on their own, because they are mostly option names and ordinary words.
 _SHORTEST_PART = 6
-# Masking these everywhere would ruin a text: switches, small numbers, addresses, option names and the system's paths.
+# Values too common to mask in free text: booleans, small numbers, IP addresses, option names and system paths.
 _COMMON = re.compile(
     r"(?i)yes|no|on|off|true|false|\d{1,3}|\d+(\.\d+){3}(/\d+)?|--[a-z-]+"
     r"|/(bin|dev|etc|home|mnt|opt|run|sbin|srv|usr|var)/[\w./-]*"
 )
-# Some services give each web hook a random host name.
+# Matches a random label in a host name, which some services use as the secret of a web hook.
 _RANDOM_LABEL = re.compile(r"://(?:[^/]*@)?((?=[a-z-]*\d)[\w-]{12,})\.")
 
 
 def masked(variable: str, value: object) -> object:
-    """Return the value without what may be a secret.
+    """Return the value with every part masked that may be a secret.
 
-    :param variable: where the value stands, such as ``cloudvip_notify[0].url``; it may be misspelt
+    :param variable: the name of the value, such as ``cloudvip_notify[0].url``; it may be misspelt
     """
     if value is None or isinstance(value, bool) or value == "":
         return value
@@ -51,7 +52,7 @@ def masked(variable: str, value: object) -> object:
         parts = ((masked_key(variable, key), part) for key, part in value.items())
         return {key: masked(f"{variable}.{key}", part) for key, part in parts}
     if isinstance(value, (list, tuple)):
-        # A command that is written as a list has its arguments there.
+        # In a command that is written as a list, hide every element after the program's name.
         hides = _setting(variable) and _key(variable) == "command"
         return [HIDDEN if hides and index else masked(variable, part) for index, part in enumerate(value)]
     if _setting(variable) == _DEVICE:
@@ -60,7 +61,7 @@ def masked(variable: str, value: object) -> object:
 
 
 def without_secrets(variable: str, value: object) -> object:
-    """Return a value for strangers to read. Unlike `masked`, this also hides the options and checks of services."""
+    """Return a value masked for a public bug report. Unlike `masked`, also hide the options and checks of services."""
     service = _SERVICE.fullmatch(variable)
     if not service or not value:
         return masked(variable, value)
@@ -103,31 +104,34 @@ def _parts(text: str) -> Iterator[str]:
 
 
 def masked_key(variable: str, key: object) -> str:
-    """Return a key of a variable for a message. Without a space after its colon, YAML takes a value for a key."""
+    """Return a dictionary key, masked for a message.
+
+    A key can contain a secret: YAML reads ``password:secret``, without a space after the colon, as a single key.
+    """
     text = str(key)
     if _setting(variable) == _DEVICE:
         return re.sub(r"(?s)([^\w-]).+", rf"\1{HIDDEN}", text)
     if _URL.search(text):
         return _url(text, with_path=False)
-    # It may be a URL whose scheme is missing or misspelt.
+    # The key may be a URL whose scheme is missing or misspelt.
     if re.search("[/?#@]", text) and _setting(variable):
         return re.sub(r"(?s)([:/?#@]).+", rf"\1{HIDDEN}", text)
     return text
 
 
 def may_be_secret(variable: str) -> bool:
-    """Tell whether people write secrets into this setting, also under keys that it does not have."""
+    """Return whether users put secrets into this variable, possibly under misspelt or unknown keys."""
     return bool(_setting(variable)) or variable.startswith("cloudvip_services")
 
 
 def _setting(variable: str) -> str:
-    """Return the guarded setting that a variable is or was meant to be, or an empty text."""
+    """Return the member of _GUARDED that a variable's name matches, allowing for typos. Empty if none matches."""
     name = re.sub(r"^(cloudvip|node|vip_agent)_", "", re.split(r"[^\w]", variable, maxsplit=1)[0].lower())
     return next(iter(difflib.get_close_matches(name, _GUARDED, n=1, cutoff=0.7)), "")
 
 
 def _key(variable: str) -> str:
-    """Return the last key in the name of a value."""
+    """Return the last key in a variable's path, such as ``url`` for ``cloudvip_notify[0].url``."""
     found = re.search(r"\.(\w+)(\[\d+\])*( of \S+)?$", variable)
     return found.group(1) if found else ""
 
@@ -156,7 +160,7 @@ def _url(text: str, with_path: bool) -> str:
 
     def replace(found: Match[str]) -> str:
         scheme, login, host, rest = found.groups()
-        # An @ in the path or the query leaves open which part is the host.
+        # An @ in the path or the query makes it unclear which part is the host, so hide everything after the scheme.
         if login and re.search(r"[/?#\s]", login):
             return scheme + HIDDEN
         kept = re.split(r"(?<=[?#\s])", rest, maxsplit=1)[0] if with_path else rest[:1]
@@ -166,5 +170,5 @@ def _url(text: str, with_path: bool) -> str:
 
 
 def without_lines(complaint: str) -> str:
-    """Return what a parser says about a file of credentials, without the text that it quotes from the file."""
+    """Return a parser's error message about a credentials file, without the text that it quotes from the file."""
     return re.sub(r"(alias |anchor |tag |tag handle |\[line +\d+\]: |line: \d+\n)['\"].*", rf"\1{HIDDEN}", complaint)

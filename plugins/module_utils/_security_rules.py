@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Read the rules of a cloud's security group from the option `rules`, and write them in the same words."""
+"""Parse the option `rules` of the security group modules, and format rules in the same form."""
 
 from __future__ import annotations
 
@@ -32,11 +32,11 @@ Ports = tuple[int, int] | None
 
 @dataclass(frozen=True)
 class Rule:
-    """A rule as the option `rules` has it. Two rules are equal if only their descriptions differ.
+    """A security group rule. Comparisons ignore its description.
 
     :param protocol: `all` or a number
     :param peer: a network, SELF, or the ID of another group
-    :param more: names and values of what else tells rules apart in a cloud
+    :param more: (name, value) pairs of further cloud-specific fields that distinguish rules
     """
 
     direction: str
@@ -61,10 +61,10 @@ class Rule:
 def parse(
     params: Iterable[Mapping[str, Any]], most: int, make: Callable[[Rule], Rule] | None = None
 ) -> tuple[Rule, ...]:
-    """Read the option `rules`. Raises PlanError with all problems.
+    """Parse and validate the option `rules`. Raises PlanError with all problems.
 
-    :param most: how many rules a group can have
-    :param make: returns a rule as the cloud would store it, if that is another one
+    :param most: the cloud's limit of rules per group
+    :param make: converts a rule into the form in which the cloud stores it
     """
     rules: dict[Rule, int] = {}
     problems: list[str] = []
@@ -82,12 +82,12 @@ def parse(
 
 
 def number(protocol: str) -> str:
-    """Return the number of a protocol that has a name here, and others as they are."""
+    """Return the number of a known protocol name, and any other value unchanged."""
     return _NUMBERS.get(protocol.lower(), protocol)
 
 
 def port_range(ports: Ports) -> str | None:
-    """Return ports as the option has them."""
+    """Format a port range as in the option `rules`: ``22``, ``5405-5412``, or None for all ports."""
     return None if ports is None else "-".join(str(port) for port in dict.fromkeys(ports))
 
 

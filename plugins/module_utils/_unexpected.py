@@ -21,7 +21,7 @@ UNEXPECTED = "Unexpected"
 _COLLECTION = "ansible_collections/cloudvip/ha/"
 _MOST_CALLERS = 5
 _MOST_CHARACTERS = 1000
-# ansible-test stops a module by raising one of these in AnsibleModule's constructor, and expects to catch it.
+# ansible-test stops a module by raising one of these in AnsibleModule's constructor, and must be able to catch it.
 _RAISED_BY_ANSIBLE_TEST = ("AnsibleModuleCallError", "ImporterAnsibleModuleException")
 _HOW_TO_REPORT = (
     "This is a bug in cloudvip. Please report it with this text and the file that playbooks/report.yml writes: "
@@ -30,7 +30,7 @@ _HOW_TO_REPORT = (
 
 
 def describe(error: BaseException, secrets: Iterable[str] = ()) -> str:
-    """Return the report of an exception. The first line is complete, because some callers show only that line."""
+    """Format an exception as a report without secrets. The first line stands alone, as some callers show no more."""
     known = [*secrets, *(value for name, value in os.environ.items() if SECRET_NAME.search(name))]
     *callers, innermost = traceback.extract_tb(error.__traceback__)
     own = [frame for frame in reversed(callers) if _COLLECTION in frame.filename]
@@ -62,7 +62,7 @@ def run_module(main: Callable[[], None]) -> None:
         message = describe(error, _secret_arguments(module) if module else ())
     else:
         return
-    # Outside of the handler, because `fail_json` would add the unmasked traceback of a pending exception.
+    # Fail outside the except block, where `fail_json` would add the unmasked traceback of the pending exception.
     if module:
         module.fail_json(msg=message)
     sys.stdout.write(json.dumps({"failed": True, "msg": message}))

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""What Oracle Cloud's metadata service says about a node, as facts.
+"""Query Oracle Cloud's instance metadata service, and build the ``cloudvip_vnic`` fact.
 
-This runs on the nodes: Python 3.6 and the standard library only.
+The HTTP client also serves AWS and OpenStack. This runs on the nodes: Python 3.6 and the standard library only.
 """
 
 import base64
@@ -21,7 +21,7 @@ from ._host import Host
 # Version 2 of the service refuses requests without this header, because a forged request cannot set it.
 HEADERS = MappingProxyType({"Authorization": "Bearer Oracle"})
 
-# A starting instance may get "not found" and "too many requests" for a moment.
+# HTTP statuses to retry. A booting instance may briefly get 404 (not found) and 429 (too many requests).
 TRANSIENT = (404, 429, 500, 502, 503, 504)
 PAUSE = 1.0
 TENANT = b"opc-tenant:"
@@ -29,11 +29,11 @@ PEM = re.compile(r"-----BEGIN CERTIFICATE-----(.+?)-----END CERTIFICATE-----", r
 
 
 class MetadataError(Exception):
-    """The metadata service did not return what is needed. The text says what and where."""
+    """A request to the metadata service failed, or its response is unusable. The message names the path and cause."""
 
 
 class Metadata:
-    """A client of the metadata service, with a deadline for each request and a limited number of attempts."""
+    """A client of the instance metadata service, with a timeout for each request and a limited number of retries."""
 
     def __init__(
         self,
@@ -43,7 +43,7 @@ class Metadata:
         sleep: Callable[[float], None] = time.sleep,
         headers: Mapping[str, str] = HEADERS,
     ) -> None:
-        """Remember where the service is.
+        """Configure the client.
 
         :param base: such as http://169.254.169.254/opc/v2
         :param timeout: of one attempt, in seconds
@@ -77,7 +77,7 @@ class Metadata:
                     break
             except OSError as error:
                 problem = str(getattr(error, "reason", error))
-            # The last two come of an answer that announces an absurd length.
+            # OverflowError and MemoryError result from a response with an absurd Content-Length.
             except (http.client.HTTPException, ValueError, OverflowError, MemoryError) as error:
                 problem = f"the answer is not understood: {type(error).__name__}: {error}"
             if left:
@@ -96,8 +96,8 @@ class Metadata:
 def tenancy_of(certificate: str) -> str:
     """Return the tenancy from the subject of the instance's identity certificate.
 
-    The standard library has no X.509 parser, so search the certificate for the text. The byte before it has its length:
-    the DER encoding may continue with bytes that look like more of it.
+    The standard library has no X.509 parser, so search the DER bytes for the prefix. Take the string's length from the
+    byte before it, because the bytes that follow the string may look like part of it.
 
     :param certificate: PEM
     """
@@ -138,26 +138,26 @@ def facts(
 
 
 def _needed(body: Mapping[str, Any], key: str, path: str) -> Any:
-    """Return a field of the answer for a path. Raises MetadataError if the field is null or absent."""
+    """Return a required field of the metadata response for `path`. Raises MetadataError if it is null or absent."""
     if body.get(key) is None:
         raise MetadataError(f"metadata service: the answer for {path} lacks {key!r}")
     return body[key]
 
 
 def _has_ipv4(vnic: Mapping[str, Any]) -> bool:
-    """Tell whether a VNIC must have a private IP. One in a VLAN or with only IPv6 has none, and cannot be used."""
+    """Return whether a VNIC has or should have a private IPv4 address. VLAN and IPv6-only VNICs cannot be used."""
     in_ipv4_subnet = "/" in (vnic.get("subnetCidrBlock") or "")
     return bool(vnic.get("privateIp")) or (in_ipv4_subnet and not vnic.get("ipv6Addresses"))
 
 
 def vnic_fact(vnic: Mapping[str, Any], host: Host) -> Dict[str, Any]:
-    """Return an entry of the fact's `vnics`, from the keys that Oracle's metadata service has."""
+    """Return an entry of the fact's `vnics`, from a VNIC in the format of Oracle's metadata service."""
     for key in ("vnicId", "macAddr", "privateIp", "subnetCidrBlock", "virtualRouterIp"):
         _needed(vnic, key, "vnics/")
     mac = vnic["macAddr"].lower()
     interface = host.interfaces.get(mac)
-    # An earlier run may have removed the interface from the configuration and stopped before it removed the interface's
-    # settings.
+    # Fall back to the routing rule: an interrupted run may have removed the interface from config.json, but not yet
+    # removed the interface's settings.
     table = host.tables.get(mac, host.rules.get(vnic["privateIp"]))
     addressed = interface is not None and vnic["privateIp"] in host.addresses.get(interface, ())
     needs_ocid = addressed and interface in host.left_to_ocid and interface != host.way_out
@@ -184,7 +184,7 @@ def vnic_fact(vnic: Mapping[str, Any], host: Host) -> Dict[str, Any]:
 
 
 def gather(metadata: Metadata, host: Host) -> Dict[str, Any]:
-    """Ask the metadata service and return the ``cloudvip_vnic`` fact."""
+    """Query the metadata service and return the ``cloudvip_vnic`` fact."""
     instance: Dict[str, Any] = metadata.get_json("instance/")
     vnics: List[Dict[str, Any]] = metadata.get_json("vnics/")
     try:

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Send pings with the program ping, which has privileges that its user lacks.
+"""Send pings by running the ping command, for users who may not open an ICMP socket themselves.
 
-The program may come from iputils, BusyBox, GNU inetutils, macOS or a BSD. `find` tries out which options work.
+The command may come from iputils, BusyBox, GNU inetutils, macOS or a BSD. `find` detects which options work.
 """
 
 import contextlib
@@ -22,38 +22,38 @@ from typing import Dict, List, NamedTuple, Optional, Tuple
 
 from .series import JITTER, Series, family_of
 
-# Seconds. For ordinary users, macOS permits 0.1, iputils before 2021 and inetutils 0.2, and the BSDs 1.
-# iputils waits for intervals of up to 0.01 in a busy loop.
+# Ping intervals to try, in seconds. For ordinary users, macOS permits 0.1, iputils before 2021 and inetutils 0.2, and
+# the BSDs 1. iputils busy-waits for intervals of up to 0.01.
 _INTERVALS = (0.02, 0.1, 0.2, 1.0)
 _LOOPBACK = {socket.AF_INET: "127.0.0.1", socket.AF_INET6: "::1"}
 # Seconds within which ping reports a missing privilege or a wrong option.
 _START_TIMEOUT = 5
 _REPLY = re.compile(rb"seq=(\d+) .*time=([\d.]+)")
-# The program overwrites up to so many bytes at the start of the payload with a timestamp.
+# ping overwrites up to this many bytes at the start of the payload with a timestamp.
 _TIMESTAMP = 16
 
 
 class CannotPingError(Exception):
-    """The program is missing, or does not work for this user."""
+    """The ping command is missing, or does not work for this user."""
 
 
 class Program(NamedTuple):
-    """A ping that works, the shortest interval that it accepts, and whether it fills the payload with a pattern."""
+    """A working ping command, the shortest interval that it accepts, and whether it supports payload patterns (-p)."""
 
     path: str
     interval: float
-    # BusyBox takes only a single byte, and also writes it into the ICMP code, for which firewalls may drop the ping.
+    # BusyBox accepts only a one-byte pattern and also writes it into the ICMP code, so firewalls may drop the ping.
     has_patterns: bool
 
 
 def signature(token: bytes, index: int) -> Tuple[int, bytes]:
-    """Return the payload's size and pattern, which stand for the token and the address's index."""
+    """Return the payload size and pattern that identify the pings with this token to the address with this index."""
     digest = hashlib.sha256(token).digest()
     return 100 + (digest[0] + index) % 400, digest[1:9]
 
 
 def has_signature(payload: bytes, token: bytes, index: int) -> bool:
-    """Return whether the program has sent this payload for the address with that index. BusyBox sends zeros."""
+    """Return whether a payload has the `signature` of this token and address index. BusyBox fills it with zeros."""
     size, pattern = signature(token, index)
     return len(payload) == size and (pattern in payload or not any(payload[_TIMESTAMP:]))
 
@@ -76,9 +76,9 @@ def _environment() -> Dict[str, str]:
 
 
 def find(family: socket.AddressFamily) -> Program:
-    """Return the program for a family, after trying it on the loopback address. Raises CannotPingError."""
+    """Return a ping command with working options for an address family, tested on loopback. Raises CannotPingError."""
     search = os.pathsep.join([*os.get_exec_path(), "/sbin", "/usr/sbin"])
-    # Where ping6 exists, ping may know only IPv4.
+    # On systems that have ping6, ping may support only IPv4.
     names = ("ping6", "ping") if family == socket.AF_INET6 else ("ping",)
     path = next(filter(None, (shutil.which(name, path=search) for name in names)), None)
     if path is None:
@@ -92,7 +92,7 @@ def find(family: socket.AddressFamily) -> Program:
 
 
 def _try(program: Program, address: str) -> Optional[str]:
-    """Return the program's complaint, or None if it has sent a ping. A firewall may drop the reply."""
+    """Send one test ping. Return the command's error message, or None if it sent the ping, even without a reply."""
     command = [*_command(program, b"", 0), "-c", "1", address]
     try:
         subprocess.check_output(command, stderr=subprocess.STDOUT, env=_environment(), timeout=_START_TIMEOUT)
@@ -114,9 +114,10 @@ def _adopt_terminal() -> None:
 
 
 class ProgramSeries(Series):
-    """Pings with the program. Raises OSError if there is no route to the address.
+    """Pings one address by running the ping command. Raises OSError if there is no route to the address.
 
-    The program only prints replies. Each gives the time at which its ping was sent, and lost pings lie evenly between.
+    The command prints only replies. The send time of an answered ping follows from its round-trip time, and lost pings
+    are assumed to be evenly spaced in between.
     """
 
     def __init__(self, program: Program, address: str, token: bytes, index: int) -> None:
@@ -126,19 +127,19 @@ class ProgramSeries(Series):
         self._process: Optional[subprocess.Popen[bytes]] = None
         self._terminal: Optional[int] = None
         self._unread = b""
-        # The index in `sent` of the running program's sequence number 0; None until its first reply.
+        # The index in `sent` that corresponds to sequence number 0 of the running process; None until its first reply.
         self._offset: Optional[int] = None
         self._began: Optional[float] = None
         self._next_check = 0.0
 
     def greet(self) -> None:
-        """Send one ping that is not measured."""
+        """Send one unmeasured ping, which lets the holder confirm that the pings reach it."""
         self.close()
         if self._has_its_route():
             self._start("-c", "1")
 
     def send(self) -> None:
-        """Keep the program running while the route is the same. BusyBox exits when it cannot send a ping."""
+        """Run ping while the route is unchanged, and restart it if it exits, as BusyBox does after a send error."""
         now = time.monotonic()
         if now < self._next_check:
             return
@@ -152,13 +153,16 @@ class ProgramSeries(Series):
             self._start()
 
     def _has_its_route(self) -> bool:
-        """Without the first source address, such as that of a VPN, the pings would reach somebody else."""
+        """Return whether the route still has its original source address.
+
+        If that address is gone, as when a VPN drops, the pings could reach another machine with the same address.
+        """
         with contextlib.suppress(OSError):
             return source_for(self._address) == self._source
         return False
 
     def _start(self, *options: str) -> None:
-        # Into a pipe, some programs write only when their buffer is full.
+        # Use a pseudo-terminal, because some ping commands buffer their output when they write to a pipe.
         self._terminal, output = os.openpty()
         os.set_blocking(self._terminal, False)
         self._process = subprocess.Popen(
@@ -173,11 +177,11 @@ class ProgramSeries(Series):
         os.close(output)
 
     def descriptors(self) -> List[int]:
-        """Return the program's terminal while it runs."""
+        """Return the file descriptor of ping's terminal while ping runs."""
         return [] if self._terminal is None else [self._terminal]
 
     def receive(self) -> None:
-        """Record the replies that the program has printed."""
+        """Record the replies that ping has printed."""
         if self._terminal is None:
             return
         try:
@@ -185,7 +189,7 @@ class ProgramSeries(Series):
         except BlockingIOError:
             return
         except OSError:
-            # After the program's exit, Linux raises EIO, and macOS returns nothing.
+            # After ping exits, reading its terminal raises EIO on Linux, and returns nothing on macOS.
             data = b""
         now = time.monotonic()
         *lines, self._unread = (self._unread + data).split(b"\n")
@@ -200,7 +204,7 @@ class ProgramSeries(Series):
         if self._offset is None:
             self._assume_lost(at - self.interval / 2)
             self._offset = len(self.sent) - sequence
-        # Sequence numbers have 16 bits.
+        # ICMP sequence numbers wrap around at 16 bits.
         ahead = (self._offset + sequence - len(self.sent) + 0x8000) % 0x10000 - 0x8000
         number, last = len(self.sent) + ahead, self.sent[-1] if self.sent else at
         self.sent += [last + max(0.0, at - last) * step / (ahead + 1) for step in range(1, ahead + 2)]
@@ -212,18 +216,18 @@ class ProgramSeries(Series):
             self.sent.append(self.sent[-1] + self.interval)
 
     def is_complete(self, end: float) -> bool:
-        """Return whether a ping after that time was answered. Only then are the earlier ones known."""
+        """Return whether a ping sent at or after `end` was answered. Only then are all earlier pings accounted for."""
         return bool(self.sent) and self.sent[-1] >= end
 
     def complete(self, end: float) -> None:
-        """Count the silence before a time as lost pings, and forget later pings."""
+        """Count the time between the last reply and `end` as lost pings, and discard the pings after `end`."""
         self.sent = self.sent or [self._began or end]
         self._assume_lost(end)
         self.sent[1:] = [at for at in self.sent[1:] if at <= end]
         self.answered = {number: at for number, at in self.answered.items() if number < len(self.sent)}
 
     def close(self) -> None:
-        """Stop the program."""
+        """Stop the ping process."""
         if self._process is not None and self._terminal is not None:
             # On macOS, a process does not exit while its terminal has unread output.
             os.close(self._terminal)

@@ -9,16 +9,15 @@ import socket
 import statistics
 from typing import Dict, List, Optional
 
-# Seconds beyond the usual round trip. A later reply helps no client, so its ping counts as lost.
+# A reply that takes this many seconds longer than the usual round trip is useless to a client, and counts as lost.
 LATE = 1.0
 # Seconds for which a busy machine may delay a reply that is not lost.
 JITTER = 0.2
-# The usual round trip is the median of so many first replies, which come before the fault.
+# The usual round-trip time is the median of this many first replies, which arrive before the drill causes a fault.
 _SAMPLES = 100
 
 
 def family_of(address: str) -> socket.AddressFamily:
-    """Return the family of an address."""
     return socket.AF_INET6 if ":" in address else socket.AF_INET
 
 
@@ -32,11 +31,11 @@ class Series:
         self.answered: Dict[int, float] = {}
 
     def greet(self) -> None:
-        """Send one ping that is not measured."""
+        """Send one unmeasured ping, which lets the holder confirm that the pings reach it."""
         raise NotImplementedError
 
     def send(self) -> None:
-        """Keep the measured pings going. The prober calls this every 10 ms."""
+        """Send the next measured ping, or keep the sending process running. The prober calls this every 10 ms."""
         raise NotImplementedError
 
     def descriptors(self) -> List[int]:
@@ -52,11 +51,11 @@ class Series:
         raise NotImplementedError
 
     def is_complete(self, _end: float) -> bool:
-        """Return whether `sent` has all pings up to a time."""
+        """Return whether `sent` already contains every ping up to the given time."""
         return True
 
     def complete(self, _end: float) -> None:
-        """Make `sent` end at a time."""
+        """End the measurement at the given time: add missing pings to `sent`, and discard later ones."""
 
     def round_trip(self) -> float:
         """Return the usual round-trip time in seconds, or 0 before the first reply."""
@@ -68,7 +67,7 @@ class Series:
         return JITTER + 2 * self.round_trip()
 
     def is_well(self, now: float) -> bool:
-        """Return whether every ping was answered for a second, apart from those that may still be in flight."""
+        """Return whether all pings of the last second were answered, except those that may still be in flight."""
         end = now - self.allowance()
         start = end - max(1.0, 2 * self.interval)
         recent = range(bisect.bisect_left(self.sent, start), bisect.bisect_right(self.sent, end))
@@ -77,9 +76,9 @@ class Series:
         return all(number in self.answered for number in recent)
 
     def outages(self) -> List[List[Optional[float]]]:
-        """Return the runs of lost pings, each until the next answered ping.
+        """Return [start, end] for each run of lost pings. The end is the next answered ping, or None.
 
-        The times are those at which the pings were due at the address, so that they compare with the nodes' journals.
+        The times are when the pings would arrive at the address, so that they can be compared with the nodes' journals.
         """
         found: List[List[Optional[float]]] = []
         away, round_trip = False, self.round_trip()

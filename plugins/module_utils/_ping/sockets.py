@@ -16,7 +16,7 @@ REQUEST = {socket.AF_INET: 8, socket.AF_INET6: 128}
 REPLY = {socket.AF_INET: 0, socket.AF_INET6: 129}
 HEADER = struct.Struct("!BBHHH")
 _NUMBERS = struct.Struct("!HI")
-# The number of the pings that are not measured. Their replies may arrive after the measurement has begun.
+# The sequence number of unmeasured pings. It is reserved, because their replies may arrive during the measurement.
 _GREETING = 0xFFFFFFFF
 
 
@@ -52,7 +52,7 @@ def received(channel: socket.socket) -> Iterator[bytes]:
 
 
 def open_channel(family: socket.AddressFamily) -> Optional[socket.socket]:
-    """Return a ping socket or a raw one, or None if this user can have neither."""
+    """Open an unprivileged ICMP socket, or else a raw one. Return None if this user may open neither."""
     protocol = socket.IPPROTO_ICMP if family == socket.AF_INET else socket.IPPROTO_ICMPV6
     for kind in (socket.SOCK_DGRAM, socket.SOCK_RAW):
         with contextlib.suppress(OSError):
@@ -61,21 +61,19 @@ def open_channel(family: socket.AddressFamily) -> Optional[socket.socket]:
 
 
 class SocketSeries(Series):
-    """Pings through a socket of `open_channel`. Raises OSError if there is no route to the address."""
+    """Pings one address through a socket from `open_channel`. Raises OSError if there is no route to the address."""
 
     def __init__(self, channel: socket.socket, address: str, token: bytes, index: int) -> None:
         super().__init__(INTERVAL)
         self._channel, self._family, self._token, self._index = channel, family_of(address), token, index
         channel.setblocking(False)
-        # The kernel keeps the source address. If that goes, such as with a VPN, nothing is sent another way.
+        # Connecting pins the source address. If it disappears, as when a VPN drops, pings do not take another route.
         channel.connect((address, 0))
 
     def greet(self) -> None:
-        """Send one ping that is not measured."""
         self._send(_GREETING)
 
     def send(self) -> None:
-        """Send the next ping."""
         self.sent.append(time.monotonic())
         self._send(len(self.sent) - 1)
 
@@ -85,16 +83,14 @@ class SocketSeries(Series):
             self._channel.send(message(REQUEST[self._family], self._token, self._index, number))
 
     def descriptors(self) -> List[int]:
-        """Return the socket."""
         return [self._channel.fileno()]
 
     def receive(self) -> None:
-        """Record the replies. A socket may also get those from other addresses."""
+        """Record the replies for this address. The socket may also receive replies from other addresses."""
         for data in received(self._channel):
             for index, number in numbers(without_ipv4_header(data), REPLY[self._family], self._token):
                 if index == self._index and number < len(self.sent):
                     self.answered.setdefault(number, time.monotonic())
 
     def close(self) -> None:
-        """Close the socket."""
         self._channel.close()

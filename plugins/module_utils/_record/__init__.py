@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""The record that each node keeps of what the roles have changed on it.
+"""The record: each node's list of the changes that the roles have made, from which a teardown undoes them.
 
-`store` reads and writes it, `marks` recognises what a release without a record has written, and `removal` undoes it.
+`store` reads and writes the record, `marks` recognises the files of releases that kept no record, and `removal` undoes
+the recorded changes.
 """

@@ -12,12 +12,12 @@ from pathlib import Path
 
 
 def local(path: str) -> Path:
-    """Return a fixed path of the node. Tests have their nodes in directories, which they name in CLOUDVIP_ROOT."""
+    """Return an absolute path of the node. Tests set CLOUDVIP_ROOT to redirect it into a directory."""
     return Path(os.environ.get("CLOUDVIP_ROOT", "") + path)
 
 
 def run(*argv: str) -> "subprocess.CompletedProcess[str]":
-    """Run a program. One that is not installed has the status 127."""
+    """Run a program and capture its output. A program that is not installed gives the exit status 127."""
     try:
         return subprocess.run(
             argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False,
@@ -28,7 +28,7 @@ def run(*argv: str) -> "subprocess.CompletedProcess[str]":
 
 
 def must(*argv: str) -> str:
-    """Run a program that has to succeed, and return its output."""
+    """Run a program and return its output. Raises OSError if it fails."""
     done = run(*argv)
     if done.returncode:
         raise OSError(done.returncode, done.stdout.strip() or f"status {done.returncode}", " ".join(argv))
@@ -43,7 +43,7 @@ def content(path: Path) -> bytes:
 
 
 def digest(data: bytes) -> str:
-    """Return what the record keeps to recognise data."""
+    """Return the SHA-256 checksum by which the record recognises a file's content."""
     return hashlib.sha256(data).hexdigest()
 
 
@@ -54,14 +54,14 @@ def tree_digest(path: Path) -> str:
 
 
 def write(path: Path, data: bytes, mode: int) -> None:
-    """Replace a file in one step. At no moment may more users read the data than `mode` allows."""
+    """Replace a file atomically. The temporary file is never more readable than `mode` allows."""
     path.parent.mkdir(parents=True, exist_ok=True)
     temporary = _beside(path)
     with open(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode), "wb") as file:
         try:
             file.write(data)
             file.flush()
-            # The umask may have taken permissions away.
+            # The umask may have cleared bits of the mode.
             os.fchmod(file.fileno(), mode)
             os.fsync(file.fileno())
             temporary.replace(path)
@@ -92,6 +92,6 @@ def delete(path: Path) -> None:
 
 def _beside(path: Path) -> Path:
     temporary = path.with_name(f".{path.name}.new")
-    # A crash may have left one, which somebody may hold open.
+    # Never reuse a temporary file from a crashed run: another process may still have it open.
     delete(temporary)
     return temporary

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Recognise what the roles have written by its exact path and a text in it.
+"""Recognise the roles' files by their exact path and a characteristic text in them (the mark).
 
-Nodes that got their cluster before there was a record get one in this way. A new file needs no line here.
+This builds the record for nodes that were set up by a release without one. New files need no entry here.
 """
 
 import glob
@@ -15,7 +15,7 @@ from typing import Any, Dict, Iterator, Optional, Tuple
 
 from .disk import content, local
 
-# The kind, the name and the values of an entry of the record.
+# An entry of the record, as (kind, name, values).
 Entry = Tuple[str, str, Dict[str, Any]]
 
 KEY = "/etc/corosync/authkey"
@@ -25,7 +25,7 @@ CONFIGURATIONS = {"pacemaker": "/etc/corosync/corosync.conf", "keepalived": "/et
 _UNITS = "/etc/systemd/system"
 _ARCHIVE = "/usr/lib/cloudvip/cloudvip.zip"
 _OWN_LINES = "keepalived reads every file here that ends in .conf. The playbook writes only this one."
-# For each role, its paths, and a text that each release has written there.
+# For each role, the paths of its files, each with a text that every release has written into that file.
 MARKS = {
     "node": {
         "/etc/sysctl.d/zz-cloudvip.conf": "A VIP's packets may arrive on one VNIC and leave by another",
@@ -75,7 +75,8 @@ MARKS = {
         "/root/.oci/oci_cli_rc": "from the role oci_cli of cloudvip",
     },
 }
-# JSON has no comments. These are ours on a node that has the program.
+# Files in /etc/cloudvip that cannot carry a mark, because JSON has no comments. They count as cloudvip's if the agent
+# is installed.
 _SETTINGS = ("config.json", "checks.json", "notify.json", "fencing.json", "fencing-ca.pem", "fence-devices.json")
 _PROGRAM_TREES = (
     "/usr/lib/cloudvip", "/var/lib/cloudvip", "/var/lib/cloudvip-notify", "/run/cloudvip", "/run/crm/cloudvip",
@@ -88,12 +89,12 @@ _CLUSTER_STATE = (
     "/var/lib/pacemaker/pengine",
 )
 _ENGINE_UNITS = {"pacemaker": ("pacemaker", "corosync", "corosync-qdevice"), "keepalived": ("keepalived",)}
-# The role of each user, by its name and its comment.
+# The role that created each system user, keyed by the user's name and GECOS comment.
 _USERS = {
     ("keepalived_script", "Runs the checks of keepalived"): "keepalived",
     ("cloudvip-notify", "Tells others which VIPs have moved"): "vip_agent",
 }
-# Directories that hold a file of ours and that no image of a distribution has.
+# Matches the directories that cloudvip must have created for its files, because no distribution's image has them.
 _MADE = re.compile(r".*/(etc/systemd/(system|network)/[^/]+\.d|etc/keepalived/conf\.d(/[^/]+)?|cloudvip|\.oci)")
 
 
@@ -104,14 +105,15 @@ def _text(path: Path) -> str:
 def _is_our_cluster(configuration: str) -> bool:
     if "managed-by: cloudvip.ha.pacemaker" in configuration:
         return True
-    # pcs removes the comments from a file that it changes. The cluster of that name then has our resources.
+    # pcs strips the comments, and so the mark, when it edits corosync.conf. Look for cloudvip's resources in the CIB of
+    # the cluster with that name instead.
     cib = _text(local("/var/lib/pacemaker/cib/cib.xml"))
     names = re.findall(r"(?m)^\s*cluster_name: *(\S+)", configuration)
     return 'provider="cloudvip"' in cib and any(f'name="cluster-name" value="{name}"' in cib for name in names)
 
 
 def has_mark(path: Path) -> Optional[bool]:
-    """Tell whether a file shows that it is ours. None if no mark is known for its path."""
+    """Return whether a file carries cloudvip's mark, or None if no mark is defined for its path."""
     if path == local(KEY):
         return False
     if path in (local(f"/etc/cloudvip/{name}") for name in _SETTINGS):
@@ -123,9 +125,9 @@ def has_mark(path: Path) -> Optional[bool]:
 
 
 def entries(recorded: Dict[str, Any]) -> Iterator[Entry]:
-    """Return entries for what is provably ours.
+    """Yield record entries for the files, users and other items on the node that a mark proves to be cloudvip's.
 
-    :param recorded: the files that are in the record. What came with one of them is in the record too.
+    :param recorded: the files that are already in the record, whose related entries are therefore there too
     """
     for role, paths in MARKS.items():
         for pattern in paths:
@@ -141,9 +143,9 @@ def entries(recorded: Dict[str, Any]) -> Iterator[Entry]:
 
 
 def _with_file(role: str, pattern: str, path: Path, is_new: bool) -> Iterator[Entry]:
-    """Return the entries of a file of ours, and of what always comes with it."""
+    """Yield the record entries of a marked file, and of the directories, units and settings that accompany it."""
     if pattern == "/usr/sbin/cloudvip":
-        # The role firewall may have made it.
+        # The role firewall may have created /etc/cloudvip before the agent was installed.
         yield "directories", str(local("/etc/cloudvip")), {"role": role}
     if pattern in ("/usr/sbin/cloudvip", "/usr/sbin/fence_cloudvip"):
         yield from (("trees", str(local(tree)), {"role": role}) for tree in _PROGRAM_TREES)
@@ -175,8 +177,8 @@ def _with_engine(role: str, configuration: Path) -> Iterator[Entry]:
         yield "units", f"{unit}.service", {"role": role, "enabled": False, "active": False}
     if role == "pacemaker":
         yield from (("contents", str(local(directory)), {"role": role}) for directory in _CLUSTER_STATE)
-        # Nothing shows who has made the key, so it is never deleted. It stays in place if the node was in a cluster
-        # before; the file of Debian's package has only the loopback address. Otherwise it would keep the node from
-        # joining another cluster.
+        # Nothing proves who created corosync's authkey, so a teardown never deletes it. The key stays in place if the
+        # node was in a cluster before (Debian's default corosync.conf has only the loopback address). Otherwise it is
+        # renamed, because it would keep the node from joining another cluster.
         had_cluster = replaced.exists() and "127.0.0.1" not in _text(replaced)
         yield "files", str(local(KEY)), {"role": role, "aside": not had_cluster}

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Undo what a node's record lists for a role, and find out what stays."""
+"""Undo the changes that a node's record lists for a role, and report those that remain."""
 
 import os
 from pathlib import Path
@@ -10,7 +10,7 @@ from typing import Any, Dict, List, Sequence, Set
 from . import disk, marks
 from .store import KINDS, Record, has_user, setting, unit_state
 
-# How many files of a directory a line names.
+# The maximum number of foreign files that the report on a leftover directory lists by name.
 _NAMED = 5
 
 
@@ -27,31 +27,31 @@ class Removal:
     """The removal of a role from a node. Every method may raise OSError."""
 
     def __init__(self, record: Record, role: str) -> None:
-        """Change nothing yet."""
+        """Prepare the removal. `done` collects the steps taken, and `left` the changes that remain."""
         self.done: List[str] = []
         self.left: List[str] = []
         self._record = record
         self._role = role
         self._acts = not record.check_mode
         self._gone: Set[Path] = set()
-        # An engine that runs with somebody else's configuration is theirs, with its units and its state.
+        # If the user has replaced the engine's configuration, the engine is now theirs: keep its units and its state.
         paths = [disk.local(path) for engine, path in marks.CONFIGURATIONS.items() if engine == role]
         self._is_theirs = any(path.exists() and not record.owns(path) for path in paths)
 
     def stop_own_units(self) -> None:
-        """Stop and disable the units whose files are ours."""
+        """Stop and disable the systemd units whose unit files this role has written."""
         units = [
             unit
             for unit, entry in self._of("units").items()
             if "file" in entry and os.path.exists(entry["file"]) and self._record.owns(Path(entry["file"]))
         ]
-        # These go first, or they could start a service again while it is being stopped.
+        # Stop timers and path units first, or they could restart a service while it is being stopped.
         triggers = [unit for unit in units if unit.endswith((".timer", ".path"))]
         self._stop(triggers)
         self._stop([unit for unit in units if unit not in triggers])
 
     def remove(self) -> None:
-        """Undo everything. A removal that breaks off can be run again."""
+        """Undo all recorded changes of the role. An interrupted removal can be run again."""
         self._record.save()
         units = self._of("units")
         borrowed = {
@@ -60,7 +60,7 @@ class Removal:
             if "file" not in entry and not entry.get("lasting") and not self._is_theirs
         }
         files = {Path(name): entry for name, entry in self._of("files").items()}
-        # The CIB may be what shows that corosync.conf is ours, so judge before anything goes.
+        # Decide ownership before deleting anything: the CIB may be the only proof that corosync.conf is cloudvip's.
         ours = [path for path in files if os.path.lexists(path) and self._record.owns(path)]
         self.stop_own_units()
         self._stop(list(borrowed))
@@ -73,7 +73,7 @@ class Removal:
         if self._acts and not all(entry.get("lasting") for entry in units.values()):
             disk.must("systemctl", "daemon-reload")
             for unit in (unit for unit, entry in units.items() if "file" in entry or unit in borrowed):
-                # It fails for a unit that systemd has forgotten.
+                # Ignore errors: reset-failed fails for a unit that systemd has already unloaded.
                 disk.run("systemctl", "reset-failed", unit)
         for unit, entry in units.items():
             if "file" not in entry:
@@ -91,7 +91,7 @@ class Removal:
         running = [unit for unit in units if any(unit_state(unit).values())]
         self.done += [f"stop and disable {unit}" for unit in running]
         if running and self._acts:
-            # In one call, so that systemd stops them in the right order.
+            # Stop all units in one call, so that systemd orders them by their dependencies.
             disk.must("systemctl", "stop", *running)
             disk.must("systemctl", "disable", *running)
 
@@ -141,7 +141,7 @@ class Removal:
         for name in self._of("blocks"):
             self.done.append(f"delete the cluster's names from {name}")
             if self._acts:
-                # In place, because a container has this file as a mount.
+                # Write in place, because /etc/hosts is a bind mount in a container.
                 Path(name).write_bytes(marks.HOSTS_BLOCK.sub(b"", disk.content(Path(name))))
 
     def _users(self) -> None:
@@ -153,7 +153,7 @@ class Removal:
                 self.done.append(f"delete the user {name}")
 
     def _directory(self, path: Path) -> None:
-        # A package that came later may have the same directory.
+        # A package that was installed later may own the same directory.
         if not path.is_dir() or _is_packaged(path):
             return
         if not any(path.iterdir()):
@@ -170,7 +170,7 @@ class Removal:
             for action in (action for action, key in (("enable", "enabled"), ("start", "active")) if before[key]):
                 self.done.append(f"{action} {unit}")
                 if self._acts:
-                    # If it fails, the lines below report the state.
+                    # Ignore errors here: the comparison below reports a unit that is in the wrong state.
                     disk.run("systemctl", action, unit)
             if not self._acts:
                 return
@@ -179,7 +179,7 @@ class Removal:
             self.left.append(f"{unit} is {now}. Before cloudvip, it was {_in_words(before)}")
 
     def _report(self) -> None:
-        # Something else may have come to need them, as Docker needs forwarding.
+        # Only report changed sysctl settings: other software may now depend on them, as Docker does on forwarding.
         changed = [
             f"{key} is {setting(key)}" + (f" (was {entry['before']})" if entry.get("before") else "")
             for key, entry in self._of("settings").items()

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Read and write a node's record. Whoever changes something notes it first, so a run that breaks off loses nothing.
+"""Read and write a node's record. Roles record each change before making it, so an interrupted run loses nothing.
 
-The record is a JSON object with `version` and, for each of `KINDS`, the entries by their path or name. Every entry has
-the `role` that made it. What stood at a path before is copied below `originals`, and the entry names it in `original`.
+The record is a JSON object with `version` and, for each of `KINDS`, the entries by path or name. Every entry names the
+`role` that made it. A replaced file is backed up below `originals`, and its entry has that path in `original`.
 """
 
 import errno
@@ -30,30 +30,29 @@ def unit_state(unit: str) -> Dict[str, bool]:
 
 
 def setting(key: str) -> str:
-    """Return the value of a kernel setting. Empty if the kernel does not have it."""
+    """Return the value of a sysctl setting. Empty if the kernel does not have it."""
     done = disk.run("sysctl", "--values", key)
     return "" if done.returncode else done.stdout.strip()
 
 
 def has_user(name: str) -> bool:
-    """Tell whether a user exists."""
     with suppress(KeyError):
         return bool(pwd.getpwnam(name))
     return False
 
 
 def converged(role: str) -> Dict[str, Any]:
-    """Return the `version` of a role that has last run to its end, and what it has `declared`, if the record says."""
+    """Return a role's entry from its last complete run: its `version` and `declared` lists. Empty if there is none."""
     with suppress(OSError, ValueError, KeyError, TypeError):
         return dict(json.loads((disk.local(DIRECTORY) / "record.json").read_text())["converged"][role])
     return {}
 
 
 class Record:
-    """A node's record, completed by what bears our marks. Every method may raise OSError."""
+    """The list of changes that the roles have made on this node. Every method may raise OSError."""
 
     def __init__(self, check_mode: bool) -> None:
-        """Read it. In check mode, it is never written."""
+        """Load the record, and add the unrecorded files that carry cloudvip's marks. Check mode never writes it."""
         self.check_mode = check_mode
         self.directory = disk.local(DIRECTORY)
         self._file = self.directory / "record.json"
@@ -86,29 +85,29 @@ class Record:
         elif self.directory.exists():
             disk.delete(self._file)
             for directory, _directories, _files in os.walk(self.directory, topdown=False):
-                # It may hold an original whose place somebody else's file has taken.
+                # Keep a directory that still holds a backup, which was not restored because the user replaced the file.
                 with suppress(OSError):
                     os.rmdir(directory)
 
     def owns(self, path: Path) -> bool:
-        """Tell whether what is at a path now is ours: we have written it, and nobody has replaced it since."""
+        """Return whether cloudvip has written the file at this path, and nobody has replaced it since."""
         entry = self.entries["files"].get(str(path))
         if entry is None:
-            # systemd makes such a link when it enables a unit.
+            # systemd creates a link in a .wants directory when it enables one of cloudvip's units.
             is_link = path.is_symlink() and path.parent.name.endswith(".wants")
             return is_link and os.readlink(path) in self.entries["files"]
         digests, marked = entry.get("digests", []), marks.has_mark(path)
         return disk.digest(disk.content(path)) in digests or (not digests if marked is None else marked)
 
     def note_file(self, role: str, path: Path, data: Optional[bytes] = None) -> None:
-        """Note a file before it is written, and save what is there.
+        """Record a file before it is written, and back up the existing file.
 
-        :param data: what is about to be written, if the caller knows it
+        :param data: the new content, if the caller knows it
         """
         if any(str(parent) in self.entries["trees"] for parent in path.parents):
             return
         is_new = str(path) not in self.entries["files"]
-        # Somebody may have put a configuration of their own in the place of ours.
+        # The user may have replaced cloudvip's file with their own configuration, which then needs a backup too.
         is_theirs = is_new or (data is None and not self.owns(path))
         entry = self.entries["files"].setdefault(str(path), {"role": role})
         if is_theirs and os.path.lexists(path) and disk.content(path) != data and "aside" not in entry:
@@ -119,43 +118,43 @@ class Record:
         self._own_unit(role, path)
 
     def note_text(self, path: Path, data: bytes) -> None:
-        """Note that these data at a noted path are ours. So are the previous ones, in case the write fails."""
+        """Record the checksum of a file's new content. Keep the previous checksum too, in case the write fails."""
         entry, new = self.entries["files"][str(path)], disk.digest(data)
         entry["digests"] = [*(old for old in entry.get("digests", []) if old != new), new][-2:]
 
     def note_tree(self, role: str, path: Path) -> None:
-        """Note a directory that is ours with all that is ever in it."""
+        """Record a directory that a teardown deletes with all its contents."""
         self.entries["trees"].setdefault(str(path), {"role": role})
         self._note_parents(role, path)
 
     def note_contents(self, role: str, path: Path) -> None:
-        """Note a package's directory in which a daemon will keep our cluster's state, and save what is there."""
+        """Record a package's directory in which a daemon will store the cluster's state, and back up its contents."""
         if str(path) not in self.entries["contents"]:
             original = {"original": self._keep(path, str(path))} if any(path.glob("*")) else {}
             self.entries["contents"][str(path)] = {"role": role, **original}
 
     def note_unit(self, role: str, unit: str, lasting: bool) -> None:
-        """Note the state of somebody else's unit. A removal reports a lasting one instead of putting it back."""
+        """Record the state of a third-party unit. A teardown restores that state, or only reports it if `lasting`."""
         if unit not in self.entries["units"]:
             self.entries["units"][unit] = {"role": role, "lasting": lasting, **unit_state(unit)}
 
     def note_user(self, role: str, name: str) -> None:
-        """Note a user that the role creates unless it exists."""
+        """Record a user that the role is about to create. An existing user is not recorded."""
         if not has_user(name):
             self.entries["users"][name] = {"role": role}
 
     def note_setting(self, role: str, key: str) -> None:
-        """Note the value of a kernel setting."""
+        """Record the value of a sysctl setting before the role first changes it."""
         if key not in self.entries["settings"]:
             self.entries["settings"][key] = {"role": role, "before": setting(key)}
 
     def note_watched(self, role: str, path: Path, what: str) -> None:
-        """Note a path that another program changes for us, so that a removal can report it."""
+        """Record the checksum of a path that another program changes for the role, so that a teardown can report it."""
         if str(path) not in self.entries["watched"]:
             self.entries["watched"][str(path)] = {"role": role, "what": what, "digest": disk.tree_digest(path)}
 
     def give_back(self, path: Path) -> None:
-        """Delete a file of ours, or put back what it has replaced."""
+        """Delete a recorded file, or restore the original that it replaced, and drop its entry."""
         original = self.entries["files"].pop(str(path), {}).get("original")
         if self.check_mode:
             return
@@ -166,7 +165,7 @@ class Record:
             disk.delete(path)
 
     def _own_unit(self, role: str, path: Path) -> None:
-        # A template is no unit that could run.
+        # A template unit (name@.service) cannot be started or stopped itself.
         if path.parent == disk.local("/etc/systemd/system") and not path.stem.endswith("@"):
             self.entries["units"].setdefault(path.name, {"role": role, "file": str(path)})
 
