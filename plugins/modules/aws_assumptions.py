@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `aws_assumptions`."""
 
 from __future__ import annotations
 
@@ -52,7 +51,6 @@ from ..module_utils._unexpected import run_module
 
 
 def main() -> None:
-    """Run the module."""
     options = {
         "address": {"type": "str", "required": True},
         "interfaces": {"type": "list", "elements": "str", "required": True},

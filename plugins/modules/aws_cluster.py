@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `aws_cluster`."""
 
 from __future__ import annotations
 
@@ -44,7 +43,6 @@ from ..module_utils._unexpected import run_module
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(argument_spec=session.argument_spec(**OPTIONS), supports_check_mode=True)
     with reported(module):
         cluster = Cluster.of(module.params["cluster"])

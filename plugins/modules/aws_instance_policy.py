@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `aws_instance_policy`."""
 
 from __future__ import annotations
 
@@ -67,7 +66,6 @@ from ..module_utils._unexpected import run_module
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             **steps.OPTIONS,

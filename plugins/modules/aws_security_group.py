@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `aws_security_group`."""
 
 from __future__ import annotations
 
@@ -91,7 +90,7 @@ from ..module_utils._unexpected import run_module
 
 
 def plan(aws: session.Aws, params: Mapping[str, Any]) -> Plan:
-    """Return the plan for the options."""
+    """Plan the changes to the security group. An existing group that this cluster did not create is never changed."""
     name, cluster, members = params["name"], params["cluster"], params["interfaces"]
     is_wanted = params["state"] == "present"
     groups, planned = SecurityGroups.around(aws, name, members), Plan()
@@ -106,7 +105,6 @@ def plan(aws: session.Aws, params: Mapping[str, Any]) -> Plan:
 
 
 def main() -> None:
-    """Run the module."""
     rule = {key: option for key, option in OPTIONS.items() if key != "state"}
     module = AnsibleModule(
         argument_spec=session.argument_spec(

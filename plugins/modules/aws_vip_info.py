@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `aws_vip_info`."""
 
 from __future__ import annotations
 
@@ -47,7 +46,6 @@ from ..module_utils._unexpected import run_module
 
 
 def main() -> None:
-    """Run the module."""
     options = {
         "cluster": {"type": "str", "required": True},
         "interfaces": {"type": "list", "elements": "str", "required": True},

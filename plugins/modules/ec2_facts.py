@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `ec2_facts`."""
 
 DOCUMENTATION = r"""
 module: ec2_facts
@@ -48,10 +47,10 @@ from ..module_utils import _host, _vnics
 from ..module_utils._unexpected import run_module
 
 _MACS = "network/interfaces/macs/"
-# The files of each network manager, and the settings in them that give an interface addresses.
+# The configuration files of each network manager, each with a pattern for the lines that assign static addresses.
 _NETWORKD = r"^[ \t]*Address[ \t]*=(.*)"
 _SETTINGS = {
-    # Name servers have the same key, but no prefix length.
+    # netplan also lists name servers under `addresses`, but without a prefix length.
     "etc/netplan/*.yaml": r"(?:^[ \t]*-|[\[,])[ \t\"']*([\d.]+)/",
     "etc/network/interfaces": r"^[ \t]*address[ \t](.*)",
     "etc/network/interfaces.d/*": r"^[ \t]*address[ \t](.*)",
@@ -78,7 +77,7 @@ def address_files(root: Path) -> Dict[IPv4Address, List[str]]:
 
 
 def gather(get: Callable[[str], str], host: _host.Host, root: Path = Path("/")) -> Dict[str, Any]:
-    """Return the fact, from a function that reads a path below meta-data/."""
+    """Return the ``cloudvip_vnic`` fact. `get` reads a path below meta-data/ from the instance metadata service."""
     # An IPv6-only or EFA-only interface has no IPv4 address, and cannot carry a VIP.
     macs = [mac.rstrip("/") for mac in get(_MACS).split()]
     macs = [mac for mac in macs if "local-ipv4s" in get(f"{_MACS}{mac}/").split()]
@@ -87,7 +86,7 @@ def gather(get: Callable[[str], str], host: _host.Host, root: Path = Path("/")) 
         raise _vnics.MetadataError(
             f"metadata service: {_MACS}{primary}/ has no local-ipv4s: expected an IPv4 address on the primary interface"
         )
-    # Each network card counts its devices from 0.
+    # Device numbers start at 0 on each network card, so they alone do not identify the primary interface.
     macs.sort(key=lambda mac: (mac != primary, int(get(f"{_MACS}{mac}/device-number"))))
     vnics = []
     for mac in macs:
@@ -111,7 +110,8 @@ def gather(get: Callable[[str], str], host: _host.Host, root: Path = Path("/")) 
     for vnic in fact["vnics"]:
         up = host.addresses.get(vnic["interface"], ())
         vnic["address_files"] = {
-            # What amazon-ec2-net-utils lists under /run may be hidden already.
+            # cloudvip may already have masked the file of amazon-ec2-net-utils under /run. So that file counts only
+            # if the address is on the interface now.
             str(address): [path for path in paths if path.startswith("/etc/") or str(address) in up]
             for address, paths in files.items()
             if address in IPv4Network(vnic["subnet_cidr"]) and str(address) != vnic["private_ip"]
@@ -120,7 +120,6 @@ def gather(get: Callable[[str], str], host: _host.Host, root: Path = Path("/")) 
 
 
 def main() -> None:
-    """Run the module."""
     options = {"metadata_url": {"type": "str", "default": "http://169.254.169.254/latest"}}
     module = AnsibleModule(argument_spec=options, supports_check_mode=True)
     url = module.params["metadata_url"]

@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module elector_info; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: elector_info
@@ -53,7 +52,7 @@ _REFUSAL = (
 
 
 def foreign(addresses: List[str]) -> List[str]:
-    """Return the addresses that do not lead to this node.
+    """Return the addresses that are not this node's own.
 
     :raises NodeError: when the interfaces cannot be read
     """
@@ -61,7 +60,8 @@ def foreign(addresses: List[str]) -> List[str]:
     others = [address for address in parsed if not (address.is_loopback or address.is_unspecified)]
     if not others:
         return []
-    # To bind to an address proves nothing where ip_nonlocal_bind is set, as it often is beside VIPs.
+    # Read the interfaces instead of testing bind(), which accepts any address if ip_nonlocal_bind is set, as it often
+    # is on hosts with VIPs.
     try:
         links = json.loads(_host.run_program(["ip", "-json", "address", "show"]))
     except ValueError as error:
@@ -71,7 +71,6 @@ def foreign(addresses: List[str]) -> List[str]:
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(argument_spec={"host": {"type": "str", "required": True}}, supports_check_mode=True)
     host = module.params["host"]
     try:

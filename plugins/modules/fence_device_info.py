@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module fence_device_info; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: fence_device_info
@@ -57,13 +56,13 @@ from ..module_utils._unexpected import run_module
 
 IN_FORCE = "/etc/cloudvip/fence-devices.json"
 _SECONDS = 30
-# As when Pacemaker runs the agent: without a proxy, for example.
-# Most agents are Python programs, whose warnings would come before what they have to say.
+# Run fence agents in a minimal environment, as Pacemaker does: without proxy variables, for example. Most agents are
+# Python programs, so suppress the warnings that would precede their output.
 _ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C", "PYTHONWARNINGS": "ignore"}
 
 
 def run(agent: str, options: Mapping[str, str]) -> Tuple[Optional[int], str]:
-    """Return the exit status of an agent and what it says."""
+    """Run a fence agent with the options on its stdin. Return its exit status (None after a timeout) and output."""
     lines = "".join(f"{name}={value}\n" for name, value in options.items())
     try:
         done = subprocess.run(
@@ -76,12 +75,12 @@ def run(agent: str, options: Mapping[str, str]) -> Tuple[Optional[int], str]:
 
 
 def program(device: Mapping[str, Any]) -> str:
-    """Return the agent of a device. Pacemaker looks for agents only in this directory."""
+    """Return the path of a device's fence agent. Pacemaker looks for fence agents only in /usr/sbin."""
     return str(local(f"/usr/sbin/{device['agent']}"))
 
 
 def is_off_by_default(name: str, metadata: str) -> bool:
-    """Tell whether an option is a flag that is off unless it is given, as the agent's `clouds/flags.py` does."""
+    """Return whether a fence agent's option is a flag that defaults to off. Mirrors `clouds/flags.py` on the nodes."""
     content = re.search(f'<parameter name="{re.escape(name)}".*?<content ([^>]*)', metadata, re.DOTALL)
     if not content:
         return name in ("ssl_insecure", "missing_as_off")
@@ -89,14 +88,14 @@ def is_off_by_default(name: str, metadata: str) -> bool:
 
 
 def ask(device: Mapping[str, Any]) -> Dict[str, Any]:
-    """Return what is found out about one device."""
+    """Check a fence device's agent and options, query its power status, and return its entry in `answers`."""
     agent = program(device)
     answer: Dict[str, Any] = {"missing": "", "options": [], "unknown": [], "power": "", "said": ""}
     if not os.access(agent, os.X_OK):
         return {**answer, "missing": agent}
     metadata = run(agent, {"action": "metadata"})[1].replace("-", "_")
     names = re.findall(r'<parameter name="([^"]+)"', metadata)
-    # An agent ignores an option that it does not know, and logs its value.
+    # A fence agent ignores an unknown option and logs its value, which may be a password. So do not run the agent.
     unknown = [name for name in device["options"] if names and name.replace("-", "_") not in names]
     if unknown:
         return {**answer, "options": names, "unknown": unknown}
@@ -110,7 +109,7 @@ def ask(device: Mapping[str, Any]) -> Dict[str, Any]:
 
 
 def is_in_force(devices: Mapping[str, Any]) -> bool:
-    """Tell whether the node has these devices."""
+    """Return whether the node's fence-devices.json already contains exactly these devices."""
     try:
         return bool(json.loads(content(local(IN_FORCE)).decode()) == devices)
     except ValueError:
@@ -118,7 +117,6 @@ def is_in_force(devices: Mapping[str, Any]) -> bool:
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec={
             "devices": {"type": "str", "required": True, "no_log": True},

@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module files; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: files
@@ -150,14 +149,14 @@ class File(NamedTuple):
 
 
 def current(path: Path) -> Optional[File]:
-    """Return a regular file as it is, or None if it does not exist. Raises OSError."""
+    """Return the text and mode of a regular file, or None if the path is not one. Raises OSError."""
     if path.is_symlink() or not path.is_file():
         return None
     return File(path.read_text(encoding="utf-8", errors="replace"), stat.S_IMODE(path.stat().st_mode))
 
 
 def strangers(directory: Path, wanted: Set[Path]) -> List[Path]:
-    """Return everything below a directory except wanted files, directories and compiled Python."""
+    """Return the files and links below a directory that are not in `wanted`, except those in __pycache__."""
     return sorted(
         path
         for path in directory.rglob("*")
@@ -204,7 +203,7 @@ def _file_diff(
 
 
 def _private_text(file: Optional[File], age: str, hidden_keys: Optional[List[str]]) -> str:
-    """Return the part of a file that a diff may show although not everybody may read the file."""
+    """Return the diff text of a file that is not world-readable: its JSON without `hidden_keys`, or a placeholder."""
     if file is None:
         return ""
     try:
@@ -224,17 +223,17 @@ def _program_summary(parts: Dict[str, str]) -> str:
 
 
 class Module(AnsibleModule):
-    """A module that keeps the contents of files out of the node's journal and out of its answers."""
+    """An AnsibleModule that keeps the contents of files out of the node's journal and out of its results."""
 
     def log(self, msg: str, log_args: Optional[Dict[str, str]] = None) -> None:
-        """Write a message. In place of the arguments, which may be a whole program, name the files."""
+        """Log a message. When Ansible logs the arguments, which may contain a whole program, log only the paths."""
         if log_args:
             paths = [entry["path"] for entry in self.params["files"] + self.params["programs"]]
             msg = "Invoked with paths={} exact={exact} absent={absent}".format(paths, **self.params)
         super().log(msg)
 
     def fail_json(self, msg: str, **result: Any) -> None:
-        """Fail without the arguments, which Ansible would send back."""
+        """Fail without echoing the module's arguments, which Ansible would otherwise return in `invocation`."""
         super().fail_json(msg=msg, **{**result, "invocation": {"module_args": {}}})
 
 
@@ -283,7 +282,6 @@ def _apply(module: AnsibleModule) -> Tuple[List[Path], List[Dict[str, str]]]:
 
 
 def main() -> None:
-    """Run the module."""
     module = Module(
         argument_spec={
             "files": {
@@ -318,8 +316,8 @@ def main() -> None:
         touched, diff = _apply(module)
     except OSError as error:
         module.fail_json(msg=f"{error.filename}: {error.strerror}")
-    # Ansible would send all arguments back. The controller keeps the answers of all nodes in memory, and that slows
-    # down each process that it starts afterwards.
+    # Keep the file contents out of `invocation`. The controller holds the results of all nodes in memory, which slows
+    # down every worker that it forks afterwards.
     invocation = {"module_args": {name: module.params[name] for name in ("exact", "absent")}}
     module.exit_json(changed=bool(touched), files=[str(path) for path in touched], diff=diff, invocation=invocation)
 

@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module firewalld_policies; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: firewalld_policies
@@ -77,35 +76,35 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils import _firewalld as firewalld
 from ..module_utils._unexpected import run_module
 
-# firewall-cmd takes a second to start, even on an idle machine, so ask with busctl.
+# Query firewalld over D-Bus with busctl, because firewall-cmd takes a second to start even on an idle machine.
 _CALL = ("busctl", "call", "org.fedoraproject.FirewallD1")
 _PATH = "/org/fedoraproject/FirewallD1"
 _ABOUT = "org.fedoraproject.FirewallD1"
-# How many seconds firewalld may take to load its rules, which it does after its service has started.
+# Seconds to wait for firewalld to load its rules, which happens only after its service has started.
 _PATIENCE = 60.0
 # Before version 2, a reload deletes all iptables rules, even those of other programs.
 _SPARES_IPTABLES = 2
 
 
 class Firewalld:
-    """The firewalld of this node."""
+    """A client of this node's running firewalld."""
 
     def __init__(self, module: AnsibleModule) -> None:
         self._module = module
 
     def run(self, *argv: str, check: bool = True) -> str:
-        """Return the output of a program. If it fails and `check` is set, end the module."""
+        """Return the output of a program. If it fails, fail the module, or without `check` return an empty string."""
         code, output, errors = self._module.run_command(list(argv), environ_update={"LC_ALL": "C"})
         if code and check:
             self._module.fail_json(msg=f"{' '.join(argv)}: {(errors or output).strip()}")
         return "" if code else str(output)
 
     def ask(self, about: str, *words: str, check: bool = True) -> str:
-        """Return an answer of firewalld."""
+        """Call a D-Bus method of firewalld and return busctl's output. `about` is the suffix of the D-Bus interface."""
         return self.run(*_CALL, _PATH, _ABOUT + about, *words, check=check)
 
     def in_force(self, names: List[str]) -> Dict[str, Optional[List[str]]]:
-        """Return the rules of policies, or None for those that firewalld does not know."""
+        """Return the loaded rich rules of each named policy, or None for a policy that is not loaded."""
         deadline = time.monotonic() + _PATIENCE
         while not self.ask(".policy", "getPolicies", check=time.monotonic() > deadline):
             time.sleep(0.5)
@@ -116,25 +115,25 @@ class Firewalld:
         }
 
     def zones(self) -> firewalld.Zones:
-        """Return the zones of the interfaces."""
+        """Return the interfaces of each active zone, and the default zone."""
         (default,) = firewalld.texts(self.ask("", "getDefaultZone"))
         return firewalld.Zones(firewalld.zones(self.ask(".zone", "getActiveZones")), default)
 
     def forwards(self, zone: str) -> bool:
-        """Tell whether a zone forwards packets between its interfaces."""
+        """Return whether a zone's runtime settings allow forwarding between its interfaces."""
         return '"forward" b true' in self.ask(".zone", "getZoneSettings2", "s", zone)
 
     def always_forwards(self, zone: str) -> bool:
-        """Tell the same of its permanent settings."""
+        """Return whether a zone's permanent settings allow forwarding between its interfaces."""
         (path,) = firewalld.texts(self.run(*_CALL, f"{_PATH}/config", f"{_ABOUT}.config", "getZoneByName", "s", zone))
         return '"forward" b true' in self.run(*_CALL, path, f"{_ABOUT}.config.zone", "getSettings2")
 
     def ingress(self, policy: str) -> List[str]:
-        """Return the zones to whose packets a loaded policy applies."""
+        """Return the ingress zones of a loaded policy."""
         return sorted(firewalld.listed(self.ask(".policy", "getPolicySettings", "s", policy), "ingress_zones"))
 
     def lost(self) -> List[str]:
-        """Return what a reload would close or delete."""
+        """Return the runtime settings and the foreign iptables rules that a reload of firewalld would discard."""
         zones = [self.run("firewall-cmd", *kind, "--list-all-zones") for kind in ((), ("--permanent",))]
         found = firewalld.lost(*zones)
         if int(self.run("firewall-cmd", "--version").partition(".")[0]) < _SPARES_IPTABLES:
@@ -145,7 +144,7 @@ class Firewalld:
         return found
 
     def is_as_saved(self, removed: List[str]) -> bool:
-        """Tell whether a reload would change nothing but the removed policies."""
+        """Return whether runtime and permanent settings match, so that a reload only unloads `removed` policies."""
         zones = [self.run("firewall-cmd", *kind, "--list-all-zones") for kind in ((), ("--permanent",))]
         policies = [self.run("firewall-cmd", "--list-all-policies"), self._saved_policies(removed)]
         for running, saved in (zones, policies):
@@ -170,7 +169,6 @@ _KEPT = "firewalld keeps the empty policies {} until its next reload, which woul
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec={
             "policies": {"type": "dict", "required": True},
@@ -186,7 +184,8 @@ def main() -> None:
     except ValueError as error:
         module.fail_json(msg=f"policies: {error}")
     in_force = node.in_force([*wanted, firewalld.STAND_IN])
-    # Only a reload gives a policy other zones in one step. Until then, it counts as unknown, and loses its rules.
+    # Only a reload changes a policy's ingress zones atomically. So treat a policy with other zones as not loaded, and
+    # remove its rules.
     loaded = [name for name, policy in wanted.items() if policy.rules and in_force[name] is not None]
     moved = [name for name in loaded if not wanted[name].to_host and node.ingress(name) != sorted(wanted[name].ingress)]
     commands, unknown = firewalld.plan({**wanted, **dict.fromkeys(moved, firewalld.Policy((), False))}, in_force)
@@ -200,13 +199,13 @@ def main() -> None:
         if zone and (unknown or not closed):
             opening += [] if node.forwards(zone) else [[f"--zone={zone}", "--add-forward"]]
             unknown = []
-        # Before a policy loses its rule.
+        # Open the zone first, so that forwarding continues when a policy loses its rule.
         commands = opening + commands
     if unknown:
         lost = node.lost()
         if lost:
             module.fail_json(msg=_REFUSAL.format("\n- ".join(lost)))
-        # The reload loads everything that the files contain.
+        # The reload loads all rules from the policy files, so only the permanent changes are still needed.
         commands = [*(command for command in commands if "--permanent" in command), ["--reload"]]
     if not module.check_mode:
         for command in commands:

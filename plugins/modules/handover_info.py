@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module handover_info; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: handover_info
@@ -47,7 +46,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._unexpected import run_module
 
 PROGRAM = "/usr/sbin/cloudvip"
-# What Pacemaker gives an operation if nothing else is configured.
+# Pacemaker's default timeout for an operation.
 _DEFAULT_TIMEOUT = "20s"
 _OPERATIONS = ("start", "stop", "promote", "demote")
 _UNIT_STATES = {"activating": "start", "deactivating": "stop"}
@@ -57,10 +56,10 @@ Run = Callable[..., str]
 
 
 def busy_resources(cib: ET.Element, node: str) -> Iterator[Dict[str, str]]:
-    """Return the operations that Pacemaker has begun on a node."""
+    """Yield the pending start, stop, promote and demote operations on a node, with their timeouts, from the CIB."""
     default = cib.find("configuration/op_defaults//nvpair[@name='timeout']")
     for resource in cib.iterfind(f"status/node_state[@uname='{node}']//lrm_resource"):
-        # The instances of a clone have a number.
+        # Strip the instance number of a clone, as in name:0.
         name = resource.get("id", "").partition(":")[0]
         for begun in resource.iterfind("lrm_rsc_op[@op-status='-1']"):
             operation = begun.get("operation", "")
@@ -79,7 +78,7 @@ def _called(resource: str) -> str:
 
 
 def busy_units(groups: Mapping[str, Any], run: Run) -> Iterator[Dict[str, str]]:
-    """Return the units of the groups' services that systemd is starting or stopping."""
+    """Yield the services of the VIP groups that systemd is starting or stopping, with their timeouts."""
     for group in groups.values():
         for unit, state in group.get("services", {}).items():
             if state in _UNIT_STATES:
@@ -90,12 +89,11 @@ def busy_units(groups: Mapping[str, Any], run: Run) -> Iterator[Dict[str, str]]:
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(argument_spec={"has_cib": {"type": "bool", "default": False}}, supports_check_mode=True)
 
     def run(*argv: str) -> str:
         code, output, error = module.run_command(list(argv), environ_update={"LC_ALL": "C"})
-        # `cloudvip status` also answers when its exit status says that something is wrong.
+        # `cloudvip status` prints valid output even if its exit status reports a problem.
         if code and not (argv[0] == PROGRAM and output):
             module.fail_json(msg=f"{' '.join(argv)}: {error.strip()}")
         return str(output).strip()

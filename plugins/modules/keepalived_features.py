@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module keepalived_features; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: keepalived_features
@@ -61,11 +60,11 @@ NO_KEYWORD = "cloudvip_no_keyword"
 
 
 class FeaturesError(Exception):
-    """keepalived does not answer the question. The text says what it printed instead."""
+    """keepalived's output is not understood. The message quotes the output."""
 
 
 def configuration(keywords: Sequence[str]) -> str:
-    """Return a configuration with these keywords. It need not make sense otherwise."""
+    """Return a keepalived.conf that uses these keywords, for a syntax test only."""
     return "\n".join(["vrrp_instance probe {", *(f"    {word} 1" for word in (*keywords, NO_KEYWORD)), "}", ""])
 
 
@@ -84,7 +83,7 @@ def version(output: str) -> str:
 def known(keywords: Sequence[str], output: str) -> List[str]:
     """Return the keywords that keepalived does not report as unknown.
 
-    :param output: the output of a test of their configuration()
+    :param output: the output of ``keepalived --config-test`` for `configuration(keywords)`
     :raises FeaturesError: if keepalived accepts even a keyword that does not exist
     """
     unknown = set(UNKNOWN.findall(output))
@@ -94,7 +93,6 @@ def known(keywords: Sequence[str], output: str) -> List[str]:
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec={"keywords": {"type": "list", "elements": "str", "required": True, "no_log": False}},
         supports_check_mode=True,
@@ -104,11 +102,11 @@ def main() -> None:
         module.exit_json(changed=False, version=None, keywords=[], msg="keepalived is not installed")
 
     def run(*arguments: str) -> str:
-        # The exit status does not help: 2.1.5 accepts any configuration, and later releases refuse this one.
+        # Ignore the exit status: keepalived 2.1.5 accepts any configuration, and later releases reject this one.
         _rc, out, err = module.run_command([program, *arguments], environ_update={"LC_ALL": "C"})
         return f"{out}{err}".strip()
 
-    # The module's own temporary directory would be made in root's home, with a warning.
+    # Avoid module.tmpdir, which Ansible would create in root's home directory, with a warning.
     descriptor, path = tempfile.mkstemp(suffix="-keepalived.conf")
     module.add_cleanup_file(path)
     with open(descriptor, "w", encoding="utf-8") as file:

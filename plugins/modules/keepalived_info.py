@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module keepalived_info; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: keepalived_info
@@ -55,7 +54,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._unexpected import run_module
 
-# A keepalived that somebody has started without systemd writes it too.
+# keepalived writes this file even if it was started without systemd.
 PID_FILE = "/run/keepalived.pid"
 _ADDRESS_BLOCKS = ("virtual_ipaddress", "virtual_ipaddress_excluded")
 
@@ -70,11 +69,11 @@ def read(path: str) -> str:
 
 
 def statements(path: str, seen: Set[str]) -> Iterator[List[str]]:
-    """Return the words of each statement of a file and of those that it includes. A brace is a statement."""
+    """Yield the words of each statement in keepalived.conf and its includes. Each brace is a statement of its own."""
     if os.path.realpath(path) in seen:
         return
     seen.add(os.path.realpath(path))
-    # A power cut may leave zeros in a file, and no path can have one.
+    # A power cut may leave NUL bytes in a file, and they are invalid in the path of an include.
     for line in read(path).replace("\0", "").splitlines():
         for part in re.split(r"([{}])", re.sub(r'"[^"]*"|[#!].*', "", line)):
             words = part.split()
@@ -104,7 +103,7 @@ def served(conf: str) -> List[str]:
 
 
 def work(shown: str, is_configured: bool) -> str:
-    """Say in which way keepalived is at work, from the output of ``systemctl show``. Raises ValueError."""
+    """Return "runs", "starts at boot" or "" for keepalived, from ``systemctl show``. Raises ValueError."""
     state = dict(line.split("=", 1) for line in shown.splitlines() if "=" in line)
     if not state.keys() >= {"ActiveState", "UnitFileState"}:
         raise ValueError(f"systemctl show: expected ActiveState and UnitFileState of keepalived, not {shown!r}")
@@ -115,7 +114,6 @@ def work(shown: str, is_configured: bool) -> str:
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec={"conf": {"type": "path", "required": True}, "consumer": {"type": "path", "required": True}},
         supports_check_mode=True,

@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module neighbour_info; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: neighbour_info
@@ -58,7 +57,6 @@ from ..module_utils._unexpected import run_module
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec={
             "addresses": {"type": "list", "elements": "str", "required": True},

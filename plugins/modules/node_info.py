@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module node_info; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: node_info
@@ -157,7 +156,7 @@ APT = Path("/var/lib/apt")
 
 
 def paragraphs(text: str, separator: str) -> List[Dict[str, str]]:
-    """Return the fields of each paragraph, as apt and systemctl write them."""
+    """Parse the key-value paragraphs, separated by blank lines, of apt's state files or of ``systemctl show``."""
     return [
         dict(line.split(separator, 1) for line in paragraph.splitlines() if separator in line)
         for paragraph in text.strip().split("\n\n")
@@ -165,7 +164,7 @@ def paragraphs(text: str, separator: str) -> List[Dict[str, str]]:
 
 
 def debian_packages(listed: str, apt: Path) -> List[str]:
-    """Return the packages in dpkg's list that the module apt would neither install nor mark as wanted."""
+    """Return the fully installed packages that are not marked as automatic, which the module apt would not change."""
     file = apt / "extended_states"
     marks = paragraphs(file.read_text(encoding="utf-8", errors="replace") if file.exists() else "", ": ")
     automatic = {mark.get("Package") for mark in marks if mark.get("Auto-Installed") == "1"}
@@ -174,7 +173,7 @@ def debian_packages(listed: str, apt: Path) -> List[str]:
 
 
 def lists_age(apt: Path, now: float) -> Optional[int]:
-    """Return the age of the package lists, by the same files as the module apt."""
+    """Return the age of apt's package lists in seconds, measured as the module apt does. None if there are none."""
     if not any(apt.glob("lists/*_Packages*")):
         return None
     stamp = apt / "periodic/update-success-stamp"
@@ -182,7 +181,7 @@ def lists_age(apt: Path, now: float) -> Optional[int]:
 
 
 def units_in(state: Dict[str, str], units: Sequence[str], shown: str) -> List[str]:
-    """Return the units for which ``systemctl show`` has printed this state."""
+    """Return the units whose properties in the output of ``systemctl show`` equal `state`."""
     return [unit for unit, found in zip(units, paragraphs(shown, "=")) if found == state]
 
 
@@ -196,22 +195,22 @@ def texts(paths: Sequence[str]) -> Dict[str, Optional[str]]:
         except FileNotFoundError:
             found[str(path)] = None
         except OSError:
-            # The module that writes the file says what is wrong with it.
+            # Skip an unreadable file. The module that writes the file will report the error.
             continue
     return found
 
 
 def checksum(path: Path) -> Optional[Dict[str, Any]]:
-    """Return the checksum and the mode of a regular file, None for a missing one, and nothing for anything else."""
+    """Return the checksum and mode of a readable regular file, None for a missing path, and {} for anything else."""
     if path.is_symlink() or not os.access(path, os.R_OK) or not path.is_file():
         return {} if os.path.lexists(path) else None
     return {"sha256": hashlib.sha256(path.read_bytes()).hexdigest(), "mode": stat.S_IMODE(path.stat().st_mode)}
 
 
 def leftovers(paths: Sequence[str]) -> List[str]:
-    """Return the files that exist, and that a role has written."""
+    """Return the paths that exist and, according to the node's record, were written by a role."""
     found = [path for path in paths if os.path.lexists(path)]
-    # The module that deletes them says what is wrong with the record.
+    # If the record is unreadable, return all existing paths. The module that deletes them will report the error.
     with suppress(OSError):
         record = Record(check_mode=True) if found else None
         return [path for path in found if record and record.owns(Path(path))]
@@ -219,7 +218,6 @@ def leftovers(paths: Sequence[str]) -> List[str]:
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec={
             "package_manager": {"type": "str"},

@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module node_report; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: node_report
@@ -68,7 +67,8 @@ from ..module_utils._unexpected import run_module
 
 Output = Dict[str, Any]
 
-# Files with secrets, and the variable by whose rules each is searched. Their content is never returned.
+# Files that contain secrets, each with the variable whose masking rules find those secrets. The content of these files
+# is never returned.
 SECRET_FILES = {
     "/etc/cloudvip/check*.json": "cloudvip_checks",
     "/etc/cloudvip/fence-devices.json": "cloudvip_fence_device",
@@ -81,12 +81,12 @@ _LARGEST_FILE = 4 * 2**20
 
 
 def failed(reason: str, missing: bool = False) -> Output:
-    """Return the output of a source that has none."""
+    """Return the result for a file that could not be read, or a command that could not be run."""
     return {"rc": 1, "stdout": "", "stderr": reason, "missing": missing}
 
 
 def read(path: str) -> Output:
-    """Return the text of a file."""
+    """Return a file's text, up to _LARGEST_FILE, in the form of a command's result."""
     try:
         with local(path).open(encoding="utf-8", errors="replace") as file:
             return {"rc": 0, "stdout": file.read(_LARGEST_FILE), "stderr": ""}
@@ -95,9 +95,9 @@ def read(path: str) -> Output:
 
 
 def run(argv: Sequence[str], timeout: float) -> Output:
-    """Return the output of a command. One that hangs is killed together with its children."""
+    """Return a command's exit status and output. After the timeout, kill the command and its children."""
     program = str(local(argv[0])) if os.path.isabs(argv[0]) else argv[0]
-    # sudo may leave out the directories of the administrator's programs.
+    # Under sudo, PATH may lack the sbin directories.
     environment = {**os.environ, "LC_ALL": "C.UTF-8", "PATH": os.environ.get("PATH", os.defpath) + ":/usr/sbin:/sbin"}
     try:
         process = subprocess.Popen(
@@ -115,7 +115,7 @@ def run(argv: Sequence[str], timeout: float) -> Output:
 
 
 def resource_parameters(cib: str) -> Iterator[Dict[str, str]]:
-    """Yield the parameters of the resources whose agents are not ours."""
+    """Yield the parameters of each Pacemaker resource with a third-party agent, because they may be secret."""
     for resource in ElementTree.fromstring(cib).iter("primitive"):
         if resource.get("provider") != "cloudvip" and resource.get("type") != "fence_cloudvip":
             pairs = resource.iterfind("instance_attributes/nvpair")
@@ -123,7 +123,7 @@ def resource_parameters(cib: str) -> Iterator[Dict[str, str]]:
 
 
 def known_secrets() -> Set[str]:
-    """Return the secrets that the node has been given."""
+    """Return the secrets in the node's cloudvip files and in Pacemaker's resource parameters."""
     found: Set[str] = set()
     for pattern, variable in SECRET_FILES.items():
         for file in local(pattern).parent.glob(os.path.basename(pattern)):
@@ -145,7 +145,7 @@ def without_secrets(output: Output, secrets: Set[str]) -> Output:
 
 
 def versions(packages: List[str]) -> Mapping[str, str]:
-    """Return the versions of the platform, and of those of the packages that are installed."""
+    """Return the versions of the operating system, the kernel, Python, and each of `packages` that is installed."""
     release = re.search(r"(?m)^PRETTY_NAME=[\"']?([^\"'\n]*)", read("/etc/os-release")["stdout"])
     queries = (
         ["dpkg-query", "--show", "--showformat=${db:Status-Status} ${Package} ${Version}\n"],
@@ -161,7 +161,6 @@ def versions(packages: List[str]) -> Mapping[str, str]:
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec={
             "sources": {"type": "dict", "required": True},

@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `oci_assumptions`."""
 
 from __future__ import annotations
 
@@ -59,12 +58,12 @@ from ..module_utils._oci.records import RESERVED, Create, PrivateIp
 from ..module_utils._unexpected import run_module
 
 _NAME = "cloudvip-assumptions"
-# Back and forth, without a pause, as when two nodes take an address from each other.
+# How often to move the address between the VNICs, without a pause, as when two nodes compete for it.
 _MOVES = 6
 
 
 def attempt(network: Network, made: PrivateIp, vnic_ids: list[str]) -> dict[str, Any]:
-    """Return what the module returns for an unassigned private IP."""
+    """Move an unassigned private IP between two VNICs. Return which assumptions held, and each move's duration."""
     facts = {"a reserved private IP needs no VNIC": made.vnic_id is None and made.lifetime == RESERVED}
     network.update_private_ip(made, {"vnic_id": vnic_ids[0]})
     subnet = network.subnet(made.subnet_id)
@@ -93,7 +92,6 @@ def attempt(network: Network, made: PrivateIp, vnic_ids: list[str]) -> dict[str,
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             vnic_ids={"type": "list", "elements": "str", "required": True},
@@ -109,12 +107,12 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
     with reported(module):
         network = connect(module).network
         subnet_id = network.vnic(vnic_ids[0]).subnet_id
-        # The cloud refuses an address that is taken.
+        # OCI rejects an address that is in use, so the test cannot disturb an existing private IP.
         made = network.create_private_ip(Create(subnet_id, address, None, RESERVED, _NAME, {}, None))
         try:
             result = attempt(network, made, vnic_ids)
         finally:
-            # Only what it is now can be deleted: it has moved.
+            # The moves have made `made` stale, so read the private IP again before deleting it.
             for found in network.private_ips_at(subnet_id, address):
                 network.delete_private_ip(found)
         module.exit_json(changed=True, **result)

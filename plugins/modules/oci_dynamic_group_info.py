@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `oci_dynamic_group_info`."""
 
 from __future__ import annotations
 
@@ -84,13 +83,12 @@ from ..module_utils._unexpected import run_module
 
 
 def shown(group: DynamicGroup) -> dict[str, Any]:
-    """Return a group as the module does, with None for a field that the cloud has omitted."""
+    """Return a dynamic group as an entry of the module's result, with None for fields that OCI has omitted."""
     fields = {key: getattr(group, key) for key in ("id", "name", "description", "matching_rule", "domain")}
     return {key: value if is_known(value) else None for key, value in fields.items()}
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             name={"type": "str"},

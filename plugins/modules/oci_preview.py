@@ -83,7 +83,6 @@ WORK = {
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec=session.argument_spec(modules={"type": "dict", "required": True}), supports_check_mode=True
     )
@@ -91,7 +90,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
     @cache
     def cloud() -> session.Cloud:
         opened = connect(module)
-        # Several of the modules ask for the same VNICs, and nothing changes these meanwhile.
+        # Cache the VNICs: several previews read the same ones, and a preview changes nothing.
         opened.network.vnic = cache(opened.network.vnic)  # type: ignore[method-assign]
         return opened
 

@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `oci_public_ip`."""
 
 from __future__ import annotations
 
@@ -132,7 +131,6 @@ _OPTIONS = {
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             compartment_id={"type": "str", "required": True},
@@ -148,7 +146,7 @@ def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) ->
 
         def make() -> Plan:
             current = network.public_ips(compartment_id)
-            # The listing lacks ephemeral public IPs and those in other compartments.
+            # The compartment's listing omits ephemeral public IPs and those in other compartments, so look these up.
             known = {public_ip.private_ip_id for public_ip in current}
             others = [
                 network.public_ip_of(r.private_ip_id)

@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `oci_vnic`."""
 
 from __future__ import annotations
 
@@ -62,7 +61,6 @@ from ..module_utils._unexpected import run_module
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
-    """Run the module."""
     work.main(WORK, connect)
 
 

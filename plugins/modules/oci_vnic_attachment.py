@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `oci_vnic_attachment`."""
 
 from __future__ import annotations
 
@@ -170,7 +169,7 @@ from ..module_utils._unexpected import run_module
 
 
 def complete(compute: Compute, attachment: VnicAttachment, requests: Iterable[Request]) -> AttachedVnic:
-    """Wait until an attachment is complete. Raises WaitError that names its entry."""
+    """Wait until a VNIC is attached, and return it. On a timeout, raise a WaitError with the request's label."""
     try:
         return compute.attached(attachment)
     except WaitError as error:
@@ -193,7 +192,7 @@ def attached(compute: Compute, compartment_id: str, requests: Sequence[Request])
 def plan(
     cloud: session.Cloud, compartment_id: str, requests: Sequence[Request], cidrs: Mapping[str, list[str]]
 ) -> Plan:
-    """Wait for the attachments that are under way, and compare the wanted VNICs with the existing ones."""
+    """Wait for pending attachments, and return the plan that attaches missing VNICs and detaches absent ones."""
     vnics, busy = attached(cloud.compute, compartment_id, requests), set()
     before: dict[str, Any] = {}
     after: dict[str, Any] = {}
@@ -206,7 +205,7 @@ def plan(
         if request.state == "present":
             after[label], todo.result[label] = shown, result(request, vnic, cidrs[request.subnet_id])
             if vnic is None:
-                # The cloud attaches VNICs to several instances at a time, but only one to each.
+                # OCI can attach VNICs to several instances in parallel, but only one at a time to each instance.
                 attach = None if request.instance_id in busy else partial(cloud.compute.attach_vnic, request)
                 todo.steps.append(Step(label, None, shown, attach))
                 busy.add(request.instance_id)
@@ -218,7 +217,6 @@ def plan(
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             compartment_id={"type": "str", "required": True},

@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `oci_vnic_attachment_info`."""
 
 from __future__ import annotations
 
@@ -85,7 +84,7 @@ from ..module_utils._unexpected import run_module
 
 
 def shown(vnic: AttachedVnic, cidrs: Sequence[str]) -> dict[str, Any]:
-    """Return a VNIC in the form in which the module does. `cidrs` are the blocks of its subnet."""
+    """Return a VNIC as an entry of the module's result. `cidrs` are the CIDR blocks of its subnet."""
     fields = {
         "subnet_id": vnic.subnet_id,
         "subnet_cidr": cidr_of(vnic.private_ip, cidrs),
@@ -99,7 +98,6 @@ def shown(vnic: AttachedVnic, cidrs: Sequence[str]) -> dict[str, Any]:
 
 
 def main(connect: Callable[[AnsibleModule], session.Cloud] = session.connect) -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             compartment_id={"type": "str", "required": True},

@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `openstack_address_pair`."""
 
 from __future__ import annotations
 
@@ -142,7 +141,7 @@ _OPTIONS = {
 
 
 def read(neutron: Neutron, requests: Sequence[Request]) -> Plan:
-    """Read the ports of the nodes and make a plan, whose result has them by their IDs."""
+    """Read the nodes' Neutron ports, and plan the changes to their allowed address pairs. The result is by port ID."""
     nodes = neutron.node_ports(node for request in requests for node in request.nodes)
     ports = {request: nodes.find(request.nodes, missing_ok=request.state == "absent") for request in requests}
     plan, before, after = Plan(problems=nodes.problems), {}, {}
@@ -158,7 +157,6 @@ def read(neutron: Neutron, requests: Sequence[Request]) -> Plan:
 
 
 def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             pairs={"type": "list", "elements": "dict", "required": True, "options": _OPTIONS},

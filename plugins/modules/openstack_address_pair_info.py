@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `openstack_address_pair_info`."""
 
 from __future__ import annotations
 
@@ -74,7 +73,6 @@ from ..module_utils._unexpected import run_module
 
 
 def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             ports={"type": "list", "elements": "dict", "required": True, "options": session.NODE_PORT},

@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `openstack_cluster`."""
 
 from __future__ import annotations
 
@@ -49,7 +48,6 @@ from ..module_utils._unexpected import run_module
 
 
 def main() -> None:
-    """Run the module."""
     options = session.argument_spec(**OPTIONS, diagnose={"type": "bool", "default": False})
     module = AnsibleModule(argument_spec=options, supports_check_mode=True)
     with reported(module):

@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `openstack_credential_info`."""
 
 from __future__ import annotations
 
@@ -77,7 +76,6 @@ from ..module_utils._unexpected import run_module
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             servers={"type": "dict", "required": True}, require_access_rules={"type": "bool", "default": True}
@@ -94,7 +92,7 @@ def main() -> None:
         except PlanError as error:
             raise PlanError([f"{_name(module)}: {problem}" for problem in error.problems]) from error
         except (ModuleError, OSError) as error:
-            # The output of a task with secrets is not shown, but a list of problems can be.
+            # Report the error in `problems`, which the role can show even though no_log hides the task's output.
             raise PlanError([f"{_name(module)}: {error}"]) from error
         module.exit_json(changed=False, credential=found)
 

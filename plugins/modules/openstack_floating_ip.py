@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `openstack_floating_ip`."""
 
 from __future__ import annotations
 
@@ -156,7 +155,7 @@ _OPTIONS = {
 
 
 def read(neutron: Neutron, cluster: str, requests: Sequence[Request], project_id: str, network: str | None) -> Plan:
-    """Read what there is and make a plan."""
+    """Read the cluster's floating IPs from Neutron, and plan the requested changes."""
     if any(request.address and not request.port_id for request in requests):
         own = neutron.floating_ips(tags=marks(cluster)[0], project_id=project_id)
         ports = {found.vip_address: found.port_id for found in own}
@@ -168,7 +167,6 @@ def read(neutron: Neutron, cluster: str, requests: Sequence[Request], project_id
 
 
 def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             cluster={"type": "str", "required": True},

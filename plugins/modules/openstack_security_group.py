@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `openstack_security_group`."""
 
 from __future__ import annotations
 
@@ -171,11 +170,11 @@ from ..module_utils._unexpected import run_module
 
 
 def read(neutron: Neutron, request: Request, nodes: Sequence[NodePort]) -> Plan:
-    """Read the group and its ports, and make a plan. Raises PlanError."""
+    """Read the security group and its ports from Neutron, and plan the requested changes. Raises PlanError."""
     ports = {port.id: port for port in neutron.node_ports(nodes).each(nodes)}
     if request.members is not None:
         request = replace(request, members=[key for key, port in ports.items() if port.port_security])
-    # A group is for ports of its own project, and an administrator's is another one.
+    # A security group must be in the project of its ports, which may differ from an administrator's own project.
     project_id = next((port.project_id for port in ports.values()), neutron.project_id)
     found = neutron.security_groups(name=request.name, project_id=project_id)
     members = [port for group in found for port in neutron.ports(security_groups=[group.id])]
@@ -202,7 +201,6 @@ def read(neutron: Neutron, request: Request, nodes: Sequence[NodePort]) -> Plan:
 
 
 def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             name={"type": "str", "required": True},

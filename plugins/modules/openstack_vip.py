@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `openstack_vip`."""
 
 from __future__ import annotations
 
@@ -176,9 +175,9 @@ _OPTIONS = {
 
 
 def read(neutron: Neutron, cluster: str, requests: Sequence[Request]) -> Plan:
-    """Read what there is and make a plan."""
+    """Read the cluster's VIP ports from Neutron, and plan which to create, update and delete."""
     nodes = neutron.node_ports(node for request in requests for node in request.nodes)
-    # An administrator sees the ports of all projects, whose clusters may have the same name.
+    # Filter by project: an administrator sees all projects, and another one may have a cluster of the same name.
     projects = {port.project_id for r in requests for port in nodes.find(r.nodes, missing_ok=True)}
     own = neutron.ports(tags=marks(cluster)[0], project_id=sorted({neutron.project_id, *projects}))
     reserved = Reservations(neutron, cluster, requests, nodes, own)
@@ -200,7 +199,6 @@ def read(neutron: Neutron, cluster: str, requests: Sequence[Request]) -> Plan:
 
 
 def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec=session.argument_spec(
             cluster={"type": "str", "required": True},

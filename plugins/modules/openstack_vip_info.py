@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module `openstack_vip_info`."""
 
 from __future__ import annotations
 
@@ -89,15 +88,14 @@ from ..module_utils._unexpected import run_module
 
 
 def main(connect: Callable[[AnsibleModule], Neutron] = session.connect) -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec=session.argument_spec(cluster={"type": "str", "required": True}), supports_check_mode=True
     )
     with reported(module):
         neutron = connect(module)
-        # An administrator sees the ports of all projects, whose clusters may have the same name.
+        # Filter by project: an administrator sees all projects, and another one may have a cluster of the same name.
         found = neutron.ports(tags=marks(module.params["cluster"])[0], project_id=neutron.project_id)
-        # A port that has lost its addresses reserves nothing.
+        # Skip ports without a fixed IP, because they reserve no VIP.
         ports = [port for port in found if port.addresses]
         subnets = {subnet.id: subnet for subnet in neutron.subnets(port.network_id for port in ports)}
         floating = neutron.floating_ips(port_id=[port.id for port in ports]) if ports else []

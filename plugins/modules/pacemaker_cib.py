@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module pacemaker_cib; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: pacemaker_cib
@@ -319,14 +318,14 @@ from ..module_utils._unexpected import run_module
 
 TOOLS = ("cibadmin", "crm_verify", "crm_diff", "crm_mon", "crm_resource", "crm_attribute", "crm_node")
 PAUSE = 0.5
-# For how many seconds the module itself watches a change, and the pause between two looks.
+# For how many seconds to poll crm_simulate before falling back to `crm_resource --wait`, and the polling interval.
 WATCH = 5.0
 WATCH_PAUSE = 0.1
-# How crm_simulate names what the cluster still has to do on a node.
+# Matches a pending action in the output of crm_simulate.
 ACTION = re.compile(r"\* (Resource action:|Cluster action:|Fencing )")
-# The exit status of crm_verify if it has complained about a configuration.
+# The exit status of crm_verify for a configuration with errors or warnings.
 INVALID = 78
-# Its last line if there are only warnings: up to Pacemaker 3.0.1, and since 3.0.2.
+# Matches crm_verify's last line if it found only warnings. The wording changed in Pacemaker 3.0.2.
 ONLY_WARNINGS = re.compile("warnings|may need attention", re.IGNORECASE)
 
 ARGUMENTS: Dict[str, Any] = {
@@ -418,10 +417,9 @@ ARGUMENTS: Dict[str, Any] = {
 
 
 class Cluster:
-    """The running cluster, through its command-line tools."""
+    """A client of the running Pacemaker cluster, through its command-line tools."""
 
     def __init__(self, module: AnsibleModule) -> None:
-        """Find the tools."""
         self._module = module
         self._paths = {tool: module.get_bin_path(tool) for tool in TOOLS}
 
@@ -445,7 +443,7 @@ class Cluster:
         return rc, out, err
 
     def configuration(self) -> str:
-        """Return the present configuration of the cluster."""
+        """Return the live CIB as XML."""
         return self.run("cibadmin", "--query")[1]
 
     def status(self) -> str:
@@ -453,11 +451,11 @@ class Cluster:
         return self.run("crm_mon", "--one-shot", "--output-as=xml")[1]
 
     def verify(self, before: str, after: str) -> List[str]:
-        """Let the cluster's own checker read a configuration, and return its new warnings.
+        """Check the CIB in the file `after` with crm_verify, and return the warnings that `before` does not cause.
 
-        The checker fails for any warning, and for mistakes of an operator, which must not block all later changes. So a
-        line counts only if the checker did not print it for the configuration in ``before``, and only if it may be an
-        error. Not every release marks each line, but the last line always says whether there are only warnings.
+        crm_verify fails for any warning, and for an operator's existing mistakes, which must not block all later
+        changes. So only new lines that may be errors count as failures. Not every release labels each line, but the
+        last line always states whether there are only warnings.
 
         :raises CibError: if there are new errors
         """
@@ -477,9 +475,9 @@ class Cluster:
         return rc, [line.strip() for line in said.splitlines() if line.strip()]
 
     def simulate(self, path: Optional[str] = None, failed: Optional[str] = None) -> str:
-        """Return what the cluster would do with the configuration in a file, or with its own. Empty if unknown.
+        """Return the output of crm_simulate for the CIB in a file, or for the live CIB. Empty if the tool fails.
 
-        :param failed: a node that fails first
+        :param failed: a node whose failure to simulate
         """
         tool = self._module.get_bin_path("crm_simulate")
         if tool is None:
@@ -493,19 +491,19 @@ class Cluster:
 
     def difference(self, before: str, after: str) -> str:
         """Return the patch between the configurations in two files. Empty if they are equal."""
-        # Leave out the versions: the cluster increases them with every change of the status, and refuses a patch for an
-        # older one.
+        # Omit the CIB's version from the patch: Pacemaker increments it on every status change, and rejects a patch for
+        # an older version.
         _rc, patch, _errors = self.run(
             "crm_diff", f"--original={before}", f"--new={after}", "--no-version", good=(0, 1)
         )
         return patch.strip()
 
     def patch(self, patch: str) -> None:
-        """Apply a patch."""
+        """Apply an XML patch to the live CIB."""
         self.run("cibadmin", "--patch", "--xml-pipe", data=patch)
 
     def end_maintenance(self, node: str) -> None:
-        """Let the cluster check again what runs on a node."""
+        """End a node's transient maintenance, so that Pacemaker monitors and manages its resources again."""
         self.run("crm_attribute", f"--node={node}", "--name=maintenance", "--lifetime=reboot", "--delete")
 
     def forget(self, node: str) -> None:
@@ -513,8 +511,9 @@ class Cluster:
         self.run("crm_node", "--force", f"--remove={node}")
 
     def settle(self, timeout: int) -> None:
-        """Wait until the cluster has nothing left to do."""
-        # crm_resource sleeps two seconds between its looks, in 2.1.5 also before the first. Most changes take far less.
+        """Wait until Pacemaker has no pending actions."""
+        # Poll crm_simulate first, because most changes are fast. `crm_resource --wait` polls only every two seconds,
+        # and in 2.1.5 also sleeps before the first poll.
         deadline = time.monotonic() + min(WATCH, timeout)
         while time.monotonic() < deadline:
             planned = self.simulate()
@@ -527,25 +526,24 @@ class Cluster:
 
 
 class Harmful(_cib.CibError):
-    """A protected resource would fare worse with the new configuration."""
+    """The new CIB would stop a protected resource, or prevent its failover."""
 
 
 class NotReady(_cib.CibError):
     """The cluster was not ready in time.
 
-    :param problems: what the cluster still lacks
+    :param problems: the conditions that were still unmet
     """
 
     def __init__(self, timeout: float, problems: List[str]) -> None:
-        """Return the text with the time that has passed."""
         super().__init__(f"after {timeout:g} s: " + "; ".join(problems))
         self.problems = problems
 
 
 def wait_until_good(read: Callable[[], str], check: Callable[[str], List[str]], timeout: float) -> str:
-    """Read repeatedly until a check finds no problem, and return the last value.
+    """Poll `read` until `check` finds no problem in its result, and return that result.
 
-    :raises NotReady: with what the last check found, when the time is up
+    :raises NotReady: after the timeout, with the problems of the last check
     """
     deadline = time.monotonic() + timeout
     while True:
@@ -562,8 +560,8 @@ def wait_until_good(read: Callable[[], str], check: Callable[[str], List[str]], 
 
 
 def write(module: AnsibleModule, name: str, text: str) -> str:
-    """Write a temporary file that only root can read. The module deletes it."""
-    # The module's own temporary directory would be made in root's home, with a warning.
+    """Write a temporary file that only root can read, and return its path. Ansible deletes it at exit."""
+    # Avoid module.tmpdir, which Ansible would create in root's home directory, with a warning.
     descriptor, path = tempfile.mkstemp(suffix=f"-{name}")
     module.add_cleanup_file(path)
     with open(descriptor, "w", encoding="utf-8") as file:
@@ -572,7 +570,7 @@ def write(module: AnsibleModule, name: str, text: str) -> str:
 
 
 def run(module: AnsibleModule, cluster: Cluster) -> Dict[str, Any]:
-    """Plan and compare the configuration, and apply it except in check mode. Returns the module's result."""
+    """Compute the new CIB, verify it, and apply it unless in check mode. Return the module's result."""
     params = module.params
     request = _cib.Request.from_params(params)
     if not module.check_mode:
@@ -608,8 +606,8 @@ def run(module: AnsibleModule, cluster: Cluster) -> Dict[str, Any]:
             cluster.run("crm_resource", "--refresh", f"--resource={resource}", f"--node={node}")
         wait_until_good(cluster.configuration, lambda text: left_over(text, departed, resting), params["wait_timeout"])
     if changed and text:
-        # Rewrite the old one too: before Python 3.8, this sorts attributes, and the patch would contain the whole
-        # status.
+        # Serialise the old CIB too: before Python 3.8, ElementTree sorts attributes, and a patch against the original
+        # text would contain the whole status section.
         old = write(module, "old.xml", _cib.serialise(before))
         new = write(module, "new.xml", _cib.serialise(after))
         warnings = cluster.verify(old, new)
@@ -637,9 +635,9 @@ def run(module: AnsibleModule, cluster: Cluster) -> Dict[str, Any]:
 
 
 def prove(params: Dict[str, Any], cluster: Cluster, old: str, new: str) -> None:
-    """Simulate the configurations in two files.
+    """Simulate the old and the new CIB, both given as paths, and compare the protected resources.
 
-    :raises Harmful: if a protected resource would fare worse with the new one
+    :raises Harmful: if the new CIB would stop a protected resource, or prevent its failover
     """
     agent = params["protected_agent"]
     protected = [r["id"] for r in params["resources"] if agent and r["agent"] == agent and r["state"] == "present"]
@@ -655,7 +653,7 @@ def prove(params: Dict[str, Any], cluster: Cluster, old: str, new: str) -> None:
 
 
 def left_over(configuration: str, departed: List[str], resting: List[str]) -> List[str]:
-    """Return the nodes that the cluster still has to delete, and those that are still in maintenance."""
+    """Return a message for each `departed` node still in the CIB, and each `resting` node still in maintenance."""
     root = _cib.parse(configuration)
     known = [f"node '{node}' is still known to the cluster" for node in _cib.departed(root, []) if node in departed]
     return known + [f"node '{node}' is still in maintenance" for node in _cib.in_maintenance(root, resting)]
@@ -675,7 +673,6 @@ def current_text(module: AnsibleModule, cluster: Cluster) -> Optional[str]:
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     cluster = Cluster(module)
     try:

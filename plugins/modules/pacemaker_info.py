@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module pacemaker_info; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: pacemaker_info
@@ -99,7 +98,8 @@ from ..module_utils._maintenance import MAINTENANCE_FILE
 from ..module_utils._unexpected import run_module
 
 SERVICES = ("pacemaker", "corosync", "corosync-qdevice", "cloudvip-vrrp")
-# Not all settings of totem: a file that somebody else has written may contain a key there.
+# The keys to read from corosync-cmapctl. Not all of `totem.`, because a foreign corosync.conf may put its secret key
+# there.
 IN_FORCE = ("totem.token", "totem.consensus", "totem.cluster_name", "nodelist.", "quorum.", "runtime.members.")
 _KEY = re.compile(r"^\s*key\s*:.*\n?", re.MULTILINE)
 
@@ -114,12 +114,12 @@ def read(path: str) -> bytes:
 
 
 def without_keys(conf: str) -> str:
-    """Return the text of a ``corosync.conf`` without its keys."""
+    """Return the text of a ``corosync.conf`` without its secret ``key:`` lines."""
     return _KEY.sub("", conf)
 
 
 def states(shown: str) -> Dict[str, Dict[str, Any]]:
-    """Return the output of ``systemctl show`` for SERVICES. Raises ValueError."""
+    """Parse the output of ``systemctl show`` into the state of each of SERVICES. Raises ValueError."""
     found = [dict(re.findall(r"^(\w+)=(.*)$", block, re.MULTILINE)) for block in shown.strip().split("\n\n")]
     if len(found) < len(SERVICES) or not all(state.keys() >= {"ActiveState", "UnitFileState"} for state in found):
         raise ValueError(f"systemctl show: expected ActiveState and UnitFileState of each service, not {shown!r}")
@@ -134,7 +134,6 @@ def states(shown: str) -> Dict[str, Dict[str, Any]]:
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec={
             "corosync": {"type": "path", "default": "/etc/corosync"},
@@ -154,7 +153,7 @@ def main() -> None:
         services = states(run("systemctl", "show", "--property=ActiveState", "--property=UnitFileState", *units))
     except ValueError as error:
         module.fail_json(msg=str(error))
-    # If a running corosync does not answer, nobody knows its quorum, so the module fails.
+    # If corosync runs but corosync-cmapctl fails, the quorum is unknown, so the module fails.
     runs = services["corosync"]["state"] == "active"
     result: Dict[str, Any] = {
         "key": hashlib.sha256(key).hexdigest()[:16] if key else "",
@@ -165,7 +164,7 @@ def main() -> None:
         "resources": [],
         "references": [],
     }
-    # A power cut may have damaged the file. Pacemaker then starts without it too.
+    # A power cut may have damaged cib.xml. Treat it as empty, because Pacemaker would ignore it too.
     with contextlib.suppress(_cib.CibError):
         result.update(_cib.contents(_cib.parse(cib)))
     module.exit_json(changed=False, **result)

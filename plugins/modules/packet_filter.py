@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module packet_filter; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: packet_filter
@@ -118,20 +117,19 @@ PROGRAMS = {4: "iptables", 6: "ip6tables"}
 
 
 class Node:
-    """The planned changes of this node."""
+    """Runs programs on this node, collects the planned firewall changes, and applies them."""
 
     def __init__(self, module: AnsibleModule) -> None:
-        """Start without changes."""
         self.diff: List[Dict[str, str]] = []
         self._module = module
         self._steps: List[Callable[[], object]] = []
 
     def has(self, program: str) -> bool:
-        """Tell whether a program is installed."""
+        """Return whether a program is installed."""
         return self._module.get_bin_path(program) is not None
 
     def run(self, program: str, *arguments: str, stdin: Optional[str] = None) -> str:
-        """Return the output of a program. If it fails, end the module."""
+        """Return the output of a program. If the program fails, fail the module."""
         path = self._module.get_bin_path(program, required=True)
         environment = {"LC_ALL": "C"}
         code, output, errors = self._module.run_command([path, *arguments], data=stdin, environ_update=environment)
@@ -140,24 +138,23 @@ class Node:
         return str(output)
 
     def fail(self, message: str) -> NoReturn:
-        """End the module."""
         self._module.fail_json(msg=message)
         raise AssertionError
 
     def change(self, difference: Dict[str, str], *steps: Callable[[], object]) -> None:
-        """Add a change that consists of these steps."""
+        """Queue the steps of one change, and add its diff."""
         self.diff.append(difference)
         self._steps += steps
 
     def replace(self, path: Path, before: str, after: str, *tests: Callable[[], object]) -> None:
-        """Write a file if its text differs, after these tests. Delete it if the new text is empty."""
+        """Queue running `tests` and then writing the file, if its text differs. An empty `after` deletes the file."""
         if before != after:
             names = {"before_header": str(path), "after_header": str(path)}
             step = partial(self._write, path, after) if after else path.unlink
             self.change({**names, "before": before, "after": after}, *tests, step)
 
     def apply(self) -> None:
-        """Make all changes. Raises OSError."""
+        """Run all queued steps. Raises OSError."""
         for step in self._steps:
             step()
 
@@ -171,7 +168,7 @@ class Node:
 
 
 def read(path: Path) -> str:
-    """Return the text of a file, byte by byte. Empty if the file does not exist. Raises OSError."""
+    """Return a file's text, keeping its line endings and invalid bytes. Empty if it is missing. Raises OSError."""
     try:
         with path.open(encoding="utf-8", errors="surrogateescape", newline="") as file:
             return file.read()
@@ -180,13 +177,13 @@ def read(path: Path) -> str:
 
 
 def read_loaded(node: Node, version: int) -> str:
-    """Return the rules that iptables has loaded. Its files may remain after the package was removed."""
+    """Return the loaded iptables rules. Empty if iptables was uninstalled, which leaves its rule files behind."""
     program = f"{PROGRAMS[version]}-save"
     return node.run(program, "-t", "filter") if node.has(program) else ""
 
 
 def plan_loaded(node: Node, version: int, loaded: str, ours: Dict[str, List[str]]) -> None:
-    """Plan the changes of the loaded rules."""
+    """Plan the iptables-restore call that puts cloudvip's rules into the loaded ruleset."""
     program, now = PROGRAMS[version], rules.edit_iptables(loaded, ours)
     if now.commands:
         names = {"before_header": f"{program}-save", "after_header": f"{program}-save"}
@@ -196,7 +193,7 @@ def plan_loaded(node: Node, version: int, loaded: str, ours: Dict[str, List[str]
 
 
 def plan_iptables(node: Node, files: Sequence[Tuple[int, str]], wanted: rules.Wanted) -> None:
-    """Plan the changes of the loaded rules, and of the files that contain them."""
+    """Plan the changes to the loaded iptables rules, and to the files that restore them at boot."""
     for version in dict(files):
         ours = rules.iptables_rules(wanted, version)
         installed = node.has(f"{PROGRAMS[version]}-restore")
@@ -209,7 +206,7 @@ def plan_iptables(node: Node, files: Sequence[Tuple[int, str]], wanted: rules.Wa
 
 
 def plan_ufw(node: Node, wanted: rules.Wanted) -> None:
-    """Plan the changes of ufw's files, and of its chains if they are loaded. A reload would change other rules too."""
+    """Plan the changes to ufw's files and loaded chains. Avoids `ufw reload`, which would change other rules too."""
     files = [(version, Path(name)) for version, name in rules.UFW_FILES if os.path.exists(name)]
     for version in dict(files):
         loaded = read_loaded(node, version)
@@ -220,14 +217,17 @@ def plan_ufw(node: Node, wanted: rules.Wanted) -> None:
 
 
 def read_ruleset(node: Node) -> List[Dict[str, Any]]:
-    """Return the tables of nftables, except a router's own. nft before 1.1 may garble the JSON of an owned table."""
+    """Return the nftables ruleset as JSON objects, without cloudvip's router tables.
+
+    Those tables may have the flag `owner`, and nft before 1.1 may print invalid JSON for such a table.
+    """
     names = [line.split()[1:3] for line in node.run("nft", "list", "tables").splitlines() if line.startswith("table ")]
     listed = (node.run("nft", "--json", "list", "table", *name) for name in names if not name[1].startswith(rules.MARK))
     return [entry for text in listed for entry in json.loads(text)["nftables"]]
 
 
 def plan_nftables(node: Node, configuration: Path, wanted: rules.Wanted) -> None:
-    """Plan the changes of the loaded rules, of the file that loads them, and of the file that includes that one."""
+    """Plan the changes to the loaded nftables rules, to cloudvip's rule file, and to the include in nftables.conf."""
     tables: Set[Tuple[str, str]] = set()
     texts: Dict[Path, str] = {}
     files = [configuration]
@@ -249,7 +249,7 @@ def plan_nftables(node: Node, configuration: Path, wanted: rules.Wanted) -> None
 def plan(node: Node, provider: str, wanted: Optional[rules.Wanted]) -> str:
     """Plan all changes, and return the program that loads the node's rules. Raises OSError.
 
-    :param wanted: None removes everything
+    :param wanted: the desired openings, or None to remove all of cloudvip's rules
     """
     show = ("show", "--property=Id,ActiveState,UnitFileState,ExecStart")
     units = rules.units(node.run("systemctl", *show, rules.FIREWALLD, *rules.SAVED, rules.NFTABLES))
@@ -263,7 +263,7 @@ def plan(node: Node, provider: str, wanted: Optional[rules.Wanted]) -> str:
         return rules.detect(units, files)
     if provider == "ufw" and not os.path.exists(rules.UFW_SETTINGS):
         node.fail(f"provider ufw: expected it to be installed, but there is no {rules.UFW_SETTINGS}")
-    # People enable it beside the firewall that their image came with, and a packet has to pass both.
+    # Users enable ufw in addition to their image's firewall, and a packet then has to pass both.
     has_ufw = provider == "ufw" or (provider == "auto" and rules.is_ufw_enabled(read(Path(rules.UFW_SETTINGS))))
     if has_ufw:
         plan_ufw(node, wanted)
@@ -283,7 +283,6 @@ def plan(node: Node, provider: str, wanted: Optional[rules.Wanted]) -> str:
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec={
             "provider": {"type": "str", "choices": ["auto", "iptables", "nftables", "ufw"], "default": "auto"},
@@ -310,7 +309,7 @@ def main() -> None:
         wanted = rules.Wanted(module.params["peers"], services, module.params["forward"], module.params["interfaces"])
     try:
         provider = plan(node, module.params["provider"], wanted)
-        # Debian keeps its settings when it removes the packages.
+        # Debian keeps ufw.conf when the packages are removed, so ignore the file if iptables is gone.
         settings = read(Path(rules.UFW_SETTINGS)) if node.has("iptables") else ""
         has_ufw = rules.is_ufw_enabled(settings) or (bool(settings) and provider in ("ufw", "none"))
         if not module.check_mode:

@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module path_info; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: path_info
@@ -56,17 +55,17 @@ def _read(path: str) -> str:
 
 
 def ssh_clients(pid: int) -> List[str]:
-    """Return where the SSH connection of a process comes from. sudo hides that, but the processes above it know."""
+    """Return the client address of a process's SSH session. sudo clears SSH_CONNECTION, so search the parents too."""
     found = re.findall(r"SSH_CONNECTION=" + _IPV4, _read(f"/proc/{pid}/environ"))
     parent = re.search(r"^PPid:\s+([1-9]\d*)", _read(f"/proc/{pid}/status"), re.MULTILINE)
     return found or (ssh_clients(int(parent.group(1))) if parent else [])
 
 
 def needed(api_hosts: Sequence[str]) -> Iterator[Tuple[str, str]]:
-    """Yield each address that the node has to reach, and what it is."""
+    """Yield (address, description) for the SSH client, the name servers and the cloud's API hosts."""
     for address in ssh_clients(os.getpid()):
         yield address, "where this run's SSH comes from"
-    # The second file has those behind systemd-resolved.
+    # The second file lists the upstream name servers of systemd-resolved.
     servers = _read("/etc/resolv.conf") + _read("/run/systemd/resolve/resolv.conf")
     for address in re.findall(r"^nameserver\s+" + _IPV4, servers, re.MULTILINE):
         yield address, "a name server"
@@ -77,7 +76,7 @@ def needed(api_hosts: Sequence[str]) -> Iterator[Tuple[str, str]]:
 
 
 def paths(api_hosts: Sequence[str]) -> Iterator[Dict[str, str]]:
-    """Yield the way to each of them that has one. Raises NodeError."""
+    """Yield the current route to each address from `needed`, unless it has none. Raises NodeError."""
     for address, what in dict(needed(api_hosts)).items():
         with contextlib.suppress(ValueError, LookupError):
             (way,) = json.loads(run_program(["ip", "-json", "-4", "route", "get", address]))
@@ -85,7 +84,6 @@ def paths(api_hosts: Sequence[str]) -> Iterator[Dict[str, str]]:
 
 
 def main() -> None:
-    """Run the module."""
     specification = {"api_hosts": {"type": "list", "elements": "str", "default": []}}
     module = AnsibleModule(argument_spec=specification, supports_check_mode=True)
     try:

@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module probe; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: probe
@@ -104,11 +103,12 @@ from ..module_utils._ping import program, sockets
 from ..module_utils._ping.series import JITTER, LATE, Series, family_of
 from ..module_utils._unexpected import run_module
 
-# Seconds at which to ping an address of which nobody knows yet whose it is. On a busy machine, it takes a while until
-# somebody listens.
+# The seconds at which to send an unmeasured ping, until the holder confirms that the pings reach it. On a busy machine,
+# the listener takes a while to start.
 FIRST = (0, 1, 2, 4, 8, 16, 32, 64)
 _LISTEN = 30.0
-# Of a packet of each family: its type on the wire, where it says what it carries, and where its sender is.
+# For each address family: the EtherType, the offset of the IP header's protocol field, ICMP's protocol number, and the
+# position of the source address.
 _PACKETS = {
     socket.AF_INET: (0x0800, 9, socket.IPPROTO_ICMP, slice(12, 16)),
     socket.AF_INET6: (0x86DD, 6, socket.IPPROTO_ICMPV6, slice(8, 24)),
@@ -121,11 +121,11 @@ _WAY_OUT = (
 
 
 def overhear(family: socket.AddressFamily) -> socket.socket:
-    """Return a socket that gets every ping that reaches this machine, whomever it is for. Raises PermissionError."""
+    """Return a packet socket that captures all incoming ICMP, including forwarded packets. Raises PermissionError."""
     kind, position, protocol, _sender = _PACKETS[family]
     found = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(kind))
-    # A router has too many packets to look at each of them here. So the kernel chooses: it loads the byte that says
-    # what a packet carries, compares it, and passes on all of the packet or nothing.
+    # A router has too much traffic to inspect in Python, so attach a BPF filter: load the protocol byte, compare it
+    # with ICMP, and accept or drop the whole packet.
     steps = [(0x30, 0, 0, position), (0x15, 0, 1, protocol), (0x06, 0, 0, 0xFFFF), (0x06, 0, 0, 0)]
     code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *step) for step in steps))
     found.setsockopt(socket.SOL_SOCKET, _SO_ATTACH_FILTER, struct.pack("HP", len(steps), ctypes.addressof(code)))
@@ -134,20 +134,20 @@ def overhear(family: socket.AddressFamily) -> socket.socket:
 
 
 def pinged(packet: bytes, family: socket.AddressFamily, addresses: Sequence[str], token: bytes) -> Iterator[str]:
-    """Yield the address for which a prober with the token has sent an IP packet. NAT may have changed its target."""
+    """Yield the address that a captured ping was sent to. The payload identifies it, as NAT may rewrite the header."""
     data = sockets.without_ipv4_header(packet) if family == socket.AF_INET else packet[40:]
     if data[:1] != bytes([sockets.REQUEST[family]]):
         return
     sender = socket.inet_ntop(family, packet[_PACKETS[family][3]])
     named = [index for index, _number in sockets.numbers(data, sockets.REQUEST[family], token)]
     for index, address in enumerate(addresses):
-        # A machine that pings its own address proves nothing.
+        # Ignore a ping whose source is the VIP itself: a holder that pings its own address proves nothing.
         if sender != address and (index in named or program.has_signature(data[sockets.HEADER.size :], token, index)):
             yield address
 
 
 def listen(addresses: Sequence[str], token: bytes, seconds: float = _LISTEN) -> List[str]:
-    """Return the addresses that others ping with the token by way of this machine."""
+    """Capture pings with the token for up to `seconds`, and return the addresses whose pings reach this machine."""
     channels = {overhear(family): family for family in {family_of(a) for a in addresses}}
     seen: Set[str] = set()
     end = time.monotonic() + seconds
@@ -190,7 +190,7 @@ class Prober:
         return program.ProgramSeries(self._programs[family], address, token, index)
 
     def receive(self, seconds: float) -> None:
-        """Record replies for so long."""
+        """Record replies for `seconds`."""
         end = time.monotonic() + seconds
         while True:
             left = end - time.monotonic()
@@ -217,7 +217,7 @@ class Prober:
 
     def result(self) -> Dict[str, Any]:
         """Return the module's return values."""
-        # Others may set the clock meanwhile, so take only one moment from it.
+        # The wall clock may have been adjusted during the measurement, so convert all monotonic times with one offset.
         shift = time.time() - time.monotonic()
         return {
             "outages": {
@@ -231,7 +231,7 @@ class Prober:
 
 
 def read(path: str) -> Optional[str]:
-    """Return what a file says, None if it is gone."""
+    """Return the text of the control file, or None if the file has been deleted."""
     try:
         with open(path, encoding="utf-8") as stream:
             return stream.read().strip()
@@ -240,7 +240,7 @@ def read(path: str) -> Optional[str]:
 
 
 def is_known(prober: Prober, path: str) -> bool:
-    """Send a few pings, and wait for the word that they were seen where they should be."""
+    """Send a few unmeasured pings until the control file says "seen". Return False if the file is deleted first."""
     turn = 0
     while True:
         said = read(path)
@@ -254,13 +254,13 @@ def is_known(prober: Prober, path: str) -> bool:
 
 
 def measure(prober: Prober, path: str) -> None:
-    """Ping until the file is gone."""
+    """Ping until the control file is deleted, and keep the current state, "well" or "lost", in that file."""
     due = looked = time.monotonic()
     said = "seen"
     while True:
         for series in prober.series.values():
             series.send()
-        # A turn that was missed is left out: a burst afterwards would measure nothing that happened in it.
+        # Skip missed intervals instead of catching up: a later burst of pings cannot measure the time that was missed.
         due = max(due + sockets.INTERVAL, time.monotonic())
         prober.receive(due - time.monotonic())
         if time.monotonic() < looked + JITTER:
@@ -270,7 +270,7 @@ def measure(prober: Prober, path: str) -> None:
             break
         now = "well" if all(series.is_well(looked) for series in prober.series.values()) else "lost"
         if now != said:
-            # All of these words are equally long.
+            # "seen", "well" and "lost" have the same length, so the file can be overwritten without truncating it.
             said = now
             with contextlib.suppress(FileNotFoundError), open(path, "r+", encoding="utf-8") as stream:
                 stream.write(said)
@@ -278,11 +278,11 @@ def measure(prober: Prober, path: str) -> None:
 
 
 def probe(addresses: Sequence[str], token: bytes, path: str) -> Optional[Dict[str, Any]]:
-    """Return the measurement, or None if the file never said that the first pings were seen. Raises as Prober does."""
+    """Return the measurement, or None if the first pings were never confirmed. Raises CannotPingError or OSError."""
     with contextlib.closing(Prober(addresses, token)) as prober:
         if not is_known(prober, path):
             return None
-        # While this program waits for its turn on a busy machine, it sees nothing. Only root may do this.
+        # Raise the priority, because the prober measures nothing while it waits for a CPU. This works only for root.
         with contextlib.suppress(OSError):
             os.setpriority(os.PRIO_PROCESS, 0, -15)
         measure(prober, path)
@@ -290,7 +290,6 @@ def probe(addresses: Sequence[str], token: bytes, path: str) -> Optional[Dict[st
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec={
             "addresses": {"type": "list", "elements": "str", "required": True},

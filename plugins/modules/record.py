@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module record; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: record
@@ -121,7 +120,7 @@ from ..module_utils._unexpected import run_module
 
 
 def note(record: Record, given: Dict[str, Any]) -> None:
-    """Note all that the options list. Raises OSError."""
+    """Add the items that the module's options list to the node's record, and save it. Raises OSError."""
     role = given["role"]
     for path in map(Path, given["trees"]):
         record.note_tree(role, path)
@@ -149,7 +148,6 @@ def note(record: Record, given: Dict[str, Any]) -> None:
 
 
 def main() -> None:
-    """Run the module."""
     paths = {"type": "list", "elements": "path", "default": []}
     names = {"type": "list", "elements": "str", "default": []}
     module = AnsibleModule(

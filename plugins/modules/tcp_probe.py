@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module tcp_probe; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: tcp_probe
@@ -69,11 +68,11 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._unexpected import run_module
 
-# Seconds. After an outage, TCP waits about as long again before it repeats a packet.
+# Seconds to wait for the connections to recover. TCP's back-off can delay a retransmission by as long as the outage.
 _PATIENCE = 60.0
 # OPEN_MAX of macOS, which refuses a higher soft limit of open files although its hard limit is infinite.
 _OPEN_MAX = 10240
-# Each connection takes a round trip to open. This many at once fit the smallest usual backlog, 128.
+# How many connections to open in parallel, as each takes a round trip. This fits the smallest usual backlog, 128.
 _AT_ONCE = 64
 
 
@@ -87,15 +86,15 @@ def allow_many_files() -> None:
 
 
 def connect(where: Tuple[str, int], count: int) -> List[socket.socket]:
-    """Open so many connections. Raises OSError."""
-    # The first one alone, so that a closed port fails at once.
+    """Open `count` TCP connections. Raises OSError."""
+    # Open the first connection alone, so that a closed port fails at once.
     first = socket.create_connection(where, 10)
     with ThreadPoolExecutor(_AT_ONCE) as pool:
         return [first, *pool.map(lambda _: socket.create_connection(where, 10), range(count - 1))]
 
 
 def serve(listener: socket.socket, goes_on: Callable[[], bool]) -> None:
-    """Send a byte each second on every connection."""
+    """Accept connections, and send one byte per second on each, as long as `goes_on` returns true."""
     clients: List[socket.socket] = []
     due = time.monotonic()
     while goes_on():
@@ -109,11 +108,14 @@ def serve(listener: socket.socket, goes_on: Callable[[], bool]) -> None:
 
 
 def survivors(connections: Sequence[socket.socket], seconds: float = _PATIENCE) -> int:
-    """Count those on which two more bytes arrive. TCP sends the second only when the first was acknowledged."""
+    """Return how many connections deliver two new bytes, which proves that they work in both directions.
+
+    The server's TCP sends the second byte only after the first was acknowledged.
+    """
     count, end = 0, time.monotonic() + seconds
     with selectors.DefaultSelector() as waiting:
         for connection in connections:
-            # The first read takes what has piled up.
+            # Count down three reads: the first only drains the bytes that were already buffered.
             waiting.register(connection, selectors.EVENT_READ, 3)
         while waiting.get_map() and time.monotonic() < end:
             for key, _events in waiting.select(end - time.monotonic()):
@@ -140,7 +142,6 @@ def _listen(where: Tuple[str, int]) -> socket.socket:
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec={
             "address": {"type": "str", "required": True},

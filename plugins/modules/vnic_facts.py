@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module vnic_facts; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: vnic_facts
@@ -190,8 +189,8 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils import _host, _l2, _openstack_server, _vnics
 from ..module_utils._unexpected import run_module
 
-# Where the metadata service of each cloud is, how many seconds to wait for it, how often to ask again, and the headers.
-# Many networks in OpenStack have no such service, and the node has other sources there.
+# The defaults for each cloud's metadata service: URL, timeout in seconds, retries and HTTP headers. OpenStack gets no
+# retries, because many of its networks have no such service, and the node has other sources there.
 SERVICES = {
     "oci": ("http://169.254.169.254/opc/v2", 5.0, 3, _vnics.HEADERS),
     "openstack": ("http://169.254.169.254/openstack/latest", 3.0, 0, {}),
@@ -199,7 +198,6 @@ SERVICES = {
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec={
             "cloud": {"type": "str", "choices": ["oci", "openstack", "none"], "default": "oci"},
@@ -232,7 +230,7 @@ def main() -> None:
 
 
 def _metadata(params: Mapping[str, Any]) -> _vnics.Metadata:
-    """Return a client of the cloud's service. The options override the cloud's defaults."""
+    """Return a client of the cloud's metadata service. The module's options override the cloud's defaults."""
     url, timeout, retries, headers = SERVICES[params["cloud"]]
     return _vnics.Metadata(
         params["metadata_url"] or url,

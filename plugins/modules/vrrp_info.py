@@ -1,7 +1,6 @@
 #!/usr/bin/python
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Module vrrp_info; see DOCUMENTATION."""
 
 DOCUMENTATION = r"""
 module: vrrp_info
@@ -47,14 +46,14 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._unexpected import run_module
 
 _VRRP = 112
-# The socket option of Linux that reports all errors of the network; Python does not define it.
+# Linux's socket option IP_RECVERR, which reports all ICMP errors. Python does not define it.
 _IP_RECVERR = 11
 # The kernel reports an error of a raw socket only if the packet has at least this many bytes.
 _SHORTEST = 8
 
 
 def up(address: str) -> bool:
-    """Tell whether a host answers at all."""
+    """Return whether a host is up: it accepts or refuses a TCP connection to port 22."""
     try:
         socket.create_connection((address, 22), timeout=3).close()
     except ConnectionRefusedError:
@@ -65,21 +64,21 @@ def up(address: str) -> bool:
 
 
 def speaks(address: str) -> bool:
-    """Tell whether a host that is up takes packets of VRRP."""
+    """Return whether a host accepts VRRP packets, instead of replying with an ICMP error."""
     with socket.socket(socket.AF_INET, socket.SOCK_RAW, _VRRP) as probe:
         probe.setsockopt(socket.IPPROTO_IP, _IP_RECVERR, 1)
         probe.settimeout(0.5)
         try:
             probe.connect((address, 0))
-            # More than once, because a packet may be lost.
+            # Send several times, because a packet may be lost.
             for _attempt in range(3):
                 probe.send(bytes(_SHORTEST))
                 try:
                     probe.recv(1)
-                # Until Python 3.10, it is not the same as TimeoutError.
+                # Before Python 3.10, socket.timeout is not the same as TimeoutError.
                 except socket.timeout:
                     continue
-                # It is a master that advertises.
+                # The host sent a VRRP advertisement, so it is a master.
                 return True
         except OSError:
             return False
@@ -92,7 +91,6 @@ def running(addresses: Sequence[str]) -> List[str]:
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec={"addresses": {"type": "list", "elements": "str", "required": True}}, supports_check_mode=True
     )
