@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Callback summary; see DOCUMENTATION."""
 
 from __future__ import annotations
 
@@ -31,7 +30,7 @@ from typing import Any
 from ansible import constants, context
 from ansible.plugins.callback.default import CallbackModule as Default
 
-# Nobody reads more changes than this, and a first run has far more.
+# The maximum number of changes that the summary lists. A first run has far more than anybody reads.
 MOST_CHANGES = 15
 # The keys of a result that hold the output of a program.
 PRINTED = ("stderr", "stdout", "module_stderr", "module_stdout")
@@ -39,49 +38,48 @@ SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 
 
 class CallbackModule(Default):
-    """The methods that Ansible calls while it runs a playbook."""
+    """The default callback, plus a final summary of the run's changes, debug messages and failures."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "stdout"
     CALLBACK_NAME = "cloudvip.ha.summary"
 
     def __init__(self) -> None:
-        """Start without messages."""
         super().__init__()
-        # Each text, with the hosts that it is about.
+        # These three map each text of the summary to the hosts that it concerns.
         self._changes: dict[str, list[str]] = {}
         self._said: dict[str, list[str]] = {}
         self._failures: dict[str, list[str]] = {}
-        # What the action `plan` has announced. It is true only once the run has succeeded.
+        # The changes that the action `plan` has announced. They are shown only if the run succeeds.
         self._planned: list[str] = []
         self._in_cloud: list[str] = []
         self._minor: set[str] = set()
         self._waiting: Any = None
         self._included: tuple[str, str] | None = None
-        # The differences that the current task has shown, each with its first host.
+        # The diffs that the current task has already shown, each with the first host that had it.
         self._diffs: dict[str, str] = {}
-        # An interrupted run never calls the method for its end.
+        # Ansible does not call v2_playbook_on_stats after an interrupt, so also print the summary at exit.
         atexit.register(self._tell)
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
-        """Delay the heading of a play: after a failure, plays may follow in which nothing happens."""
+        """Defer the play's banner until a task prints something: after a failure, the remaining plays may be empty."""
         self._play = self._waiting = play
 
     def v2_playbook_on_no_hosts_matched(self) -> None:
-        """Say that a play has no hosts, unless the run has already failed."""
+        """Report that a play has no hosts, unless the run has already failed."""
         if not self._failures:
             self._show_play()
             super().v2_playbook_on_no_hosts_matched()
 
     def v2_playbook_on_include(self, included_file: Any) -> None:
-        """Name a file once if a loop includes it many times, as it does for the rounds of a wait."""
+        """Print an included file only once if a loop includes it repeatedly, as a polling loop does."""
         included = (_private(_private(included_file, "task"), "uuid"), _private(included_file, "filename"))
         if included != self._included or self._display.verbosity:
             super().v2_playbook_on_include(included_file)
         self._included = included
 
     def v2_on_file_diff(self, result: Any) -> None:
-        """Show a task's differences, except those that the task has already shown for another host."""
+        """Show a task's diffs, except those that the task has already shown for another host."""
         host, task, outcome = _parts(result)
         if task.loop or not outcome.get("changed"):
             super().v2_on_file_diff(result)
@@ -90,7 +88,7 @@ class CallbackModule(Default):
         texts = list(filter(None, map(self._get_diff, diff if isinstance(diff, list) else [diff])))
         if texts and self._last_task_banner != _private(task, "uuid"):
             self._print_task_banner(task)
-        # The module `template` names its temporary file in the header.
+        # Compare without the temporary path that the module `template` puts into the header, which differs by host.
         firsts = [self._diffs.setdefault(re.sub(r"/ansible-local-\S+/", "/", text), host) for text in texts]
         if own := "".join(text for text, first in zip(texts, firsts, strict=True) if first == host):
             self._display.display(own)
@@ -109,28 +107,28 @@ class CallbackModule(Default):
             self._waiting = None
 
     def v2_runner_on_ok(self, result: Any) -> None:
-        """Store the changes and messages for the end."""
+        """Collect the task's changes and debug message for the summary."""
         host, task, outcome = _parts(result)
         if outcome.get("changed"):
-            # One task changes all kinds of objects in a cloud, and says which.
+            # A single task makes all changes in a cloud, so list its `cloud_changes` instead of the task's name.
             if not outcome.get("cloud_changes"):
                 _note(self._changes, _name(task), _target(task, host))
             self._in_cloud += outcome.get("cloud_changes") or []
             self._minor.update(outcome.get("minor_cloud_changes") or [])
         self._planned += outcome.get("cluster_changes", [])
         if task.action in SAYING and "msg" in outcome and not task.loop and not self._display.verbosity:
-            # A message of a task with `run_once` is about no host.
+            # The message of a `run_once` task concerns no particular host.
             _note(self._said, _text(outcome["msg"]), "" if task.run_once else host)
             outcome.pop("_ansible_verbose_always", None)
         super().v2_runner_on_ok(result)
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
-        """Store the failure for the end, unless the run ignores it."""
+        """Collect the failure for the summary, unless the play ignores or rescues it."""
         _host, task, outcome = _parts(result)
         if ignore_errors or _is_rescued(task):
             super().v2_runner_on_failed(result, ignore_errors)
             return
-        # The items of a loop have already said why.
+        # The failed items of a loop have already been collected one by one.
         if not (task.loop and "results" in outcome):
             self._fail(result)
         if self._display.verbosity:
@@ -139,7 +137,7 @@ class CallbackModule(Default):
             self._show_failed(result, "FAILED! The reason is at the end.")
 
     def v2_runner_item_on_failed(self, result: Any) -> None:
-        """Store the failure for the end."""
+        """Collect a loop item's failure for the summary, or show it at once if it is ignored or rescued, or with -v."""
         _host, task, _outcome = _parts(result)
         if task.ignore_errors or _is_rescued(task) or self._display.verbosity:
             super().v2_runner_item_on_failed(result)
@@ -147,7 +145,7 @@ class CallbackModule(Default):
             self._fail(result)
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
-        """Store the failure for the end."""
+        """Collect an unreachable host for the summary, or show it at once if it is ignored, or with -v."""
         _host, task, _outcome = _parts(result)
         if task.ignore_unreachable or self._display.verbosity:
             super().v2_runner_on_unreachable(result)
@@ -156,7 +154,7 @@ class CallbackModule(Default):
             self._show_failed(result, "UNREACHABLE!")
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
-        """Print the recap, and then what a person has to read."""
+        """Print Ansible's recap, and then the summary."""
         super().v2_playbook_on_stats(stats)
         self._tell(succeeded=not (self._failures or stats.failures or stats.dark))
 
@@ -169,14 +167,14 @@ class CallbackModule(Default):
 
     def _show_failed(self, result: Any, how: str) -> None:
         _host, task, _outcome = _parts(result)
-        # Ansible has already printed the message, unless it hides successful tasks.
+        # Ansible has already printed the task's banner, unless it hides skipped or successful tasks.
         if not (self.get_option("display_skipped_hosts") and self.get_option("display_ok_hosts")):
             self._print_task_banner(task)
         text = f"fatal: [{self.host_label(result)}]: {how}"
         self._display.display(text, color=constants.COLOR_ERROR, stderr=self.get_option("display_failed_stderr"))
 
     def _tell(self, succeeded: bool = False) -> None:
-        """Print the messages once, at the end."""
+        """Print the summary of changes, messages and failures, and clear it so that it is printed only once."""
         parts = [(_headed(text, hosts), None) for text, hosts in self._said.items()]
         parts += [(_headed(text, hosts), constants.COLOR_ERROR) for text, hosts in self._failures.items()]
         if self._changes or self._in_cloud:
@@ -190,7 +188,7 @@ class CallbackModule(Default):
             told.clear()
 
     def _cloud_changes(self) -> list[str]:
-        """Return the changes in the cloud. Those of names and tags are only counted if there is no room for them."""
+        """Return the summary's lines for cloud changes. In a long list, changes of names and tags shrink to a count."""
         every = list(dict.fromkeys(self._in_cloud))
         major, minor = ([line for line in every if (line in self._minor) is wanted] for wanted in (False, True))
         if len(every) > MOST_CHANGES and len(minor) > 1:
@@ -212,12 +210,12 @@ def _name(task: Any) -> str:
 
 
 def _target(task: Any, host: str) -> str:
-    """Return the node that a task has changed. What it does on the controller counts for its own host."""
+    """Return the host that a task has changed. A task delegated to the controller counts for its inventory host."""
     return host if task.loop or task.delegate_to in (None, "", "localhost") else str(task.delegate_to)
 
 
 def _note(texts: dict[str, list[str]], text: str, host: str) -> None:
-    """Add a host to those of a text."""
+    """Add a text to a section of the summary, and the host to that text's hosts."""
     hosts = texts.setdefault(text, [])
     if host not in hosts:
         hosts.append(host)
@@ -242,13 +240,13 @@ def _reason(outcome: dict[str, Any], task: Any) -> str:
 
 
 def _item(outcome: dict[str, Any]) -> str:
-    """Return the label of a loop's item if it is a text."""
+    """Return the label of a loop's item if it is a string, and otherwise an empty string."""
     label = outcome.get("_ansible_item_label")
     return label if isinstance(label, str) else ""
 
 
 def _parts(result: Any) -> tuple[str, Any, dict[str, Any]]:
-    """Return the host's name, the task and its result. Before ansible-core 2.19 they are private."""
+    """Return the host's name, the task and the result dictionary. These attributes are private before core 2.19."""
     host, task, outcome = (getattr(result, name, None) or _private(result, name) for name in ("host", "task", "result"))
     return host.get_name(), task, outcome
 
@@ -258,7 +256,7 @@ def _private(of: Any, name: str) -> Any:
 
 
 def _is_rescued(task: Any) -> bool:
-    """Tell whether a block rescues the task's failure. It does not if the task is what rescues others."""
+    """Return whether an enclosing block rescues the task's failure. A block does not rescue its own rescue tasks."""
     within, block = task, _private(task, "parent")
     while block is not None:
         rescuers = getattr(block, "rescue", None) or []

@@ -1,13 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The attributes that modules share."""
+"""The documentation of check mode and diff mode that modules share, and the options of the `*_cluster` modules."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """What Ansible looks for in a documentation fragment."""
-
     DOCUMENTATION = r"""
 attributes:
   check_mode:
@@ -28,7 +26,7 @@ attributes:
     support: none
 """
 
-    # The options of the module behind each cloud's role.
+    # The options of aws_cluster, oci_cluster and openstack_cluster.
     CLUSTER = r"""
 options:
   step:

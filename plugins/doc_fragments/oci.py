@@ -6,8 +6,6 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """What Ansible looks for in a documentation fragment."""
-
     DOCUMENTATION = r"""
 options:
   config_file_location:

@@ -6,8 +6,6 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """What Ansible looks for in a documentation fragment."""
-
     DOCUMENTATION = r"""
 options:
   cloud:
@@ -41,7 +39,7 @@ requirements:
   - openstacksdk >= 4.2.0
 """
 
-    # A module adds the description, and whether the option is required.
+    # The option `ports`. Each module adds its own description, and `required` or `default`.
     PORTS = r"""
 options:
   ports:

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The filters that the playbooks and roles use. Their documentation is in files beside this one."""
+"""The filters that the playbooks and roles use. Each is documented in a YAML file of its name in this directory."""
 
 from __future__ import annotations
 
@@ -37,23 +37,23 @@ def cluster_of(
 def cluster_hosts(
     groups: Mapping[str, Sequence[str]], root: str = "cloudvip", sources: Sequence[str] | None = None
 ) -> str:
-    """Return the hosts for a first play. Without clusters, it is a host that can report the problem."""
-    # No task could refuse this: Ansible would skip it. But the hosts of every play are evaluated.
+    """Return the `hosts` of a playbook's first play: the root group, or localhost to report that it is empty."""
+    # Refuse --start-at-task here: Ansible would skip a task that checks it, but evaluates the hosts of every play.
     if problem := start_problem(context.CLIARGS.get("start_at_task")):
         raise AnsibleFilterError(problem)
-    # Ansible reads the variables of hosts next, and would fail without the name of the file.
+    # Ansible reads host_vars and group_vars next, and its own error for a broken file would not name the file.
     if unreadable := files.unreadable_variables(sources or [], groups):
         raise AnsibleFilterError("; ".join(unreadable))
     return root if groups.get(root) else "localhost"
 
 
 def cloud_record(written: object) -> dict[str, Any]:
-    """Return the name of a cloud, and what its record says."""
+    """Return a cloud's name and the plain fields of its record. `written` is the value of `cloudvip_cloud`."""
     return {"name": cloud_name(written), **_as_data(cloud_named(written))}
 
 
 def _as_data(record: object) -> dict[str, Any]:
-    """Return the fields that Jinja can use: texts, switches, and lists of texts."""
+    """Return the fields of a record that Jinja can use: strings, booleans, and lists of strings."""
     return {
         name: list(value) if isinstance(value, tuple) else value
         for name, value in vars(record).items()
@@ -63,17 +63,14 @@ def _as_data(record: object) -> dict[str, Any]:
 
 def for_platform(table: Mapping[Any, Any], facts: Mapping[str, Any]) -> Any:
     """Return the most specific entry of a table for a platform."""
-    # Ansible reads a role's defaults before the role has gathered these facts.
+    # The facts may be missing, because Ansible evaluates a role's defaults before the role has gathered facts.
     distribution, family, version = map(facts.get, ("distribution", "os_family", "distribution_major_version"))
     names = [f"{distribution} {version}", distribution, f"{family} {version}", family]
     return next((table[name] for name in names if name in table), table["default"])
 
 
 class FilterModule:
-    """The class that Ansible looks for in a filter file."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
-        """Return the filters of this file by name."""
         functions: tuple[Callable[..., Any], ...] = (
             cloud_record,
             cluster_hosts,

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The released filters that the roles do not use. Each forwards to the function of its name in `plugin_utils`."""
+"""Deprecated filters that the roles no longer use. Each forwards to the function of its name in `plugin_utils`."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from jinja2 import pass_context
 
 from ..plugin_utils._base.problems import RefusalError
 
-# The names of the filters, by the module that has their functions.
+# The filter names, keyed by the module in `plugin_utils` that implements them.
 _FILTERS = {
     "_agent.config": "agent_config",
     "_agent.site": "site_changes",
@@ -52,19 +52,19 @@ _FILTERS = {
     "_roles.files": "file_tree is_written",
     "_roles.firewall_opening": "rich_rules",
 }
-# These get the variables of the task as their first argument.
+# These filters get Jinja's context, which holds the task's variables, as their first argument.
 _WITH_CONTEXT = ("role_input_problems",)
 
 
 def target(name: str) -> Callable[..., Any]:
-    """Return the function behind a filter."""
+    """Import and return the function that implements a filter."""
     module = next(module for module, names in _FILTERS.items() if name in names.split())
     function: Callable[..., Any] = getattr(importlib.import_module(f"..plugin_utils.{module}", __package__), name)
     return function
 
 
 def _forwarder(name: str) -> Callable[..., Any]:
-    # Ansible loads all filters of a collection when a task uses one, so the import waits for the call.
+    # Import only when the filter is called, because Ansible loads all filters of a collection when a task uses one.
     def forward(*arguments: Any, **options: Any) -> Any:
         try:
             return target(name)(*arguments, **options)
@@ -75,8 +75,5 @@ def _forwarder(name: str) -> Callable[..., Any]:
 
 
 class FilterModule:
-    """The class that Ansible looks for in a filter file."""
-
     def filters(self) -> dict[str, Callable[..., Any]]:
-        """Return the filters of this file by name."""
         return {name: _forwarder(name) for names in _FILTERS.values() for name in names.split()}

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Lookup template; see DOCUMENTATION."""
 
 from __future__ import annotations
 
@@ -45,9 +44,7 @@ from ..plugin_utils._base.action import SharedVariables
 
 
 class LookupModule(LookupBase):
-    """The class that Ansible looks for in a lookup file."""
-
     def run(self, terms: list[str], variables: dict[str, Any] | None = None, **options: object) -> list[str]:
-        """Return the text of each template."""
+        """Render each template with the built-in lookup, but without its deep copy of the variables."""
         builtin = lookup_loader.get("ansible.builtin.template", loader=self._loader, templar=self._templar)
         return list(builtin.run(terms, SharedVariables(variables or {}), **options))
