@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""What a cluster wants of its cloud, in words that belong to no cloud."""
+"""The desired state of a cluster's nodes and VIPs, in cloud-neutral types."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 
 class Interface(NamedTuple):
-    """A network interface of a node, with the ID that it has in the cloud and its own address."""
+    """A network interface of a node, with its ID in the cloud and its primary address."""
 
     id: str
     address: str
@@ -27,7 +27,7 @@ class Route(NamedTuple):
 
 @dataclass(frozen=True)
 class Node:
-    """A node. The nodes talk to each other through their first interfaces."""
+    """A cluster node. Cluster traffic between the nodes uses each node's first interface."""
 
     name: str
     instance_id: str
@@ -36,13 +36,13 @@ class Node:
 
 @dataclass(frozen=True)
 class Vip:
-    """A line of the inventory.
+    """A VIP or POD as the inventory declares it.
 
     :param is_wanted: False for `state: absent`, and for every VIP in a teardown
     :param is_named: whether the inventory sets `display_name`
-    :param public_ip: None if the inventory does not say
-    :param subnet_id: the subnet of a POD
-    :param interfaces: those that can carry it, by node. A node may have lost the one of an absent POD
+    :param public_ip: whether the VIP should have a public IP; None if the inventory does not set `public_ip`
+    :param subnet_id: the subnet of a POD; None for an ordinary VIP
+    :param interfaces: the interface that can carry the VIP, by node name. For an absent POD, a node may be missing
     """
 
     name: str
@@ -61,12 +61,12 @@ class Vip:
 
     @property
     def label(self) -> str:
-        """Its name in a message."""
+        """The VIP's name in error messages, such as `cloudvip_vips (web)`."""
         return f"cloudvip_{'pods' if self.subnet_id else 'vips'} ({self.name})"
 
     @classmethod
     def of(cls, vip: Mapping[str, Any], cluster: str, is_removed: bool) -> Vip:
-        """Read a VIP of the model."""
+        """Build a Vip from an entry of the cluster model."""
         return cls(
             **{key: vip[key] for key in ("name", "address", "prefix", "group", "display_name", "tags", "public_ip")},
             is_wanted=vip["state"] == "present" and not is_removed,
@@ -80,14 +80,14 @@ class Vip:
 
 @dataclass(frozen=True)
 class Cluster:
-    """A cluster.
+    """The desired state of a cluster, from which a cloud provider makes its plan.
 
-    :param is_removed: whether a person has asked for its teardown
-    :param rules: what the nodes send to each other, as the option `rules` of a security group
-    :param omitted: the members that the nodes know and the inventory lacks: their names by their instances
-    :param former: the instances that a person has removed or replaced
-    :param model: the model of the cluster, for what only one cloud needs
-    :param settings: the inputs of the cloud's role, without its prefix
+    :param is_removed: whether this run is a teardown
+    :param rules: the security group rules for the traffic between the nodes, in the format of the option `rules`
+    :param omitted: node names, by instance ID, of the members that the nodes have on record but the inventory lacks
+    :param former: the instance IDs of removed or replaced nodes; may also contain names from `cloudvip_former_nodes`
+    :param model: the full cluster model, for data that only one cloud needs
+    :param settings: the input variables of the cloud's role, without the role's prefix
     """
 
     name: str
@@ -102,17 +102,17 @@ class Cluster:
 
     @property
     def wanted(self) -> list[Vip]:
-        """The VIPs that are to exist."""
+        """The VIPs that should exist after the run."""
         return [vip for vip in self.vips if vip.is_wanted]
 
     def in_words(self, text: str) -> str:
-        """Return a text with the node and the address in place of the ID of each interface."""
+        """Return `text` with each interface ID replaced by the node's name and the interface's address."""
         names = {each.id: f"{node.name}'s interface {each.address}" for node in self.nodes for each in node.interfaces}
         return " ".join(names.get(word, word) for word in text.split(" "))
 
     @classmethod
     def of(cls, given: Mapping[str, Any]) -> Cluster:
-        """Read the option `cluster`, which the action `cloud_objects` has made."""
+        """Build a Cluster from the module option `cluster`, which the action `cloud_objects` fills in."""
         model, is_removed = given["model"], given["is_removed"]
         vips = [*(vip for group in model["groups"] for vip in group["vips"]), *model["absent"]]
         nodes = [

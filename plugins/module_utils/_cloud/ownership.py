@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""The rule of ownership, for every kind of object in every cloud.
+"""The ownership rule, which decides for every kind of cloud object whether a cluster may delete it.
 
-What a cluster makes has its mark, is found by that, and goes when it is not wanted. What it merely uses was brought by
-a person, and is given back. So is an object without a mark. What serves somebody else is left alone.
+An object that the cluster created carries its ownership mark, is found by that mark, and is deleted when no longer
+wanted. A "brought" object was supplied by the user: it is restored, never deleted. An unmarked object counts as
+brought. An object that somebody else now uses is left alone.
 """
 
 from __future__ import annotations
@@ -19,10 +20,10 @@ CLUSTER_TAG = "cloudvip-cluster"
 
 @dataclass(frozen=True)
 class Mark:
-    """What a cluster has written on an object. Each cloud has its own place for it.
+    """The ownership mark that a cluster stores on a cloud object, in a tag or a description depending on the cloud.
 
-    :param is_made: whether the cluster has made the object; otherwise a person has brought it
-    :param details: what else a later run has to know, in words without spaces
+    :param is_made: True if the cluster created the object, False if the user brought it
+    :param details: extra data that later runs need, as strings without spaces
     """
 
     cluster: str
@@ -41,12 +42,14 @@ def let_go(
     user: str = "",
     forget: Sequence[Step] = (),
 ) -> bool:
-    """Plan the end of an object that a cluster does not want any more. Return whether it is deleted.
+    """Plan to delete, restore or leave alone an object that the cluster no longer wants, depending on its owner.
 
-    :param subject: the object, such as "the public IP 203.0.113.7"
-    :param give_back: undo what the cluster has done to a brought object, except for the mark
-    :param user: who else it serves now
-    :param forget: remove the mark
+    Return whether the object will be deleted.
+
+    :param subject: the object's name in messages, such as "the public IP 203.0.113.7"
+    :param give_back: the steps that undo the cluster's changes to an object that the user brought, except for the mark
+    :param user: a description of whoever else uses the object now; empty if nobody does
+    :param forget: the steps that remove the ownership mark
     """
     if mark and mark.cluster != cluster:
         plan.notes.append(f"The run leaves {subject} alone: it belongs to the cluster {mark.cluster!r}.")

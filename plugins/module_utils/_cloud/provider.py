@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""What a cloud has to bring, and how the module of its role does one step of a run with that."""
+"""The interface that each cloud implements, and the shared code that runs one step of a `<cloud>_cluster` module."""
 
 from __future__ import annotations
 
@@ -20,29 +20,31 @@ OPTIONS = {
 
 
 class Provider(Protocol):
-    """A cloud, for one cluster. Every method reads, changes nothing, and raises ModuleError."""
+    """One cluster's view of a cloud. Every method is read-only, and raises ModuleError on failure."""
 
     @property
     def patience(self) -> Patience:
-        """How long to wait for a change."""
+        """The timeout and clock to use when waiting for a change to take effect."""
 
     def members(self) -> Collection[str]:
-        """Return the instances that the objects with the cluster's mark name as its nodes."""
+        """Return the IDs of the instances that the cluster's ownership marks in the cloud record as its nodes."""
 
     def existing(self, instances: Collection[str]) -> Collection[str]:
-        """Return those of the instances that still exist, running or not. In doubt, one exists."""
+        """Return the given instances that still exist, running or not. An unreadable instance counts as existing."""
 
     def plan(self) -> Plan:
-        """Return the plan for every kind of object. Its result has these keys, and what else the cloud's record needs.
+        """Return the plan for all of the cluster's cloud objects.
 
-        - `vips`: by address, what each wanted VIP is in this cloud, with `subnet_id`;
-        - `public`: by address, the public address of each wanted VIP that has one; None if it is yet to be made;
-        - `unlisted`: `address/prefix` of each VIP that has objects, and that the inventory lacks.
+        The plan's `result` has these keys, plus any that the cloud's record in `plugin_utils/_clouds` needs:
+
+        - `vips`: the cloud's data on each wanted VIP, by address, including `subnet_id`;
+        - `public`: the public IP of each wanted VIP that has one, by address; None if it has not been created yet;
+        - `unlisted`: `address/prefix` of each VIP that has cloud objects but is not in the inventory.
         """
 
 
 def carry_out(cluster: Cluster, provider: Provider, step: str, check_mode: bool) -> dict[str, Any]:
-    """Do a step of OPTIONS, and return the module's result. Raises ModuleError."""
+    """Run `step`, one of the choices in OPTIONS, and return the module's result. Raises ModuleError."""
     if step == "examine":
         plan = provider.plan()
         needed = [cluster.in_words(f"a run would {each}") for each in (*plan.steps, *plan.references) if each.serves]
@@ -58,19 +60,19 @@ def carry_out(cluster: Cluster, provider: Provider, step: str, check_mode: bool)
     return {
         **settled.result,
         "cloud_changes": [cluster.in_words(f"cloud: {each}") for each in settled.steps],
-        # Changes of names, tags and marks, which a summary mentions last.
+        # Changes that affect only names, tags or ownership marks. The run's summary lists them last.
         "minor_cloud_changes": [cluster.in_words(f"cloud: {each}") for each in settled.steps if not each.serves],
         "pending": [phase for phase in PHASES if last.of([phase])],
-        # The last plan knows nothing of an object that the step has given back.
+        # Include the first plan's notes: the last plan no longer sees an object that was returned to the user.
         "notes": list(dict.fromkeys([*first.notes, *last.notes])),
-        # A later plan may read a new object before its mark is visible.
+        # Use the first plan: a later one may see a new object before its mark, and mistake it for the user's.
         "brought": first.brought,
         "new": [address for address, now in last.result["public"].items() if now and not public.get(address)],
     }
 
 
 def strangers(cluster: Cluster, provider: Provider) -> list[str]:
-    """Say why the machines of the inventory are not the cluster that the cloud and the nodes know by its name."""
+    """Return errors if another cluster has the same name, or if the inventory omits a member that still exists."""
     own, members = {node.instance_id for node in cluster.nodes}, set(provider.members())
     others = set() if own & members else members - set(cluster.former)
     if others and (living := sorted(provider.existing(others))):

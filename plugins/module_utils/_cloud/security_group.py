@@ -15,15 +15,15 @@ from .._security_rules import Rule, parse
 from .ownership import Mark, let_go
 from .steps import Plan, Step
 
-# The details of a group's mark: this word, and the end of the ID of each member that the cluster has put there.
+# The details of a group's ownership mark are this word, then the ID suffix of each member that the cluster added.
 _MEMBERS = "members"
 
 
 @dataclass(frozen=True)
 class Group:
-    """A group that exists, with its rules by their IDs.
+    """An existing security group. `rules` is keyed by rule ID, and `members` holds interface IDs.
 
-    :param is_marked: False if `mark` is only inferred from what an older version has left
+    :param is_marked: False if `mark` is not stored on the group, but inferred, such as from an older version's traces
     """
 
     id: str
@@ -35,48 +35,51 @@ class Group:
 
     @property
     def joined(self) -> list[str]:
-        """The members that the cluster has put there. Older versions noted none, and let nobody else stay."""
+        """The members that the cluster added to the group.
+
+        Older versions recorded no members but evicted all others, so every member of a group that they created counts.
+        """
         if self.mark and self.mark.details:
             return [member for member in self.members if _short(member) in self.mark.details]
         return list(self.members) if self.mark and self.mark.is_made else []
 
 
 class Groups(Protocol):
-    """What a cloud has to offer. Every method raises CloudError."""
+    """The security group operations that each cloud implements. Every method raises CloudError on failure."""
 
     def create(self, name: str, mark: Mark | None) -> object:
-        """Create a group."""
+        """Create a security group with the given ownership mark."""
 
     def set_mark(self, group: Group, mark: Mark | None) -> object:
-        """Replace or remove the mark of a group."""
+        """Replace the group's ownership mark, or remove it if `mark` is None."""
 
     def add_rules(self, group: Group, rules: Sequence[Rule]) -> object:
-        """Add rules."""
+        """Add rules to the group, keeping its existing rules."""
 
     def remove_rules(self, group: Group, rule_ids: Sequence[str]) -> object:
-        """Remove rules."""
+        """Remove the rules with these IDs from the group."""
 
     def join(self, group: Group, member: str) -> object:
-        """Put an interface into a group. It stays in its others."""
+        """Add a network interface to the group, keeping the interface's other groups."""
 
     def leave(self, group: Group, member: str) -> object:
-        """Take an interface out of a group."""
+        """Remove a network interface from the group."""
 
     def delete(self, group: Group) -> object:
-        """Delete a group without members."""
+        """Delete a group that has no members left."""
 
     def obstacle(self, member: str, joins: bool) -> str:
-        """Say why an interface cannot join one more group, or cannot leave one; nothing if it can."""
+        """Return why an interface cannot join another group (or leave one, if not `joins`); "" if it can."""
 
 
 @dataclass(frozen=True)
 class Request:
-    """The wanted group.
+    """The desired state of a security group.
 
-    :param cluster: whose it is. With None, the group has no mark, and the caller may do anything to it
-    :param members: None leaves them as they are
-    :param is_unwanted: tells whether a rule that is not in `rules` has to go
-    :param evicts: whether all other members have to leave, and not only those that the cluster has put there
+    :param cluster: the owning cluster. With None, the group gets no ownership mark, and ownership is not checked
+    :param members: the IDs of the interfaces that should be in the group; None leaves the membership unchanged
+    :param is_unwanted: returns whether an existing rule that is not in `rules` must be removed
+    :param evicts: whether to remove every member that is not in `members`, not only members that the cluster added
     """
 
     name: str
@@ -95,7 +98,10 @@ class Request:
         most: int,
         make: Callable[[Rule], Rule] | None = None,
     ) -> Request:
-        """Read the options that the clouds' modules share. `most` and `make` are those of `parse`. Raises PlanError."""
+        """Build a Request from a security group module's options. Raises PlanError.
+
+        `most` (the rule limit) and `make` (the cloud's normalisation of a rule) are passed to `parse`.
+        """
         given = params["rules"] or ()
         states = dict(zip(parse(given, most, make), (rule["state"] for rule in given), strict=True))
         purges = params["rules"] is not None and params["purge_rules"]
@@ -107,22 +113,23 @@ class Request:
 
 
 def choose(request: Request, found: Iterable[Group]) -> list[Group]:
-    """Return the groups that a request may mean: the cluster's by its mark, or else those with the name."""
+    """Return the groups that match a request: by the cluster's ownership mark, or failing that by name."""
     groups = list(found)
     named = [group for group in groups if group.name == request.name]
     marked = [group for group in groups if group.mark and group.mark.cluster == request.cluster]
-    # Two clusters of one name may each have a group.
+    # Two clusters with the same name may each have a marked group, so prefer the group that has our nodes.
     with_nodes = [group for group in marked if set(group.members) & set(request.members or ())]
     own = with_nodes or [group for group in marked if not group.joined]
     return [group for group in own if group in named] or own or named
 
 
 def plan_group(api: Groups, request: Request, found: Sequence[Group]) -> Plan:
-    """Compare the wanted group with the existing one.
+    """Return the plan that brings a security group to the requested state.
 
-    The result has `id`, `name`, `rules` and `members` as they will be, and `joining`, if a group is wanted.
+    If the group is wanted, the plan's result has its future `id`, `name`, `rules` and `members`, and in `joining` the
+    members to be added.
 
-    :param found: what `choose` returns
+    :param found: the candidate groups, as returned by `choose`
     """
     plan, group = Plan(), next(iter(found), None)
     subject = f"the security group {group.name if group else request.name}"
@@ -142,12 +149,12 @@ def plan_group(api: Groups, request: Request, found: Sequence[Group]) -> Plan:
 
 
 def members_mark(cluster: str, is_made: bool, members: Collection[str]) -> Mark:
-    """Return the mark of a group into which a cluster has put these members."""
+    """Return a group's ownership mark, which records the members that the cluster added."""
     return Mark(cluster, is_made, (_MEMBERS, *sorted(map(_short, members))))
 
 
 def shown(rules: Iterable[Rule], members: Iterable[str], key: str) -> dict[str, Any]:
-    """Return the rules and the members of a group in a fixed order, the members under this key."""
+    """Return a group's rules and members, sorted for module output. The members are stored under `key`."""
     texts = [rule.shown() for rule in rules]
     return {"rules": sorted(texts, key=lambda rule: [str(value) for value in rule.values()]), key: sorted(members)}
 
@@ -173,7 +180,7 @@ def _keep(plan: Plan, api: Groups, request: Request, found: Group | None, subjec
         plan.problems += filter(None, [api.obstacle(member, joins=True)])
         join = partial(api.join, group, member) if found else None
         plan.steps.append(Step(f"{member} as a member of {subject}", None, "member", join))
-    # Of equal rules, one is enough.
+    # Keying by rule drops duplicates, so only one of several equal rules is kept.
     kept = {rule: key for key, rule in group.rules.items() if rule in request.rules or not request.is_unwanted(rule)}
     plan.leftovers += _leaving(plan, api, group, leaving, subject)
     plan.leftovers += _without_rules(api, group, [key for key in group.rules if key not in kept.values()], subject)
@@ -203,7 +210,7 @@ def _let_go(plan: Plan, api: Groups, request: Request, group: Group, subject: st
         delete=[Step(subject, group.id, None, partial(api.delete, group))],
         give_back=_without_rules(api, group, peer_rules, subject),
         user=", ".join(member for member in group.members if is_made and member not in ours),
-        # A group that the cluster has made keeps its mark, so that a new cluster of this name can use it again.
+        # A group that the cluster created keeps its mark, so that a new cluster with the same name can reuse it.
         forget=[] if is_made else [_marking(api, group, None, subject)],
     )
 
@@ -231,5 +238,5 @@ def _without_rules(api: Groups, group: Group, rule_ids: Sequence[str], subject: 
 
 
 def _short(member: str) -> str:
-    """A tag has room for the ends of 16 IDs, but not for 16 IDs."""
+    """Shorten an interface ID to its last 8 characters: 16 full IDs would not fit into one tag."""
     return member[-8:]

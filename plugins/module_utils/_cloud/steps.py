@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""A plan is a list of steps. One loop reads the cloud, plans, and takes steps until none is left."""
+"""Plans of cloud changes, and the loop that reads the cloud, plans and applies steps until none is left."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ _PAUSE = 0.5
 
 
 class Step(NamedTuple):
-    """One change.
+    """One planned change to a cloud object.
 
-    :param subject: what it changes, such as "the public IP of 192.0.2.4". With `after`, it identifies the step
-    :param before: how that is now; None if it does not exist
-    :param after: how that will be; None if it will not exist
-    :param take: makes the change. None if the step needs the result of another one; a later plan has it again
-    :param serves: whether clients or a failover need it. They do not need a name, a tag or a mark
+    :param subject: the object that changes, such as "the public IP of 192.0.2.4". With `after`, it identifies the step
+    :param before: the current value; None if the object does not exist
+    :param after: the new value; None if the object is removed
+    :param take: applies the change. None if the step depends on another step's result; a later plan then repeats it
+    :param serves: whether client traffic or failover depends on the change; False for names, tags and ownership marks
     """
 
     subject: str
@@ -43,16 +43,16 @@ class Step(NamedTuple):
 
 @dataclass
 class Plan:
-    """What has to be done, in the three phases of a run, and what there is to say.
+    """The cloud changes for each of the three phases of a run, and the messages for the user.
 
-    :param steps: add what is missing, before the nodes get their configuration
-    :param references: lead to the VIPs, once a node serves them
-    :param leftovers: take away what is not wanted, once the nodes have let go of it
-    :param problems: why nothing may be changed
-    :param notes: what a person has to know, such as what stays and why
-    :param brought: the wanted objects that exist without a mark, and therefore count as brought
-    :param result: what the module returns
-    :param diff: `before` and `after`, if the module shows more than those of the steps
+    :param steps: phase 1, before the nodes are configured: create missing objects
+    :param references: phase 2, once a node serves the VIPs: create objects that point at them, such as routes
+    :param leftovers: phase 3, once the nodes no longer use them: remove unwanted objects
+    :param problems: errors that prevent any change
+    :param notes: notices for the user, such as which objects are not deleted and why
+    :param brought: the wanted objects that exist without an ownership mark, and so count as brought by the user
+    :param result: the data that the module returns
+    :param diff: `before` and `after` for diff mode, to use instead of the diff that is derived from the steps
     """
 
     steps: list[Step] = field(default_factory=list)
@@ -65,7 +65,10 @@ class Plan:
     diff: Mapping[str, Any] | None = None
 
     def include(self, other: Plan) -> dict[str, Any]:
-        """Add the plan for objects that may depend on those of this one, and so go first. Return its result."""
+        """Merge `other` into this plan, and return `other.result`.
+
+        The objects of `other` may depend on this plan's, so they are created later and removed earlier.
+        """
         self.steps += other.steps
         self.references += other.references
         self.leftovers[:0] = other.leftovers
@@ -80,19 +83,19 @@ class Plan:
 
 
 class Settled(NamedTuple):
-    """The plan before any change, the plan after all of them, and the steps that the first one had."""
+    """The outcome of `settle`: the plans before and after the changes, and the steps that the first plan called for."""
 
     first: Plan
     last: Plan
     steps: Sequence[Step]
 
     def under(self, key: str, nothing: Any = None) -> dict[str, Any]:
-        """Return what a module returns that has the plan's result under one key, or `nothing` if that is empty."""
+        """Return a module result with the last plan's result under `key`, or `nothing` there if that is empty."""
         return {"changed": bool(self.steps), "diff": self.result["diff"], key: self.last.result or nothing}
 
     @property
     def result(self) -> dict[str, Any]:
-        """What a module returns."""
+        """The module result: the last plan's result, plus `changed` and `diff`."""
         diff = {
             "before": {step.subject: step.before for step in self.steps if step.before is not None},
             "after": {step.subject: step.after for step in self.steps if step.after is not None},
@@ -101,11 +104,12 @@ class Settled(NamedTuple):
 
 
 def settle(make: Callable[[], Plan], patience: Patience, check_mode: bool, phases: Sequence[Phase] = PHASES) -> Settled:
-    """Carry plans out until a read shows every change. Raises ModuleError.
+    """Plan and apply repeatedly until the cloud shows every change. Raises ModuleError.
 
-    A read may lag behind a change. So no step is taken twice, and only the problems of the first plan are final.
+    Cloud reads are eventually consistent. So no step is applied twice, and only the first plan's problems are fatal at
+    once; if a later plan has problems, the loop reads again until the timeout.
 
-    :param make: reads the cloud, and plans
+    :param make: reads the cloud and returns a new plan
     """
     first = last = make()
     if first.problems:
@@ -127,7 +131,10 @@ def settle(make: Callable[[], Plan], patience: Patience, check_mode: bool, phase
 
 
 def _take(steps: Iterable[Step], taken: set[tuple[str, str]]) -> bool:
-    """Take the steps that are due. Return False if somebody else was faster, so that the plan is out of date."""
+    """Apply the steps that are ready and not yet in `taken`.
+
+    Return False if a concurrent change made the plan stale.
+    """
     for step in steps:
         key = step.subject, repr(step.after)
         if step.take is None or key in taken:
