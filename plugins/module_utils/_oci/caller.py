@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Make calls to the cloud. Repeat those that may succeed later, and turn failures into errors for a plan or person."""
+"""Call the OCI SDK, retry transient failures, and convert the SDK's exceptions to CloudError."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ T = TypeVar("T")
 
 
 def unless_absent(read: Callable[[], T]) -> T | None:
-    """Return what is read, or None if it does not exist or may not be read. The cloud does not tell which."""
+    """Return `read()`, or None on a 404. OCI returns 404 both for a missing object and for a missing permission."""
     try:
         return read()
     except CloudError as error:
@@ -29,7 +29,7 @@ def unless_absent(read: Callable[[], T]) -> T | None:
 
 
 class Caller:
-    """Makes the calls of one SDK client. Repeats those that may succeed later, and turns errors into CloudError."""
+    """Base class that wraps one SDK client: it retries transient failures and converts exceptions to CloudError."""
 
     def __init__(self, oci: Any, client: Any, patience: Patience) -> None:
         self._oci = oci
@@ -62,7 +62,7 @@ class Caller:
         return Item(operation, required(response.data, operation, "body"), response.headers.get("etag"))
 
     def _create(self, operation: str, method: str, *args: Any, **kwargs: Any) -> Item:
-        # If the answer to a creation is lost, the token makes the repeated call return the object of the first one.
+        # If the response is lost, the retry token makes the retried call return the first object, not create another.
         return self._item(operation, method, *args, opc_retry_token=uuid.uuid4().hex, **kwargs)
 
     def _list(self, operation: str, method: str, *args: Any, **kwargs: Any) -> list[Item]:
@@ -76,7 +76,7 @@ class Caller:
             page = {"page": response.next_page}
 
     def _completed(self, listed: Item, operation: str, method: str) -> Item:
-        """Return an item of a listing that makes this Get call if it lacks a field."""
+        """Return a listed item that falls back to the given Get call when the listing omits a field."""
         return listed.completed_by(lambda key: unless_absent(lambda: self._item(operation, method, key)))
 
     def _delete(self, operation: str, method: str, key: str, exists: Callable[[str], Any], **kwargs: Any) -> None:
@@ -85,7 +85,7 @@ class Caller:
         except CloudError as error:
             if error.kind != "absent":
                 raise
-            # After a lost answer, "not there" means success, but "not allowed" does not. The API returns the same error
-            # for both.
+            # A 404 can mean "already deleted" (a retry after a lost response) or "not authorized". Read the object to
+            # find out which.
             if unless_absent(lambda: exists(key)) is not None:
                 raise

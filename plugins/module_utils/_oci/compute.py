@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Calls about the VNICs of instances: one small method for each, which uses our models."""
+"""Wrappers for the OCI Compute API calls on instances and VNIC attachments."""
 
 from __future__ import annotations
 
@@ -20,10 +20,9 @@ _ATTACHING, ATTACHED, _DETACHED = "ATTACHING", "ATTACHED", "DETACHED"
 
 
 class Compute(Caller):
-    """VNIC attachments and their VNICs. Every method raises CloudError; those that wait also raise ModuleError.
+    """Client for VNIC attachments. Every method raises CloudError; methods that wait also raise ModuleError.
 
-    :param oci: the SDK
-    :param client: its ComputeClient
+    :param client: the SDK's ComputeClient
     """
 
     def __init__(self, oci: Any, client: Any, network: Network, patience: Patience) -> None:
@@ -31,7 +30,7 @@ class Compute(Caller):
         self._network = network
 
     def vnic_attachments(self, compartment_id: str, instance_id: str) -> list[VnicAttachment]:
-        """Return the attachments of an instance that exist or are being made."""
+        """Return an instance's VNIC attachments in state ATTACHED or ATTACHING."""
         found = self._list("ListVnicAttachments", "list_vnic_attachments", compartment_id, instance_id=instance_id)
         # A VNIC in a VLAN has no subnet, and cannot carry a VIP.
         items = (self._completed(a, "GetVnicAttachment", "get_vnic_attachment") for a in found if not a.get("vlan_id"))
@@ -51,7 +50,7 @@ class Compute(Caller):
         return AttachedVnic(**vars(vnic), attachment_id=attachment.id, instance_id=attachment.instance_id)
 
     def attach_vnic(self, request: Request) -> VnicAttachment:
-        """Start to attach a new VNIC, which gets no public IP."""
+        """Start attaching a new VNIC without a public IP. Does not wait for the attachment to complete."""
         models = self._oci.core.models
         details = models.AttachVnicDetails(
             instance_id=request.instance_id,
@@ -77,8 +76,8 @@ class Compute(Caller):
                 try:
                     self._call("DetachVnic", "detach_vnic", seen.id, worth_it=lambda _: False)
                 except CloudError as error:
-                    # The cloud refuses a repeated call after a lost answer. The caller then finds the attachment when
-                    # it looks again.
+                    # If a response was lost, OCI rejects a blind retry. So ignore the error: the next poll reads the
+                    # attachment's state, and detaches again only if needed.
                     if error.kind != "retryable":
                         raise
             return seen
@@ -88,13 +87,13 @@ class Compute(Caller):
         )
 
     def detach_from(self, compartment_id: str, instance_id: str, vnic_id: str) -> None:
-        """Do the same for a VNIC of an instance, unless it is gone."""
+        """Detach a VNIC from an instance and wait until it is gone. Does nothing if it is not attached."""
         for attachment in self.vnic_attachments(compartment_id, instance_id):
             if attachment.vnic_id == vnic_id:
                 self.detach_vnic(self.attached(attachment))
 
     def instance_of(self, vnic_id: str) -> str | None:
-        """Return the instance that has a VNIC, or None if that cannot be read."""
+        """Return the OCID of the instance that a VNIC is attached to, or None if that cannot be read."""
 
         def read() -> list[Item]:
             compartment_id = certain(self._network.vnic(vnic_id).compartment_id)
@@ -103,7 +102,7 @@ class Compute(Caller):
         return next((each.get("instance_id") for each in unless_absent(read) or ()), None)
 
     def instance_names(self, vnic_ids: Iterable[str | None]) -> dict[str, str]:
-        """Return the names of the instances that have these VNICs, for a message, as far as they can be read."""
+        """Return the display name of each VNIC's instance, for error messages. Unreadable instances are skipped."""
         names = {}
         for vnic_id in filter(None, vnic_ids):
             with contextlib.suppress(ModuleError):
@@ -112,11 +111,11 @@ class Compute(Caller):
         return names
 
     def subnet_cidrs(self, subnet_id: str) -> list[str]:
-        """Return the IPv4 blocks of a subnet, starting with the first one."""
+        """Return a subnet's IPv4 CIDR blocks, in the order in which OCI lists them."""
         return [cidr for cidr in self._network.subnet(subnet_id).cidrs if ":" not in cidr]
 
     def instance_state(self, instance_id: str) -> str | None:
-        """Return the state of an instance, or None if it does not exist or may not be read."""
+        """Return an instance's lifecycle state, or None if it does not exist or the controller may not read it."""
         found = unless_absent(lambda: self._item("GetInstance", "get_instance", instance_id))
         return None if found is None else str(found.get("lifecycle_state") or "UNKNOWN")
 

@@ -22,8 +22,8 @@ _RULE = re.compile(rf"(?:(ANY|ALL)\s*\{{\s*)?({_CONDITION}(?:\s*,\s*{_CONDITION}
 class DynamicGroup:
     """A dynamic group of an identity domain.
 
-    :param etag: guards a change against one that someone else makes meanwhile
-    :param key: its id in a domain other than the default one
+    :param etag: sent with a write, so that the write fails if somebody else has changed the group
+    :param key: the group's SCIM ID; only set in a domain other than the default one
     """
 
     id: str
@@ -42,38 +42,38 @@ class DynamicGroup:
 
 
 def is_default(domain: str | None) -> bool:
-    """Tell whether this name stands for the default identity domain."""
+    """Return whether `domain` means the default identity domain. None does."""
     return domain is None or domain.lower() == DEFAULT_DOMAIN.lower()
 
 
 def instances_rule(instance_ids: Iterable[str]) -> str:
-    """Return the rule that matches exactly these instances, with the same text for every order."""
+    """Return the matching rule for exactly these instances. The text does not depend on their order."""
     members = ", ".join(f"instance.id = '{i}'" for i in sorted(set(instance_ids)))
     return f"ANY {{{members}}}"
 
 
 def compartment_rule(compartment_id: str) -> str:
-    """Return the rule that matches the instances of a compartment, without the compartments below it."""
+    """Return the matching rule for all instances in a compartment, excluding its subcompartments."""
     return f"ALL {{instance.compartment.id = '{compartment_id}'}}"
 
 
 def tag_rule(tag: Mapping[str, str]) -> str:
-    """Return the rule that matches instances with a defined tag. `tag`: namespace, key, value."""
+    """Return the matching rule for instances with a defined tag. `tag` has the keys namespace, key and value."""
     return f"ALL {{tag.{tag['namespace']}.{tag['key']}.value = '{tag['value']}'}}"
 
 
 def same_rule(left: str, right: str) -> bool:
-    """Tell whether two rules are equal, except for spaces, quotes and the order of their conditions."""
+    """Return whether two matching rules are equal, ignoring spaces, quotes and the order of their conditions."""
     return _normal(left) == _normal(right)
 
 
 def instances_of(rule: str) -> list[str]:
-    """Return the instances that a rule names."""
+    """Return the instance OCIDs that appear in a matching rule."""
     return re.findall(r"ocid1\.instance\.[\w.-]+", rule)
 
 
 def covers(rule: str, instance_id: str, compartment_id: str) -> bool | None:
-    """Tell whether a rule matches an instance, or None if that depends on anything else, such as a tag."""
+    """Return whether a rule matches an instance, or None if that depends on data not given here, such as a tag."""
     kind, *conditions = _normal(rule)
     known = {
         "instance.id": instance_id,
@@ -99,7 +99,7 @@ def _normal(rule: str) -> tuple[str, ...]:
     if match is None or bool(match[1]) != bool(match[3]):
         return (" ".join(rule.split()),)
     conditions = {_normal_condition(c) for c in re.findall(_CONDITION, match[2])}
-    # With one condition, "any" and "all" mean the same, and the condition may also stand alone.
+    # With a single condition, ANY, ALL and the bare condition are equivalent.
     kind = match[1].upper() if match[1] and len(conditions) > 1 else ""
     return (kind, *sorted(conditions))
 

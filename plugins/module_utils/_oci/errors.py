@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Turn failures of the SDK into errors that a plan, a retry or a person can use."""
+"""Convert the OCI SDK's exceptions to CloudError, classified for retries and with advice for the user."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ from .grants import advice
 
 __all__ = ["PERMISSIONS", "CloudError", "ModuleError", "PlanError", "WaitError", "classify"]
 
-# The permissions for each operation, from Oracle's policy reference for the core services and IAM. The reference does
-# not list the detach; these are the permissions for unassigning in a deletion.
+# The permissions that each operation needs, from Oracle's policy references for the core services and IAM. They do not
+# list the VnicDetach operations, so those entries have the permissions that a deletion needs to unassign.
 PERMISSIONS = {
     "GetVnic": "VNIC_READ",
     "UpdateVnic": "VNIC_UPDATE, and for a change of the network security groups NETWORK_SECURITY_GROUP_UPDATE_MEMBERS, "
@@ -91,12 +91,12 @@ _EXHAUSTED = {
     "administrator to raise the quota, and run again.",
 }
 _RETRYABLE_CONFLICTS = frozenset({"IncorrectState", "LockConflict"})
-# The code `Conflict` means a busy instance or a name that is taken. Only the text tells which.
+# OCI uses the code `Conflict` for both a busy instance and a duplicate name. This text identifies the busy case.
 _BUSY = "try again later"
 
 
 class CloudError(AnyCloudError):
-    """A call to OCI that failed."""
+    """A failed OCI API call."""
 
     def _hint(self) -> str:
         if self.kind == "absent":
@@ -132,12 +132,9 @@ class CloudError(AnyCloudError):
 
 
 def classify(oci: Any, operation: str, error: Exception) -> CloudError | None:
-    """Return the CloudError for an exception of the SDK, or None if neither the cloud nor the network has caused it.
-
-    :param oci: the SDK
-    """
+    """Return the CloudError for an SDK exception, or None if it is neither an API error nor a network error."""
     if isinstance(error, oci.exceptions.ServiceError):
-        # Errors of an identity domain have no code, and their text is in another field.
+        # Errors from an identity domain have no code, and carry their message in `detail`.
         status, code = int(error.status), str(error.code or "")
         message = str(error.message or error.args[0].get("detail", ""))
         return CloudError(operation, _kind(status, code, message), status, code, message, error.request_id)

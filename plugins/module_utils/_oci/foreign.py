@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Find objects of somebody else whose names a cluster wants to use, and say why it cannot; pure functions.
+"""Detect name clashes between a cluster's objects and somebody else's, and return error messages; pure functions.
 
-The role never changes them. It recognises its own objects by the description that it always writes, and by the form of
-a rule or a statement. Whoever has changed these has made the object their own.
+The role never changes somebody else's object. It recognises its own by their fixed description, and by the form of the
+matching rule or the policy statements. An object in which these were edited counts as somebody else's.
 """
 
 from __future__ import annotations
@@ -16,15 +16,15 @@ from .._peers import is_peer_rule
 from .dynamic_group import covers, instances_of, instances_rule, same_rule
 from .permissions import is_statement
 
-# The role recognises the objects that it has made by these descriptions. Never change them.
+# The role recognises the objects that it created by these descriptions. Never change the texts.
 GROUP_DESCRIPTION = "The nodes of the cluster {cluster}"
 POLICY_DESCRIPTION = "Lets the nodes of the cluster {cluster} move its addresses"
 
 
 def is_own(found: Mapping[str, Any], description: str) -> bool:
-    """Tell whether the role may change a dynamic group or a policy. Also true if the object does not exist.
+    """Return whether the role may change a dynamic group or a policy. True also if the object does not exist.
 
-    :param found: its description, and its rule or its statements; empty if there is none
+    :param found: the object's description, and its matching rule or statements; empty if it does not exist
     :param description: the description that the role gives the cluster's object
     """
     if not found:
@@ -40,12 +40,12 @@ def is_own(found: Mapping[str, Any], description: str) -> bool:
 def group_problems(
     found: Mapping[str, Any], name: str, description: str, instances: Mapping[str, str], compartment_id: str
 ) -> list[str]:
-    """Say why a cluster cannot use an existing dynamic group.
+    """Return the reasons why a cluster cannot use an existing dynamic group.
 
-    :param found: its description and rule; empty if there is none
+    :param found: the group's description and matching rule; empty if the group does not exist
     :param description: the description that the role gives the cluster's group
     :param instances: the OCIDs of the nodes' instances, by node
-    :param compartment_id: the compartment of these instances
+    :param compartment_id: the compartment of the nodes' instances
     """
     if not found:
         return []
@@ -72,7 +72,7 @@ def group_problems(
 
 
 def policy_problems(name: str, statements: Iterable[str], missing: Collection[str]) -> list[str]:
-    """Say why a cluster cannot use an existing policy.
+    """Return an error if the nodes lack permissions and the policy is somebody else's, which the role never edits.
 
     :param statements: the statements that the nodes need
     :param missing: the needed permissions that no policy grants
@@ -89,12 +89,12 @@ def policy_problems(name: str, statements: Iterable[str], missing: Collection[st
 
 
 def security_problems(name: str, before: Mapping[str, Any], after: Mapping[str, Any]) -> list[str]:
-    """List members of other clusters or people that a network security group would lose.
+    """Return an error if using somebody else's network security group would remove VNICs from it.
 
-    :param before: its rules and VNICs; empty if there is none
+    :param before: the group's current rules and VNICs; empty if the group does not exist
     """
     leaving = sorted(set(before.get("vnic_ids", ())) - set(after.get("vnic_ids", ())))
-    # Nodes that have left the cluster leave its group.
+    # A group with the cluster's peer rules is ours, and the VNICs that leave it belong to removed nodes.
     if not leaving or any(is_peer_rule(rule) for rule in before["rules"]):
         return []
     return [
@@ -109,10 +109,10 @@ def route_problems(
     private_ips: Mapping[str, Mapping[str, Any]],
     tables: Mapping[str, Mapping[str, Mapping[str, Any]]],
 ) -> list[str]:
-    """List route rules that have another next hop than the cluster's VIPs, and were not written for these.
+    """Return an error for each wanted route whose destination already has somebody else's rule with another next hop.
 
     :param vips: all VIPs of the cluster
-    :param private_ips: their private IPs, by address
+    :param private_ips: the VIPs' private IPs, by address
     :param tables: the existing rules for the VIPs' destinations, by route table and destination
     """
     names = {vip["display_name"] for vip in vips}

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Name the policy statements of the manual that give the controller a permission."""
+"""Suggest the policy statements, as listed in the manual, that grant the controller a missing permission."""
 
 from __future__ import annotations
 
 import re
 
-# By the beginning of a permission's name; the first match counts.
+# The policy verb and resource type for each permission name prefix. The first match wins.
 _GRANTS = {
     "DYNAMIC_GROUP_": "`manage dynamic-groups`",
     "POLICY_READ": "`manage policies` (above the nodes' compartment, `read policies`)",
@@ -24,7 +24,7 @@ _SENDS_DEFINED_TAGS = re.compile(r"(Create|Update)(PrivateIp|Ipv6|PublicIp)")
 
 
 def advice(operation: str, permissions: str) -> str:
-    """Return a sentence with the statements that permit an operation. `permissions` is a text with their names."""
+    """Return a sentence that names the policy statements which allow `operation`. `permissions` lists what it needs."""
     names = re.findall(r"\w+_\w+", permissions)
     grants = dict.fromkeys(next(text for start, text in _GRANTS.items() if name.startswith(start)) for name in names)
     tags = ", and for defined tags `use tag-namespaces`" if _SENDS_DEFINED_TAGS.fullmatch(operation) else ""

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Calls about dynamic groups, policies and compartments: one small method for each, which uses our models."""
+"""Wrappers for the OCI Identity API calls on dynamic groups, policies and compartments."""
 
 from __future__ import annotations
 
@@ -24,24 +24,22 @@ T = TypeVar("T", DynamicGroup, Policy)
 
 _ACTIVE = "ACTIVE"
 
-# The part of IAM that checks policies learns of a new dynamic group later than the part that returns groups.
+# Matches IAM's error for a policy that names a new dynamic group: policy validation sees the group only after a delay.
 _UNKNOWN_GROUP = re.compile(r"dynamic.?(resource.?)?group.*(does not exist|not found)", re.IGNORECASE | re.DOTALL)
 
 
 @dataclass(frozen=True)
 class Compartment:
-    """A compartment of the tenancy."""
-
     id: str
     name: str
 
 
 @dataclass(frozen=True)
 class Clients:
-    """How to make SDK clients of other services.
+    """Factories for additional SDK clients.
 
     :param in_region: returns the IdentityClient of a region; None if the user has set the endpoint
-    :param of_domain: returns the IdentityDomainsClient for a domain's URL
+    :param of_domain: returns the IdentityDomainsClient for an identity domain's URL
     """
 
     in_region: Callable[[str], Any] | None
@@ -49,13 +47,12 @@ class Clients:
 
 
 class _Service(Caller):
-    """Calls the identity service in the given region, and for changes in the home region.
+    """Calls the Identity API in the configured region, and switches to the home region when a write is refused.
 
-    Only the tenancy's home region accepts changes. Finding the home region needs a permission, so this class waits
-    until it has a change to make. From then on, it sends all calls there, because the home region knows changes first.
+    Only the tenancy's home region accepts writes. Looking it up needs an extra permission, so the lookup is deferred
+    until the first write. All later calls go to the home region too, because changes appear there first.
 
-    :param oci: the SDK
-    :param client: its IdentityClient
+    :param client: the SDK's IdentityClient
     """
 
     def __init__(self, oci: Any, client: Any, patience: Patience, tenancy_id: str, clients: Clients) -> None:
@@ -84,7 +81,7 @@ class _Service(Caller):
             try:
                 return read(created.id)
             except CloudError as error:
-                # IAM may need some minutes to find an object that it has just created.
+                # IAM may return 404 for some minutes after it has created an object.
                 if error.kind != "absent":
                     raise
                 return created
@@ -99,7 +96,7 @@ class _Store(_Service):
 
 
 class _DynamicGroups(_Store):
-    """`Store` of the dynamic groups in the default domain, which are in the root compartment."""
+    """The `Store` for the dynamic groups of the default identity domain, which are in the root compartment."""
 
     def all(self) -> list[DynamicGroup]:
         return [_dynamic_group(item) for item in self._listed()]
@@ -111,7 +108,7 @@ class _DynamicGroups(_Store):
         return next((_dynamic_group(item) for item in self._listed(name=name) if item.need("name") == name), None)
 
     def _listed(self, **where: str) -> list[Item]:
-        # In a tenancy with identity domains, the listing has no matching rules. Each rule that is read costs a call.
+        # In a tenancy with identity domains, the listing omits matching rules, so reading a rule costs a Get call.
         found = self._list("ListDynamicGroups", "list_dynamic_groups", self._compartment_id, **where)
         return [self._completed(item, "GetDynamicGroup", "get_dynamic_group") for item in found]
 
@@ -138,7 +135,7 @@ class _DynamicGroups(_Store):
 
 
 class _Policies(_Store):
-    """`Store` of the policies."""
+    """The `Store` for the policies of one compartment."""
 
     def all(self) -> list[Policy]:
         return [_policy(item) for item in self._listed()]
@@ -183,18 +180,20 @@ class _Policies(_Store):
 
 
 class Identity(_Service):
-    """The IAM of the tenancy. Every method raises CloudError."""
+    """Client for the tenancy's IAM. Every method raises CloudError."""
 
     @property
     def _service(self) -> tuple[Any, ...]:
         return self._oci, self._client, self._patience, self._tenancy_id, self._clients
 
     def policies(self, compartment_id: str) -> Store[Policy]:
-        """The policies of a compartment. Their fields: description, statements."""
+        """Return the store for a compartment's policies. Their writable fields are description and statements."""
         return _Policies(compartment_id, *self._service)
 
     def dynamic_groups(self, compartment_id: str, domain: str | None) -> Store[DynamicGroup]:
-        """Return the groups of an identity domain, None for the default one. Their fields: description, matching_rule.
+        """Return the store for the dynamic groups of an identity domain; `domain` None means the default domain.
+
+        The groups' writable fields are description and matching_rule.
 
         :param compartment_id: the compartment of the domain
         :raises ModuleError: if there is no such domain
@@ -211,7 +210,7 @@ class Identity(_Service):
         return ScimDynamicGroups(self._oci, self._clients.of_domain(domains[name].need("url")), self._patience, name)
 
     def lineage(self, compartment_id: str) -> list[Compartment]:
-        """Return a compartment and those above it, with the root last."""
+        """Return a compartment and its ancestors, with the root compartment last."""
         found: list[Compartment] = []
         while not found or found[-1].id != self._tenancy_id:
             item = self._item("GetCompartment", "get_compartment", compartment_id)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Read the fields of an object in a response, any of which may be null."""
+"""Read the fields of objects in OCI responses safely, since any field may be null."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ from .._fields import MissingFieldError
 
 T = TypeVar("T")
 
-# The SDK puts this in place of an enum value that is newer than the SDK.
+# The SDK substitutes this for an enum value that it does not know.
 _NEW_VALUE = "UNKNOWN_ENUM_VALUE"
 
 
 class Unknown:
-    """Stands in for a missing field, and raises MissingFieldError as soon as a decision depends on the field.
+    """Placeholder for a field that a response omitted. Any use of its value raises MissingFieldError.
 
-    A record can therefore describe somebody else's incomplete object without ending the run.
+    So an incomplete object, such as somebody else's, only stops the run if a decision depends on the missing field.
     """
 
     def __init__(self, error: MissingFieldError) -> None:
@@ -36,23 +36,23 @@ class Unknown:
 
 
 def is_known(value: object) -> bool:
-    """Tell whether a field of a record has a value."""
+    """Return whether a record's field has a real value, as opposed to the placeholder `Unknown`."""
     return not isinstance(value, Unknown)
 
 
 def certain(value: T) -> T:
-    """Return a field of a record that has to have a value. Raises MissingFieldError."""
+    """Return `value`, or raise MissingFieldError if it is the placeholder `Unknown`."""
     if isinstance(value, Unknown):
         raise value.error
     return value
 
 
 class Item:
-    """An object in the response to a call. Fields have the names of the SDK's attributes.
+    """One object in an API response. Fields are accessed by the SDK's attribute names.
 
     :param model: the SDK's model of the object
-    :param reread: for an item of a listing, returns the object from its own Get call, or None. Listings omit fields
-        that the Get call has, so `need` and `lazy` make that call, at most once, before they give up
+    :param reread: for an item of a listing, fetches the object with its Get call, or returns None. Listings omit some
+        fields, so `need` and `lazy` call it, at most once, before they treat a field as missing
     """
 
     def __init__(
@@ -63,37 +63,37 @@ class Item:
         self._reread = reread
 
     def completed_by(self, read: Callable[[str], Item | None]) -> Item:
-        """Return the item with a `reread`. `read` takes the object's OCID."""
+        """Return a copy of the item that calls `read` with the object's OCID when a field is missing."""
         key = self.need("id")
         return Item(self.operation, self._model, self.etag, lambda: read(key))
 
     @cached_property
     def whole(self) -> Item | None:
-        """The object from its Get call, if the item has a `reread`."""
+        """The full object from its Get call, fetched once; None if there is no `reread` or the object is not found."""
         return self._reread() if self._reread else None
 
     def get(self, name: str) -> Any:
-        """Return a field for which null is an ordinary value. The kind of object or the SDK may not have the field."""
+        """Return an optional field, or None if it is null or the SDK's model has no such attribute."""
         return getattr(self._model, name, None)
 
     def lazy(self, name: str) -> Any:
-        """Return a field, or an Unknown."""
+        """Return a field, falling back to the Get call. If it is still missing, return an `Unknown` placeholder."""
         value = self.get(name)
         if value not in (None, _NEW_VALUE):
             return value
         return self.whole.lazy(name) if self.whole else Unknown(self.missing(name))
 
     def need(self, name: str) -> Any:
-        """Return a field. Raises MissingFieldError."""
+        """Return a required field. Raises MissingFieldError if it is missing."""
         return certain(self.lazy(name))
 
     def part(self, name: str) -> Item | None:
-        """Return an optional nested object."""
+        """Return a nested object, or None if the field is null."""
         value = self.get(name)
         return None if value is None else Item(self.operation, value)
 
     def parts(self, name: str) -> list[Item]:
-        """Return a list of nested objects. Raises MissingFieldError."""
+        """Return a required list of nested objects. Raises MissingFieldError if it is missing."""
         return [Item(self.operation, value) for value in self.need(name)]
 
     def missing(self, name: str) -> MissingFieldError:

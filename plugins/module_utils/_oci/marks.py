@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""A cluster's mark in Oracle Cloud is one free-form tag, because an object can have only ten."""
+"""Store a cluster's ownership mark in a single free-form tag, because an OCI object can have only ten tags."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ MOST_TAGS = 10
 
 
 def mark_of(tags: Mapping[str, str]) -> Mark | None:
-    """Return the mark among the tags of an object. Its value is the cluster's name, and then the details."""
+    """Parse the ownership mark from an object's tags. The tag's value is the cluster's name, followed by details."""
     for key in (CLUSTER_TAG, BROUGHT_TAG):
         if words := tags.get(key, "").split():
             return Mark(words[0], key == CLUSTER_TAG, tuple(words[1:]))
@@ -22,7 +22,10 @@ def mark_of(tags: Mapping[str, str]) -> Mark | None:
 
 
 def marked(tags: Mapping[str, str], mark: Mark | None) -> dict[str, str]:
-    """Return the tags with this mark in place of any other. An object without room for it counts as brought."""
+    """Return `tags` with the ownership tag replaced by `mark`, or removed if `mark` is None.
+
+    If the tag limit leaves no room, the object stays unmarked, and so counts as brought by the user.
+    """
     others = {key: value for key, value in tags.items() if key not in (CLUSTER_TAG, BROUGHT_TAG)}
     if mark is None or len(others) >= MOST_TAGS:
         return others

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Objects that have a name and some fields. Compare the wanted object with the existing one, and plan the change."""
+"""Plan changes to IAM objects that are identified by name: dynamic groups and policies."""
 
 from __future__ import annotations
 
@@ -20,15 +20,15 @@ Fields = Mapping[str, Any]
 
 
 class Record(Protocol):
-    """An object of the cloud."""
+    """An IAM object that is identified by name: a dynamic group or a policy."""
 
     @property
     def id(self) -> str:
-        """Return its OCID."""
+        """Return the object's OCID."""
 
     @property
     def name(self) -> str:
-        """Return its name."""
+        """Return the object's name."""
 
     @property
     def fields(self) -> Fields:
@@ -39,41 +39,42 @@ T = TypeVar("T", bound=Record)
 
 
 class Store(Protocol[T]):
-    """The objects of one kind in a compartment. Methods raise CloudError; those that wait also raise ModuleError."""
+    """Reads and writes one kind of IAM object in a compartment. Methods raise CloudError, or ModuleError on timeout."""
 
     def all(self) -> list[T]:
-        """Return all objects."""
+        """Return all objects of this kind in the compartment."""
 
     def names(self) -> dict[str, str]:
-        """Return the names of all objects by OCID. Unlike `all`, this never needs a call for each object."""
+        """Return the names of all objects, by OCID. Unlike `all`, this never needs one API call per object."""
 
     def find(self, name: str) -> T | None:
-        """Return the object with this name."""
+        """Return the object with this name, or None."""
 
     def latest(self, found: T) -> T:
-        """Read an object again, with the ETag that guards its changes."""
+        """Read an object again, to get the ETag that an update or a deletion needs."""
 
     def create(self, name: str, fields: Fields) -> T:
         """Create an object and wait until it is active."""
 
     def update(self, current: T, changes: Fields) -> T:
-        """Change some fields, unless somebody else has changed the object since it was read."""
+        """Update the given fields. Fails if somebody else has changed the object since it was read."""
 
     def delete(self, current: T) -> None:
-        """Delete an object, unless somebody else has changed it since it was read."""
+        """Delete an object. Fails if somebody else has changed it since it was read."""
 
 
 def description_of(item: Item, name: str) -> str:
-    """Return the description of a group or a policy.
+    """Return the description of a dynamic group or a policy, or "" if it has none.
 
-    A person may leave it out. But it is the mark of a cluster's object, so it is unknown for a cluster's default name.
+    The description records ownership. So if the name starts with `cloudvip-`, a missing description is returned as
+    `Unknown`, not as empty.
     """
     description: str = item.lazy("description")
     return description if is_known(description) or name.startswith("cloudvip-") else ""
 
 
 def read(store: Store[T], name: str | None) -> list[T]:
-    """Return the object with this name, or all objects if there is no name. Raises what `store` raises."""
+    """Return a list of the object called `name`, or of all objects if `name` is None. Raises the store's errors."""
     if name is None:
         return store.all()
     found = store.find(name)
@@ -82,12 +83,12 @@ def read(store: Store[T], name: str | None) -> list[T]:
 
 @dataclass(frozen=True)
 class Request:
-    """The wanted object.
+    """The desired state of a dynamic group or a policy.
 
-    :param kind: what it is, such as "policy"
-    :param fields: the fields of the object. With a description of None, an existing object keeps its own
-    :param same: how to compare fields whose values can differ but mean the same
-    :param ignores_case: whether the cloud ignores upper and lower case in names
+    :param kind: the object's type in messages, such as "policy"
+    :param fields: the desired field values. If the description is None, an existing object keeps its description
+    :param same: a comparison function for each field in which different values can be equivalent
+    :param ignores_case: whether OCI treats names of this kind as case-insensitive
     """
 
     kind: str
@@ -112,7 +113,7 @@ def _text(fields: Fields) -> str:
 
 
 def plan(store: Store[T], request: Request, current: T | None) -> Plan:
-    """Compare the wanted object with the existing one. The result has its ID, name and fields, if it is wanted."""
+    """Plan to create, update or delete the object. If it is wanted, the plan's result has its ID, name and fields."""
     subject, before = f"the {request.kind} {request.name}", {} if current is None else current.fields
     if request.state == "absent":
         steps = (
@@ -137,7 +138,7 @@ def plan(store: Store[T], request: Request, current: T | None) -> Plan:
 
 
 def _unchanged(store: Store[T], listed: T) -> T:
-    """Return an object with its ETag, which the listing lacks. Raises CloudError if it is not as it was listed."""
+    """Read an object again for its ETag, which listings omit. Raises CloudError if it has changed since the listing."""
     latest = store.latest(listed)
     if latest.fields != listed.fields:
         raise CloudError(f"The change of {listed.name}", "changed", 0, "Changed", "it has changed since it was read")

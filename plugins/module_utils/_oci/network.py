@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Calls about VNICs, private IPs and public IPs: one small method for each, which uses our models."""
+"""Wrappers for the OCI API calls on VNICs, subnets, private IPs and public IPs."""
 
 from __future__ import annotations
 
@@ -36,24 +36,22 @@ _RENAMED = {"tags": "freeform_tags"}
 # A public IP is UNASSIGNED for a moment while it is deleted, or while it moves from one private IP to another.
 _GONE = ("UNASSIGNED", "TERMINATING", "TERMINATED")
 _IN_TRANSITION = ("PROVISIONING", "ASSIGNING", "UNASSIGNING", "UNASSIGNED")
-# The errors of regions that cannot reserve private IPs. The second one is for a region that ignores the unknown fields,
-# and then reports a missing VNIC.
+# Error codes from regions that do not support reserved private IPs. MissingParameter comes from a region that ignores
+# the unknown fields, and then complains that no VNIC was given.
 _NOT_UNDERSTOOD = ("InvalidParameter", "MissingParameter")
 
 
 class Network(Caller):
-    """VNICs, private IPs and public IPs. Every method raises CloudError.
+    """Client for VNICs, private IPs and public IPs. Every method raises CloudError.
 
-    :param oci: the SDK
-    :param client: its VirtualNetworkClient
+    :param client: the SDK's VirtualNetworkClient
     """
 
     def vnic(self, vnic_id: str) -> Vnic:
-        """Return a VNIC."""
         return _vnic(self._item("GetVnic", "get_vnic", vnic_id))
 
     def update_vnic(self, vnic: Vnic, changes: Mapping[str, Any]) -> Vnic:
-        """Change skip_source_dest_check, tags or nsg_ids, unless somebody has changed the VNIC since it was read."""
+        """Update skip_source_dest_check, tags or nsg_ids. Fails if the VNIC has changed since it was read."""
         details = self._oci.core.models.UpdateVnicDetails(**_renamed(changes))
         return _vnic(self._item("UpdateVnic", "update_vnic", vnic.id, details, if_match=vnic.etag))
 
@@ -62,7 +60,7 @@ class Network(Caller):
         return self._private_ips(family, subnet_id=subnet_id)
 
     def private_ips_at(self, subnet_id: str, address: str) -> list[PrivateIp]:
-        """Return the private IP at an address, or an empty list."""
+        """Return a list with the private IP that has this address in the subnet, or an empty list."""
         return self._private_ips(family(address), subnet_id=subnet_id, ip_address=address)
 
     def private_ips_of_vnic(self, vnic_id: str, family: Family = "IPv4") -> list[PrivateIp]:
@@ -72,16 +70,16 @@ class Network(Caller):
     def _private_ips(self, family: Family, **where: str) -> list[PrivateIp]:
         name, method = _NAMES[family]
         found = self._list(f"List{name}s", f"list_{method}s", **where)
-        # A subnet has many primary private IPs, and none of them can be a VIP.
+        # Skip the fallback Get call for primary private IPs: a subnet has many, and none can be a VIP.
         items = (p if p.get("is_primary") else self._completed(p, f"Get{name}", f"get_{method}") for p in found)
         return [_private_ip(item, family) for item in items]
 
     def create_private_ip(self, wanted: Create) -> PrivateIp:
-        """Create a private IP, on a VNIC or unassigned. It is an ephemeral one if the region cannot reserve any."""
+        """Create a private IP, on a VNIC or unassigned. Falls back to an ephemeral one if the region cannot reserve."""
         try:
             return self._create_private_ip(wanted)
         except CloudError as error:
-            # If the cloud refused the request for another reason, it refuses this one too.
+            # The fallback is safe: if OCI rejected the request for another reason, it rejects the fallback too.
             if wanted.fallback_vnic_id is None or error.code not in _NOT_UNDERSTOOD:
                 raise
             return self._create_private_ip(wanted.unreserved())
@@ -90,10 +88,10 @@ class Network(Caller):
         name, method = _NAMES[wanted.family]
         prefix: dict[str, str] = {}
         if wanted.family == "IPv6":
-            # In a subnet with several IPv6 blocks, the cloud wants to know which one. All of them are /64.
+            # In a subnet with several IPv6 blocks, OCI requires the block to be named. Every block is a /64.
             prefix["ipv6_subnet_cidr"] = str(IPv6Network((wanted.address, 64), strict=False))
         details = getattr(self._oci.core.models, f"Create{name}Details")(
-            # Regions that reserve no private IPs accept neither a subnet nor a lifetime. On a VNIC, both are implied.
+            # Regions without reserved private IPs reject subnet_id and lifetime. With a VNIC, neither is needed.
             subnet_id=wanted.subnet_id if wanted.vnic_id is None else None,
             vnic_id=wanted.vnic_id,
             ip_address=wanted.address,
@@ -121,7 +119,8 @@ class Network(Caller):
             except CloudError as error:
                 if error.kind != "absent":
                     raise
-                # OCI is reported to answer 404 for a private IP that is assigned. An ephemeral one needs no detach.
+                # OCI reportedly returns 404 even for an assigned private IP. Make it ephemeral instead, so that it can
+                # be deleted without a detach.
                 self.update_private_ip(private_ip, {"lifetime": EPHEMERAL})
         self._delete(
             f"Delete{name}",
@@ -131,12 +130,12 @@ class Network(Caller):
         )
 
     def detach_private_ip(self, private_ip: PrivateIp) -> None:
-        """Take a reserved private IP off its VNIC."""
+        """Unassign a reserved private IP from its VNIC."""
         name, method = _NAMES[private_ip.family]
         try:
             self._call(f"{name}VnicDetach", f"{method}_vnic_detach", private_ip.id)
         except CloudError as error:
-            # The private IP may have lost its VNIC since it was read, or by this call if its answer was lost.
+            # A 404 is harmless if the private IP is unassigned by now, such as by an attempt whose response was lost.
             if error.kind != "absent":
                 raise
             if (now := self.private_ip(private_ip.id)) and now.vnic_id:
@@ -144,18 +143,17 @@ class Network(Caller):
                 raise
 
     def private_ip(self, private_ip_id: str) -> PrivateIp | None:
-        """Return a private IP, or None if it is gone."""
+        """Return the private IP with this OCID, or None if OCI returns 404."""
         kind: Family = "IPv6" if private_ip_id.startswith("ocid1.ipv6.") else "IPv4"
         name, method = _NAMES[kind]
         return unless_absent(lambda: _private_ip(self._item(f"Get{name}", f"get_{method}", private_ip_id), kind))
 
     def subnet(self, subnet_id: str) -> Subnet:
-        """Return a subnet."""
         item = self._item("GetSubnet", "get_subnet", subnet_id)
         blocks = [
             block for key in ("cidr_block", "ipv6_cidr_block") for block in item.get(_BLOCKS[key]) or [item.get(key)]
         ]
-        # A subnet with only one family has null or a placeholder for the other.
+        # A single-stack subnet has null or a placeholder as the CIDR block of the other address family.
         cidrs = tuple(block for block in blocks if block and "/" in block)
         if not cidrs:
             raise item.missing("cidr_block")
@@ -168,7 +166,8 @@ class Network(Caller):
         for listed in self._list("ListRouteTables", "list_route_tables", compartment_id, vcn_id=vcn_id):
             table = self._completed(listed, "GetRouteTable", "get_route_table")
             key, name, rules = table.need("id"), table.get("display_name") or "", rules_of(table)
-            # The description of a rule that leads to a private IP can be a cluster's mark.
+            # The listing may omit a rule's description, which can hold a cluster's ownership mark. Fetch the table
+            # then.
             if any(r.description is None and is_private_ip(str(r.network_entity_id)) for r in rules) and table.whole:
                 rules = described(rules, rules_of(table.whole))
             found += [Route(key, name, r.destination, str(r.network_entity_id), r.description or "") for r in rules]
@@ -181,7 +180,7 @@ class Network(Caller):
         return [_public_ip(self._completed(item, "GetPublicIp", "get_public_ip")) for item in existing]
 
     def public_ip_of(self, private_ip_id: str) -> PublicIp | None:
-        """Return the public IP that is assigned to a private IP."""
+        """Return the public IP that is assigned to a private IP, or None."""
         details = self._oci.core.models.GetPublicIpByPrivateIpIdDetails(private_ip_id=private_ip_id)
         return self._unless_gone("GetPublicIpByPrivateIpId", "get_public_ip_by_private_ip_id", details)
 
@@ -206,8 +205,8 @@ class Network(Caller):
         return made if private_ip_id is None else self._assigned(made, private_ip_id)
 
     def update_public_ip(self, public_ip: PublicIp, changes: Mapping[str, Any]) -> PublicIp:
-        """Change display_name or tags, or assign the public IP to `private_ip_id`. None unassigns it."""
-        # The SDK would leave None out.
+        """Update display_name, tags or private_ip_id. A private_ip_id of None unassigns the public IP."""
+        # The SDK omits None from the request, so send "" to unassign.
         fields = {key: "" if value is None else value for key, value in _renamed(changes).items()}
         details = self._oci.core.models.UpdatePublicIpDetails(**fields)
         changed = _public_ip(self._item("UpdatePublicIp", "update_public_ip", public_ip.id, details))
@@ -220,7 +219,7 @@ class Network(Caller):
             lambda seen: seen.lifecycle_state not in _IN_TRANSITION,
         )
         if private_ip_id and (settled.lifecycle_state != "ASSIGNED" or settled.private_ip_id != private_ip_id):
-            # When an accepted assignment fails, the cloud says only this.
+            # An asynchronous assignment that fails gives no error. The final state is the only sign.
             raise ModuleError(
                 f"The public IP {public_ip} was not assigned to {private_ip_id}: it is {settled.lifecycle_state} and "
                 f"belongs to {settled.private_ip_id or 'nothing'}. Was the private IP deleted, or given another "
@@ -250,14 +249,14 @@ class Network(Caller):
 def in_subnets(
     network: Network, subnet_ids: Collection[str], families: Iterable[Family], addresses: Collection[str]
 ) -> list[PrivateIp]:
-    """Return the private IPs of subnets. If the listings lack an address, ask for it before it counts as missing."""
+    """Return the private IPs in the subnets. Any of `addresses` that the listings omit is queried individually."""
     listed = [p for kind in families for subnet_id in subnet_ids for p in network.private_ips(subnet_id, kind)]
     missing = set(addresses) - {p.address for p in listed}
     return [*listed, *(p for a in sorted(missing) for s in subnet_ids for p in network.private_ips_at(s, a))]
 
 
 def references(network: Network, private_ips: Sequence[PrivateIp]) -> dict[str, list[Reference]]:
-    """Return the references to each private IP by OCID, without private IPs that have none."""
+    """Return the route rules and public IPs that point at each private IP, by its OCID. Omits unreferenced IPs."""
     subnets = [network.subnet(subnet_id) for subnet_id in dict.fromkeys(p.subnet_id for p in private_ips)]
     vcns = dict.fromkeys((s.vcn_id, s.compartment_id) for s in subnets)
     found: dict[str, list[Reference]] = {p.id: [] for p in private_ips}
@@ -296,7 +295,7 @@ def _vnic(item: Item) -> Vnic:
 
 def _private_ip(item: Item, kind: Family) -> PrivateIp:
     state, lifetime = item.get("ip_state"), item.get("lifetime")
-    # Only a reserved private IP can be without a VNIC, and a region without reservations sends neither field.
+    # Only a reserved private IP can be unassigned. Regions without reservations send neither ip_state nor lifetime.
     is_unassigned = item.get("vnic_id") is None and (state == "AVAILABLE" or (state is None and lifetime == RESERVED))
     return PrivateIp(
         id=item.need("id"),
@@ -315,7 +314,7 @@ def _private_ip(item: Item, kind: Family) -> PrivateIp:
 
 def _public_ip(item: Item) -> PublicIp:
     state = item.lazy("lifecycle_state")
-    # The deprecated field privateIpId repeats assignedEntityId.
+    # The deprecated field privateIpId has the same value as assignedEntityId.
     holder = item.get("assigned_entity_id") or item.get("private_ip_id") or None
     is_free = is_known(state) and state != "ASSIGNED"
     return PublicIp(

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""What the planner of security groups needs of Oracle Cloud."""
+"""Adapter between OCI's network security groups and the cloud-neutral security group planner."""
 
 from __future__ import annotations
 
@@ -19,44 +19,37 @@ _GROUPS_PER_VNIC = 5
 
 @dataclass(frozen=True)
 class VcnGroups:
-    """`Groups` for the network security groups that a VCN has in a compartment. Their members are VNICs."""
+    """Implements `Groups` for the network security groups of one VCN in one compartment. Members are VNIC OCIDs."""
 
     cloud: Cloud
     compartment_id: str
     vcn_id: str
 
     def create(self, name: str, mark: Mark | None) -> None:
-        """See Groups."""
         self.cloud.security.create_group(self.compartment_id, self.vcn_id, name, mark)
 
     def set_mark(self, group: Group, mark: Mark | None) -> None:
-        """See Groups."""
         self.cloud.security.set_mark(group.id, mark)
 
     def add_rules(self, group: Group, rules: Sequence[Rule]) -> None:
-        """See Groups."""
         self.cloud.security.add_rules(group.id, rules)
 
     def remove_rules(self, group: Group, rule_ids: Sequence[str]) -> None:
-        """See Groups."""
         self.cloud.security.remove_rules(group.id, rule_ids)
 
     def join(self, group: Group, member: str) -> None:
-        """See Groups."""
         vnic = self.cloud.network.vnic(member)
         self.cloud.network.update_vnic(vnic, {"nsg_ids": [*vnic.group_ids, group.id]})
 
     def leave(self, group: Group, member: str) -> None:
-        """See Groups."""
         vnic = self.cloud.network.vnic(member)
         self.cloud.network.update_vnic(vnic, {"nsg_ids": [key for key in vnic.group_ids if key != group.id]})
 
     def delete(self, group: Group) -> None:
-        """See Groups."""
         self.cloud.security.delete_group(group.id)
 
     def obstacle(self, member: str, joins: bool) -> str:
-        """See Groups."""
+        """Return an error if a joining VNIC is already in the maximum number of groups; otherwise ""."""
         count = len(self.cloud.network.vnic(member).group_ids) if joins else 0
         expected = f"expected each VNIC in at most {_GROUPS_PER_VNIC} network security groups"
         return f"vnic_ids: {expected}; {member} is in {count} others" if count >= _GROUPS_PER_VNIC else ""

@@ -11,21 +11,21 @@ from typing import Any, NamedTuple
 
 VERBS = ("inspect", "read", "use", "manage")
 
-# The permissions that each feature needs. A reserved public IP is no feature: it belongs to the private IP's object and
-# moves with it. A condition on tags cannot replace the one on the permission, because the cloud does not know the
-# target's tags for PRIVATE_IP_UPDATE and VNIC_UNASSIGN.
+# The permissions that each feature needs, by resource type. Reserved public IPs need none: they move with their private
+# IP. Statements are restricted by permission and not by tag, because OCI does not evaluate the target's tags for
+# PRIVATE_IP_UPDATE and VNIC_UNASSIGN.
 _MOVER = ("VNIC_READ", "VNIC_ASSIGN", "VNIC_UNASSIGN")
 FEATURES: Mapping[str, Mapping[str, tuple[str, ...]]] = {
     "move": {"private-ips": ("PRIVATE_IP_READ", "PRIVATE_IP_UPDATE"), "vnics": _MOVER},
-    # Finding an IPv6 address in its subnet needs SUBNET_READ; the same call for IPv4 does not.
+    # Looking up an IPv6 address in its subnet needs SUBNET_READ; the same call for IPv4 does not.
     "ipv6": {"vnics": _MOVER, "ipv6s": ("IPV6_READ", "IPV6_UPDATE"), "subnets": ("SUBNET_READ",)},
     "notify": {"ons-topics": ("ONS_TOPIC_PUBLISH",)},
     "fence": {"instances": ("INSTANCE_READ", "INSTANCE_POWER_ACTIONS")},
 }
 
-# The permissions that each of VERBS adds to the one before it, from Oracle's policy references for the core services
-# and for Notifications. The table of the former lacks VNIC_ASSIGN and VNIC_UNASSIGN, but its text says that a move
-# needs `use vnics`.
+# For each resource type, the permissions that each of VERBS adds to the previous verb, from Oracle's policy references
+# for the core services and Notifications. The core services table omits VNIC_ASSIGN and VNIC_UNASSIGN, but the text
+# there says that a move needs `use vnics`.
 _RESOURCES: Mapping[str, tuple[str, str, str, str]] = {
     "private-ips": (
         "PRIVATE_IP_READ",
@@ -50,7 +50,7 @@ _RESOURCES: Mapping[str, tuple[str, str, str, str]] = {
         "INSTANCE_CREATE INSTANCE_DELETE INSTANCE_ATTACH_SECONDARY_VNIC INSTANCE_DETACH_SECONDARY_VNIC INSTANCE_MOVE",
     ),
 }
-# The permission that a tag of the target can limit. To read an instance, the nodes need no more than that it is there.
+# The only permission that the fencing tag restricts. Reading an instance is allowed whatever its tags are.
 _LIMITED = "INSTANCE_POWER_ACTIONS"
 _FAMILIES: Mapping[str, Collection[str]] = {
     "virtual-network-family": ("private-ips", "vnics", "ipv6s", "subnets", "vnic-attachments"),
@@ -58,7 +58,7 @@ _FAMILIES: Mapping[str, Collection[str]] = {
     "instance-family": ("instances",),
     "all-resources": tuple(_RESOURCES),
 }
-# The permissions that an aggregate grants in addition to those of its members.
+# The permissions that an aggregate resource type grants beyond those of its member types.
 _FAMILY_EXTRAS = {"instance-family": ("VNIC_READ VNIC_ATTACHMENT_READ", "", "", "")}
 
 PERMISSIONS = frozenset(" ".join(text for row in _RESOURCES.values() for text in row).split())
@@ -66,11 +66,11 @@ PERMISSIONS = frozenset(" ".join(text for row in _RESOURCES.values() for text in
 
 
 def features_of(model: Mapping[str, Any]) -> list[str]:
-    """Return the features for which the nodes of a cluster need permissions."""
+    """Return the names of the FEATURES for which the cluster's nodes need permissions."""
     vips = [*(vip for group in model["groups"] for vip in group["vips"]), *model["absent"]]
     is_ipv6 = {":" in vip["address"] for vip in vips}
     wanted = {
-        # A policy needs a statement, even if the cluster has no VIP.
+        # Also wanted if the cluster has no VIP, because a policy needs at least one statement.
         "move": is_ipv6 != {True},
         "ipv6": True in is_ipv6,
         "notify": "topic" in model.get("notify", ()),
@@ -87,14 +87,14 @@ def needed_for(features: Iterable[str]) -> list[str]:
 def statements(
     dynamic_group_id: str, compartment_id: str, features: Collection[str], whole_verbs: bool = False, tag: str = ""
 ) -> list[str]:
-    """Write the statements that permit the members of the group to do what the features need, and nothing else.
+    """Return least-privilege policy statements that grant the dynamic group the permissions of `features`.
 
-    There is one for each type of resource, with the weakest sufficient verb and a condition on the permission. Without
-    the condition, the verb would also permit them to create and delete.
+    Each resource type gets a statement with the weakest sufficient verb and a condition on `request.permission`.
+    Without the condition, the verb would also allow creating and deleting.
 
-    :param features: some of FEATURES
-    :param whole_verbs: whether to leave the conditions out, except for instances: a node must not change these
-    :param tag: a defined tag, as NAMESPACE.KEY=VALUE, without which no instance may be stopped
+    :param features: keys of FEATURES
+    :param whole_verbs: whether to omit the conditions. Instances keep theirs, as a node must not modify instances
+    :param tag: a defined tag, as NAMESPACE.KEY=VALUE. If set, the nodes may only stop instances that have it
     """
     # The root compartment has the tenancy's OCID, but the policy language calls it `tenancy`.
     scope = "tenancy" if compartment_id.startswith("ocid1.tenancy.") else f"compartment id {compartment_id}"
@@ -123,17 +123,17 @@ _OWN = re.compile(
 
 
 def is_statement(text: str) -> bool:
-    """Tell whether `statements` could have written a statement, for any features."""
+    """Return whether `text` has the form of a policy statement that `statements` generates."""
     return _OWN.fullmatch(text) is not None
 
 
 def _needed(resource: str, features: Collection[str]) -> list[str]:
-    """Return the permissions on one type of resource, without duplicates."""
+    """Return the permissions that `features` need on one resource type, without duplicates."""
     return list(dict.fromkeys(p for name, f in FEATURES.items() if name in features for p in f.get(resource, ())))
 
 
 def permissions_of(verb: str, resource: str) -> frozenset[str]:
-    """Return those of PERMISSIONS that a verb grants on a type of resource or an aggregate."""
+    """Return the known permissions that a policy verb grants on a resource type or an aggregate type."""
     rows = [_RESOURCES[r] for r in _FAMILIES.get(resource, (resource,)) if r in _RESOURCES]
     if resource in _FAMILY_EXTRAS:
         rows.append(_FAMILY_EXTRAS[resource])
@@ -157,7 +157,7 @@ _TAG = re.compile(r"""\s*target\.resource\.tag\.[\w-]+\.[\w-]+\s*=\s*(?:'[^']*'|
 
 
 class _Grant(NamedTuple):
-    """A statement: who gets permissions, where, which ones, and under which condition."""
+    """A parsed policy statement: the groups, the compartment, the permissions granted, and the `where` condition."""
 
     subjects: frozenset[str]
     scope: str
@@ -174,11 +174,11 @@ def missing_permissions(
 ) -> list[str]:
     """Return the permissions that no statement grants the group in a compartment.
 
-    A statement counts as granting nothing if it has a condition on anything but the permission, or names a compartment
-    by its path. But a condition on a tag is good enough for stopping instances: the nodes find out who has the tag.
+    A statement is ignored if it names a compartment by path, or has a condition on anything but the permission. The
+    exception is a tag condition on INSTANCE_POWER_ACTIONS: the nodes check later which instances have the tag.
 
-    :param names: by the OCID of the group, how statements may call it: `web`, `Domain/web`; and by the OCIDs of the
-        compartment and of those above it, their names
+    :param names: the names that statements may use in place of an OCID, by OCID: for the dynamic group (`web`,
+        `Domain/web`), and for the compartment and its ancestors
     """
     groups = {dynamic_group_id.lower(), *(n.lower() for n in names.get(dynamic_group_id, ()))}
     scopes = {"tenancy", compartment_id.lower()}

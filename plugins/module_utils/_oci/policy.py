@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Policies; pure functions."""
+"""IAM policies and the comparison of their statements; pure functions."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from .item import certain
 
 @dataclass(frozen=True)
 class Policy:
-    """A policy of a compartment. `etag` guards a change against one that somebody else makes meanwhile."""
+    """An IAM policy. `etag` is sent with a write, so that it fails if somebody else has changed the policy."""
 
     id: str
     compartment_id: str
@@ -31,7 +31,7 @@ class Policy:
 
 
 def same_statements(left: Iterable[str], right: Iterable[str]) -> bool:
-    """Tell whether two lists of statements are equal, except for their order and spaces."""
+    """Return whether two lists of policy statements are equal, ignoring order and whitespace."""
     return _normal(left) == _normal(right)
 
 

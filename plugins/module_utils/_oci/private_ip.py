@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Private IPs, IPv4 and IPv6: compare the wanted ones with the existing ones, and plan the change."""
+"""Plan the creation, update and deletion of private IPs, both IPv4 and IPv6."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _EXPECTED = "expected an IPv4 or IPv6 address without a prefix"
 
 
 def canonical(option: str, addresses: Iterable[str]) -> list[str]:
-    """Return the addresses in canonical form. Raises PlanError with all invalid ones."""
+    """Return the addresses in canonical form. Raises a PlanError that lists every invalid address."""
     given = list(addresses)
     problems = []
     for index, address in enumerate(given):
@@ -38,19 +38,19 @@ def canonical(option: str, addresses: Iterable[str]) -> list[str]:
 
 @dataclass(frozen=True)
 class Request:
-    """The wanted object at one address.
+    """The desired state of the private IP at one address.
 
     :param address: in canonical form
-    :param vnic_ids: the VNICs that may have it, all in one subnet
-    :param display_name: None leaves the name as it is
-    :param tags: free-form tags to set; the object keeps its others
+    :param vnic_ids: the VNICs that may hold the private IP, all in one subnet
+    :param display_name: None leaves the name unchanged
+    :param tags: free-form tags to set; other tags are kept
     :param label: the name of the request in messages
-    :param vnic_id: one of `vnic_ids`, to which it must be assigned; None leaves it where it is
-    :param allow_reassociation: whether it may move from another VNIC to `vnic_id`
-    :param delete_in_use: whether it may be deleted while something refers to it
-    :param subnet_id: its subnet; None if it is the subnet of the VNICs
-    :param cluster: the cluster that uses it. With None, the object gets no mark, and any object may be deleted
-    :param renames: whether an object that a person has brought gets `display_name` too
+    :param vnic_id: the VNIC, out of `vnic_ids`, to assign the private IP to; None leaves the assignment unchanged
+    :param allow_reassociation: whether the private IP may be moved from another VNIC to `vnic_id`
+    :param delete_in_use: whether the private IP may be deleted while a route rule or a public IP points at it
+    :param subnet_id: the private IP's subnet; None means the subnet of the VNICs
+    :param cluster: the owning cluster. With None, no ownership tag is set, and ownership is not checked on deletion
+    :param renames: whether `display_name` also applies to a private IP that the user brought
     """
 
     address: str
@@ -69,7 +69,7 @@ class Request:
 
     @classmethod
     def from_param(cls, index: int, param: Mapping[str, Any], cluster: str | None = None) -> Request:
-        """Read an entry of the module's option `private_ips`. Raises PlanError with all its problems."""
+        """Parse one entry of the module option `private_ips`. Raises a PlanError that lists all its problems."""
         label, given = param["label"] or f"private_ips[{index}].address", param["address"]
         problems = []
         try:
@@ -99,7 +99,7 @@ class Request:
 
 
 def parse(params: Iterable[Mapping[str, Any]], cluster: str | None = None) -> tuple[Request, ...]:
-    """Read the module's option `private_ips`. Raises PlanError with all problems."""
+    """Parse the module option `private_ips`. Raises a PlanError that lists all problems."""
     requests: list[Request] = []
     problems: list[str] = []
     for index, param in enumerate(params):
@@ -118,21 +118,21 @@ def parse(params: Iterable[Mapping[str, Any]], cluster: str | None = None) -> tu
 
 
 def is_deleted(request: Request, found: PrivateIp) -> bool:
-    """Tell whether a request deletes an object, provided that nothing refers to it."""
+    """Return whether the request deletes this private IP, provided that nothing refers to it."""
     mark = mark_of(found.tags)
     is_ours = request.cluster is None or bool(mark and mark.is_made and mark.cluster == request.cluster)
     return request.state == "absent" and is_ours and not is_used_by_others(request, found)
 
 
 def is_used_by_others(request: Request, found: PrivateIp) -> bool:
-    """Tell whether an object is the own address of a VNIC, or on one that the request does not name."""
+    """Return whether a private IP is a VNIC's primary address, or is on a VNIC that the request does not list."""
     return found.is_primary or found.vnic_id not in (None, *request.vnic_ids)
 
 
 def unlisted(cluster: str | None, asked: Iterable[str], current: Iterable[PrivateIp]) -> list[PrivateIp]:
-    """Return the objects that have the mark of a cluster, and other addresses than these."""
+    """Return the private IPs that have the cluster's ownership tag, but whose address is not in `asked`."""
     listed = set(asked)
-    # An object whose tags are unknown is not provably the cluster's, so it is left alone.
+    # A private IP whose tags are unknown cannot be proved to be the cluster's, so it is left alone.
     others = (p for p in current if p.address not in listed and is_known(p.tags))
     return [p for p in others if (mark := mark_of(p.tags)) and mark.cluster == cluster]
 
@@ -144,18 +144,18 @@ def plan(
     references: Mapping[str, Sequence[Reference]],
     instances: Mapping[str, str],
 ) -> Plan:
-    """Compare the wanted objects with the existing ones. The result has by address what there will be.
+    """Plan the requested private IPs. The plan's result has the future state of each wanted one, by address.
 
-    :param requests: each with its subnet
-    :param current: all private IPs of those subnets, of the requested families
-    :param references: what refers to those that are to be deleted, by OCID
-    :param instances: the names of the instances of other VNICs, as far as they are known
+    :param requests: each must have `subnet_id` set
+    :param current: all private IPs of the requested address families in the requests' subnets
+    :param references: the route rules and public IPs that point at each private IP to be deleted, by its OCID
+    :param instances: instance names by VNIC OCID, where known, for messages about somebody else's VNICs
     """
     before: dict[str, Any] = {}
     after: dict[str, Any] = {}
     todo = Plan(problems=_overfull(requests, current), diff={"before": before, "after": after})
     found = {(p.subnet_id, p.address): p for p in current}
-    # One object with a lifetime is enough, because the whole region either has lifetimes or does not.
+    # A region supports reserved private IPs entirely or not at all, so one private IP with a lifetime proves it.
     reserving = any(p.lifetime is not None for p in current) if current else None
     for request in requests:
         address, there = request.address, found.get((str(request.subnet_id), request.address))
@@ -173,7 +173,7 @@ def plan(
 
 
 def _new(todo: Plan, network: Network, request: Request, reserving: bool | None) -> dict[str, Any]:
-    """Plan a new object, and return it."""
+    """Plan to create a private IP, and return its predicted state."""
     tags = marked(request.tags, Mark(request.cluster, is_made=True)) if request.cluster else dict(request.tags)
     fallback = None if reserving else request.vnic_id or next(iter(request.vnic_ids), None)
     new = Create(
@@ -197,11 +197,11 @@ def _new(todo: Plan, network: Network, request: Request, reserving: bool | None)
 
 
 def _keep(todo: Plan, network: Network, request: Request, found: PrivateIp) -> dict[str, Any]:
-    """Plan the change of an object that is wanted, and return it as it will be."""
+    """Plan to update an existing private IP, and return its future state."""
     tags, mark = {**found.tags, **request.tags}, mark_of(found.tags)
     if request.cluster and mark is None:
         todo.brought.append(f"the private IP {found.address}")
-        # What it needs to be given back.
+        # Record the original VNIC and lifetime in the tag, so that they can be restored for the user later.
         origin = (found.vnic_id, found.lifetime or EPHEMERAL) if found.vnic_id else ()
         tags = marked(tags, Mark(request.cluster, False, origin))
     is_renamed = request.display_name is not None and (request.renames or (mark and mark.is_made))
@@ -218,7 +218,7 @@ def _keep(todo: Plan, network: Network, request: Request, found: PrivateIp) -> d
 
 
 def _let_go(todo: Plan, network: Network, request: Request, found: PrivateIp, instances: Mapping[str, str]) -> bool:
-    """Plan the end of an object that is not wanted. Return whether it is deleted."""
+    """Plan to delete an unwanted private IP, or to restore it if the user brought it. Return whether it is deleted."""
     subject, mark = f"the private IP {found.address}", mark_of(found.tags)
     give_back = []
     if mark and mark.details and mark.details[0] in request.vnic_ids:
@@ -290,7 +290,7 @@ def _problem(
 
 
 def _overfull(requests: Sequence[Request], current: Iterable[PrivateIp]) -> list[str]:
-    """Check that each VNIC can hold all addresses that name it, in addition to its present ones."""
+    """Return an error for each VNIC that would exceed its address limit if it held all of its requested addresses."""
     asked = {r.address for r in requests}
     wanted: dict[tuple[str, Family], list[Request]] = {}
     for request in requests:
@@ -311,6 +311,6 @@ def _overfull(requests: Sequence[Request], current: Iterable[PrivateIp]) -> list
 
 
 def _decided(request: Request, shown: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the fields of an object that the request decides, with its VNIC only if the request names one."""
+    """Return the fields of a private IP that the request controls, for the diff. `vnic_id` counts only if requested."""
     keys = ["lifetime", "display_name", "tags", *(["vnic_id"] if request.vnic_id else [])]
     return {key: shown[key] for key in keys}

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Reserved public IPs of private IPs: compare the wanted ones with the existing ones, and plan the change."""
+"""Plan the creation, assignment and deletion of reserved public IPs."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ from .records import RESERVED, DefinedTags, PublicIp, merged
 
 @dataclass(frozen=True)
 class Request:
-    """A public IP that must exist, or must not.
+    """The desired state of one reserved public IP.
 
-    :param display_name: the name by which an unassigned one is found
-    :param private_ip_id: what it belongs to. None means, for `present`, that this is yet to be created, and for
-        `absent`, that it does not matter
-    :param tags: free-form tags to set; the object keeps its others
+    :param display_name: the name by which an unassigned public IP is found
+    :param private_ip_id: the private IP to assign it to. With `present`, None means that the private IP does not exist
+        yet; with `absent`, None selects the public IP by name alone
+    :param tags: free-form tags to set; other tags are kept
     :param label: the name of the request in messages
-    :param subnet_id: the subnet of the private IP; None skips the check whether it allows public IPs
+    :param subnet_id: the private IP's subnet; None skips the check that the subnet allows public IPs
     """
 
     display_name: str
@@ -38,9 +38,9 @@ class Request:
 
 
 def parse(params: Iterable[Mapping[str, Any]], predict: bool) -> tuple[Request, ...]:
-    """Read the module's option `public_ips`. Raises PlanError with all problems.
+    """Parse the module option `public_ips`. Raises a PlanError that lists all problems.
 
-    :param predict: whether a private IP may be missing, as in check mode
+    :param predict: whether `private_ip_id` may be empty, as in check mode, where the private IP may not exist yet
     """
     requests: list[Request] = []
     problems: list[str] = []
@@ -63,9 +63,9 @@ def parse(params: Iterable[Mapping[str, Any]], predict: bool) -> tuple[Request, 
 
 
 def plan(network: Network, compartment_id: str, requests: Sequence[Request], current: Sequence[PublicIp]) -> Plan:
-    """Compare the wanted public IPs with the existing ones. The result has by name what there will be.
+    """Plan the requested public IPs. The plan's result has the future state of each wanted one, by display name.
 
-    :param current: the public IPs of the compartment, and those of the requested private IPs
+    :param current: the compartment's public IPs, plus any that are assigned to the requested private IPs
     """
     todo = Plan()
     before: dict[str, Any] = {}
@@ -89,7 +89,7 @@ def plan(network: Network, compartment_id: str, requests: Sequence[Request], cur
 def keep(
     todo: Plan, network: Network, compartment_id: str, request: Request, found: PublicIp | None, renames: bool = False
 ) -> dict[str, Any]:
-    """Plan that a private IP gets a public IP, which is a new one if none was found. Return it as it will be."""
+    """Plan to assign the public IP `found`, or a new one if it is None. Return the public IP's future state."""
     name, private_ip_id = request.display_name, request.private_ip_id
     is_assigned = found is not None and private_ip_id is not None and found.private_ip_id == private_ip_id
     if not is_assigned and request.subnet_id and network.subnet(request.subnet_id).prohibits_public_ips:
@@ -114,7 +114,7 @@ def keep(
 
 
 def changing(network: Network, found: PublicIp, wanted: Mapping[str, Any]) -> list[Step]:
-    """Return the step that gives fields of a public IP these values, unless they have them."""
+    """Return a list with the step that updates a public IP to the `wanted` values; empty if nothing differs."""
     changes = {key: value for key, value in wanted.items() if value != getattr(found, key)}
     before, take = {key: getattr(found, key) for key in changes}, partial(network.update_public_ip, found, changes)
     return (
@@ -128,7 +128,7 @@ def deleting(network: Network, found: PublicIp) -> Step:
 
 
 def find(request: Request, current: Iterable[PublicIp]) -> PublicIp | None:
-    """Return the public IP that a request means. Raises ValueError if it cannot be used."""
+    """Return the existing public IP that matches a request, or None. Raises ValueError if the match cannot be used."""
     named = [p for p in current if p.display_name == request.display_name]
     if request.private_ip_id is not None:
         mine = next((p for p in current if p.private_ip_id == request.private_ip_id), None)
@@ -148,7 +148,7 @@ def find(request: Request, current: Iterable[PublicIp]) -> PublicIp | None:
     if free or not named:
         return next(iter(free), None)
     if request.state == "absent":
-        # Somebody else may use the public IP now, whoever has created it.
+        # The public IP with this name is assigned. Somebody else may be using it, so do not delete it.
         return None
     used = ", ".join(f"{p} is assigned to {p.private_ip_id}" for p in named)
     own = "" if request.private_ip_id is None else f" or assigned to {request.private_ip_id}"

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""The objects of a virtual network, as the plans need them. A field that a response lacks is an `item.Unknown`."""
+"""Records for OCI's network objects, as the planners use them. A field missing from a response is an `item.Unknown`."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from typing import Any, Literal
 from .item import certain
 
 Family = Literal["IPv4", "IPv6"]
-# By namespace and key.
+# Defined tags: the values by namespace, then by key.
 DefinedTags = Mapping[str, Mapping[str, str]]
 
 PER_VNIC: Mapping[Family, int] = {"IPv4": 64, "IPv6": 32}
@@ -23,13 +23,13 @@ RESERVED = "RESERVED"
 
 
 def family(address: str) -> Family:
-    """Return the family of a valid address."""
+    """Return "IPv4" or "IPv6" for a valid address."""
     return "IPv6" if ":" in address else "IPv4"
 
 
 def merged(found: DefinedTags, wanted: DefinedTags) -> DefinedTags:
-    """Return the tags of an object with the wanted ones. It keeps its others, such as the tenancy's defaults."""
-    # The cloud ignores the case of names, and answers with that of their definition.
+    """Return the defined tags `found`, updated with `wanted`. Other tags, such as the tenancy's defaults, are kept."""
+    # OCI treats namespaces and keys as case-insensitive, and returns them as spelled in the tag's definition.
     tags = {namespace: dict(keys) for namespace, keys in found.items()}
     for namespace, keys in wanted.items():
         own = tags.setdefault(_as_in(tags, namespace), {})
@@ -43,10 +43,10 @@ def _as_in(names: Iterable[str], name: str) -> str:
 
 @dataclass(frozen=True)
 class PrivateIp:
-    """A private IP object or an IPv6 object of the cloud.
+    """An OCI private IP or IPv6 object.
 
-    :param vnic_id: None while it is unassigned
-    :param lifetime: None in regions without lifetimes, where all private IPs are ephemeral
+    :param vnic_id: None while the address is unassigned
+    :param lifetime: None in regions without reserved private IPs, where all private IPs are ephemeral
     """
 
     id: str
@@ -62,11 +62,10 @@ class PrivateIp:
 
     @property
     def family(self) -> Family:
-        """Return the family of its address."""
         return family(self.address)
 
     def shown(self) -> dict[str, Any]:
-        """Return it in the form in which the modules do."""
+        """Return the private IP in the format of the modules' results."""
         keys = ("id", "subnet_id", "compartment_id", "vnic_id", "is_primary", "display_name")
         fields = {key: certain(getattr(self, key)) for key in keys}
         return {**fields, "lifetime": self.lifetime or EPHEMERAL, "tags": dict(self.tags)}
@@ -74,7 +73,7 @@ class PrivateIp:
 
 @dataclass(frozen=True)
 class Subnet:
-    """The VCN and compartment of a subnet, whether its VNICs can have public IPs, and its blocks of both families."""
+    """A subnet. `cidrs` has both its IPv4 and its IPv6 blocks."""
 
     id: str
     vcn_id: str
@@ -85,7 +84,7 @@ class Subnet:
 
 @dataclass(frozen=True)
 class Vnic:
-    """A VNIC. With `skip_source_dest_check`, it can forward packets. `etag` guards a change against somebody else's."""
+    """A VNIC. `skip_source_dest_check` lets it forward packets; `etag` makes a write fail after a concurrent change."""
 
     id: str
     subnet_id: str
@@ -102,7 +101,7 @@ class Vnic:
 
 @dataclass(frozen=True)
 class Route:
-    """A rule of a route table, with its next hop."""
+    """A route rule. `table` is the route table's display name, and `network_entity_id` is the next hop."""
 
     table_id: str
     table: str
@@ -116,11 +115,11 @@ class Route:
 
 @dataclass(frozen=True)
 class Reference:
-    """A reference to a private IP.
+    """A route rule or a public IP that points at a private IP.
 
     :param id: the OCID of the route table or of the public IP
     :param name: the rule's destination, or the public IP's display name
-    :param text: a description with both
+    :param text: a description of the rule or the public IP, for messages
     """
 
     id: str
@@ -130,10 +129,11 @@ class Reference:
 
 @dataclass(frozen=True)
 class Create:
-    """Create an object at an address that has none.
+    """The parameters for creating a private IP.
 
-    :param vnic_id: None for an unassigned one, which the cluster will assign
-    :param fallback_vnic_id: its VNIC if the region turns out to reserve no private IPs; None if that is known
+    :param vnic_id: None creates it unassigned; a node assigns it later
+    :param fallback_vnic_id: the VNIC to use if the region turns out not to support reserved private IPs; None if there
+        is no need to fall back
     """
 
     subnet_id: str
@@ -147,17 +147,16 @@ class Create:
 
     @property
     def family(self) -> Family:
-        """Return the family of its address."""
         return family(self.address)
 
     def unreserved(self) -> Create:
-        """Return the same step for a region that cannot reserve private IPs, where an address needs a VNIC."""
+        """Return the parameters for a region without reserved private IPs: ephemeral, and on the fallback VNIC."""
         return replace(self, vnic_id=self.fallback_vnic_id, lifetime=EPHEMERAL, fallback_vnic_id=None)
 
 
 @dataclass(frozen=True)
 class PublicIp:
-    """A public IP of the cloud. `private_ip_id` is the private IP that has it or is getting it."""
+    """A public IP. `private_ip_id` is the private IP that it is assigned to, or is being assigned to."""
 
     id: str
     address: str
@@ -172,6 +171,6 @@ class PublicIp:
         return f"{self.address} ({self.id})"
 
     def shown(self) -> dict[str, Any]:
-        """Return it in the form in which the modules do."""
+        """Return the public IP in the format of the modules' results."""
         fields = {key: certain(getattr(self, key)) for key in ("id", "address", "private_ip_id", "display_name")}
         return {**fields, "tags": dict(self.tags)}

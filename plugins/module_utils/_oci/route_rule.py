@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""The rules of a route table: merge the wanted rules into the existing ones; pure functions."""
+"""Merge the wanted route rules into a route table's existing rules; pure functions."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ class RouteRule:
 
 @dataclass(frozen=True)
 class RouteTable:
-    """A route table. `etag` guards a change against one that somebody else makes meanwhile."""
+    """A route table. `etag` is sent with a write, so that it fails if somebody else has changed the table."""
 
     id: str
     rules: tuple[RouteRule, ...]
@@ -37,7 +37,7 @@ class RouteTable:
 
 @dataclass(frozen=True)
 class Request:
-    """The wanted rule for one destination.
+    """The desired route rule for one destination.
 
     :param destination: a CIDR block
     :param private_ip_id: the next hop; None if the private IP does not exist yet. For `absent`, None means any next hop
@@ -51,10 +51,10 @@ class Request:
 
 
 def parse(params: Iterable[Mapping[str, Any]], *, predict: bool) -> tuple[Request, ...]:
-    """Read the module's option `rules`.
+    """Parse the module option `rules`.
 
-    :param predict: whether a private IP may be missing, as in check mode
-    :raises PlanError: with all problems
+    :param predict: whether `private_ip_id` may be empty, as in check mode, where the private IP may not exist yet
+    :raises PlanError: listing all problems
     """
     requests: list[Request] = []
     problems: list[str] = []
@@ -76,12 +76,12 @@ def parse(params: Iterable[Mapping[str, Any]], *, predict: bool) -> tuple[Reques
 
 
 def is_private_ip(entity_id: str) -> bool:
-    """Tell whether a next hop is a private IP of either family."""
+    """Return whether a next hop's OCID belongs to a private IP, IPv4 or IPv6."""
     return entity_id.startswith(("ocid1.privateip.", "ocid1.ipv6."))
 
 
 def described(rules: Iterable[RouteRule], others: Iterable[RouteRule]) -> tuple[RouteRule, ...]:
-    """Return the rules, with their missing descriptions from another read of the same table."""
+    """Return `rules` with missing descriptions filled in from `others`, a second read of the same route table."""
     texts = {(rule.destination, rule.network_entity_id): rule.description for rule in others}
     return tuple(
         replace(rule, description=rule.description or texts.get((rule.destination, rule.network_entity_id)))
@@ -90,7 +90,7 @@ def described(rules: Iterable[RouteRule], others: Iterable[RouteRule]) -> tuple[
 
 
 def merge(requests: Sequence[Request], rules: Sequence[RouteRule]) -> tuple[RouteRule, ...]:
-    """Return the rules of a table with the wanted ones. Keep rules for other destinations, and the order of all."""
+    """Return a table's rules with `requests` applied. Rules for other destinations, and the order, are preserved."""
     wanted = {r.destination: r for r in requests}
     after: list[RouteRule] = []
     for rule in rules:
@@ -117,7 +117,7 @@ def merge(requests: Sequence[Request], rules: Sequence[RouteRule]) -> tuple[Rout
 
 
 def shown(rules: Iterable[RouteRule], requests: Iterable[Request]) -> dict[str, Mapping[str, Any]]:
-    """Return the requested ones among rules as the module does, by destination."""
+    """Return the rules for the requested destinations in the format of the module's result, by destination."""
     wanted = {request.destination for request in requests}
     return {
         r.destination: {"private_ip_id": r.network_entity_id, "description": r.description}

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Calls about route tables: one small method for each, which uses our models."""
+"""Wrappers for the OCI API calls on route tables."""
 
 from __future__ import annotations
 
@@ -13,17 +13,16 @@ from .route_rule import CIDR_BLOCK, Request, RouteRule, RouteTable, described, m
 
 
 class Routing(Caller):
-    """Route tables. Every method raises CloudError.
+    """Client for route tables. Every method raises CloudError.
 
-    :param oci: the SDK
-    :param client: its VirtualNetworkClient
+    :param client: the SDK's VirtualNetworkClient
     """
 
     def route_table(self, route_table_id: str) -> RouteTable:
-        """Return a route table."""
         table = self._item("GetRouteTable", "get_route_table", route_table_id)
         rules = rules_of(table)
-        # An update replaces all rules, so a description that this response has omitted would be erased.
+        # An update replaces all rules and would erase a description that this response omitted. So fill in missing
+        # descriptions from the listing.
         if any(rule.description is None for rule in rules):
             rules = described(rules, unless_absent(lambda: self._listed_rules(route_table_id, table)) or ())
         return RouteTable(route_table_id, rules, table.etag)
@@ -34,21 +33,21 @@ class Routing(Caller):
         return [rule for each in listed if each.need("id") == route_table_id for rule in rules_of(each)]
 
     def set_rules(self, table: RouteTable, rules: Iterable[RouteRule]) -> None:
-        """Replace all rules of a route table, unless somebody else has changed it since it was read."""
+        """Replace all rules of a route table. Fails if somebody else has changed the table since it was read."""
         models = self._oci.core.models
         written = [models.RouteRule(**{key: certain(value) for key, value in vars(rule).items()}) for rule in rules]
         details = models.UpdateRouteTableDetails(route_rules=written)
         self._call("UpdateRouteTable", "update_route_table", table.id, details, if_match=table.etag)
 
     def write(self, route_table_id: str, requests: Sequence[Request]) -> None:
-        """Change single rules of a table. Start again if somebody else has changed it since it was read."""
+        """Apply `requests` to a route table by read-modify-write, and retry after a concurrent change."""
 
         def once() -> None:
             table = self.route_table(route_table_id)
             if (rules := merge(requests, table.rules)) != table.rules:
                 self.set_rules(table, rules)
 
-        # The VNIC of the private IP may have been allowed to forward only a moment ago.
+        # Also retry "invalid route target": OCI may not yet see that the VNIC's source/destination check is off.
         self._patience.call(once, lambda error: error.kind == "changed" or "invalid route target" in error.message)
 
 

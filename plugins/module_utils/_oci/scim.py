@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Calls about the dynamic groups of identity domains other than the default one, which have a service of their own."""
+"""Wrappers for the SCIM API, which manages the dynamic groups of identity domains other than the default one."""
 
 from __future__ import annotations
 
@@ -17,15 +17,14 @@ from .named import Fields, description_of
 _SCHEMA = "urn:ietf:params:scim:schemas:oracle:idcs:DynamicResourceGroup"
 _PATCH_SCHEMA = "urn:ietf:params:scim:api:messages:2.0:PatchOp"
 _NAMES = {"description": "description", "matching_rule": "matchingRule"}
-# The service returns a rule only if the request asks for it.
+# The SCIM API returns matchingRule only if the request lists it among the attributes.
 _ATTRIBUTES = "ocid,displayName,description,matchingRule,meta"
 
 
 class ScimDynamicGroups(Caller):
-    """`Store` of the dynamic groups of a domain, which are in the domain's compartment.
+    """The `Store` for the dynamic groups of a non-default identity domain.
 
-    :param oci: the SDK
-    :param client: its IdentityDomainsClient for the domain
+    :param client: the SDK's IdentityDomainsClient for the domain
     :param domain: the domain's name
     """
 
@@ -34,24 +33,20 @@ class ScimDynamicGroups(Caller):
         self._domain = domain
 
     def all(self) -> list[DynamicGroup]:
-        """See Store."""
         return [self._group(item) for item in self._search()]
 
     def names(self) -> dict[str, str]:
-        """See Store."""
         return {item.need("ocid"): item.need("display_name") for item in self._search()}
 
     def find(self, name: str) -> DynamicGroup | None:
-        """See Store."""
         found = self._search(filter=f"displayName eq {json.dumps(name)}")
         return next((self._group(item) for item in found if item.need("display_name") == name), None)
 
     def latest(self, found: DynamicGroup) -> DynamicGroup:
-        """See Store. The listing of a domain includes the ETags."""
+        """Return `found` without another call, because a SCIM listing already includes the ETag."""
         return found
 
     def create(self, name: str, fields: Fields) -> DynamicGroup:
-        """See Store."""
         details = self._oci.identity_domains.models.DynamicResourceGroup(schemas=[_SCHEMA], display_name=name, **fields)
         created = self._create(
             "CreateDynamicResourceGroup",
@@ -62,7 +57,6 @@ class ScimDynamicGroups(Caller):
         return self._group(created)
 
     def update(self, current: DynamicGroup, changes: Fields) -> DynamicGroup:
-        """See Store."""
         models = self._oci.identity_domains.models
         operations = [models.Operations(op="REPLACE", path=_NAMES[k], value=v) for k, v in changes.items()]
         changed = self._item(
@@ -76,7 +70,6 @@ class ScimDynamicGroups(Caller):
         return self._group(changed)
 
     def delete(self, current: DynamicGroup) -> None:
-        """See Store."""
         self._delete(
             "DeleteDynamicResourceGroup",
             "delete_dynamic_resource_group",
@@ -96,7 +89,7 @@ class ScimDynamicGroups(Caller):
                 **criteria,
             )
             total = page.need("total_results")
-            # SCIM lets an empty result leave out its resources.
+            # SCIM may omit `resources` from an empty result.
             found = page.parts("resources") if total > len(groups) else []
             groups += found
             if not found or len(groups) >= total:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Calls about network security groups: one small method for each, which uses our models."""
+"""Wrappers for the OCI API calls on network security groups."""
 
 from __future__ import annotations
 
@@ -27,21 +27,21 @@ _OPTIONS = {"6": "tcp_options", "17": "udp_options"}
 
 @dataclass(frozen=True)
 class VcnGroup(Group):
-    """A group, and its VCN."""
+    """A network security group, with the OCID of its VCN."""
 
     vcn_id: str = ""
 
 
 def rule_of(rule: Rule, is_stateless: bool = False, source_ports: Ports = None, icmp: str | None = None) -> Rule:
-    """Return a rule with what else tells rules apart here. The modules make only rules with the defaults."""
+    """Return `rule` with the extra fields that distinguish rules in OCI. The modules only create the default values."""
     more = {"description": rule.description, "is_stateless": is_stateless, "source_ports": port_range(source_ports)}
     return Rule(rule.direction, rule.protocol, rule.peer, rule.ports, rule.description, (*more.items(), ("icmp", icmp)))
 
 
 def unconfirmed(wanted: Iterable[Rule], there: Collection[Rule]) -> dict[Rule, str]:
-    """Return the wanted rules that a group has only without their description or their ports, with that field's name.
+    """Return the wanted rules that exist except for a missing description or port range, with the missing field's name.
 
-    Both fields are optional, so the response may have omitted them. Such a rule lets the traffic through either way.
+    Both fields are optional, so the response may have omitted them. Such a rule allows the traffic either way.
     """
     return {
         rule: field
@@ -55,16 +55,18 @@ def unconfirmed(wanted: Iterable[Rule], there: Collection[Rule]) -> dict[Rule, s
 
 
 class Security(Caller):
-    """Network security groups. Every method raises CloudError; one that waits also raises ModuleError.
+    """Client for network security groups. Every method raises CloudError; `create_group` also raises ModuleError.
 
-    :param oci: the SDK
-    :param client: its VirtualNetworkClient
+    :param client: the SDK's VirtualNetworkClient
     """
 
     def groups(
         self, compartment_id: str, vcn_id: str | None, name: str | None = None, cluster: str | None = None
     ) -> list[VcnGroup]:
-        """Return the groups of a compartment, optionally only those of a VCN, and with a name or a cluster's mark."""
+        """Return a compartment's network security groups, limited to one VCN if `vcn_id` is given.
+
+        If `name` is given, return only the groups with that name or with the ownership tag of `cluster`.
+        """
         found = self._list(
             "ListNetworkSecurityGroups",
             "list_network_security_groups",
@@ -76,7 +78,7 @@ class Security(Caller):
             item = self._completed(listed, "GetNetworkSecurityGroup", "get_network_security_group")
             key, tags, own_name = item.need("id"), item.lazy("freeform_tags"), item.lazy("display_name")
             is_named = name is None or (is_known(own_name) and own_name == name)
-            # Without its tags, a renamed group of a cluster is still recognisable by its rules.
+            # If the tags are missing, skip the group only if it lacks cluster rules: it could be our group, renamed.
             if not (is_named or is_known(tags) or any(is_peer_rule(r.shown()) for r in self._rules(key).values())):
                 continue
             mark = mark_of(tags)
@@ -86,7 +88,7 @@ class Security(Caller):
         return groups
 
     def set_mark(self, group_id: str, mark: Mark | None) -> None:
-        """Replace or remove the mark of a group."""
+        """Replace the group's ownership tag, or remove it if `mark` is None."""
         now = self._get(group_id)
         details = self._oci.core.models.UpdateNetworkSecurityGroupDetails(
             freeform_tags=marked(now.need("freeform_tags"), mark)
@@ -107,7 +109,7 @@ class Security(Caller):
         return key
 
     def add_rules(self, group_id: str, rules: Sequence[Rule]) -> None:
-        """Add new rules. The peer SELF stands for the group."""
+        """Add the rules that the group lacks. The peer SELF means the group itself."""
 
         def details(there: Mapping[str, Rule], some: Sequence[Rule]) -> Any:
             missing = [_details(self._oci, r, group_id) for r in some if r not in there.values()]
@@ -116,7 +118,7 @@ class Security(Caller):
         self._change_rules("Add", group_id, rules, details)
 
     def remove_rules(self, group_id: str, rule_ids: Sequence[str]) -> None:
-        """Remove rules. Succeeds if one of them is already gone."""
+        """Remove rules by ID, skipping any that are already gone."""
 
         def details(there: Mapping[str, Rule], some: Sequence[str]) -> Any:
             left = [key for key in some if key in there]
@@ -131,7 +133,11 @@ class Security(Caller):
         items: Sequence[Any],
         details: Callable[[Mapping[str, Rule], Sequence[Any]], Any],
     ) -> None:
-        """Repeat only missing changes: an answer may be lost, and these operations have no retry token."""
+        """Add or remove rules in batches.
+
+        These operations have no retry token and a response may be lost, so each attempt reads the rules again and sends
+        only the changes that are still missing.
+        """
 
         def once(some: Sequence[Any]) -> None:
             todo = details(self._rules(group_id), some)
@@ -169,7 +175,7 @@ class Security(Caller):
 
 
 def _may_be_deleted(error: CloudError) -> bool:
-    # The cloud may report VNICs in a group for a while after they were removed.
+    # Retry PreconditionFailed: OCI may still count VNICs as members for a while after they were removed.
     return error.kind == "retryable" or error.code == "PreconditionFailed"
 
 
@@ -190,7 +196,7 @@ def _details(oci: Any, rule: Rule, group_id: str) -> Any:
 
 
 def _rule(item: Item, group_id: str) -> Rule:
-    # A direction that the SDK does not know only makes the rule somebody else's.
+    # Use `get` first, so that a direction unknown to the SDK is no error: the rule just matches none of ours.
     direction = item.get("direction") or item.need("direction")
     end = {"INGRESS": "source", "EGRESS": "destination"}.get(direction)
     peer = item.need(end) if end else ""

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Turn a module's options into clients of the cloud. The fragment `cloudvip.ha.oci` documents the options."""
+"""Build OCI API clients from a module's options, which the doc fragment `cloudvip.ha.oci` describes."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ _CONNECT_AND_READ_SECONDS = (10, 30)
 
 
 def argument_spec(**options: Any) -> dict[str, Any]:
-    """Return the options of every OCI module, and the given ones."""
+    """Return the argument spec that all OCI modules share, extended by `options`."""
     return {
         "config_file_location": {
             "type": "path",
@@ -59,7 +59,7 @@ def argument_spec(**options: Any) -> dict[str, Any]:
 
 
 def connect(module: AnsibleModule) -> Cloud:
-    """Return a session for the options of `argument_spec`. Ends the module if there is no SDK. Raises ModuleError."""
+    """Return a `Cloud` for the module's options. Fails the module if the SDK is missing. Raises ModuleError."""
     if _IMPORT_ERROR is not None:
         module.fail_json(msg=missing_required_lib("oci"), exception=_IMPORT_ERROR)
     return Cloud(oci, module.params, Patience(module.params["timeout"]))
@@ -73,10 +73,9 @@ def _token(profile: Mapping[str, str], key: str, hint: str) -> str:
 
 
 class Cloud:
-    """A tenancy and its services. Makes each client only when it is needed, because each costs an import.
+    """The API clients for one OCI tenancy. Each is created on first use, because each needs a slow import.
 
-    :param oci: the SDK
-    :param params: the options of `argument_spec`
+    :param params: the module's parameters, as `argument_spec` defines them
     :raises ModuleError: when the configuration or the principal cannot be used
     """
 
@@ -87,8 +86,8 @@ class Cloud:
         if params["ca_bundle"]:
             if not os.path.isfile(params["ca_bundle"]):
                 raise ModuleError(f"ca_bundle = {params['ca_bundle']!r}: expected a file with certificates")
-            # The SDK's HTTP library prefers this variable to a client's setting, and federation reads only the
-            # variable.
+            # The SDK's HTTP library lets this environment variable override a client's setting, and the federation
+            # client for instance principals reads only the variable.
             os.environ["REQUESTS_CA_BUNDLE"] = params["ca_bundle"]
             accept_plain_authorities()
         try:
@@ -114,7 +113,7 @@ class Cloud:
             key = oci.signer.load_private_key_from_file(config["key_file"], config.get("pass_phrase"))
             return config, oci.auth.signers.SecurityTokenSigner(token, key)
         oci.config.validate_config(config)
-        # Without a signer, each client reads and validates the key again. Cloud Shell's profiles have no key.
+        # Share one signer, or each client loads and validates the key again. Cloud Shell's profiles have no key.
         return config, None if "authentication_type" in config else oci.signer.Signer.from_config(config)
 
     def _client(self, factory: Any, endpoint: str | None, **config: str) -> Any:
@@ -122,7 +121,7 @@ class Cloud:
         return factory(
             {**self._config, **config},
             retry_strategy=self._oci.retry.NoneRetryStrategy(),
-            # All clients of the process share the SDK's circuit breaker, which would answer in place of the cloud.
+            # Disable the SDK's process-wide circuit breaker, which would fail calls without sending them.
             circuit_breaker_strategy=self._oci.circuit_breaker.NoCircuitBreakerStrategy(),
             timeout=_CONNECT_AND_READ_SECONDS,
             **{k: v for k, v in optional.items() if v},
@@ -139,28 +138,23 @@ class Cloud:
 
     @cached_property
     def network(self) -> Network:
-        """Return the virtual networks of the region."""
         return Network(self._oci, self._of_network, self.patience)
 
     @cached_property
     def compute(self) -> Compute:
-        """Return the VNICs of the region's instances."""
         client = self._client(self._oci.core.ComputeClient, self._params["endpoint"])
         return Compute(self._oci, client, self.network, self.patience)
 
     @cached_property
     def routing(self) -> Routing:
-        """Return the route tables of the region."""
         return Routing(self._oci, self._of_network, self.patience)
 
     @cached_property
     def security(self) -> Security:
-        """Return the network security groups of the region."""
         return Security(self._oci, self._of_network, self.patience)
 
     @cached_property
     def identity(self) -> Identity:
-        """Return the IAM of the tenancy."""
         oci = self._oci
         endpoint = self._params["identity_endpoint"] or self._params["endpoint"]
         clients = Clients(

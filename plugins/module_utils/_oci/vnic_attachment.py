@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""The VNICs of instances: what is wanted, and what stands in its way; pure functions."""
+"""Parse and validate requests to attach VNICs to instances or to detach them; pure functions."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from .records import Vnic
 
 @dataclass(frozen=True)
 class VnicAttachment:
-    """The attachment of a VNIC to an instance. `vnic_id` is None until it is complete."""
+    """The attachment of a VNIC to an instance. `vnic_id` is None until the attachment is complete."""
 
     id: str
     instance_id: str
@@ -30,7 +30,7 @@ class VnicAttachment:
 
 @dataclass(frozen=True)
 class AttachedVnic(Vnic):
-    """A VNIC, and what attaches it to which instance."""
+    """A VNIC, with the OCIDs of its attachment and its instance."""
 
     attachment_id: str
     instance_id: str
@@ -38,9 +38,9 @@ class AttachedVnic(Vnic):
 
 @dataclass(frozen=True)
 class Request:
-    """The wanted VNIC of an instance in a subnet.
+    """The desired state of an instance's VNIC in one subnet.
 
-    :param display_name: the name of a VNIC to attach, and of the one that `absent` detaches
+    :param display_name: the name for a new VNIC; with `absent`, the name of the VNIC to detach
     :param private_ip: the primary private IP of a VNIC to attach; None lets the cloud choose
     :param nsg_ids: the network security groups of a VNIC to attach
     :param label: the name of the request in messages and results
@@ -60,7 +60,7 @@ class Request:
 
     @classmethod
     def from_param(cls, index: int, param: Mapping[str, Any], cluster: str | None) -> Request:
-        """Read an entry of the module's option `attachments`. Raises ValueError with its problems."""
+        """Parse one entry of the module option `attachments`. Raises ValueError if it is invalid."""
         label = param["label"] or f"attachments[{index}]"
         private_ip = param["private_ip"]
         if private_ip is not None:
@@ -88,7 +88,7 @@ def pod_vnic_name(cluster: str, subnet_id: str) -> str:
 
 
 def parse(params: Iterable[Mapping[str, Any]], cluster: str | None = None) -> tuple[Request, ...]:
-    """Read the module's option `attachments`. Raises PlanError with all problems."""
+    """Parse the module option `attachments`. Raises a PlanError that lists all problems."""
     requests: list[Request] = []
     problems: list[str] = []
     for index, param in enumerate(params):
@@ -112,14 +112,14 @@ def parse(params: Iterable[Mapping[str, Any]], cluster: str | None = None) -> tu
 
 
 def find(request: Request, vnics: Iterable[AttachedVnic]) -> AttachedVnic | None:
-    """Return the VNIC that a request means: for `present` any one in the subnet, for `absent` the one with the name."""
+    """Return the instance's VNIC in the requested subnet. `present` prefers a matching name; `absent` requires one."""
     there = [v for v in vnics if (v.instance_id, v.subnet_id) == (request.instance_id, request.subnet_id)]
     named = [v for v in there if v.display_name == request.display_name]
     return next(iter(named if request.state == "absent" else [*named, *there]), None)
 
 
 def obstacle(request: Request, vnic: AttachedVnic, addresses: Sequence[str]) -> str | None:
-    """Say why a VNIC with these secondary addresses cannot be detached, or return None."""
+    """Return why a VNIC cannot be detached, or None if it can. `addresses` are its secondary private IPs."""
     given = f"{request.label}.display_name = {request.display_name!r}: expected a"
     if vnic.is_primary:
         return f"{given} secondary VNIC; {vnic.id} is the primary one of its instance"
@@ -129,7 +129,7 @@ def obstacle(request: Request, vnic: AttachedVnic, addresses: Sequence[str]) -> 
 
 
 def check_subnets(requests: Iterable[Request], cidrs: Mapping[str, Sequence[str]]) -> None:
-    """Refuse subnets that do not contain the request's VIP. Raises PlanError.
+    """Raise PlanError if a request's VIP is outside the request's subnet.
 
     :param cidrs: the IPv4 blocks of each subnet
     """
@@ -145,9 +145,9 @@ def check_subnets(requests: Iterable[Request], cidrs: Mapping[str, Sequence[str]
 
 
 def result(request: Request, vnic: AttachedVnic | None, cidrs: Sequence[str]) -> dict[str, Any]:
-    """Return an existing VNIC, or for None a predicted one, in the form in which the module does.
+    """Return a VNIC in the format of the module's result. If `vnic` is None, predict the values from the request.
 
-    :param cidrs: the IPv4 blocks of its subnet
+    :param cidrs: the IPv4 blocks of the VNIC's subnet
     """
     address = request.private_ip if vnic is None else vnic.private_ip
     return {

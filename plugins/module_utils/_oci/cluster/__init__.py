@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""All that a cluster has in Oracle Cloud. Each file beside this one plans some kinds of objects."""
+"""Plan all of a cluster's objects in Oracle Cloud, by combining the planners in this package."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _GONE = ("TERMINATING", "TERMINATED")
 
 
 class Tenancy:
-    """The `Provider` of Oracle Cloud."""
+    """The implementation of `Provider` for Oracle Cloud."""
 
     def __init__(self, cloud: Cloud, cluster: Cluster) -> None:
         self.patience = cloud.patience
@@ -27,7 +27,10 @@ class Tenancy:
 
     @property
     def doubts(self) -> list[str]:
-        """Say which instances the controller has failed to read, if any. A refusal may have no other cause."""
+        """A warning that lists the instances that the controller could not read.
+
+        Refusals include it, because the missing read permission may be their only cause.
+        """
         if not self._seen.unread:
             return []
         return [
@@ -37,7 +40,11 @@ class Tenancy:
         ]
 
     def members(self) -> Collection[str]:
-        """See Provider. The groups of a cluster of this name can have other names than this one's."""
+        """Return the IDs of the instances that dynamic groups and security groups record as the cluster's nodes.
+
+        Another cluster with the same name may have named its dynamic group differently, so the policies are searched
+        too.
+        """
         seen = self._seen
         instances = set(seen.grouped)
         for policy in seen.policies_in(seen.settings["compartment_id"]):
@@ -50,28 +57,33 @@ class Tenancy:
         joined = [vnic_id for group in seen.security_groups if seen.has_mark(group.mark) for vnic_id in group.joined]
         instances.update(own[vnic_id] for vnic_id in joined if vnic_id in own)
         if not instances:
-            # Without the permission to read an attachment, its VNIC stands for the instance.
+            # If the controller may not read the VNIC's attachment, use the VNIC's ID in place of the instance's.
             instances.update(seen.cloud.compute.instance_of(vnic_id) or vnic_id for vnic_id in joined)
         return instances
 
     def existing(self, instances: Collection[str]) -> Collection[str]:
-        """See Provider. The cloud gives the same answer for an instance that is gone and for one that is hidden."""
+        """Return the instances that may still exist.
+
+        OCI returns the same 404 for a deleted and a forbidden instance.
+        """
         seen, own = self._seen, self._seen.cluster.nodes[0].instance_id
         states = {key: seen.cloud.compute.instance_state(key) for key in instances}
         if None in states.values() and self._sees_the_members(own):
-            # Another region does not know the instances of this one.
+            # A 404 means "deleted" here, except for an instance in another region, which this region's API cannot see.
             return [key for key, state in states.items() if _region(key) != _region(own) or state not in (None, *_GONE)]
         seen.unread.update(key for key, state in states.items() if state is None)
         return [key for key, state in states.items() if state not in _GONE]
 
     def _sees_the_members(self, own: str) -> bool:
-        """Tell whether the cluster's instances were in the compartment of these nodes, and those can be read."""
+        """Return whether the controller can read the cluster's members, so that a 404 for one means it was deleted.
+
+        That holds if the members were in the current nodes' compartment, and the node instance `own` is readable.
+        """
         seen = self._seen
         is_here = own in seen.grouped or any(map(seen.is_own, seen.policies_in(seen.settings["compartment_id"])))
         return (is_here or not seen.grouped) and seen.cloud.compute.instance_state(own) is not None
 
     def plan(self) -> Plan:
-        """See Provider."""
         seen, self._seen = self._seen, self._seen.afresh()
         plan = Plan()
         permissions = plan.include(iam.plan(seen))

@@ -11,7 +11,10 @@ from .survey import Survey
 
 
 def plan(seen: Survey) -> Plan:
-    """Return the plan. Its result has the private IP of each wanted VIP by address. The routes check the references."""
+    """Plan the VIPs' private IPs. The plan's result has the private IP of each wanted VIP, by address.
+
+    Route rules that still point at a private IP to be deleted are checked in `routes.py`, not here.
+    """
     found = [p for place, p in seen.private_ips.items() if place in seen.requests and p.id not in seen.own]
     holders = seen.cloud.compute.instance_names(p.vnic_id for p in found) if found else {}
     todo = private_ip.plan(seen.cloud.network, [*seen.requests.values()], [*seen.private_ips.values()], {}, holders)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Plan the dynamic group and the policies that permit the nodes to move addresses. Their descriptions are the marks."""
+"""Plan the dynamic group and the policies that let the nodes move addresses. Their descriptions record ownership."""
 
 from __future__ import annotations
 
@@ -24,16 +24,19 @@ T = TypeVar("T", DynamicGroup, Policy)
 
 
 def plan(seen: Survey) -> Plan:
-    """Return the plan. If IAM is left to an administrator, its result has `for_administrator`."""
+    """Plan the dynamic group and policies.
+
+    If the run does not manage IAM, return instructions in `for_administrator`.
+    """
     own = seen.settings["compartment_id"]
-    # Oracle does not document in which of these compartments a VNIC is.
+    # Oracle does not document whether a VNIC is in its instance's or its subnet's compartment, so cover both.
     needed = [own, *(seen.subnets[seen.subnet_of(vip)].compartment_id for vip in seen.cluster.wanted)]
     if not seen.has_iam:
         return Plan(result={"for_administrator": _for_administrator(seen, dict.fromkeys(needed))})
     todo = _group(seen)
     for compartment_id in dict.fromkeys([*needed, *(subnet.compartment_id for subnet in seen.subnets.values())]):
         read = partial(seen.policies_in, compartment_id)
-        # Names are unique in the tenancy.
+        # Policy names must be unique in the tenancy, so policies in other compartments get a suffix.
         name = seen.settings["policy"] + ("" if compartment_id == own else f"-{compartment_id[-8:]}")
         policies = read() if compartment_id in needed else unless_absent(read) or []
         found = next((policy for policy in policies if policy.name == name), None)
@@ -54,7 +57,7 @@ def _for_administrator(seen: Survey, compartments: Collection[str]) -> list[str]
 
 
 def _features(seen: Survey, compartment_id: str) -> list[str]:
-    # The nodes fence each other, and so need no power over the instances of other compartments.
+    # The nodes only fence each other, so they need the fencing permissions in their own compartment only.
     is_own = compartment_id == seen.settings["compartment_id"]
     return [each for each in features_of(seen.cluster.model) if each != "fence" or is_own]
 
@@ -80,7 +83,8 @@ def _group(seen: Survey) -> Plan:
         )
         return named.plan(seen.groups, request, found)
 
-    # A former node leaves last, because only this group tells the next run that its VNICs were the cluster's.
+    # Remove former nodes from the dynamic group last: if the run is interrupted, the group is the next run's only
+    # record that their VNICs belonged to the cluster.
     todo = with_members([*seen.grouped, *settings["instance_ids"]])
     if set(seen.grouped) - set(settings["instance_ids"]):
         todo.leftovers += with_members(settings["instance_ids"]).steps

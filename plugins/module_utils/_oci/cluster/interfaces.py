@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Plan what a cluster does to the nodes' VNICs: those of PODs, the source/destination check, and the security group."""
+"""Plan the changes to the nodes' VNICs: detaching POD VNICs, the source/destination check, and the security group."""
 
 from __future__ import annotations
 
@@ -22,12 +22,11 @@ from ..vnic_attachment import pod_vnic_name
 from . import routes
 from .survey import Survey
 
-# On a VNIC whose source/destination check was on before. The value is the name of the cluster.
+# Tag on a VNIC whose source/destination check the cluster disabled. The value is the cluster's name.
 _FORWARDING_TAG = "cloudvip-forwarding"
 
 
 def plan(seen: Survey) -> Plan:
-    """Return the plan."""
     todo = _security_group(seen)
     carrying = {interface.id for vip in seen.cluster.wanted for interface in vip.interfaces.values()}
     for vnic in seen.vnics.values():
@@ -48,24 +47,24 @@ def _security_group(seen: Survey) -> Plan:
     rules = [rule for group in found if seen.has_mark(group.mark) for rule in group.rules.values()]
     present = unconfirmed(request.rules, rules)
     if present and cluster.is_removed and any(group.mark and not group.mark.is_made for group in found):
-        # The group stays, and only the missing field tells the cluster's rules from those of the group's owner.
+        # The user's group is kept, and without the missing field the cluster's rules look like the user's own.
         field = next(iter(present.values()))
         error = MissingFieldError("ListNetworkSecurityGroupSecurityRules", field, f"a rule of {found[0].name}")
         return Plan(problems=[f"{error} If the rule is yours, give it a description of your own."])
     request = replace(request, rules=[rule for rule in request.rules if rule not in present])
     todo = plan_group(VcnGroups(seen.cloud, seen.settings["compartment_id"], seen.vcn_id), request, found)
     for group in (group for group in found if request.is_wanted and group.mark is None):
-        # The rules would open the cluster's ports between the other members.
+        # Refuse an unmarked group with other members: our rules would open the cluster's ports between them.
         before = {"vnic_ids": group.members, "rules": [rule.shown() for rule in group.rules.values()]}
         todo.problems += security_problems(name, before, {"vnic_ids": members})
     return todo
 
 
 def _update(seen: Survey, vnic: Vnic, skips: bool, owner: str | None) -> Step:
-    """Return the step that sets the source/destination check of a VNIC, and with it the mark."""
+    """Return the step that sets a VNIC's source/destination check, and tags the VNIC with `owner` or untags it."""
 
     def take() -> None:
-        # The security group may have changed the VNIC since the plan was made.
+        # Read the VNIC again: joining or leaving the security group may have changed its ETag since planning.
         now = seen.cloud.network.vnic(vnic.id)
         tags = {key: value for key, value in now.tags.items() if key != _FORWARDING_TAG}
         if owner and len(tags) < MOST_TAGS:
@@ -86,7 +85,7 @@ def _stop_forwarding(todo: Plan, seen: Survey, vnic: Vnic) -> None:
         return
     unwanted = {place for place, request in seen.requests.items() if request.state == "absent"}
     targets = {rule.network_entity_id for rule in seen.routes}
-    # A VIP can get to each VNIC of its subnet.
+    # Collect the route next hops that need this VNIC to forward. A VIP can move to any node's VNIC in its subnet.
     hops = {
         p.id
         for place, p in seen.private_ips.items()
@@ -113,9 +112,9 @@ def _stop_forwarding(todo: Plan, seen: Survey, vnic: Vnic) -> None:
 
 
 def _let_vnic_go(todo: Plan, seen: Survey, vnic: Vnic) -> bool:
-    """Plan the end of a VNIC that carries no wanted VIP, if it is that of a POD. Return whether it is detached."""
+    """Plan to detach an unused VNIC if the cluster attached it for a POD. Return whether it will be detached."""
     cluster, mark, instance_id = seen.cluster, mark_of(vnic.tags), seen.instances[vnic.id]
-    # Up to 0.2.0, the mark was a name that has a part of the subnet's OCID.
+    # Versions up to 0.2.0 set no tag. Their VNICs are recognised by a name that ends like the subnet's OCID.
     if mark is None and vnic.display_name == pod_vnic_name(cluster.name, vnic.subnet_id) and not vnic.is_primary:
         mark = Mark(cluster.name, is_made=True)
     if not seen.has_mark(mark):

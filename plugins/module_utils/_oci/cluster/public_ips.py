@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Plan the reserved public IPs of a cluster's VIPs. The mark of one has the subnet and the address of its VIP."""
+"""Plan the reserved public IPs of a cluster's VIPs.
+
+A public IP's ownership tag records its VIP's subnet and address.
+"""
 
 from __future__ import annotations
 
@@ -19,12 +22,16 @@ from ..public_ip import Request, changing, deleting, find, keep
 from ..records import PublicIp
 from .survey import Place, Survey
 
-# The last detail of the mark of a public IP that the VIP had before the cluster came.
+# Last word of the ownership tag if the public IP was already assigned to the VIP when the cluster adopted it.
 _ASSIGNED = "assigned"
 
 
 def plan(seen: Survey) -> Plan:
-    """Return the plan. Its result has `addresses` by VIP, and the places of VIPs that are `unlisted`."""
+    """Plan the VIPs' public IPs.
+
+    The plan's result has `addresses`, the public IP by VIP address, and `unlisted`, the (subnet, address) of each VIP
+    that has a public IP but is not in the inventory.
+    """
     todo, current = Plan(result={"addresses": {}, "unlisted": []}), _read(seen)
     vips = {seen.place(vip): vip for vip in seen.cluster.vips}
     used = []
@@ -56,7 +63,7 @@ def _read(seen: Survey) -> list[PublicIp]:
     network, vips = seen.cloud.network, seen.cluster.vips
     read = partial(network.public_ips, seen.settings["compartment_id"])
     current = read() if any(vip.public_ip is not None for vip in vips) else unless_absent(read) or []
-    # The listing lacks ephemeral public IPs and those in other compartments.
+    # The listing omits ephemeral public IPs and those in other compartments, so look them up by private IP.
     asked = {seen.place(vip) for vip in vips if vip.public_ip is not None}
     unknown = [
         key
@@ -68,7 +75,10 @@ def _read(seen: Survey) -> list[PublicIp]:
 
 
 def _place(seen: Survey, found: PublicIp) -> Place | None:
-    """Return the VIP that the cluster's mark on a public IP names. A namesake's is in a subnet without these nodes."""
+    """Return the (subnet, address) of the VIP in a public IP's ownership tag, or None if the tag is not ours.
+
+    A tag that names a subnet without our nodes belongs to another cluster with the same name.
+    """
     mark = mark_of(found.tags) if is_known(found.tags) else None
     if mark and seen.has_mark(mark) and len(mark.details) > 1 and mark.details[0] in seen.subnets:
         return mark.details[0], mark.details[1]
@@ -81,7 +91,10 @@ def _request(seen: Survey, vip: Vip) -> Request:
 
 
 def _of(seen: Survey, vip: Vip, current: Sequence[PublicIp]) -> PublicIp | None:
-    """Return the public IP that a VIP has, or had, or that has its name. Raises ValueError if it cannot be used."""
+    """Return the public IP that is assigned to a VIP, is tagged for it, or has its name.
+
+    Raises ValueError if that public IP cannot be used.
+    """
     request = _request(seen, vip)
     if assigned := [each for each in current if request.private_ip_id and each.private_ip_id == request.private_ip_id]:
         return find(request, assigned) if vip.public_ip else assigned[0]
@@ -95,14 +108,14 @@ def _of(seen: Survey, vip: Vip, current: Sequence[PublicIp]) -> PublicIp | None:
             )
     if not vip.public_ip:
         return None
-    # A free public IP whose tags are unknown may be this VIP's, and a new one would then be a second copy.
+    # Fail if a free public IP's tags are unknown: it may be this VIP's, and creating another would duplicate it.
     for each in current:
         if each.private_ip_id is None:
             certain(each.tags)
     named = [each for each in current if each.display_name == vip.display_name]
     wanted = {seen.place(each) for each in seen.cluster.wanted}
     for each in named:
-        # The VIP's address was edited.
+        # The public IP is tagged with an address that is no longer wanted: the user changed the VIP's address.
         if _place(seen, each) not in (None, *wanted) and each.private_ip_id in (None, *seen.own):
             return each
     found = find(request, [each for each in named if _place(seen, each) is None])

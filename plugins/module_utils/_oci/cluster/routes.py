@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Plan the route rules whose next hop is a VIP. A rule has no tags, so its mark is the end of its description."""
+"""Plan the route rules whose next hop is a VIP.
+
+Rules have no tags, so a suffix of the description records ownership.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,6 @@ _LONGEST_DESCRIPTION = 255
 
 
 def plan(seen: Survey) -> Plan:
-    """Return the plan."""
     todo, rules = Plan(), {(rule.table_id, rule.destination): rule for rule in seen.routes}
     listed = {table for table, _destination in rules}
     for vip in seen.cluster.vips:
@@ -36,7 +38,7 @@ def plan(seen: Survey) -> Plan:
 
 
 def is_marked(seen: Survey, rule: Route) -> bool:
-    """Tell whether a rule has the cluster's mark."""
+    """Return whether a route rule's description contains the cluster's ownership mark."""
     return _mark(seen) in rule.description
 
 
@@ -45,7 +47,7 @@ def _mark(seen: Survey) -> str:
 
 
 def _rules_of(todo: Plan, seen: Survey, vip: Vip, table: str) -> list[Route]:
-    """Return the rules of a table that is empty, or in another compartment."""
+    """Fetch the rules of a route table that the survey lacks because it is empty or in another compartment."""
     try:
         rules = seen.cloud.routing.route_table(table).rules
     except CloudError as error:
@@ -58,14 +60,15 @@ def _rules_of(todo: Plan, seen: Survey, vip: Vip, table: str) -> list[Route]:
 
 
 def _user(seen: Survey, rule: Route) -> str:
-    """Return the next hop of a rule, unless that is one of the cluster's VIPs or a private IP that is gone."""
+    """Return a rule's next hop if it is somebody else's; "" if it is a VIP of the cluster or a deleted private IP."""
     hop = rule.network_entity_id
     return "" if hop in seen.own or (is_private_ip(hop) and seen.cloud.network.private_ip(hop) is None) else hop
 
 
 def _keep(todo: Plan, seen: Survey, vip: Vip, table: str, destination: str, rule: Route | None) -> None:
     private, mark = seen.private_ips.get(seen.place(vip)), _mark(seen)
-    # With the name of a VIP as its description, a person hands a rule over, and version 0.2.0 has marked its own.
+    # A rule whose description is a VIP's display name is ours: users hand a rule over that way, and version 0.2.0
+    # marked its own rules that way.
     is_handed_over = rule is not None and rule.description in {each.display_name for each in seen.cluster.vips}
     if rule and not is_handed_over and _user(seen, rule):
         todo.problems.append(
@@ -98,7 +101,7 @@ def _let_go(todo: Plan, seen: Survey, rule: Route) -> None:
     vip = next((vip for vip in seen.cluster.vips if seen.place(vip) == (private.subnet_id, private.address)), None)
     is_listed = vip is not None and (table, destination) in vip.routes
     is_old = rule.description == private.display_name
-    # Without its next hop, a rule would only drop packets.
+    # Delete the rule together with its next hop, because it would then only drop packets.
     if (hop in seen.deleted and (is_listed or is_old)) or (is_listed and is_old):
         todo.leftovers.append(delete)
     elif hop in seen.deleted:

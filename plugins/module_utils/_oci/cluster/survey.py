@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""What a tenancy has of a cluster at one moment. Each thing is read when a plan first asks for it."""
+"""A snapshot of a cluster's objects in an OCI tenancy. Each part is fetched on first use and then cached."""
 
 from __future__ import annotations
 
@@ -24,54 +24,57 @@ from ..records import PrivateIp, Route, Subnet, Vnic, family
 from ..security import VcnGroup
 from ..session import Cloud
 
-# Where a VIP is: its subnet and its address.
+# A VIP's location: (subnet OCID, address).
 Place = tuple[str, str]
 
 
 class Survey:
-    """Every read raises ModuleError. What the inventory does not need, the controller may not be allowed to read."""
+    """Lazy, cached reads of a cluster's objects in OCI. Every read raises ModuleError on failure.
+
+    A 404 is tolerated for objects that the inventory does not need, as the controller may lack permission to read them.
+    """
 
     def __init__(self, cloud: Cloud, cluster: Cluster, earlier: Survey | None = None) -> None:
         self.cloud, self.cluster, self.settings = cloud, cluster, cluster.settings
         identity = cloud.identity
         self.has_iam: bool = self.settings.get("iam", True)
         domain = self.settings["domain"] if self.has_iam else None
-        # A store remembers the home region, which knows changes first.
+        # Reuse the earlier survey's IAM stores: after a write they call the home region, where changes appear first.
         self.groups: Store[DynamicGroup] = (
             earlier.groups if earlier else identity.dynamic_groups(self.settings["tenancy_id"], domain or None)
         )
         self.policies: Callable[[str], Store[Policy]] = earlier.policies if earlier else cache(identity.policies)
         self.subnet: Callable[[str], Subnet] = earlier.subnet if earlier else cache(cloud.network.subnet)
-        # The instances outside of the inventory that this survey or an earlier one has failed to read.
+        # Instances outside the inventory that this survey or an earlier one could not read.
         self.unread: set[str] = earlier.unread if earlier else set()
         self.policies_in = cache(lambda compartment_id: self.policies(compartment_id).all() if self.has_iam else [])
 
     def afresh(self) -> Survey:
-        """Return a survey that reads again what a run changes."""
+        """Return a new survey that fetches again everything that a run can change."""
         return Survey(self.cloud, self.cluster, self)
 
     def has_mark(self, mark: Mark | None) -> bool:
-        """Tell whether a mark is the cluster's."""
+        """Return whether an ownership mark names this cluster."""
         return mark is not None and mark.cluster == self.cluster.name
 
     def is_own(self, found: DynamicGroup | Policy) -> bool:
-        """Tell whether the cluster has made a dynamic group or a policy, and nobody has edited it."""
+        """Return whether the cluster created a dynamic group or policy, and nobody has edited it since."""
         description = POLICY_DESCRIPTION if isinstance(found, Policy) else GROUP_DESCRIPTION
         return is_own(found.fields, description.format(cluster=self.cluster.name))
 
     @cached_property
     def group(self) -> DynamicGroup | None:
-        """The dynamic group with the name that the cluster uses. Its name cannot change."""
+        """The dynamic group with the configured name, if any. OCI cannot rename a group, so the name is enough."""
         return self.groups.find(self.settings["dynamic_group"]) if self.has_iam else None
 
     @property
     def grouped(self) -> list[str]:
-        """The instances in the dynamic group, if the cluster has made it."""
+        """The IDs of the instances in the dynamic group; empty unless the cluster created the group."""
         return instances_of(self.group.matching_rule) if self.group and self.is_own(self.group) else []
 
     @cached_property
     def instances(self) -> dict[str, str]:
-        """The instance of each VNIC of the nodes, and of the former nodes."""
+        """The instance ID of each VNIC of the current and former nodes, by VNIC ID."""
         found = {interface.id: node.instance_id for node in self.cluster.nodes for interface in node.interfaces}
         known = {*self.grouped, *(key for key in self.cluster.former if key.startswith("ocid1.instance."))}
         for instance_id in sorted(known - {*found.values(), *self.settings["instance_ids"]}):
@@ -83,15 +86,15 @@ class Survey:
 
     @cached_property
     def vnics(self) -> dict[str, Vnic]:
-        """Those of these VNICs that still exist."""
+        """The VNICs of the current and former nodes that still exist, by OCID."""
         found = {key: unless_absent(partial(self.cloud.network.vnic, key)) for key in self.instances}
-        # If none can be read, the error says why.
+        # If no VNIC is readable, read the first one again so that OCI's error reaches the user.
         first = next(iter(found))
         return {key: vnic for key, vnic in found.items() if vnic} or {first: self.cloud.network.vnic(first)}
 
     @cached_property
     def subnets(self) -> dict[str, Subnet]:
-        """The subnets of the VNICs, of the first one first, and those of absent PODs."""
+        """The subnets of the nodes' VNICs and of absent PODs, by OCID. The first VNIC's subnet comes first."""
         pods = (vip.subnet_id for vip in self.cluster.vips if vip.subnet_id and not vip.is_wanted)
         needed = [next(iter(self.vnics.values())).subnet_id, *map(self.subnet_of, self.cluster.wanted)]
         others = dict.fromkeys([*(vnic.subnet_id for vnic in self.vnics.values()), *pods])
@@ -103,11 +106,11 @@ class Survey:
 
     @property
     def vcn_id(self) -> str:
-        """The VCN in which the nodes talk to each other."""
+        """The OCID of the VCN that carries the traffic between the nodes."""
         return next(iter(self.subnets.values())).vcn_id
 
     def subnet_of(self, vip: Vip) -> str:
-        """Return the subnet of a VIP; nothing for an absent one that is in none of `subnets`."""
+        """Return the OCID of a VIP's subnet, or "" for an absent VIP that lies in none of `subnets`."""
         known = (self.vnics[each.id].subnet_id for each in vip.interfaces.values() if each.id in self.vnics)
         subnet_id = next(known, vip.subnet_id or "")
         if vip.is_wanted and not subnet_id:
@@ -115,17 +118,17 @@ class Survey:
         return subnet_id or next((key for key in self.subnets if self.with_prefix(key, vip.address)), "")
 
     def place(self, vip: Vip) -> Place:
-        """Return where a VIP is."""
+        """Return a VIP's (subnet OCID, address)."""
         return self.subnet_of(vip), vip.address
 
     def with_prefix(self, subnet_id: str, address: str) -> str:
-        """Return an address with the length of its subnet's prefix; nothing if the nodes are not in that subnet."""
+        """Return `address/prefix` with the subnet's prefix length; "" if the subnet is unknown or lacks the address."""
         blocks = map(ip_network, self.subnets[subnet_id].cidrs if subnet_id in self.subnets else ())
         return next((f"{address}/{block.prefixlen}" for block in blocks if ip_address(address) in block), "")
 
     @cached_property
     def private_ips(self) -> dict[Place, PrivateIp]:
-        """All private IPs of the subnets."""
+        """All private IPs in the surveyed subnets, by (subnet OCID, address)."""
         network, found = self.cloud.network, {}
         places = [self.place(vip) for vip in self.cluster.vips]
         for key, subnet in self.subnets.items():
@@ -133,14 +136,14 @@ class Survey:
             for kind in sorted({*map(family, subnet.cidrs), *needed}):
                 read = partial(network.private_ips, key, kind)
                 found.update({(key, p.address): p for p in (read() if kind in needed else unless_absent(read) or ())})
-        # A listing may lack an address that a question for it finds.
+        # The subnet's listing may omit an address that a query for that exact address finds.
         for place in (place for place in places if place[0] in self.subnets and place not in found):
             found.update(dict.fromkeys([place], p) if (p := next(iter(network.private_ips_at(*place)), None)) else {})
         return found
 
     @cached_property
     def unlisted(self) -> list[Place]:
-        """The VIPs that have the cluster's mark, that the inventory lacks, and that serve nobody else."""
+        """The private IPs that carry the cluster's tag but are not in the inventory, unless on somebody else's VNIC."""
         listed = {self.place(vip) for vip in self.cluster.vips}
         others = [p for place, p in self.private_ips.items() if place not in listed]
         return (
@@ -155,7 +158,7 @@ class Survey:
 
     @cached_property
     def requests(self) -> dict[Place, Request]:
-        """What is wanted of each private IP. A teardown also asks for the end of those that the inventory lacks."""
+        """The desired state of each private IP. A teardown also removes tagged ones that are not in the inventory."""
         return {(str(request.subnet_id), request.address): request for request in self._requests()}
 
     def _requests(self) -> Iterator[Request]:
@@ -180,7 +183,7 @@ class Survey:
 
     @cached_property
     def own(self) -> Mapping[str, PrivateIp]:
-        """The private IPs of the VIPs, also of unlisted ones, by OCID. Without those that serve somebody else."""
+        """The private IPs of the cluster's VIPs by OCID, including unlisted VIPs, except those that others now use."""
         asked = [(request, self.private_ips.get(place)) for place, request in self.requests.items()]
         found = [p for request, p in asked if p and not is_used_by_others(request, p)]
         return {p.id: p for p in [*found, *(self.private_ips[place] for place in self.unlisted)]}
@@ -193,20 +196,20 @@ class Survey:
 
     @cached_property
     def routes(self) -> list[Route]:
-        """The rules of the route tables that the subnets' VCNs have in their compartments and in that of the nodes."""
+        """The rules of the VCNs' route tables, as far as these are in the subnets' or the nodes' compartments."""
         places = dict.fromkeys(
             (subnet.vcn_id, compartment_id)
             for subnet in self.subnets.values()
             for compartment_id in (subnet.compartment_id, self.settings["compartment_id"])
         )
-        # Nothing is deleted without a look at what refers to it.
+        # Where a private IP is to be deleted, the route tables must be readable, to find rules that point at it.
         needed = {(s.vcn_id, s.compartment_id) for key in self.deleted for s in [self.subnets[self.own[key].subnet_id]]}
         reads = {place: partial(self.cloud.network.routes, *place) for place in places}
         return [rule for at, read in reads.items() for rule in (read() if at in needed else unless_absent(read) or ())]
 
     @cached_property
     def security_groups(self) -> list[VcnGroup]:
-        """The network security groups with the cluster's mark, or with the name that it uses."""
+        """The network security groups that have the cluster's ownership tag or the configured name."""
         cluster = self.cluster.name
         where = self.settings["compartment_id"], self.vcn_id, self.settings["network_security_group"], cluster
         read = partial(self.cloud.security.groups, *where)
@@ -214,6 +217,6 @@ class Survey:
         return [replace(g, mark=Mark(cluster, True), is_marked=False) if self._is_old(g) else g for g in found]
 
     def _is_old(self, group: VcnGroup) -> bool:
-        """Up to 0.2.0, the mark of a group was its name together with the rules that only the playbook writes."""
+        """Return whether a version up to 0.2.0 created the group: untagged, with the default name and our rules."""
         has_rules = any(is_peer_rule(rule.shown()) for rule in group.rules.values())
         return group.mark is None and has_rules and group.name == f"cloudvip-{self.cluster.name}"

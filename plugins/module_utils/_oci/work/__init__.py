@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""What some modules do, apart from the modules, so that `oci_preview` can do the same in one process."""
+"""The logic of several OCI modules, kept outside the module files so that `oci_preview` can run it in one process."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ from .. import session
 
 @dataclass(frozen=True)
 class Task:
-    """What a module is asked to do.
+    """One invocation of a module: its parameters, check mode and callbacks.
 
-    :param connect: opens the session
-    :param warn: takes a text for the user
+    :param connect: returns the API clients
+    :param warn: shows a warning to the user
     """
 
     params: Mapping[str, Any]
@@ -30,7 +30,7 @@ class Task:
     warn: Callable[[str], None]
 
     def settle(self, cloud: session.Cloud, make: Callable[[], Plan]) -> Settled:
-        """Carry plans out, except in check mode, and warn of what they leave alone."""
+        """Plan and apply until done (only plan in check mode), and show the first plan's notes as warnings."""
         settled = settle(make, cloud.patience, self.check_mode)
         for note in settled.first.notes:
             self.warn(note)
@@ -39,11 +39,11 @@ class Task:
 
 @dataclass(frozen=True)
 class Work:
-    """What a module can do.
+    """The definition of a module: its options and its implementation.
 
-    :param options: its argument spec, without the options that all OCI modules have
-    :param run: does it, and returns what the module returns. Raises ModuleError.
-    :param rules: further arguments of AnsibleModule, about options that need or exclude each other
+    :param options: the module's argument spec, without the options that all OCI modules share
+    :param run: the implementation, which returns the module's result or raises ModuleError
+    :param rules: extra arguments for AnsibleModule, such as `mutually_exclusive` and `required_if`
     """
 
     options: Mapping[str, Any]
@@ -52,7 +52,7 @@ class Work:
 
 
 def main(work: Work, connect: Callable[[AnsibleModule], session.Cloud]) -> None:
-    """Run a module."""
+    """Run `work` as an Ansible module, and exit with its result."""
     module = AnsibleModule(argument_spec=session.argument_spec(**work.options), supports_check_mode=True, **work.rules)
     with reported(module):
         task = Task(module.params, module.check_mode, lambda: connect(module), module.warn)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""What the module oci_dynamic_group does."""
+"""The implementation of the module oci_dynamic_group."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _TAG = {name: {"type": "str", "required": True, "no_log": False} for name in ("n
 
 
 def rule_of(params: Mapping[str, Any]) -> str:
-    """Return the matching rule for the options. Raises PlanError."""
+    """Return the matching rule that the module's options describe. Raises PlanError."""
     problems = []
     if params["instance_ids"] == []:
         problems.append("instance_ids = []: expected at least one instance OCID")

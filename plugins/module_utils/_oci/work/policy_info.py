@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""What the module oci_policy_info does."""
+"""The implementation of the module oci_policy_info."""
 
 from __future__ import annotations
 
@@ -27,7 +27,10 @@ def names_of(group: str | None) -> Collection[str]:
 def missing(
     identity: Identity, compartment_id: str, group_id: str, group: str | None, needed: Sequence[str]
 ) -> list[str]:
-    """Return the permissions that no policy of the compartment or those above it grants a group. Raises CloudError."""
+    """Return the `needed` permissions that no policy in the compartment or its ancestors grants the dynamic group.
+
+    Raises CloudError.
+    """
     lineage = identity.lineage(compartment_id)
     statements = [s for c in lineage for p in identity.policies(c.id).all() for s in p.statements]
     names: dict[str, Collection[str]] = {c.id: (c.name,) for c in lineage}
@@ -35,7 +38,7 @@ def missing(
 
 
 def run(task: Task) -> dict[str, Any]:
-    """Find the policies, and the permissions that they lack."""
+    """Return the compartment's policies and, if requested, the needed permissions that no policy grants."""
     params = task.params
     unknown = [p for p in params["needed_permissions"] or () if p not in PERMISSIONS]
     if unknown:

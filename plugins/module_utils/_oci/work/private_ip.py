@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""What the module oci_private_ip does."""
+"""The implementation of the module oci_private_ip."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def run(task: Task) -> dict[str, Any]:
         ]
         found = [(requests[p.address], p) for p in current if p.address in places.get(p.subnet_id, ())]
         users = references(network, [p for r, p in found if is_deleted(r, p) and not r.delete_in_use])
-        # In a real run, an earlier task may remove the references.
+        # Only warn in check mode: in a real run, an earlier task may remove these references first.
         for key, referring in users.items() if task.check_mode else ():
             task.warn(
                 f"{key} can only be deleted when this does not refer to it: {', '.join(r.text for r in referring)}"

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""What the module oci_private_ip_info does."""
+"""The implementation of the module oci_private_ip_info."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from . import Task, Work
 
 
 def run(task: Task) -> dict[str, Any]:
-    """Find the private IPs, and what refers to them."""
+    """Return the matching private IPs and, if requested, the route rules and public IPs that point at them."""
     params = task.params
     wanted = None if params["addresses"] is None else canonical("addresses", params["addresses"])
     network = task.connect().network
