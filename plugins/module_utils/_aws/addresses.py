@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Plan the VIPs that are secondary addresses, and the reservations that keep other interfaces from getting them.
+"""Plan the VIPs that are secondary private addresses, and the subnet CIDR reservations that protect them from reuse.
 
-An address has no tags, so its reservation has the mark. In a subnet of another account, the nodes' interfaces have it.
+An address cannot be tagged, so its reservation carries the ownership tag. If another account owns the subnet, the
+nodes' interfaces carry the tag instead.
 """
 
 from __future__ import annotations
@@ -19,18 +20,19 @@ from .session import as_tags
 from .steps import AwsPlan
 from .vpc import Vpc, marks
 
-# Followed by the address. The value is the cluster's name and, for a brought address, the interface that had it. A
-# reservation that the cluster has made needs this tag only for a brought one.
+# Tag key prefix, followed by the VIP's address. The value is the cluster's name and, if the user brought the address,
+# its original interface. A reservation that the cluster created needs this tag only for a brought address.
 ADDRESS_TAG = "cloudvip-address:"
-# AWS keeps the first addresses of each subnet for itself.
+# AWS reserves this many addresses at the start of each subnet.
 KEPT_BY_AWS = 4
 
 
 class Marked(NamedTuple):
-    """An address of a cluster.
+    """The ownership record of one of a cluster's secondary addresses.
 
-    :param origin: the interface on which a person has brought it; empty if the cluster has made it
-    :param carriers: the objects that have its mark
+    :param origin: the interface that originally had the address, if the user brought it; empty if the cluster created
+        it
+    :param carriers: the IDs of the reservations and interfaces that carry the address's ownership tag
     """
 
     origin: str
@@ -38,7 +40,7 @@ class Marked(NamedTuple):
 
 
 def marked(vpc: Vpc, cluster: str) -> dict[str, Marked]:
-    """Return the secondary addresses of a cluster."""
+    """Return the secondary addresses that tags record as the cluster's, by address."""
     found = {
         each["Cidr"].removesuffix("/32"): Marked("", [key])
         for key, each in vpc.reservations.items()
@@ -52,19 +54,19 @@ def marked(vpc: Vpc, cluster: str) -> dict[str, Marked]:
 
 
 def assignment(plan: AwsPlan, address: str, interface: str, moves: bool = False) -> Step:
-    """Return the step that gives an interface an address. Without `moves`, it fails if another one has that by then."""
+    """Return the step that assigns an address to an interface. Unless `moves`, it fails if another interface has it."""
     where = {"NetworkInterfaceId": interface, "PrivateIpAddresses": [address], "AllowReassignment": moves}
     return plan.adding(f"the address {address}", interface, "ec2:AssignPrivateIpAddresses", (), **where)
 
 
 def removal(plan: AwsPlan, address: str, interface: str) -> Step:
-    """Return the step that takes an address from an interface."""
+    """Return the step that unassigns an address from an interface."""
     where = {"NetworkInterfaceId": interface, "PrivateIpAddresses": [address]}
     return plan.removing(f"the address {address}", interface, "ec2:UnassignPrivateIpAddresses", (), **where)
 
 
 def _reservation(vpc: Vpc, address: str) -> str:
-    """Return the reservation that covers an address, if one does."""
+    """Return the ID of the subnet CIDR reservation that covers an address, or ""."""
     return next((k for k, each in vpc.reservations.items() if IPv4Address(address) in IPv4Network(each["Cidr"])), "")
 
 
@@ -86,7 +88,7 @@ def _problem(request: Request, vpc: Vpc, vip: Vip, subnet: str, is_marked: bool)
 
 
 def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, subnet: str, holder: str) -> None:
-    """Reserve a VIP, and put it on the holder's interface if no interface has it."""
+    """Plan to reserve a VIP's address, and to assign it to the interface `holder` if no interface has it."""
     address, key = vip.address, ADDRESS_TAG + vip.address
     own, owner, reservation = marked(vpc, request.cluster).get(address), vpc.owner(address), _reservation(vpc, address)
     if problem := _problem(request, vpc, vip, subnet, bool(own)):
@@ -121,7 +123,10 @@ def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, subnet: str, holder
 
 
 def remove(plan: AwsPlan, request: Request, vpc: Vpc) -> None:
-    """Let go of absent VIPs, and then of their marks. Former nodes lose the marks of the others."""
+    """Plan to unassign or restore the addresses of absent VIPs, and then to remove their reservations and tags.
+
+    For VIPs that stay, remove the ownership tags from the interfaces of former nodes.
+    """
     found, staying = marked(vpc, request.cluster), {vip.address: vip for vip in request.present}
     for address in dict.fromkeys([*found, *(vip.address for vip in request.vips)]):
         own, owner = found.get(address), vpc.owner(address)

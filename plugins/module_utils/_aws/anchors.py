@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Plan the anchors: for the Elastic IP of a routed VIP, each node has a private address of its own.
+"""Plan anchors: an anchor is a secondary private address on a node, to which a routed VIP's Elastic IP is associated.
 
-On the primary address, the Elastic IP would displace the node's own public one.
+Associating the Elastic IP with the primary address instead would displace the node's own public address.
 """
 
 from __future__ import annotations
@@ -17,15 +17,15 @@ from .request import Request, Vip
 from .steps import AwsPlan
 from .vpc import Vpc, marks
 
-# On the interface, followed by the VIP's address. The value is the cluster's name and the anchor.
-# Version 0.2.0 has left it on the Elastic IP, followed by the interface, with the anchor as its value.
+# Tag key prefix on an interface, followed by the VIP's address. The value is `CLUSTER/ANCHOR`. Version 0.2.0 put the
+# tag on the Elastic IP instead, with the interface ID after the prefix and the anchor address as the value.
 ANCHOR_TAG = "cloudvip-anchor:"
-# On an Elastic IP: the VPC, the cluster's name and the VIP's address.
+# Tag on an Elastic IP that records its VIP. The value is `VPC/CLUSTER/ADDRESS`.
 VIP_TAG = "cloudvip-vip"
 
 
 def marked(vpc: Vpc, cluster: str) -> dict[tuple[str, str], str]:
-    """Return the anchors of a cluster, by the address of their VIP and their interface."""
+    """Return the cluster's anchor addresses as recorded in tags, by (VIP address, interface ID)."""
     found = {}
     for elastic_ip, interface, anchor in marks(vpc.elastic_ips, ANCHOR_TAG):
         owner, _slash, address = vpc.tags(elastic_ip).get(VIP_TAG, "").rpartition("/")
@@ -38,9 +38,11 @@ def marked(vpc: Vpc, cluster: str) -> dict[tuple[str, str], str]:
 
 
 def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, taken: set[str]) -> dict[str, str]:
-    """Return the anchors of a VIP. Each is marked first, so that an interrupted run leaves none that nobody knows.
+    """Plan an anchor (a private address for the VIP's Elastic IP) on each node, and return them by interface ID.
 
-    :param taken: the addresses that no new anchor may get; gets those of this VIP
+    Each anchor is recorded in a tag before it is assigned, so that an interrupted run leaks no address.
+
+    :param taken: the addresses that a new anchor must not use; this VIP's anchors are added to the set
     """
     known, anchors = marked(vpc, request.cluster), {}
     for interface in vip.interfaces:
@@ -69,15 +71,15 @@ def _free(vpc: Vpc, interface: str, taken: Collection[str]) -> str | None:
 
 
 def remove(plan: AwsPlan, request: Request, vpc: Vpc, wanted: Mapping[str, Collection[str]]) -> None:
-    """Let go of the anchors of former nodes, and of VIPs without an Elastic IP.
+    """Plan to remove the anchor addresses of former nodes, and of VIPs that no longer have an Elastic IP.
 
-    :param wanted: by the address of a VIP, the interfaces that need an anchor for it
+    :param wanted: the interfaces that still need an anchor, by VIP address
     """
     for (address, interface), anchor in marked(vpc, request.cluster).items():
         if interface in wanted.get(address, ()):
             continue
         if interface in vpc.interfaces:
-            # The Elastic IP may go to another VIP, with the tags of version 0.2.0.
+            # Copy the record to the interface: version 0.2.0 kept it on the Elastic IP, which may pass to another VIP.
             plan.tag(interface, vpc.tags(interface), {ANCHOR_TAG + address: f"{request.cluster}/{anchor}"})
         if not request.governs(address):
             continue

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Try in a real account what the nodes rely on, with an address that nothing uses."""
+"""Test the EC2 behaviour that the nodes rely on against a real account, using a spare address."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from . import vpc
 from .session import Aws
 
 _ASSIGN = "ec2:AssignPrivateIpAddresses"
-# What `cloudvip doctor` asks for, to learn whether it may assign addresses.
+# An address outside the subnet. `cloudvip doctor` tries to assign it, to test its permission without changing anything.
 _NOWHERE = "198.51.100.1"
 
 
 class Trial:
-    """Moves one address from the first interface to the second. `facts` says which assumptions hold."""
+    """Moves a test address from the first interface to the second, and records in `facts` which assumptions held."""
 
     def __init__(self, aws: Aws, interfaces: Sequence[str], address: str) -> None:
         self._aws, self._interfaces, self._address = aws, interfaces, address
@@ -29,7 +29,10 @@ class Trial:
         self.move_ms = 0
 
     def run(self) -> None:
-        """Try it as a secondary address, or as a route if it is outside of the VPC. Raises ModuleError."""
+        """Run the test with a secondary address, or with a route if the address is outside the VPC.
+
+        Raises ModuleError.
+        """
         seen, address = vpc.read(self._aws, self._interfaces), ip_address(self._address)
         subnets = {seen.networks[seen.interfaces[each]["SubnetId"]] for each in self._interfaces}
         table = seen.table_of(self._interfaces[0])
@@ -83,7 +86,7 @@ class Trial:
             )
         finally:
             for parameters in (first, second):
-                # Only one of them has it.
+                # Only one of the two interfaces has the address, so the other call fails.
                 with contextlib.suppress(CloudError):
                     self._aws.call("ec2:UnassignPrivateIpAddresses", parameters)
 

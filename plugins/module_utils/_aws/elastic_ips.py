@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Plan the Elastic IPs of VIPs. That of a secondary address follows it; the nodes move that of a routed VIP."""
+"""Plan the Elastic IPs of VIPs.
+
+An Elastic IP follows a secondary address automatically. For a routed VIP, the nodes have to move the Elastic IP.
+"""
 
 from __future__ import annotations
 
@@ -16,33 +19,37 @@ from .session import Object, as_tags, tags_of
 from .steps import AwsPlan
 from .vpc import Vpc
 
-# On one that was the VIP's before the cluster was, with the VIP's address. It stays associated when the VIP goes.
+# Tag on an Elastic IP that was already associated with the VIP when the cluster adopted it. The value is the VIP's
+# address. Such an Elastic IP stays associated when the VIP is removed.
 _ORIGIN_TAG = "cloudvip-origin"
 _ASSOCIATION = ("AssociationId", "NetworkInterfaceId", "PrivateIpAddress")
 
 
 def marked(vpc: Vpc, cluster: str) -> list[tuple[str, Response]]:
-    """Return the Elastic IPs of a cluster, each with the address of its VIP. Those in use come first."""
+    """Return (VIP address, Elastic IP) for each Elastic IP tagged as the cluster's, associated ones first."""
     ordered = sorted(vpc.elastic_ips.values(), key=lambda each: "AssociationId" not in each)
     tagged = ((tags_of(each).get(VIP_TAG, "").rpartition("/"), each) for each in ordered)
     return [(address, _whole(each)) for (owner, _slash, address), each in tagged if owner == f"{vpc.id}/{cluster}"]
 
 
 def _whole(found: Response) -> Response:
-    """Return an Elastic IP that has all fields of an association or none, so that a missing one means it is free."""
+    """Return the Elastic IP after checking that it has all association fields or none. Raises MissingFieldError.
+
+    Callers can then take a missing field to mean that the Elastic IP is not associated.
+    """
     if any(key in found for key in _ASSOCIATION):
         found.require(*_ASSOCIATION)
     return found
 
 
 def find(request: Request, vpc: Vpc, vip: Vip) -> Response | None:
-    """Return the Elastic IP of a VIP: the one with its mark, the one on its address, or one with its name."""
+    """Return a VIP's Elastic IP, matched by ownership tag, then by association with the VIP, then by Name tag."""
     ours = marked(vpc, request.cluster)
     found = [each for address, each in ours if address == vip.address and vip.public_ip is not False]
     if vip.public_ip:
         unmarked = [each for each in vpc.elastic_ips.values() if VIP_TAG not in tags_of(each)]
         found += [each for each in unmarked if _is_on(each, vip)]
-        # If the address of a VIP is edited, its Elastic IP goes with it.
+        # Also match by name the Elastic IPs of unwanted addresses, so that a VIP keeps its own if its address changes.
         spare = [each for address, each in ours if all(address != other.address for other in request.present)]
         found += [each for each in spare + unmarked if tags_of(each).get("Name") == vip.display_name]
     return next(map(_whole, found), None)
@@ -54,7 +61,7 @@ def _is_on(found: Object, vip: Vip) -> bool:
 
 
 def _user(request: Request, vpc: Vpc, found: Object) -> str:
-    """Return what an Elastic IP serves, unless that is a VIP of the cluster."""
+    """Return the address and interface that use an Elastic IP; "" if it is free or on one of the cluster's VIPs."""
     private, interface = found.get("PrivateIpAddress"), found.get("NetworkInterfaceId", "")
     anchored = {(anchor, key) for (_address, key), anchor in anchors.marked(vpc, request.cluster).items()}
     is_vip = private in addresses.marked(vpc, request.cluster) or any(private == vip.address for vip in request.vips)
@@ -82,9 +89,9 @@ def _problem(request: Request, vpc: Vpc, vip: Vip, found: Object, groups: set[st
 
 
 def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, holder: str, anchored: Mapping[str, str]) -> None:
-    """Give a VIP its Elastic IP.
+    """Plan to allocate or adopt a VIP's Elastic IP, and to associate it.
 
-    :param anchored: its anchors by interface
+    :param anchored: for a routed VIP, the private address to associate the Elastic IP with, by interface ID
     """
     found: Object = find(request, vpc, vip) or {}
     mark = {VIP_TAG: f"{vpc.id}/{request.cluster}/{vip.address}"}
@@ -120,12 +127,12 @@ def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, holder: str, anchor
         PrivateIpAddress=private,
         AllowReassociation=bool(now),
     )
-    # It leaves a former address or a former node only when a node serves the VIP.
+    # If the Elastic IP is still on an old address or a former node, move it only once a node serves the VIP.
     (plan.references if now else plan.steps).append(step._replace(before=now))
 
 
 def remove(plan: AwsPlan, request: Request, vpc: Vpc) -> None:
-    """Let go of the Elastic IPs that are not wanted."""
+    """Plan to release the unwanted Elastic IPs that the cluster allocated, and to restore the user's own."""
     used = [find(request, vpc, vip) for vip in request.present]
     for address, found in marked(vpc, request.cluster):
         if found in used or not request.governs(address):
@@ -150,7 +157,7 @@ def remove(plan: AwsPlan, request: Request, vpc: Vpc) -> None:
 
 
 def _named(found: Object) -> Object:
-    """Outside of the region's own border group, a release has to name the group."""
+    """Return the parameters for ReleaseAddress, which needs the network border group unless it is the region's own."""
     return {key: found[key] for key in ("AllocationId", "NetworkBorderGroup") if key in found}
 
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Turn boto3's exceptions into errors with a remedy."""
+"""Convert boto3's exceptions to CloudError, with advice for the user."""
 
 from __future__ import annotations
 
@@ -22,7 +22,8 @@ _SLOW_DOWN = (
 _PERMISSIONS = "docs/aws.md lists what the controller must be allowed."
 
 _THROTTLED = ("RequestLimitExceeded", "EC2ThrottledException", "Throttling", "ThrottlingException")
-# The status does not tell these apart: IAM answers 403 for a bad login and for a missing permission alike.
+# Advice by error code. The HTTP status is not enough: IAM returns 403 for both bad credentials and a missing
+# permission.
 _REMEDIES = {
     **dict.fromkeys(_THROTTLED, _SLOW_DOWN),
     **dict.fromkeys(("ExpiredToken", "ExpiredTokenException", "TokenRefreshRequired"), _LOG_IN_AGAIN),
@@ -31,13 +32,13 @@ _REMEDIES = {
     **dict.fromkeys(("AuthFailure", "SignatureDoesNotMatch"), f"{LOG_IN} {_CLOCK}"),
     **dict.fromkeys(("InvalidClientTokenId", "UnrecognizedClientException"), LOG_IN),
 }
-# By name, because older releases of botocore lack some of these exceptions.
+# Exceptions for an expired login. They are matched by name, because older botocore releases lack some of them.
 _EXPIRED = ("TokenRetrievalError", "UnauthorizedSSOTokenError", "SSOTokenLoadError", "LoginRefreshRequired")
 
 
 def classify(action: str, error: Exception) -> CloudError | None:
-    """Return the CloudError for an exception; None if neither AWS, the login nor the network has caused it."""
-    # Only a call of botocore can fail, so it is installed.
+    """Return the CloudError for an exception, or None if it is not an API, credential or network error."""
+    # This import cannot fail: the exception came from a botocore call.
     from botocore import exceptions
 
     name = type(error).__name__
@@ -46,7 +47,7 @@ def classify(action: str, error: Exception) -> CloudError | None:
     if isinstance(error, (exceptions.ConnectionError, exceptions.HTTPClientError)):
         is_untrusted = isinstance(error, exceptions.SSLError)
         return CloudError(action, "refused" if is_untrusted else "retryable", 0, name, str(error))
-    # botocore raises a plain RuntimeError if the environment or a credential_process gives it expired credentials.
+    # botocore raises a plain RuntimeError for expired credentials from the environment or a credential_process.
     if name in _EXPIRED or (isinstance(error, RuntimeError) and "still expired" in str(error)):
         return CloudError(action, "refused", 0, name, str(error), way_out=_LOG_IN_AGAIN)
     if isinstance(error, exceptions.BotoCoreError):
@@ -61,7 +62,7 @@ def _answered(action: str, error: Any) -> CloudError:
     is_busy = code in (*_THROTTLED, "ConcurrentModification") or status == 429 or status >= 500
     way_out = _REMEDIES.get(code) or {401: LOG_IN, 403: _PERMISSIONS, 429: _SLOW_DOWN}.get(status, "")
     if error.operation_name != action.partition(":")[2]:
-        # botocore has called STS or SSO to get credentials for the action.
+        # The failed call is not the action itself, but botocore's call to STS or SSO to get credentials.
         action, way_out = f"The login's {error.operation_name}", _REMEDIES.get(code, LOG_IN)
     kind: Any = "retryable" if is_busy else "refused"
     return CloudError(action, kind, status, code, message, meta.get("RequestId"), way_out=way_out)

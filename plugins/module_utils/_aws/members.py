@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""The marks that say which machines are the nodes of a cluster, also if it has no security group and no policy."""
+"""Tags that record which instances are a cluster's nodes, even if the cluster has no security group or IAM policy."""
 
 from __future__ import annotations
 
@@ -14,29 +14,29 @@ from .session import Aws
 from .steps import AwsPlan
 from .vpc import Vpc, marks
 
-# On the first interface of each node. The value is the cluster's name.
+# Tag on each node's first interface. The value is the cluster's name.
 _MEMBER_TAG = "cloudvip-member"
-# There too, followed by the name of each role of a person's that has the cluster's policy. A lost node does not tell
-# any more which role it had.
+# Tag key prefix on each node's first interface, followed by the name of a user's IAM role that has the cluster's
+# policy. The role is recorded because it cannot be looked up once its node is terminated.
 _ROLE_TAG = "cloudvip-role:"
 
 
 def marked(vpc: Vpc, cluster: str, group: Group | None) -> set[str]:
-    """Return the interfaces that a mark names as those of the cluster's nodes."""
+    """Return the IDs of the interfaces that tags or the security group record as belonging to the cluster's nodes."""
     tags = (_MEMBER_TAG, vips.FORWARDING_TAG)
     joined = group.joined if group and group.mark and group.mark.cluster == cluster else ()
     return {*joined, *(key for key in vpc.interfaces if cluster in map(vpc.tags(key).get, tags))}
 
 
 def holders(vpc: Vpc, cluster: str) -> Iterator[str]:
-    """Yield the instances to which the cluster's addresses and routes lead."""
+    """Yield the IDs of the instances that currently hold the cluster's addresses or are the targets of its routes."""
     for found in vips.describe(cluster, vpc).values():
         for interface in (found.get("interface"), *(route["target"] for route in found.get("routes", ()))):
             yield from filter(None, [vpc.instance(interface)])
 
 
 def roles(vpc: Vpc, cluster: str) -> set[str]:
-    """Return the roles of a person's to which the cluster has added its policy."""
+    """Return the names of the user's own IAM roles to which the cluster has added its policy."""
     return {role for _interface, role, value in marks(vpc.interfaces, _ROLE_TAG) if value == cluster}
 
 
@@ -48,10 +48,10 @@ def plan_members(
     with_policy: Collection[str],
     staying: Collection[str],
 ) -> Plan:
-    """Mark these interfaces, and take the marks from all others.
+    """Plan to tag `interfaces` as cluster members, and to remove the membership tags from all other interfaces.
 
-    :param with_policy: the roles to note
-    :param staying: former nodes that keep their marks, because they still have something of the cluster's
+    :param with_policy: the user's IAM roles that have the cluster's policy, to be recorded in tags
+    :param staying: instances that keep their tags even as former nodes, because they still hold an address or a route
     """
     plan, wanted = AwsPlan(aws), dict.fromkeys([_MEMBER_TAG, *(_ROLE_TAG + role for role in with_policy)], cluster)
     for interface in vpc.interfaces:

@@ -1,17 +1,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Judge the addresses that a node configures at boot.
+"""Check the addresses that a node's network configuration files set up at boot.
 
-The settings that keep VIPs off a standby keep the image's tools from configuring any secondary address. They do not
-change a file that has a VIP already.
+To keep VIPs off a standby, cloudvip stops the image's network tools from configuring any secondary address. That does
+not remove a VIP from a file that already contains it.
 """
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-# The network files of a node that configure each address.
+# For each address, the paths of the node's network configuration files that set it up.
 Files = Mapping[str, Sequence[str]]
 
 
@@ -20,7 +20,7 @@ def _is_generated(path: str) -> bool:
 
 
 def problems(node: str, files: Files, vips: Collection[str], others: Iterable[str]) -> Iterator[str]:
-    """Yield the VIPs with which a node would boot, and the other secondary addresses that it would lose."""
+    """Yield an error for each VIP that a node would configure at boot, and each other address that it would lose."""
     for address in vips:
         for path in (path for path in files.get(address, ()) if path.startswith("/etc/")):
             yield (
@@ -36,7 +36,7 @@ def problems(node: str, files: Files, vips: Collection[str], others: Iterable[st
 
 
 def warnings(node: str, files: Files, others: Iterable[str]) -> Iterator[str]:
-    """Yield a warning if secondary addresses that are no VIPs may depend on the image's tools."""
+    """Yield a warning if a node has non-VIP secondary addresses that only the image's network tools may configure."""
     if unsaved := [address for address in others if all(map(_is_generated, files.get(address, ())))]:
         yield (
             f"{node} has secondary addresses that are no VIPs: {', '.join(unsaved)}. cloud-init, nm-cloud-setup and "

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""The least policy with which the nodes of a cluster can move its VIPs."""
+"""Build the least-privilege IAM policy that lets a cluster's nodes move its VIPs."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import Any
 
 from .._cloud.cluster import Cluster
 
-# Stands for an Elastic IP that is yet to be made. It is as long as an ID, so the size of the policy is right.
+# Placeholder for an Elastic IP that is not allocated yet. It is as long as a real ID, so the policy's size is right.
 PREDICTED = "eipalloc-to-be-known-later"
 SOURCE = "ec2:SourceInstanceARN"
 
@@ -18,10 +18,10 @@ SOURCE = "ec2:SourceInstanceARN"
 def statements(
     cluster: Cluster, partition: str, objects: Sequence[Mapping[str, Any]], disk_keys: Sequence[str]
 ) -> list[dict[str, Any]]:
-    """Return its statements.
+    """Return the statements of the nodes' IAM policy.
 
-    :param objects: what leads to each VIP, as the module `aws_vip` returns it
-    :param disk_keys: the keys in KMS without which a fenced node does not start
+    :param objects: each VIP's subnet, routes and Elastic IP, as the module `aws_vip` returns them
+    :param disk_keys: the KMS keys of the nodes' encrypted disks, which are needed to start a fenced node
     """
     first = cluster.model["members"][cluster.nodes[0].name]
 
@@ -31,7 +31,7 @@ def statements(
     interfaces = arns("network-interface", (each.id for vip in cluster.vips for each in vip.interfaces.values()))
     nodes = arns("instance", (node.instance_id for node in cluster.nodes))
     tables = arns("route-table", (route["table"] for each in objects for route in each.get("routes", ())))
-    # That of a secondary address follows by itself.
+    # The nodes only move the Elastic IPs of routed VIPs. An Elastic IP on a secondary address follows automatically.
     moved = arns(
         "elastic-ip", (e["allocation_id"] for e in objects if e.get("allocation_id") and not e.get("subnet_id"))
     )
@@ -49,14 +49,14 @@ def statements(
             "Effect": "Allow",
             "Action": [f"ec2:{action}" for action in actions],
             "Resource": resources,
-            # Other instances may have the same role.
+            # Restrict the statement to the nodes, because other instances may share their role.
             "Condition": {"ArnEquals": {SOURCE: nodes}},
         }
         for actions, resources in permitted
         if resources
     ]
     if disk_keys:
-        # EC2 creates the grant in the caller's name. The condition keeps a node from creating one itself.
+        # EC2 creates the grant on the caller's behalf. The condition stops a node from creating grants directly.
         only_by_ec2 = {"Bool": {"kms:GrantIsForAWSResource": "true"}}
         found.append(
             {"Effect": "Allow", "Action": ["kms:CreateGrant"], "Resource": list(disk_keys), "Condition": only_by_ec2}
@@ -65,6 +65,6 @@ def statements(
 
 
 def for_fencing(found: Iterable[Any]) -> list[Any]:
-    """Return those statements of a policy that have an action which only fencing needs."""
+    """Return the policy statements that contain an action which only fencing needs."""
     actions = ("ec2:DescribeInstances", "ec2:StopInstances", "kms:CreateGrant")
     return [statement for statement in found if any(action in str(statement) for action in actions)]

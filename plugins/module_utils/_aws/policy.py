@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Plan an inline policy on the role of each node. A node without an instance profile gets one of the cluster's."""
+"""Plan the inline IAM policy on each node's role. A node without an instance profile gets the cluster's own profile."""
 
 from __future__ import annotations
 
@@ -17,19 +17,20 @@ from .session import Aws, Object, as_tags, permitted, tags_of
 from .steps import AwsPlan
 
 _VERSION = "2012-10-17"
-# IAM's changes take a while to reach IAM's other servers, and EC2.
+# Error codes to retry, because IAM changes take a while to propagate within IAM and to EC2.
 _NOT_YET = ("NoSuchEntity", "InvalidParameterValue", "DeleteConflict")
-# All inline policies of a role together, without white space.
+# IAM's size limit for all inline policies of a role together, not counting whitespace.
 _MOST_CHARACTERS = 10240
 
 
 class Request(NamedTuple):
-    """The wanted policy. The cluster's own role and instance profile have its name.
+    """The desired inline policy. `name` is also the name of the cluster's own role and instance profile.
 
-    :param nodes: the instances that need it
-    :param own: the instances of nodes and former nodes. With None, the policy and the profile are the caller's wherever
-        they are
-    :param final: the statements once the leftovers have gone, if they are fewer
+    :param nodes: the IDs of the instances that need the policy
+    :param own: the instance IDs of current and former nodes. None skips the ownership checks, so the policy and the
+        profile count as the caller's on any role or instance
+    :param final: the statements to write in the cleanup phase, when permissions for removed objects are no longer
+        needed
     """
 
     name: str
@@ -41,14 +42,14 @@ class Request(NamedTuple):
 
 
 class Seen(NamedTuple):
-    """What there is.
+    """The current IAM state that concerns a cluster's policy.
 
-    :param profiles: the name of the profile of each instance asked for, and of each other one that has the cluster's
-    :param roles: the role of each of these profiles, and of the cluster's; empty if it has none
-    :param policies: the policy by that name on each of these roles, if it has one
-    :param role: the role by that name, if there is one
-    :param profile: the instance profile by that name, if there is one
-    :param additions: the policies and profiles that somebody has given that role
+    :param profiles: profile names by instance ID, for the requested instances and any others with the cluster's profile
+    :param roles: role names by profile name, including the cluster's profile; "" for a profile without a role
+    :param policies: the document of the inline policy with the cluster's policy name, by role name
+    :param role: the role with the cluster's policy name, if it exists
+    :param profile: the instance profile with the cluster's policy name, if it exists
+    :param additions: descriptions of the policies and profiles that somebody else has added to the cluster's role
     """
 
     profiles: Mapping[str, str]
@@ -61,7 +62,7 @@ class Seen(NamedTuple):
 
 
 def read(aws: Aws, name: str, instances: Collection[str], further_roles: Iterable[str] = ()) -> Seen:
-    """Return what there is."""
+    """Read the instance profiles, roles and inline policies that concern the policy `name` on `instances`."""
     links = [
         (link["InstanceId"], link["IamInstanceProfile"]["Arn"].rpartition("/")[2], link["AssociationId"])
         for link in aws.find("IamInstanceProfileAssociations", {"state": ["associating", "associated"]})
@@ -86,12 +87,12 @@ def read(aws: Aws, name: str, instances: Collection[str], further_roles: Iterabl
 
 
 def _document(found: Object) -> Object:
-    """Return the document of a policy as plain data, which a module can return."""
+    """Return a policy's document as plain dicts and lists, so that a module can return it."""
     return dict(json.loads(json.dumps(found["PolicyDocument"])))
 
 
 def _of_role(aws: Aws, role: str, action: str, key: str) -> list[Any]:
-    """Return one of a role's lists, which is empty if the role does not exist."""
+    """Return the list `key` from an IAM List call on a role; empty if the role does not exist."""
     found = aws.get(action, RoleName=role)
     return [] if found is None else list(found[key])
 
@@ -108,13 +109,13 @@ def _additions(aws: Aws, name: str) -> list[str]:
 
 
 def named_instances(policy: Object) -> list[str]:
-    """Return the instances for which a policy holds. That it names them so shows that a cluster has written it."""
+    """Return the instance IDs in a policy's SourceInstanceARN conditions. Only a cluster's policy has any."""
     conditions = re.findall(rf'"{SOURCE}": (\[.*?\]|".*?")', json.dumps(policy))
     return re.findall(r":instance/([\w-]+)", " ".join(conditions))
 
 
 def plan_policy(aws: Aws, request: Request, seen: Seen) -> Plan:
-    """Return the plan. Its result has the `roles` with the policy."""
+    """Plan the policy, role and instance profile. The plan's result lists in `roles` the roles that get the policy."""
     name, plan = request.name, AwsPlan(aws)
     roles = sorted({seen.roles.get(seen.profiles.get(node, name)) or name for node in request.nodes})
     plan.result = {"roles": roles}
@@ -151,7 +152,7 @@ def _mark(found: Object | None) -> Mark | None:
 
 
 def _is_ours(request: Request, seen: Seen, role: str) -> bool:
-    """An inline policy has no tags."""
+    """Return whether the inline policy on `role` is the cluster's. It has no tags, so its role and content decide."""
     is_on_our_role = role == request.name and _mark(seen.role) == Mark(request.cluster, True)
     return request.own is None or is_on_our_role or bool(named_instances(seen.policies[role]))
 
@@ -190,7 +191,7 @@ def _write(plan: AwsPlan, request: Request, seen: Seen, role: str) -> None:
         plan.problems.append(f"The role {role}: expected no policy {request.name} but the cluster's. Rename that one")
     meanwhile = list(request.statements)
     if old and request.final is not None and not for_fencing(meanwhile):
-        # The nodes have to be able to fence until Pacemaker has stopped asking them to.
+        # Keep the old fencing permissions until the cleanup phase, when Pacemaker no longer uses the fence devices.
         meanwhile += for_fencing(old["Statement"])
     for step in writing(meanwhile):
         plan.steps.append(step)
@@ -210,7 +211,7 @@ def _other_policies(aws: Aws, role: str, name: str) -> list[Object]:
 
 
 def too_large(role: str, policy: Object, others: Iterable[Object]) -> str:
-    """Say why a policy does not fit on a role beside these others; nothing if it does."""
+    """Return an error if `policy` and the role's other inline policies exceed IAM's size limit; otherwise ""."""
     own, *rest = (len("".join(json.dumps(each, ensure_ascii=False).split())) for each in (policy, *others))
     if own + sum(rest) <= _MOST_CHARACTERS:
         return ""
@@ -222,11 +223,11 @@ def too_large(role: str, policy: Object, others: Iterable[Object]) -> str:
 
 
 def _let_go(plan: AwsPlan, request: Request, seen: Seen, is_needed: bool) -> None:
-    """Take the cluster's profile from former nodes, and let go of it and its role when no node needs them."""
+    """Plan to detach the cluster's profile from former nodes, and to delete it and its role once no node needs them."""
     name, ours = request.name, Mark(request.cluster, True)
     holders = [each for each, profile in seen.profiles.items() if profile == name and each not in request.nodes]
     strangers = [each for each in holders if request.own is not None and each not in request.own]
-    # The instances may need what somebody has added to the role.
+    # Leave the profile attached if somebody has added to its role: the instances may rely on those additions.
     if _mark(seen.profile) == ours and not seen.additions:
         for each in (each for each in holders if each not in strangers):
             action, link = "ec2:DisassociateIamInstanceProfile", seen.associations[each]

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""All objects of a cluster in AWS."""
+"""Plan all of a cluster's objects in AWS."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ from .request import Request
 from .security_group import SecurityGroups, parse_rules
 from .session import Aws, Object, permitted
 
-# The longest name of a role.
+# IAM's maximum length of a role name.
 _LONGEST = 64
 
 
 class Seen(NamedTuple):
-    """One read of the cloud. What the cluster does not manage, or may not read, is None.
+    """A snapshot of the cluster's objects in AWS. `groups` is None if unreadable, and `iam` if IAM is not managed.
 
-    :param members: the instances that marks name as the cluster's nodes
+    :param members: the IDs of the instances that tags or policies record as the cluster's nodes
     """
 
     vpc: vpc.Vpc
@@ -35,9 +35,9 @@ class Seen(NamedTuple):
 
 
 class AwsProvider:
-    """The `Provider` for AWS. `warnings` has what a person should know of the nodes.
+    """The implementation of `Provider` for AWS.
 
-    :param files: by interface, the `address_files` that the module `ec2_facts` returns
+    :param files: the `address_files` that the module `ec2_facts` returns, by interface ID
     """
 
     def __init__(self, aws: Aws, cluster: Cluster, files: Mapping[str, network_files.Files]) -> None:
@@ -51,11 +51,14 @@ class AwsProvider:
 
     @property
     def warnings(self) -> list[str]:
-        """What the plan has found."""
+        """The warnings about the nodes that `plan` has collected."""
         return self._findings.warnings if self._findings else []
 
     def _policy_name(self, found: vpc.Vpc) -> str:
-        """Roles are not regional, and two VPCs may each have a cluster of this name."""
+        """Return the name for the cluster's policy and role.
+
+        It includes the VPC ID, because IAM is global and two VPCs may each have a cluster with this name.
+        """
         return f"{self._group_name[: _LONGEST - len(found.id) - 1]}-{found.id}"
 
     def _read(self) -> Seen:
@@ -75,17 +78,20 @@ class AwsProvider:
         return Seen(found, groups, iam, named)
 
     def members(self) -> Collection[str]:
-        """Return the instances that marks name. Where version 0.2.0 has left none, return those that have the VIPs."""
+        """Return the instances recorded as nodes. If version 0.2.0 recorded none, return the VIPs' holders."""
         seen = self._unused = self._read()
         return seen.members or set(members.holders(seen.vpc, self._cluster.name))
 
     def existing(self, instances: Collection[str]) -> Collection[str]:
-        """Return those of the instances that still exist."""
+        """Return the given instances that are neither terminated nor shutting down."""
         found = self._aws.instances({"instance-id": instances})
         return [each["InstanceId"] for each in found if each["State"]["Name"] not in ("shutting-down", "terminated")]
 
     def plan(self) -> Plan:
-        """Return the plan. Its result also has the `objects` of each VIP, the VPC's `ranges` and the `statements`."""
+        """Return the plan.
+
+        Its result also has each VIP's `objects`, the VPC's `ranges` and the policy's `statements`.
+        """
         seen, self._unused = self._unused or self._read(), None
         aws, cluster, found, plan = self._aws, self._cluster, seen.vpc, Plan()
         own = {*self._instances, *cluster.former, *seen.members}
@@ -93,7 +99,7 @@ class AwsProvider:
         self._findings = self._findings or self._judge(found)
         of_vips = vips.plan_vips(aws, request, found)
         objects = {address: _predicted(each) for address, each in of_vips.result["vips"].items()}
-        # Until the nodes have let go of a route or an Elastic IP, they have to be able to move it.
+        # The nodes need permission to move an unwanted route or Elastic IP until they have stopped managing it.
         existing = of_vips.result["existing"]
         statements, final = (
             permissions.statements(cluster, found.partition, [*objects.values(), *more], self._findings.disk_keys)
@@ -117,7 +123,7 @@ class AwsProvider:
         plan.problems += self._findings.problems
         public = {vip.address for vip in cluster.wanted if vip.public_ip}
         plan.result = {
-            # Clusters in two VPCs may route the same address.
+            # A routed VIP has no subnet. Use the VPC ID instead, since clusters in two VPCs may route the same address.
             "vips": {address: {"subnet_id": each["subnet_id"] or found.id} for address, each in objects.items()},
             "public": {key: each["public_ip"] for key, each in objects.items() if each["public_ip"] or key in public},
             "objects": objects,
@@ -127,7 +133,7 @@ class AwsProvider:
         return plan
 
     def _judge(self, found: vpc.Vpc) -> stops.Findings:
-        """Look at the nodes themselves. What a run changes makes no difference to that."""
+        """Check whether the nodes survive a stop and a reboot. A run does not affect the result, so once is enough."""
         cluster, findings = self._cluster, stops.judge(self._aws, self._cluster, found)
         wanted = [vip.address for vip in cluster.wanted]
         ours = {*(vip.address for vip in cluster.vips), *vips.describe(cluster.name, found)}
@@ -163,7 +169,7 @@ class AwsProvider:
             "forwarding": cluster.model["router"],
             "state": "absent" if cluster.is_removed else "present",
         }
-        # An interface may outlive its instance.
+        # Include tagged interfaces, because an interface may outlive its instance.
         marked = members.marked(found, cluster.name, seen.groups.group if seen.groups else None)
         return replace(
             Request.of(options), own={*marked, *(key for key in found.interfaces if found.instance(key) in own)}
@@ -182,7 +188,10 @@ class AwsProvider:
 
 
 def _predicted(found: Object) -> Object:
-    """The nodes move only the Elastic IP of a routed VIP."""
+    """Return a VIP's objects with `allocation_id` set only if the nodes move the Elastic IP, as for a routed VIP.
+
+    An Elastic IP that is not allocated yet gets a placeholder ID.
+    """
     return {**found, "allocation_id": found["allocation_id"] or permissions.PREDICTED if found["anchors"] else None}
 
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""What is wanted of a cluster's VIPs."""
+"""The desired state of a cluster's VIPs in AWS."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from .._cloud_errors import PlanError
 
 
 class Vip(NamedTuple):
-    """An entry of the option `vips`."""
+    """One entry of the option `vips` of the module `aws_vip`."""
 
     address: str
     interfaces: Sequence[str]
@@ -32,7 +32,7 @@ class Vip(NamedTuple):
 class Request:
     """The options of the module `aws_vip`.
 
-    :param own: all interfaces of the nodes and of former nodes; None if the caller does not know the former ones
+    :param own: the interface IDs of all current and former nodes; None if the caller does not know the former nodes
     """
 
     cluster: str
@@ -45,7 +45,7 @@ class Request:
 
     @classmethod
     def of(cls, params: Mapping[str, Any]) -> Request:
-        """Read the options. Raises PlanError."""
+        """Build a Request from the module's options. Raises PlanError."""
         vips, problems = [], []
         for entry in params["vips"]:
             address = entry["address"]
@@ -64,21 +64,21 @@ class Request:
 
     @property
     def present(self) -> list[Vip]:
-        """The VIPs that are to exist."""
+        """The VIPs that should exist after the run."""
         return [vip for vip in self.vips if vip.state == self.state == "present"]
 
     def governs(self, address: str) -> bool:
-        """Tell whether objects of this VIP may go. Those of a VIP that was merely left out stay."""
+        """Return whether this run may remove a VIP's objects: only in a teardown, or if the request lists the VIP."""
         return self.state == "absent" or any(vip.address == address for vip in self.vips)
 
     def owns(self, interface: str) -> bool:
-        """Tell whether an interface is known to be the cluster's."""
+        """Return whether an interface is known to belong to a current or former node."""
         return interface in self.interfaces or interface in (self.own or ())
 
     def is_stranger(self, interface: str) -> bool:
-        """Tell whether an interface is known not to be the cluster's."""
+        """Return whether an interface is known not to belong to the cluster. Always False if `own` is None."""
         return self.own is not None and not self.owns(interface)
 
     def tags(self, vip: Vip) -> dict[str, str]:
-        """Return the tags of an object that is made for a VIP."""
+        """Return the tags for an object that the cluster creates for a VIP."""
         return {**{key: str(tag) for key, tag in vip.tags.items()}, "Name": vip.display_name, CLUSTER_TAG: self.cluster}

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Plan the routes that follow VIPs. A route is created once; from then on, the nodes decide where it leads."""
+"""Plan the routes that follow VIPs. A route is created once; after that, only the nodes change its target."""
 
 from __future__ import annotations
 
@@ -16,17 +16,17 @@ from .session import Object
 from .steps import AwsPlan
 from .vpc import Vpc, marks
 
-# A route has no tags, so its table has this one, followed by the destination. The value is `CLUSTER/ADDRESS` of its VIP
-# and, for a brought route, the interface to which it led.
+# Tag key prefix on a route table, followed by a route's destination, since routes cannot be tagged. The value is
+# `CLUSTER/ADDRESS` of the route's VIP and, if the user brought the route, its original target interface.
 ROUTE_TAG = "cloudvip-route:"
-# AWS lets an account change 50 routes at once, and then five each second. More would outlast a claim.
+# AWS's rate limit allows a burst of 50 route changes, then five per second. With more routes, a claim would time out.
 MOST_ROUTES = 200
 
 Route = tuple[str, str]
 
 
 class Marked(NamedTuple):
-    """The mark of a route. `origin` is empty if the cluster has made it."""
+    """A route's ownership record. `origin` is its original target, or empty if the cluster created the route."""
 
     cluster: str
     address: str
@@ -34,7 +34,7 @@ class Marked(NamedTuple):
 
 
 def marked(vpc: Vpc) -> dict[Route, Marked]:
-    """Return the routes of all clusters."""
+    """Return the ownership records of all clusters' routes in the VPC, by (route table ID, destination)."""
     found = {}
     for table, destination, value in marks(vpc.tables, ROUTE_TAG):
         owner, _space, origin = value.partition(" ")
@@ -44,7 +44,7 @@ def marked(vpc: Vpc) -> dict[Route, Marked]:
 
 
 def wanted(request: Request, vpc: Vpc, vip: Vip) -> list[Route]:
-    """Return the table and the destination of each route that follows a VIP, with those to the VIP itself."""
+    """Return (table, destination) of each route that follows a VIP, including a routed VIP's own /32 routes."""
     routes = [(route["table"], route["destination"]) for route in vip.routes]
     if vpc.subnet_of(vip):
         return routes
@@ -54,7 +54,7 @@ def wanted(request: Request, vpc: Vpc, vip: Vip) -> list[Route]:
 
 def target(route: Object) -> str:
     """Return the ID or the ARN of a route's target."""
-    # A route to an instance always names the interface too.
+    # A route to an instance must also have NetworkInterfaceId, so fail if the response omits it.
     if "NetworkInterfaceId" in route or "InstanceId" in route:
         return str(route["NetworkInterfaceId"])
     keys = (key for key in route if key.endswith(("Id", "Arn", "Address")) and not key.startswith("Destination"))
@@ -62,14 +62,14 @@ def target(route: Object) -> str:
 
 
 def _user(request: Request, vpc: Vpc, route: Object) -> str:
-    """Return what a route leads to, unless that is a node or has been deleted."""
+    """Return a route's target if it is somebody else's; "" if it is a node's interface or has been deleted."""
     interface = route.get("NetworkInterfaceId")
     is_dead = interface not in vpc.interfaces and route["State"] == "blackhole"
     return "" if is_dead or request.owns(interface or "") else target(route)
 
 
 def add(plan: AwsPlan, request: Request, vpc: Vpc, vip: Vip, holder: str) -> None:
-    """Mark the routes of a VIP as the cluster's, and create those that are missing."""
+    """Plan to tag a VIP's routes as the cluster's, and to create the missing ones with `holder` as their target."""
     known = marked(vpc)
     for table, destination in wanted(request, vpc, vip):
         route, mark, subject = vpc.route(table, destination), known.get((table, destination)), _name(table, destination)
@@ -124,7 +124,7 @@ def _not_free(request: Request, vpc: Vpc, vip: Vip, key: Route, mark: Marked | N
 
 
 def limits(vpc: Vpc, routes: Sequence[Route]) -> Iterator[str]:
-    """Refuse more routes than a takeover can move, or than their tables can have tags."""
+    """Yield errors for more routes than a failover can move, for duplicate routes, and for too many tags on a table."""
     if len(routes) > MOST_ROUTES:
         yield f"The VIPs have {len(routes)} routes: expected at most {MOST_ROUTES}, as AWS throttles"
     for (table, destination), count in Counter(routes).items():
@@ -136,7 +136,7 @@ def limits(vpc: Vpc, routes: Sequence[Route]) -> Iterator[str]:
 
 
 def remove(plan: AwsPlan, request: Request, vpc: Vpc, routes: Sequence[Route]) -> None:
-    """Let go of the cluster's routes that are not among these."""
+    """Plan to delete the cluster's routes that are not in `routes`, or to restore them if the user brought them."""
     for (table, destination), (cluster, address, origin) in marked(vpc).items():
         if cluster != request.cluster or not request.governs(address) or (table, destination) in routes:
             continue

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""The security groups of EC2, for the planner that the clouds share. A group cannot be renamed."""
+"""Adapter between EC2's security groups and the cloud-neutral planner. EC2 groups cannot be renamed."""
 
 from __future__ import annotations
 
@@ -18,20 +18,22 @@ from .._security_rules import Rule, parse
 from .session import Aws, Object, as_tags, permitted, require, tags_of, with_tags
 from .vpc import by_id
 
-# A brought group has the first in place of the cluster's tag. The second has the details of the mark.
+# _USED_TAG replaces CLUSTER_TAG on a group that the user brought. _DETAILS_TAG lists the members that the cluster
+# added.
 _USED_TAG, _DETAILS_TAG = "cloudvip-used-by", "cloudvip-details"
 _MOST_RULES = 60
 _SIDES = {"ingress": "IpPermissions", "egress": "IpPermissionsEgress"}
 _PEERS = {"IpRanges": "CidrIp", "Ipv6Ranges": "CidrIpv6", "UserIdGroupPairs": "GroupId"}
 _NAMES = {"all": "-1", "1": "icmp", "6": "tcp", "17": "udp"}
 _ALL_PORTS = {"6": (0, 65535), "17": (0, 65535)}
-# Each new group has these rules, the second in a VPC with IPv6. They would add to what the nodes' own groups let out.
+# The default egress rules of a new group (IPv6 only in a VPC with IPv6). They are removed, because they would allow
+# outbound traffic that the nodes' other groups do not.
 _ALL_OUT = (Rule("egress", "all", "0.0.0.0/0"), Rule("egress", "all", "::/0"))
 _NOT_YET = ("InvalidGroup.NotFound",)
 
 
 def parse_rules(options: Iterable[Mapping[str, Any]]) -> Sequence[Rule]:
-    """Read the option `rules`. Raises PlanError."""
+    """Parse the module option `rules`. Raises PlanError."""
     return parse(options, _MOST_RULES, lambda r: _rule(r.direction, r.protocol, r.peer, r.ports, r.description))
 
 
@@ -40,13 +42,13 @@ def _rule(direction: str, protocol: str, peer: str, ports: tuple[int, int] | Non
 
 
 def _rules_of(group: Response) -> Iterator[Rule]:
-    """Yield the rules of a group for networks and for itself, and none for prefix lists or other groups."""
+    """Yield a group's rules whose peer is a CIDR block or the group itself. Skips prefix lists and other groups."""
     numbers = {name: number for number, name in _NAMES.items()}
     for direction, side in _SIDES.items():
         for rule in group[side]:
             protocol = numbers.get(rule["IpProtocol"], rule["IpProtocol"])
             ports = (rule["FromPort"], rule["ToPort"]) if protocol in _ALL_PORTS else None
-            # EC2 may omit an empty list of peers, but a rule has at least one peer.
+            # EC2 may omit an empty peer list, but every rule has a peer. If all lists are missing, data was lost.
             if not any(rule.get(key) for key in (*_PEERS, "PrefixListIds")):
                 raise rule.missing(*_PEERS, "PrefixListIds")
             for key, field in _PEERS.items():
@@ -78,9 +80,9 @@ def _tags(mark: Mark | None) -> dict[str, str]:
 
 
 class SecurityGroups:
-    """The group with a name, as one read shows it. It has the methods of `Groups`.
+    """A snapshot of the VPC's security group called `name`, which implements the `Groups` operations.
 
-    :param interfaces: all of the VPC, by ID
+    :param interfaces: all network interfaces of the VPC, by ID
     """
 
     def __init__(self, aws: Aws, name: str, interfaces: Mapping[str, Object]) -> None:
@@ -91,7 +93,7 @@ class SecurityGroups:
 
     @classmethod
     def around(cls, aws: Aws, name: str, interfaces: Sequence[str]) -> SecurityGroups:
-        """Read the group in the VPC of these interfaces. Raises PlanError."""
+        """Read the security group `name` in the VPC that the given interfaces are in. Raises PlanError."""
         own = by_id(aws.find("NetworkInterfaces", {"network-interface-id": interfaces}), "NetworkInterface")
         require(interfaces or ["interfaces"], own)
         every = aws.find("NetworkInterfaces", {"vpc-id": [own[interfaces[0]]["VpcId"]]})
@@ -110,14 +112,14 @@ class SecurityGroups:
         return [group["GroupId"] for group in self._interfaces[interface]["Groups"]]
 
     def describe(self) -> dict[str, Any] | None:
-        """Return the group as the modules do."""
+        """Return the group in the format of the modules' results, or None if it does not exist."""
         if (group := self.group) is None:
             return None
         rules = [{**rule.shown(), "description": ""} for rule in group.rules.values() if ":" not in rule.peer]
         return {"id": group.id, "rules": rules, "interfaces": group.members}
 
     def plan(self, request: Request) -> Plan:
-        """Return the plan."""
+        """Return the plan of `plan_group`, adjusted for EC2's default egress rules and other groups' references."""
         group = self.group
         plan = plan_group(self, request, [group] if group else [])
         if group is None or not (group.mark and group.mark.is_made):
@@ -128,7 +130,7 @@ class SecurityGroups:
         }
         users = [each["GroupId"] for each in self._all if each["GroupId"] != group.id and _names(each, group.id)]
         if request.is_wanted and wide:
-            # Before any node joins.
+            # Revoke the default egress rules first, before any node joins the group.
             revoke = partial(self.remove_rules, group, list(wide))
             plan.steps.insert(
                 0, Step(f"the default rules of {subject}", list(wide.values()), None, revoke, serves=False)
@@ -139,7 +141,6 @@ class SecurityGroups:
         return plan
 
     def create(self, name: str, mark: Mark | None) -> object:
-        """Create a group."""
         parameters = {
             "GroupName": name,
             "Description": "The traffic between the nodes of a cluster",
@@ -149,16 +150,13 @@ class SecurityGroups:
         return self._aws.call("ec2:CreateSecurityGroup", parameters)
 
     def set_mark(self, group: Group, mark: Mark | None) -> object:
-        """Replace or remove the mark of a group."""
         action, tags = ("ec2:CreateTags", _tags(mark)) if mark else ("ec2:DeleteTags", _tags(group.mark))
         return self._aws.call(action, {"Resources": [group.id], "Tags": as_tags(tags)})
 
     def add_rules(self, group: Group, rules: Sequence[Rule]) -> None:
-        """Add rules."""
         self._change_rules("Authorize", group, rules)
 
     def remove_rules(self, group: Group, rule_ids: Sequence[str]) -> None:
-        """Remove rules."""
         self._change_rules("Revoke", group, [group.rules[key] for key in rule_ids])
 
     def _change_rules(self, verb: str, group: Group, rules: Sequence[Rule]) -> None:
@@ -168,11 +166,9 @@ class SecurityGroups:
                 self._aws.call(f"ec2:{verb}SecurityGroup{side.title()}", parameters, _NOT_YET)
 
     def join(self, group: Group, member: str) -> object:
-        """Put an interface into a group."""
         return self._set_groups(member, [*self._groups(member), group.id])
 
     def leave(self, group: Group, member: str) -> object:
-        """Take an interface out of a group."""
         return self._set_groups(member, [each for each in self._groups(member) if each != group.id])
 
     def _set_groups(self, member: str, groups: Sequence[str]) -> object:
@@ -180,11 +176,10 @@ class SecurityGroups:
         return self._aws.call("ec2:ModifyNetworkInterfaceAttribute", change, _NOT_YET)
 
     def delete(self, group: Group) -> object:
-        """Delete a group without members."""
         return self._aws.call("ec2:DeleteSecurityGroup", {"GroupId": group.id}, ("DependencyViolation",))
 
     def obstacle(self, member: str, joins: bool) -> str:
-        """Say why an interface cannot join one more group, or cannot leave one."""
+        """Return an error if joining exceeds an interface's group quota, or leaving removes its last group; else ""."""
         count = len(self._groups(member))
         if joins and self._most_groups and count >= self._most_groups:
             return (
@@ -197,7 +192,7 @@ class SecurityGroups:
 
     @cached_property
     def _most_groups(self) -> int | None:
-        """The account's quota for each interface, if the controller may read it."""
+        """The account's limit of security groups per interface; None if the controller may not read it."""
         said: Object = permitted(lambda: self._aws.call("ec2:DescribeAccountAttributes", {})) or {}
         for each in said.get("AccountAttributes", ()):
             if each.get("AttributeName") == "vpc-max-security-groups-per-interface":
@@ -206,6 +201,6 @@ class SecurityGroups:
 
 
 def _names(group: Object, other: str) -> bool:
-    """Tell whether a rule of a group names another, which EC2 then does not delete."""
+    """Return whether a rule of `group` refers to the group with the ID `other`, which EC2 then refuses to delete."""
     rules = (rule for side in _SIDES.values() for rule in group.get(side, ()))
     return any(pair.get("GroupId") == other for rule in rules for pair in rule.get("UserIdGroupPairs", ()))

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Calls of EC2 and IAM through boto3, which are repeated while AWS is busy or has not caught up."""
+"""Call EC2 and IAM through boto3, with retries for throttling and eventual consistency."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ Filters = Mapping[str, Collection[str]]
 T = TypeVar("T")
 
 _DENIED = ("UnauthorizedOperation", "AccessDenied", "AccessDeniedException")
-# An object also has the IDs of the objects that it belongs to, so the more specific keys come first.
+# The keys that identify an object in error messages. An object also has its parents' IDs, so specific keys come first.
 _ID_KEYS = (
     *("AllocationId", "SubnetCidrReservationId", "RouteTableId", "NetworkInterfaceId", "GroupId", "VolumeId"),
     *("InstanceId", "SubnetId", "VpcId"),
@@ -39,7 +39,7 @@ OWN_TAGS = "cloudvip-*"
 
 
 def argument_spec(**own: Any) -> dict[str, Any]:
-    """Return a module's options, with those of the documentation fragment."""
+    """Return the argument spec that all AWS modules share, extended by `own`."""
     return {
         "profile": {"type": "str"},
         "config_file": {"type": "path"},
@@ -51,7 +51,7 @@ def argument_spec(**own: Any) -> dict[str, Any]:
 
 
 def tags_of(found: Mapping[str, Any]) -> dict[str, str]:
-    """Return the tags of an object. Only the values of the tags that a plan reads are required."""
+    """Return an object's tags as a dict. A missing value is an error only for `cloudvip-*` and `Name` tags."""
     return {
         tag["Key"]: tag["Value"] if tag["Key"].startswith(("cloudvip-", "Name")) else tag.get("Value", "")
         for tag in found.get("Tags", found.get("TagSet", ()))
@@ -64,12 +64,14 @@ def with_tags(
     field: str = "Tags",
     keys: Collection[str] = (OWN_TAGS,),
 ) -> list[Response]:
-    """Return what `find` does, after checking that no object has lost its tags. Raises MissingFieldError.
+    """Return `find(filters)`, after checking that the response did not omit any object's tags.
 
-    EC2 omits an empty list of tags, so only a second call, in which EC2 itself filters by tag, can tell an untagged
-    object from an incomplete response.
+    Raises MissingFieldError.
 
-    :param keys: patterns of the tags on which the caller's decisions depend
+    EC2 omits an empty tag list. Only a second call, filtered by tag key, can distinguish an untagged object from an
+    incomplete response.
+
+    :param keys: wildcard patterns for the tag keys that the caller depends on
     """
     found = find(filters)
     if any(field not in each for each in found):
@@ -79,17 +81,17 @@ def with_tags(
 
 
 def as_filters(filters: Filters) -> list[Object]:
-    """Return filters as a parameter."""
+    """Convert a mapping to the format of EC2's `Filters` parameter."""
     return [{"Name": name, "Values": sorted(set(values))} for name, values in filters.items()]
 
 
 def as_tags(tags: Mapping[str, str]) -> list[dict[str, str]]:
-    """Return tags as a parameter."""
+    """Convert a mapping to the format of AWS's `Tags` parameter."""
     return [{"Key": key, "Value": value} for key, value in tags.items()]
 
 
 def permitted(read: Callable[[], T]) -> T | None:
-    """Return the result of a read that a controller can do without; None if it is not permitted."""
+    """Return the result of an optional read, or None if AWS denies access."""
     try:
         return read()
     except CloudError as error:
@@ -99,13 +101,13 @@ def permitted(read: Callable[[], T]) -> T | None:
 
 
 def require(wanted: Iterable[str], found: Iterable[str]) -> None:
-    """Raise PlanError unless all of these IDs were found."""
+    """Raise PlanError if any ID in `wanted` is not in `found`."""
     if missing := ", ".join(sorted(set(wanted) - set(found))):
         raise PlanError([f"{missing}: expected in the account and region that the controller has logged in to"])
 
 
 class Aws:
-    """One account in one region. Raises ModuleError."""
+    """The API client for one AWS account and region. The constructor and the methods raise ModuleError."""
 
     def __init__(self, params: Mapping[str, Any]) -> None:
         if not HAS_BOTO3:
@@ -122,16 +124,16 @@ class Aws:
             raise ModuleError(f"{error}. {LOG_IN}") from error
 
     def call(self, action: str, parameters: Mapping[str, Any], later: tuple[str, ...] = ()) -> Response:
-        """Return the answer to an action as a policy names it, such as `ec2:CreateRoute`. Raises CloudError.
+        """Call an action such as `ec2:CreateRoute`, retry transient errors, and return the response. Raises CloudError.
 
-        :param later: further error codes after which the call is repeated
+        :param later: additional error codes to retry
         """
         return self.patience.call(
             lambda: self.send(action, parameters), lambda error: error.kind == "retryable" or error.code in later
         )
 
     def get(self, action: str, **parameters: Any) -> Response | None:
-        """Return the answer to a read of IAM; None if there is no such object."""
+        """Call a read-only IAM action, and return the response, or None if the entity does not exist."""
         try:
             return self.call(f"iam:{action}", parameters)
         except CloudError as error:
@@ -140,21 +142,24 @@ class Aws:
         return None
 
     def find(self, kind: str, filters: Filters, key: str = "") -> list[Response]:
-        """Return all objects of EC2 that pass the filters. Unlike IDs, filters do not fail if an object has gone."""
+        """Return the EC2 objects of one kind that match the filters.
+
+        Filters are used instead of ID parameters, which fail if an object no longer exists.
+        """
         if not all(filters.values()):
             return []
         return list(self.call(f"ec2:Describe{kind}", {"Filters": as_filters(filters)})[key or kind])
 
     def instances(self, filters: Filters) -> list[Response]:
-        """Return the instances that pass the filters."""
+        """Return the instances that match the filters."""
         return [each for launch in self.find("Instances", filters, "Reservations") for each in launch["Instances"]]
 
     def send(self, action: str, parameters: Mapping[str, Any]) -> Response:
-        """Make a call once, and return all pages of the answer. Raises CloudError."""
+        """Call an action without retries, and return the response with all pages merged. Raises CloudError."""
         return Response.of(action, self.fetch(action, parameters), _ID_KEYS)
 
     def fetch(self, action: str, parameters: Mapping[str, Any]) -> Object:
-        """Do the same as `send`, and return boto3's own result."""
+        """Call an action without retries, and return boto3's raw result with all pages merged. Raises CloudError."""
         service, name = action.split(":")
         try:
             if service not in self._clients:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Steps that are calls of AWS, and how the public modules carry them out."""
+"""Build plan steps from AWS API calls, and apply a plan for the public `aws_*` modules."""
 
 from __future__ import annotations
 
@@ -23,22 +23,22 @@ OPTIONS = {
 
 
 class AwsPlan(Plan):
-    """A plan that can make its steps."""
+    """A Plan with helper methods that build steps from AWS API calls."""
 
     def __init__(self, aws: Aws) -> None:
         super().__init__()
         self.aws = aws
 
     def adding(self, subject: str, after: Any, action: str, later: tuple[str, ...] = (), **parameters: Any) -> Step:
-        """Return a step that makes something. It waits while a parameter is None.
+        """Return a step that creates or sets something. The step is deferred to a later plan if a parameter is None.
 
-        :param later: the error codes that mean that an earlier step has not taken effect everywhere
+        :param later: error codes to retry, because they mean that an earlier change has not propagated yet
         """
         is_ready = None not in parameters.values()
         return Step(subject, None, after, partial(self.aws.call, action, parameters, later) if is_ready else None)
 
     def removing(self, subject: str, before: Any, action: str, later: tuple[str, ...] = (), **parameters: Any) -> Step:
-        """Return a step that removes something. A stale read may have shown what has gone already."""
+        """Return a step that removes something. It ignores "not found", since the plan may come from a stale read."""
 
         def take() -> None:
             try:
@@ -50,7 +50,7 @@ class AwsPlan(Plan):
         return Step(subject, before, None, take)
 
     def tag(self, resource: str, present: Mapping[str, str], wanted: Mapping[str, str]) -> None:
-        """Give an object the tags that it lacks."""
+        """Add a step that sets the `wanted` tags which the resource lacks or has with another value."""
         if new := {key: value for key, value in wanted.items() if present.get(key) != value}:
             old = {key: present[key] for key in new if key in present}
             subject = f"the tags {', '.join(new)} of {resource}"
@@ -58,16 +58,22 @@ class AwsPlan(Plan):
             self.steps.append(step._replace(before=old or None, serves=False))
 
     def mark(self, resource: str, present: Mapping[str, str], key: str, owner: str, origin: str) -> None:
-        """Tag an object for something that has no tags itself. `origin` is where a person had it, if it is brought."""
+        """Add a step that tags `resource` with the ownership of a route or an address, which cannot be tagged itself.
+
+        `origin` is the interface that originally had the route or address, if the user brought it.
+        """
         if present.get(key) != (value := f"{owner} {origin}".strip()):
-            # The step is known by its owner alone. A read may show what the run has made before it shows the mark, and
-            # the next plan would then mark it as brought.
+            # Identify the step by the owner only, not the origin, so that it runs once. A read may show a new object
+            # before its tag, and the next plan would otherwise retag the object as brought by the user.
             tags = as_tags({key: value})
             step = self.adding(f"the tag {key} of {resource}", owner, "ec2:CreateTags", Resources=[resource], Tags=tags)
             self.steps.append(step._replace(before=present.get(key), serves=False))
 
     def untagging(self, resource: str, present: Mapping[str, str], keys: Iterable[str]) -> list[Step]:
-        """Return the step that removes tags. It follows the removal of what they mark, so a run can be repeated."""
+        """Return the step that removes these tags, if any is present.
+
+        Add it after the step that removes the object which the tags record, so that an interrupted run can be resumed.
+        """
         if not (old := {key: present[key] for key in keys if key in present}):
             return []
         subject = f"the tags {', '.join(old)} of {resource}"
@@ -75,7 +81,7 @@ class AwsPlan(Plan):
 
 
 def run(module: AnsibleModule, make: Callable[[Aws], Plan]) -> None:
-    """Run a module that has OPTIONS."""
+    """Apply the plans from `make` for a module whose argument spec includes OPTIONS, and exit with the result."""
     with reported(module):
         aws = Aws(module.params)
         purges = module.params["purge"] or module.params["state"] == "absent"

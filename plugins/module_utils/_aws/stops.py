@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Judge what a stop would do to the nodes. Fencing stops them without asking, also after a mere split."""
+"""Check whether the nodes can safely be stopped.
+
+Fencing stops a node without warning, even after a network partition.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,7 @@ _FLEET_TAGS = {"aws:ec2spot:fleet-request-id", "aws:ec2:fleet-id"}
 
 
 class Findings(NamedTuple):
-    """`disk_keys` are the keys in KMS for which whoever starts a fenced node has to create a grant."""
+    """The results of the node checks. `disk_keys` are the KMS keys on which starting a fenced node needs a grant."""
 
     problems: list[str]
     warnings: list[str]
@@ -28,7 +31,7 @@ class Findings(NamedTuple):
 
 
 class Reader:
-    """Reads with whatever the controller may. `denied` has the actions that it may not."""
+    """Makes the optional reads for the node checks, and collects in `denied` the actions that AWS denied."""
 
     def __init__(self, aws: Aws) -> None:
         self._aws = aws
@@ -43,7 +46,7 @@ class Reader:
         return self._try(f"ec2:Describe{kind}", lambda: self._aws.find(kind, {name: [value]})) or []
 
     def obstacles(self, found: Object) -> Iterator[str]:
-        """Yield why fencing could not stop an instance."""
+        """Yield the reasons why fencing could not stop an instance."""
         action, asked = (
             "ec2:DescribeInstanceAttribute",
             {"InstanceId": found["InstanceId"], "Attribute": "disableApiStop"},
@@ -66,26 +69,26 @@ class Reader:
             yield "is a Spot instance whose request is not persistent"
 
     def has_instance_store(self, found: Object) -> bool:
-        """Tell whether an instance has disks that a stop erases."""
+        """Return whether an instance has instance store volumes, which a stop erases."""
         types = self._find("InstanceTypes", "instance-type", found["InstanceType"])
         return any(each["InstanceStorageSupported"] for each in types)
 
     def disk_keys(self, found: Object) -> list[str]:
-        """Return the customer's keys with which the disks of an instance are encrypted."""
+        """Return the customer-managed KMS keys that encrypt an instance's volumes."""
         volumes = self._find("Volumes", "attachment.instance-id", found["InstanceId"])
         keys = {each["KmsKeyId"] for each in volumes if "KmsKeyId" in each or each["Encrypted"]}
         return sorted(filter(self._needs_grant, keys))
 
     def _needs_grant(self, key: str) -> bool:
-        """Everybody may use the key that AWS manages. One that cannot be read may be a customer's."""
+        """Return whether a KMS key needs a grant. An AWS-managed key does not; an unreadable key is assumed to."""
         try:
             return bool(self._aws.send("kms:DescribeKey", {"KeyId": key})["KeyMetadata"]["KeyManager"] != "AWS")
         except CloudError:
-            # The controller may also have no way to KMS.
+            # Catch more than "access denied": the controller may also be unable to reach KMS.
             return True
 
     def needs_public_address(self, vpc: Vpc, interface: str) -> bool:
-        """Tell whether an interface reaches EC2 through the internet gateway."""
+        """Return whether an interface reaches the EC2 API through the internet gateway, and not a VPC endpoint."""
         default = vpc.route(vpc.table_of(interface), "0.0.0.0/0")
         if default is None or not default.get("GatewayId", "").startswith("igw-"):
             return False
@@ -97,7 +100,7 @@ class Reader:
 
 
 def judge(aws: Aws, cluster: Cluster, vpc: Vpc) -> Findings:
-    """Return what a stop would cost the nodes of a cluster."""
+    """Return errors and warnings about the effects of stopping the nodes, and the KMS keys needed to restart them."""
     reader, found, is_fenced = Reader(aws), Findings([], [], []), cluster.model["fencing"] == "aws"
     for node in cluster.nodes:
         first = vpc.interfaces[node.interfaces[0].id]

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Plan all that leads to a cluster's VIPs."""
+"""Plan the AWS objects that deliver traffic to a cluster's VIPs: addresses, routes, Elastic IPs and forwarding."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from .session import Aws
 from .steps import AwsPlan
 from .vpc import Vpc, destination_of
 
-# On an interface whose source/destination check was on before. The value is the cluster's name.
+# Tag on an interface whose source/destination check the cluster disabled. The value is the cluster's name.
 FORWARDING_TAG = "cloudvip-forwarding"
 
 
 def plan_vips(aws: Aws, request: Request, vpc: Vpc) -> Plan:
-    """Return the plan. It moves no VIP that is wanted."""
+    """Plan the addresses, routes and Elastic IPs of the VIPs. The plan never moves a wanted VIP to another node."""
     plan = AwsPlan(aws)
     routed = {vip.address: routes.wanted(request, vpc, vip) for vip in request.present}
     forwarding = {i for vip in request.present if request.forwarding or routed[vip.address] for i in vip.interfaces}
@@ -65,7 +65,7 @@ def plan_vips(aws: Aws, request: Request, vpc: Vpc) -> Plan:
 
 
 def describe(cluster: str, vpc: Vpc) -> dict[str, dict[str, Any]]:
-    """Return the objects that a cluster has, and where each leads, by the address of their VIP."""
+    """Return the cluster's existing addresses, routes and Elastic IPs, with their current targets, by VIP address."""
     found: dict[str, dict[str, Any]] = {}
     carriers = {**vpc.reservations, **vpc.interfaces}
     for address, own in addresses.marked(vpc, cluster).items():
@@ -85,7 +85,7 @@ def _with_prefix(vpc: Vpc, address: str) -> str:
 
 
 def _holder(request: Request, vpc: Vpc, vip: Vip) -> str:
-    """Return the VIP's interface on the node that has something of its group, or else on the first node."""
+    """Return the VIP's interface on the node that holds an address or route of its VIP group, or on the first node."""
     for other in (other for other in request.present if other.group == vip.group):
         targets = (routes.target(found) for key in routes.wanted(request, vpc, other) if (found := vpc.route(*key)))
         for owner in (vpc.owner(other.address), *targets):
@@ -117,7 +117,10 @@ def _switch_checks_off(plan: AwsPlan, request: Request, vpc: Vpc, needed: Collec
 
 
 def _switch_checks_on(plan: AwsPlan, request: Request, vpc: Vpc, needed: Collection[str]) -> None:
-    """Undo what the cluster has switched off, unless somebody else's route has come to need it."""
+    """Plan to re-enable the source/destination checks that the cluster disabled and no longer needs off.
+
+    A check stays off if somebody else's route now targets the interface.
+    """
     ours = {key for key, mark in routes.marked(vpc).items() if mark.cluster == request.cluster}
     for interface, found in vpc.interfaces.items():
         if interface in needed or vpc.tags(interface).get(FORWARDING_TAG) != request.cluster:

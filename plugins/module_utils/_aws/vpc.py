@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""What the VPC of a cluster has."""
+"""Read a snapshot of a cluster's VPC: subnets, reservations, interfaces, route tables and Elastic IPs."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ _DESTINATIONS = ("DestinationCidrBlock", "DestinationIpv6CidrBlock", "Destinatio
 
 @dataclass(frozen=True)
 class Vpc:
-    """Objects as EC2 describes them, most by their IDs.
+    """A snapshot of a VPC. The mappings hold the objects from EC2's responses, by ID.
 
-    :param account: that of the nodes. In a shared VPC, another one owns the subnets and the tables
-    :param interfaces: all of the VPC
-    :param room: how many addresses each interface of a node can have
-    :param border_groups: by zone, where its Elastic IPs come from; empty if the controller may not read that
+    :param account: the nodes' AWS account. In a shared VPC, another account owns the subnets and route tables
+    :param interfaces: all network interfaces of the VPC, not only the nodes'
+    :param room: the maximum number of IPv4 addresses of each node interface
+    :param border_groups: the network border group for Elastic IPs, by availability zone; empty if access is denied
     """
 
     id: str
@@ -43,27 +43,27 @@ class Vpc:
 
     @property
     def networks(self) -> dict[str, IPv4Network]:
-        """The range of each subnet that is not IPv6-only."""
+        """The IPv4 CIDR block of each subnet, by subnet ID. IPv6-only subnets are omitted."""
         return {key: IPv4Network(each["CidrBlock"]) for key, each in self.subnets.items() if "CidrBlock" in each}
 
     @property
     def partition(self) -> str:
-        """The part of AWS that it is in, as an ARN names that."""
+        """The AWS partition of the VPC as it appears in ARNs, such as `aws` or `aws-cn`."""
         return str(next(iter(self.subnets.values()))["SubnetArn"].split(":")[1])
 
     def tags(self, key: str) -> dict[str, str]:
-        """Return the tags of an object."""
+        """Return the tags of the reservation, interface, route table or Elastic IP with the ID `key`."""
         kinds = (self.reservations, self.interfaces, self.tables, self.elastic_ips)
         return next((tags_of(kind[key]) for kind in kinds if key in kind), {})
 
     def too_many_tags(self, key: str, new: Iterable[str], what: str) -> Iterator[str]:
-        """Yield a problem if an object has no room for the tags that mark `what`. AWS's own tags do not count."""
+        """Yield an error if adding the tag keys `new` exceeds the object's tag limit. `aws:` tags do not count."""
         count = sum(not tag.startswith("aws:") for tag in {*self.tags(key), *new})
         if count > _MOST_TAGS:
             yield f"{key} would have {count} tags, one for each {what}: AWS permits {_MOST_TAGS}"
 
     def subnet_of(self, vip: Vip) -> str | None:
-        """Return the subnet of a VIP that is a secondary address."""
+        """Return the ID of the nodes' subnet if it contains the VIP; None for a routed VIP, which is outside it."""
         subnet: str = self.interfaces[vip.interfaces[0]]["SubnetId"]
         return subnet if ip_address(vip.address) in IPv4Network(self.subnets[subnet]["CidrBlock"]) else None
 
@@ -76,20 +76,20 @@ class Vpc:
         return [address for each in found.get("PrivateIpAddresses", ()) if (address := each.get("PrivateIpAddress"))]
 
     def is_primary(self, address: str) -> bool:
-        """Tell whether an address is an interface's own."""
+        """Return whether an address is the primary private address of an interface."""
         owner = self.owner(address)
         return owner is not None and self.interfaces[owner]["PrivateIpAddress"] == address
 
     def owner(self, address: str) -> str | None:
-        """Return the interface that has a private address."""
+        """Return the ID of the interface that has a private address, or None."""
         return next((interface for interface in self.interfaces if address in self.addresses(interface)), None)
 
     def instance(self, interface: str) -> str:
-        """Return the instance that has an interface; nothing if there is none."""
+        """Return the ID of the instance that an interface is attached to, or ""."""
         return instance_of(self.interfaces.get(interface, {}))
 
     def table_of(self, interface: str) -> str:
-        """Return the route table of an interface's subnet."""
+        """Return the ID of the route table for an interface's subnet: the associated table, or else the main table."""
         if own := _associated(self.tables, self.interfaces[interface]["SubnetId"]):
             return own
         links = [(link, key) for key, table in self.tables.items() for link in table.get("Associations", ())]
@@ -97,7 +97,7 @@ class Vpc:
         return required(main, "ec2:DescribeRouteTables", "RouteTables.Associations.Main", self.id)
 
     def route(self, table: str, destination: str) -> Response | None:
-        """Return a route of a table."""
+        """Return a route table's route for `destination`, or None."""
         routes = self.tables[table]["Routes"] if table in self.tables else ()
         return next((route for route in routes if destination_of(route) == destination), None)
 
@@ -110,18 +110,18 @@ def destination_of(route: Response) -> str:
 
 
 def _associated(tables: Mapping[str, Response], subnet: str) -> str | None:
-    """Return the table that is explicitly associated with a subnet."""
+    """Return the ID of the route table that is explicitly associated with a subnet, or None."""
     links = ((link, key) for key, table in tables.items() for link in table.get("Associations", ()))
     return next((key for link, key in links if link.get("SubnetId") == subnet), None)
 
 
 def instance_of(interface: Object) -> str:
-    """Return the instance that has an interface; nothing if there is none."""
+    """Return the ID of the instance that an interface is attached to, or ""."""
     return str(interface.get("Attachment", {}).get("InstanceId", ""))
 
 
 def marks(objects: Mapping[str, Object], prefix: str) -> Iterator[tuple[str, str, str]]:
-    """Yield the object, the rest of the key and the value of each tag whose key has this beginning."""
+    """Yield (object ID, rest of the key, value) for each tag whose key starts with `prefix`."""
     for identifier, found in objects.items():
         for key, value in tags_of(found).items():
             if key.startswith(prefix):
@@ -129,14 +129,14 @@ def marks(objects: Mapping[str, Object], prefix: str) -> Iterator[tuple[str, str
 
 
 def by_id(objects: Iterable[Response], kind: str) -> dict[str, Response]:
-    """Return objects by their IDs."""
+    """Index EC2 objects by their field `<kind>Id`."""
     return {each[f"{kind}Id"]: each for each in objects}
 
 
 def read(aws: Aws, interfaces: Sequence[str], is_removed: bool = False) -> Vpc:
-    """Return the VPC of the nodes' interfaces. Raises PlanError if they are not in one.
+    """Read the VPC that the nodes' interfaces are in. Raises PlanError if they are missing or in different VPCs.
 
-    :param is_removed: whether it is for a teardown. Some nodes may then have gone, and VIPs may be in any subnet
+    :param is_removed: whether this is a teardown, in which some nodes may be gone and VIPs may be in any subnet
     """
     own = by_id(aws.find("NetworkInterfaces", {"network-interface-id": interfaces}), "NetworkInterface")
     require(() if own and is_removed else interfaces, own)
@@ -160,7 +160,8 @@ def read(aws: Aws, interfaces: Sequence[str], is_removed: bool = False) -> Vpc:
             reservations += listing()
         elif is_used or is_removed:
             reservations += permitted(listing) or ()
-    # Marks are removed after what they mark, so they are read before it.
+    # Read the reservations before the interfaces: a run removes an ownership tag after the object that it records, so
+    # the reverse order could show the object without its tag.
     return Vpc(
         vpc["VpcId"],
         account,
@@ -176,7 +177,11 @@ def read(aws: Aws, interfaces: Sequence[str], is_removed: bool = False) -> Vpc:
 
 
 def _interfaces(aws: Aws, where: Filters, own: Collection[str]) -> dict[str, Response]:
-    """Return the interfaces of a VPC. Those of managed services may have no instance and no groups; a node's do."""
+    """Return a VPC's interfaces by ID.
+
+    Security groups and the attached instance are required for the cluster's interfaces, but optional for others, such
+    as those of managed services.
+    """
     found = by_id(with_tags(partial(aws.find, "NetworkInterfaces"), where, "TagSet"), "NetworkInterface")
     for key, each in found.items():
         if key in own or any(tag.startswith("cloudvip-") for tag in tags_of(each)):
@@ -187,9 +192,9 @@ def _interfaces(aws: Aws, where: Filters, own: Collection[str]) -> dict[str, Res
 
 
 def _tables(aws: Aws, where: Filters, subnets: Iterable[str]) -> dict[str, Response]:
-    """Return the route tables of a VPC, after checking that none has lost its association with one of the subnets."""
+    """Return a VPC's route tables by ID, after checking that the response omits no association with `subnets`."""
     found = by_id(with_tags(partial(aws.find, "RouteTables"), where), "RouteTable")
-    # A subnet without an association uses the main table, so a lost one would move the cluster's routes there.
+    # A subnet without an association uses the main table, so an omitted association would move our routes there.
     for subnet in (subnet for subnet in subnets if not _associated(found, subnet)):
         for key, table in by_id(aws.find("RouteTables", {"association.subnet-id": [subnet]}), "RouteTable").items():
             table.require("Associations")
@@ -199,12 +204,12 @@ def _tables(aws: Aws, where: Filters, subnets: Iterable[str]) -> dict[str, Respo
 
 
 def _reservations(aws: Aws, subnet: str, filters: Filters) -> list[Response]:
-    """boto3 has no paginator for this call."""
+    """Return a subnet's IPv4 CIDR reservations. Paginates by hand, because boto3 has no paginator for this call."""
     asked = {"SubnetId": subnet, **({"Filters": as_filters(filters)} if filters else {})}
     pages = [aws.call("ec2:GetSubnetCidrReservations", asked)]
     while token := pages[-1].get("NextToken"):
         pages.append(aws.call("ec2:GetSubnetCidrReservations", {**asked, "NextToken": token}))
-    # A missing list is taken for an empty one, unless the other list shows that EC2 does send empty lists.
+    # Treat a missing IPv4 list as empty, unless an empty IPv6 list shows that EC2 does send empty lists.
     for page in (page for page in pages if page.get("SubnetIpv6CidrReservations") == []):
         page.require("SubnetIpv4CidrReservations")
     return [each for page in pages for each in page.get("SubnetIpv4CidrReservations", ())]
