@@ -5,8 +5,9 @@
 
 import json
 
-# Access rules know the methods and paths of calls, and not which server is meant.
-# To show a server, Nova asks Neutron for its ports and security groups with the caller's token.
+# These access rules match only a call's method and path, so they apply to every server of the project. The network
+# rules are needed because Nova, to show a server, queries Neutron for its ports and security groups with the caller's
+# token.
 RULES = (
     {"service": "compute", "method": "GET", "path": "/**/servers/*"},
     {"service": "compute", "method": "POST", "path": "/**/servers/*/action"},

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Allowed address pairs: merge the wanted addresses into what a port has, and plan the change."""
+"""Plan changes to a port's allowed address pairs, which let the port use a VIP's address."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from .resources import Pair, Port, Subnet, canonical
 
 @dataclass(frozen=True)
 class Request:
-    """An address that the ports of nodes may use, or may not.
+    """An address that the nodes' ports should, or should not, have as an allowed address pair.
 
     :param label: the name of the request in messages
     """
@@ -32,11 +32,11 @@ class Request:
 
 @dataclass(frozen=True)
 class Change:
-    """The change of a port's pairs.
+    """A planned change to a port's allowed address pairs.
 
-    :param pairs: all pairs that it will have
-    :param added: the addresses that it may use from now on
-    :param removed: the addresses that it may not use any more
+    :param pairs: the port's complete list of pairs after the change
+    :param added: the addresses that get a pair
+    :param removed: the addresses that lose their pair
     """
 
     port: Port
@@ -46,11 +46,11 @@ class Change:
 
     @property
     def after(self) -> Port:
-        """The port as it will be."""
+        """The port as it will be after the change."""
         return replace(self.port, pairs=self.pairs)
 
     def steps(self, neutron: Neutron) -> list[Step]:
-        """Return the step that makes the change, if it is one."""
+        """Return a list with the step that applies the change; empty if nothing is added or removed."""
 
         def take() -> None:
             now = merge(neutron.fresh(self.port), self.added, self.removed)
@@ -61,7 +61,7 @@ class Change:
         return [Step(subject, self.removed or None, self.added or None, take)] if addresses else []
 
     def obstacles(self, neutron: Neutron) -> list[str]:
-        """Say why Neutron would refuse the change, with the commands for an operator."""
+        """Dry-run the change, and return why Neutron would refuse it, with advice for the cloud operator."""
         try:
             if self.added or self.removed:
                 neutron.check_pairs(self.port, self.pairs)
@@ -96,7 +96,7 @@ class Change:
 
 
 def parse(params: Iterable[Mapping[str, Any]]) -> tuple[Request, ...]:
-    """Read the module's option `pairs`. Raises PlanError with all problems."""
+    """Parse the module option `pairs`. Raises a PlanError that lists all problems."""
     requests: dict[str, Request] = {}
     problems = []
     for index, param in enumerate(params):
@@ -116,7 +116,7 @@ def parse(params: Iterable[Mapping[str, Any]]) -> tuple[Request, ...]:
 
 
 def merge(port: Port, present: Iterable[str], absent: Iterable[str]) -> Change:
-    """Add single addresses to a port's pairs and remove others. All other pairs stay as they are written."""
+    """Return the Change that adds pairs for `present` and removes those for `absent`. Other pairs stay unchanged."""
     if not port.port_security:
         return Change(port, port.pairs, (), ())
     own = {pair: _single(port, pair) for pair in port.pairs}
@@ -128,17 +128,17 @@ def merge(port: Port, present: Iterable[str], absent: Iterable[str]) -> Change:
 
 
 def allowed(port: Port) -> set[str]:
-    """Return the addresses for which a port has a pair of their own."""
+    """Return the addresses for which a port has a single-address pair with the port's own MAC address."""
     return {address for pair in port.pairs if (address := _single(port, pair))}
 
 
 def notices(present: Sequence[str], routers: Mapping[Subnet, str]) -> list[str]:
-    """Say which addresses only fail over within their subnet.
+    """Return a warning for each subnet whose distributed router (DVR) would not follow a failover of its VIPs.
 
-    A distributed router gets a permanent neighbour entry for each pair (Neutron's bug 1774459). That is no reason to
-    refuse, because clients in the subnet do not use the router.
+    A distributed router gets a permanent neighbour entry for each pair (Neutron bug 1774459). This is only a warning,
+    because clients in the same subnet do not use the router.
 
-    :param routers: the IDs of distributed routers, by their subnets
+    :param routers: the IDs of the distributed routers, by subnet
     """
     return [
         f"The subnet of {', '.join(addresses)} has the distributed router {router} (DVR). With ML2/OVS, such a router "
@@ -151,7 +151,7 @@ def notices(present: Sequence[str], routers: Mapping[Subnet, str]) -> list[str]:
 
 
 def result(port: Port) -> dict[str, Any]:
-    """Return a port in the form in which the modules do."""
+    """Return a port in the format of the modules' results."""
     return {
         "instance_id": port.device_id,
         "addresses": list(port.addresses),
@@ -162,7 +162,7 @@ def result(port: Port) -> dict[str, Any]:
 
 
 def shown(port: Port) -> list[str]:
-    """Return the pairs of a port as text, each address in one spelling."""
+    """Return a port's allowed address pairs as sorted, normalised strings. A MAC address is shown if not the port's."""
     texts = []
     for pair in port.pairs:
         network = ip_network(pair.ip_address, strict=False)
@@ -172,7 +172,7 @@ def shown(port: Port) -> list[str]:
 
 
 def _single(port: Port, pair: Pair) -> str | None:
-    """Return the address if the pair permits only that one, with the port's own MAC address."""
+    """Return a pair's address if the pair covers a single address with the port's own MAC address; otherwise None."""
     network = ip_network(pair.ip_address, strict=False)
     single = network.prefixlen == network.max_prefixlen and pair.mac_address.lower() == port.mac_address
     return str(network.network_address) if single else None

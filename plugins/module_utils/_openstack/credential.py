@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Find out whether a cloud of clouds.yaml has a credential with which nodes may fence each other."""
+"""Check that an entry of clouds.yaml has an application credential that the nodes can use to fence each other."""
 
 from __future__ import annotations
 
@@ -26,9 +26,9 @@ _WITHOUT_RULES = (
 
 
 class Credential:
-    """The credential of a connection. The methods raise ModuleError.
+    """The credential of an OpenStack connection. The methods raise ModuleError.
 
-    :param connection: the SDK's
+    :param connection: an openstacksdk Connection
     """
 
     def __init__(self, connection: Any, patience: Patience) -> None:
@@ -48,7 +48,11 @@ class Credential:
         return self._patience.call(once, lambda error: error.kind == "retryable")
 
     def read(self, require_access_rules: bool) -> dict[str, Any]:
-        """Return what a node needs to know of it. Refuse a password, and if told so a credential without limits."""
+        """Return the URLs, ID, secret and CA file that a node needs for fencing.
+
+        Raises PlanError for a password login, for disabled TLS verification and, if `require_access_rules`, for a
+        credential without access rules.
+        """
         region, session = self._connection.config, self._connection.session
         access = self._call("Authentication", lambda: session.auth.get_access(session))
         auth = region.config["auth"]
@@ -77,8 +81,8 @@ class Credential:
         }
 
     def _versioned(self, endpoint: str) -> str:
-        """Return the URL of Nova's API v2. The catalogue may only have the one at which Nova lists its versions."""
-        # Only a call of the SDK can fail, so it is there.
+        """Return the URL of Nova's API v2. The service catalogue may list only the unversioned discovery endpoint."""
+        # These imports cannot fail: the connection already comes from the SDK.
         from keystoneauth1.discover import Discover
         from keystoneauth1.exceptions import ClientException
 
@@ -87,16 +91,16 @@ class Credential:
         try:
             return str(Discover(self._connection.session, endpoint).url_for("2") or endpoint)
         except ClientException:
-            # A proxy may serve the API itself there. `check` finds out.
+            # Discovery failed, but a proxy may serve the API directly at this URL. `check` tests that.
             return endpoint
 
     def check(self, endpoint: str, servers: Mapping[str, str]) -> None:
-        """Refuse a credential that cannot read all of these servers."""
-        # Only a call of the SDK can fail, so it is there.
+        """Raise PlanError unless the credential can read every server. `servers` maps node names to server IDs."""
+        # This import cannot fail: the connection already comes from the SDK.
         from openstack.exceptions import raise_from_response
 
         def show(server_id: str) -> None:
-            # The session itself would take every refusal for one of Keystone's.
+            # Pass raise_exc=False: the session's own exceptions would be classified as Keystone authentication errors.
             answer = self._connection.session.get(f"{endpoint}/servers/{server_id}", raise_exc=False)
             raise_from_response(answer)
 

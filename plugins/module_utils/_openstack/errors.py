@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Turn failures of the SDK into errors that a plan, a retry or a person can use."""
+"""Convert openstacksdk's exceptions to CloudError, classified for retries and with advice for the user."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from typing import Any
 from .._cloud_errors import CloudError as AnyCloudError
 from .._cloud_errors import Kind
 
-# What Neutron says when somebody else was faster.
+# Neutron's error types that mean a concurrent request has already made a conflicting change.
 _OVERTAKEN = frozenset({"IpAddressAlreadyAllocated", "SecurityGroupRuleExists", "FloatingIPPortAlreadyAssociated"})
 _LATER = frozenset({429, 502, 503, 504})
 _AUTHENTICATION = "Authentication"
-# What follows the collection in the path of an access rule, by method. Tags are below their object.
+# The suffix after the collection name in an access rule's path, by HTTP method. PUT needs `/**` to cover `/ID/tags`.
 _RULE_ENDS = {"POST": "", "PUT": "/**", "DELETE": "/*"}
 _LOG_IN_AGAIN = (
     "Keystone does not accept the credentials: they are wrong, have expired or were deleted. Put a new application "
@@ -24,7 +24,7 @@ _LOG_IN_AGAIN = (
 
 
 class CloudError(AnyCloudError):
-    """A call to OpenStack that failed."""
+    """A failed OpenStack API call."""
 
     def _hint(self) -> str:
         if self.status == 429:
@@ -47,11 +47,11 @@ class CloudError(AnyCloudError):
 
 
 def classify(operation: str, error: Exception) -> CloudError | None:
-    """Return the CloudError for an exception of the SDK, or None if neither the cloud nor the network has caused it.
+    """Return the CloudError for an exception, or None if it did not come from openstacksdk or keystoneauth.
 
-    :param operation: what was tried
+    :param operation: the name of the failed call, for messages
     """
-    # Only a call of the SDK can fail, so it is there.
+    # These imports cannot fail: the exception came from an SDK call.
     from keystoneauth1 import exceptions as authentication
     from openstack import exceptions
 
@@ -76,7 +76,7 @@ def classify(operation: str, error: Exception) -> CloudError | None:
 
 
 def _access_rule(response: Any) -> str:
-    """Name the access rule that permits a request to Neutron, as the manual writes it."""
+    """Return a sentence that names the access rule for a denied Neutron request; "" for other services."""
     collection = None if response is None else re.search(r"/v2\.0/([\w-]+)", response.url)
     if collection is None:
         return ""
@@ -86,7 +86,7 @@ def _access_rule(response: Any) -> str:
 
 
 def _neutron_type(response: Any) -> str:
-    """Return the name that Neutron gives to an error, or an empty text if something before Neutron has answered."""
+    """Return the error type from a Neutron response, or "" for any other body, such as a proxy's error page."""
     try:
         return str(response.json()["NeutronError"]["type"])
     except (AttributeError, KeyError, TypeError, ValueError):

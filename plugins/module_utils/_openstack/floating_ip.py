@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Floating IPs of VIPs: compare the wanted ones with the existing ones, and plan the change."""
+"""Plan the creation, assignment and deletion of the VIPs' floating IPs."""
 
 from __future__ import annotations
 
@@ -17,9 +17,10 @@ from .neutron import Neutron
 from .ownership import CLUSTER, VIP, forgetting, is_made, mark_of, marks, tagging, value, with_marks
 from .resources import FloatingIp
 
-# In the description of a new one. It tells whose it is when the VIP has lost both its name and its port.
+# Prefix of the VIP's address in the description of a floating IP that the cluster creates. It identifies the VIP even
+# after the VIP was renamed and its port was deleted.
 _ADDRESS = "cloudvip-address="
-# On a brought one that the cluster has assigned.
+# Tag on a floating IP that the user brought and the cluster assigned to a port.
 _ASSIGNED = "cloudvip-assigned"
 
 State = Literal["present", "absent", "gone", "kept"]
@@ -27,11 +28,12 @@ State = Literal["present", "absent", "gone", "kept"]
 
 @dataclass(frozen=True)
 class Request:
-    """A VIP that must have a floating IP, or must not.
+    """The desired state of one VIP's floating IP.
 
-    :param port_id: the VIP's port; None if that is yet to be created
+    :param port_id: the VIP's port; None if the port does not exist yet
     :param subnet_id: the VIP's subnet, if it is known
-    :param state: `gone` if the VIP goes too; `kept` leaves all as it is
+    :param state: `absent` removes only the floating IP, `gone` means that the VIP is removed too, `kept` changes
+        nothing
     :param label: the name of the request in messages
     """
 
@@ -47,9 +49,9 @@ class Request:
 
 
 def parse(params: Iterable[Mapping[str, Any]], predict: bool) -> tuple[Request, ...]:
-    """Read the module's option `floating_ips`. Raises PlanError with all problems.
+    """Parse the module option `floating_ips`. Raises a PlanError that lists all problems.
 
-    :param predict: whether a port may be missing, as in check mode
+    :param predict: whether `port_id` may be empty, as in check mode, where the port may not exist yet
     """
     requests: dict[str, Request] = {}
     problems = []
@@ -68,9 +70,9 @@ def parse(params: Iterable[Mapping[str, Any]], predict: bool) -> tuple[Request, 
 
 
 class FloatingIps:
-    """The floating IPs that concern a cluster, as they are now. `rest` has those that no plan has given to a request.
+    """A snapshot of a cluster's floating IPs, and their planner. `rest` has those not yet matched to a request.
 
-    :param network: the name or the ID of the network of new ones, if the user has chosen it
+    :param network: the name or ID of the external network for new floating IPs, if the user has set one
     """
 
     def __init__(
@@ -79,7 +81,7 @@ class FloatingIps:
         self._neutron, self._cluster, self._requests = neutron, cluster, requests
         self._project_id, self._network = project_id, network
         found = neutron.floating_ips(project_id=project_id)
-        # An administrator can assign one of another project.
+        # Also search by port: an administrator can assign a floating IP that belongs to another project.
         if bare := {r.port_id for r in requests if r.state != "kept"} - {None, *(ip.port_id for ip in found)}:
             found += neutron.floating_ips(port_id=list(bare))
         self.own = [ip for ip in found if value(ip, CLUSTER) == cluster]
@@ -88,12 +90,13 @@ class FloatingIps:
         self.before: dict[str, Mapping[str, Any]] = {}
 
     def plan(self, spare: Collection[str] = ()) -> Plan:
-        """Return the plan. Its result has what there will be, by the names of the VIPs, as `result` shows it.
+        """Plan the floating IPs. The plan's result has their future state by VIP name, in the format of `result`.
 
-        :param spare: the cluster's ports that no VIP needs. A VIP whose address was edited has its floating IP there
+        :param spare: the IDs of the cluster's ports that no VIP needs. If a VIP's address was changed, its floating IP
+            is still on such a port
         """
         plan = Plan()
-        # Those that need a floating IP choose first.
+        # Handle `present` requests first, so that they can reuse a floating IP before another request deletes it.
         for request in sorted(self._requests, key=lambda request: request.state != "present"):
             there = self._by_port.get(request.port_id or "")
             if request.state == "present":
@@ -105,9 +108,9 @@ class FloatingIps:
         return plan
 
     def let_go(self, plan: Plan, found: FloatingIp, user: str = "", unassign: bool = False) -> None:
-        """Plan the end of a floating IP.
+        """Plan to delete an unwanted floating IP, or to restore it if the user brought it.
 
-        :param unassign: whether a brought one leaves its port even if a person may have assigned it
+        :param unassign: whether to unassign the user's floating IP even if the cluster did not assign it
         """
         subject = f"the floating IP {found.address}"
         take = partial(self._neutron.assign_floating_ip, found, None)
@@ -124,7 +127,7 @@ class FloatingIps:
         )
 
     def _meant(self, request: Request) -> list[FloatingIp]:
-        """Return those of the rest whose marks name a VIP, the one that was made for its address first."""
+        """Return the unmatched floating IPs that are marked for the request's VIP: by address first, then by name."""
         made = [ip for ip in self.rest if not ip.port_id and request.address and value(ip, _ADDRESS) == request.address]
         return [*made, *(ip for ip in self.rest if value(ip, VIP) == request.name and ip not in made)]
 
@@ -144,7 +147,7 @@ class FloatingIps:
     def _keep(self, plan: Plan, request: Request, found: FloatingIp) -> None:
         subject, moves = f"the floating IP {found.address}", not found.port_id or found.port_id != request.port_id
         more = [*marks(self._cluster, request.name), *([_ASSIGNED] if moves and not is_made(found) else [])]
-        # One that somebody else has assigned stays as it is.
+        # Do not tag a floating IP that somebody else has assigned to the VIP.
         tags = with_marks(found, *more) if found in self.own else found.tags
         if not mark_of(found):
             plan.brought.append(subject)
@@ -183,7 +186,7 @@ class FloatingIps:
 
 
 def result(found: FloatingIp) -> dict[str, Any]:
-    """Return a floating IP in the form in which the module does."""
+    """Return a floating IP in the format of the module's result."""
     return {
         "id": found.id or None,
         "address": found.address or None,
@@ -194,10 +197,10 @@ def result(found: FloatingIp) -> dict[str, Any]:
 
 
 def _external_network(neutron: Neutron, request: Request, name: str | None) -> str:
-    """Return the ID of the network of a new floating IP.
+    """Return the ID of the external network in which to create a floating IP.
 
-    :param name: its name or ID, if the user has chosen it
-    :raises ValueError: if there is none, or several
+    :param name: the network's name or ID, if the user has set one
+    :raises ValueError: if no network or more than one network qualifies
     """
     known = neutron.external_networks()
     there = ", ".join(f"{label} ({key})" for key, label in known.items()) or "none"

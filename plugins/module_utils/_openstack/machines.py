@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Find a cluster's machines among the ports of their project.
+"""Identify a cluster's instances from the Neutron ports of their project.
 
-Nova is not asked, because the documented credential may not. A server that is deleted leaves no port attached.
+Nova is not queried, because the documented credential has no access to it. Ports are enough, since a deleted server has
+no attached port.
 """
 
 from __future__ import annotations
@@ -21,12 +22,15 @@ from .resources import Port
 
 
 def node_port(node: Node, interface: Interface) -> NodePort:
-    """Return how to find the port of a node's interface."""
+    """Return the lookup key for the Neutron port of a node's interface."""
     return NodePort(interface.address, node.instance_id.lower(), interface.mac.lower())
 
 
 def identify(neutron: Neutron, cluster: Cluster) -> tuple[Cluster, list[str]]:
-    """Return the cluster with the instances that its nodes do not know, and their projects. Raises PlanError."""
+    """Return the cluster with each node's instance ID filled in from its port, and the ports' project IDs.
+
+    Raises PlanError if no port is found.
+    """
     asked = [node_port(node, node.interfaces[0]) for node in cluster.nodes]
     visible = neutron.node_ports(asked)
     found = visible.find(asked)
@@ -36,14 +40,15 @@ def identify(neutron: Neutron, cluster: Cluster) -> tuple[Cluster, list[str]]:
         replace(node, instance_id=next((port.device_id for port in found if own.fits(port)), own.instance_id))
         for node, own in zip(cluster.nodes, asked, strict=True)
     ]
-    # An administrator sees all projects, whose clusters may have the same name.
+    # Callers filter by these projects: an administrator sees all projects, where clusters may have the same name.
     return replace(cluster, nodes=nodes), list(dict.fromkeys(port.project_id for port in found))
 
 
 def tagged_ports(cluster: Cluster, ports: Iterable[Port]) -> dict[str, Port]:
-    """Return the ports that the cluster has tagged as those of its nodes, by their IDs.
+    """Return the ports that the cluster has tagged as its nodes' ports, by ID.
 
-    Older versions let two clusters of one name live in a project. The other has another network, or other VIPs.
+    Older versions allowed two clusters with the same name in one project. The other cluster's ports are excluded by
+    their different network or VIPs.
     """
     ports, instances = list(ports), {*cluster.former, *(node.instance_id for node in cluster.nodes), ""}
     networks = {port.network_id for port in ports if port.device_id and port.device_id in instances}
@@ -57,7 +62,10 @@ def tagged_ports(cluster: Cluster, ports: Iterable[Port]) -> dict[str, Port]:
 
 
 def with_history(cluster: Cluster, ports: Iterable[Port]) -> Cluster:
-    """Add the members that only the tags of their ports name: nodes cannot remember instances that they never knew."""
+    """Return the cluster with `former` and `omitted` extended by the instances that only port tags record.
+
+    The nodes' own records are not enough, because a node may not know its instance ID.
+    """
     named = {p.device_id: node_of(p, cluster.name) or "" for p in tagged_ports(cluster, ports).values() if p.device_id}
     own, names = {node.instance_id for node in cluster.nodes}, {node.name for node in cluster.nodes}
     if own.isdisjoint(named):

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Call Neutron, and return its objects in the form that the plans need."""
+"""Wrappers for the Neutron API calls, which return the records of `resources.py`."""
 
 from __future__ import annotations
 
@@ -20,16 +20,16 @@ from .resources import FloatingIp, Pair, Port, SecurityGroup, Subnet, Tagged
 
 T = TypeVar("T")
 
-# No object ever has this revision. So Neutron checks a change for it, and never makes it.
+# A revision number that no object has. An update conditional on it is validated but never applied: a dry run.
 _NEVER = -1
 
-# The device owners of a router's ports: a distributed one, an ordinary one and a redundant one.
+# The device_owner values of router ports: for distributed, ordinary and HA routers.
 _DISTRIBUTED = "network:router_interface_distributed"
 _ROUTER_INTERFACES = [_DISTRIBUTED, "network:router_interface", "network:ha_router_replicated_interface"]
 
-# What the methods of the SDK call them.
+# Each record type's name in the SDK's methods, such as `update_ip`.
 _KINDS = {Port: "port", FloatingIp: "ip", SecurityGroup: "security_group"}
-# The path of each kind, and its key in a response.
+# Each record type's URL path, and its key in a response body.
 _RESOURCES = {
     Port: ("ports", "port"),
     FloatingIp: ("floatingips", "floatingip"),
@@ -38,11 +38,11 @@ _RESOURCES = {
 
 
 class Neutron:
-    """The virtual networks that a project can see. Every method raises CloudError or MissingFieldError.
+    """Client for the Neutron API. Every method raises CloudError or MissingFieldError.
 
-    Reads return Neutron's own JSON, because the SDK's objects show a missing field as an empty one.
+    Reads parse Neutron's raw JSON, because the SDK's objects do not distinguish a missing field from an empty one.
 
-    :param connection: the SDK's
+    :param connection: an openstacksdk Connection
     """
 
     def __init__(self, connection: Any, patience: Patience) -> None:
@@ -51,7 +51,7 @@ class Neutron:
         self._answers: dict[tuple[str, ...], Any] = {}
 
     def _call(self, operation: str, function: Callable[[Any], T], again: bool = True) -> T:
-        """Return what `function` does with the SDK's client. Repeat it while there is no answer, unless told not to."""
+        """Call `function` with the SDK's network client, and return its result. Retry transient errors if `again`."""
 
         def once() -> T:
             try:
@@ -68,7 +68,7 @@ class Neutron:
         """Send a request through the SDK's session, and return the parsed response."""
 
         def send(network: Any) -> Any:
-            # Only a module that has the SDK gets here.
+            # This import cannot fail: the connection already comes from the SDK.
             from openstack.exceptions import raise_from_response
 
             answer = network.request(f"/{path}", method, **options)
@@ -78,7 +78,7 @@ class Neutron:
         return Response.of(operation, self._call(operation, send), ["id"])
 
     def _list(self, operation: str, path: str, **filters: Any) -> list[Response]:
-        """Return all pages of a collection."""
+        """Return all objects of a collection, following pagination links."""
         key, found = path.replace("-", "_"), []
         while True:
             page = self._request(operation, "GET", path, params=filters)
@@ -90,7 +90,7 @@ class Neutron:
             filters = parse_qs(urlsplit(following[0]).query)
 
     def _once(self, key: Iterable[str], read: Callable[[], T]) -> T:
-        """Cache the result of a read that no plan changes."""
+        """Return the result of `read`, cached under `key`. Only for data that a run does not change."""
         question = tuple(key)
         if question not in self._answers:
             self._answers[question] = read()
@@ -98,31 +98,34 @@ class Neutron:
         return answer
 
     def _has(self, alias: str) -> bool:
-        """Tell whether Neutron has an extension."""
+        """Return whether Neutron has the API extension with this alias."""
         extensions = self._once(["extensions"], lambda: self._list("List extensions", "extensions"))
         return any(each["alias"] == alias for each in extensions)
 
     @property
     def project_id(self) -> str:
-        """Return the ID of the project for which the credentials are."""
+        """Return the ID of the project that the credentials are scoped to."""
         return str(self._call("Authentication", lambda _network: self._connection.current_project_id))
 
     def owner_attributes(self, project_id: str) -> dict[str, str]:
-        """Return the attributes of a new object of a project. Only an administrator may name another than his own."""
+        """Return the attributes that create an object in a project: none for the caller's own, else `project_id`.
+
+        Only an administrator may create objects in another project.
+        """
         return {} if project_id == self.project_id else {"project_id": project_id}
 
     def ports(self, **filters: Any) -> list[Port]:
-        """Return the ports that fit all filters. One with a list fits any of its values."""
+        """Return the ports that match all filters. A filter with a list matches any of its values."""
         return [Port.read(each, self._has) for each in self._list("List ports", "ports", **filters)]
 
     def ports_at(self, network_ids: Iterable[str], addresses: Iterable[str]) -> list[Port]:
         """Return the ports that have one of the addresses in one of the networks."""
         networks, fixed_ips = list(network_ids), [f"ip_address={address}" for address in addresses]
-        # Without a value, a filter would fit everything.
+        # Neutron would treat an empty filter as matching every port.
         return self.ports(network_id=networks, fixed_ips=fixed_ips) if networks and fixed_ips else []
 
     def node_ports(self, nodes: Iterable[NodePort]) -> NodePorts:
-        """Return the ports of the nodes' instances, and those with the addresses of nodes without an instance ID."""
+        """Fetch the candidate ports of nodes: by instance ID, or by address for nodes without an instance ID."""
         nodes = list(nodes)
         instances = sorted({node.instance_id for node in nodes if node.instance_id})
         addresses = sorted({node.address for node in nodes if not node.instance_id})
@@ -132,7 +135,7 @@ class Neutron:
         return NodePorts(list({port.id: port for port in found}.values()), self.project_id)
 
     def subnets(self, network_ids: Iterable[str]) -> list[Subnet]:
-        """Return the subnets of networks."""
+        """Return the subnets of the given networks. The result is cached."""
         wanted = sorted(set(network_ids))
         if not wanted:
             return []
@@ -140,17 +143,17 @@ class Neutron:
         return list(map(Subnet.read, found))
 
     def check_creation(self, subnet: Subnet) -> None:
-        """Raise the CloudError that a new port with a chosen address would cause, for its policy or the quota."""
+        """Dry-run the creation of a port with a fixed IP. Raises CloudError if the policy or the quota forbids it."""
         nowhere = "::" if ":" in subnet.cidr else "0.0.0.0"
         try:
             self.create_port(subnet, nowhere)
         except CloudError as error:
-            # Neutron looks at the address last. This one is in no subnet.
+            # A 400 means that policy and quota passed: Neutron validates the address last, and this one is invalid.
             if error.status != 400:
                 raise
 
     def create_port(self, subnet: Subnet, address: str, **attributes: Any) -> None:
-        """Create a port that belongs to no device and carries no traffic."""
+        """Create a disabled, unattached port that only reserves an address."""
         self._call(
             "Create a port",
             lambda network: network.create_port(
@@ -163,20 +166,20 @@ class Neutron:
         )
 
     def fresh(self, port: Port) -> Port:
-        """Read a port again: each step that changes it gives it a new revision."""
+        """Read a port again to get its current revision, which every update increments."""
         return Port.read(self._request("Read a port", "GET", f"ports/{port.id}")["port"], self._has)
 
     def update_port(self, port: Port, **attributes: Any) -> None:
-        """Change a port, unless somebody else has changed it since it was read."""
+        """Update a port. Fails if somebody else has changed the port since it was read."""
         self._call("Change a port", lambda n: n.update_port(port.id, if_revision=port.revision, **attributes))
 
     def set_pairs(self, port: Port, pairs: Sequence[Pair]) -> None:
-        """Replace the allowed address pairs of a port, unless somebody else has changed it since it was read."""
+        """Replace a port's allowed address pairs. Fails if somebody else has changed the port since it was read."""
         self.update_port(port, allowed_address_pairs=_attributes(port, pairs))
 
     def check_pairs(self, port: Port, pairs: Sequence[Pair]) -> None:
-        """Raise the CloudError that `set_pairs` would cause, without a change. Tell nothing if that cannot be tried."""
-        # Where Neutron does not compare revisions, it would carry the change out.
+        """Dry-run `set_pairs`, and raise the CloudError that it would cause. Does nothing if no dry run is possible."""
+        # Without revision checks, Neutron would really apply the update.
         if port.revision is None or not self._has("revision-if-match"):
             return
         attributes = _attributes(port, pairs)
@@ -190,40 +193,40 @@ class Neutron:
                 raise
 
     def retag(self, found: Tagged, added: Collection[str], removed: Collection[str]) -> None:
-        """Add and remove tags. The object keeps those that it has got since it was read."""
+        """Add and remove tags. The current tags are read first, so tags added since `found` was read are kept."""
         path, key = _RESOURCES[type(found)]
         now = self._request("Read tags", "GET", f"{path}/{found.id}")[key]["tags"]
         self._request("Set tags", "PUT", f"{path}/{found.id}/tags", json={"tags": sorted({*now, *added} - {*removed})})
 
     def clear_description(self, found: Tagged) -> None:
-        """Remove the description of an object."""
+        """Set the description of a port, floating IP or security group to ""."""
         self._call("Set a description", lambda n: getattr(n, f"update_{_KINDS[type(found)]}")(found.id, description=""))
 
     def delete_port(self, port: Port) -> None:
-        """Delete a port, unless somebody else has changed it since it was read. One that has gone is no error."""
+        """Delete a port. Fails if the port has changed since it was read; succeeds if it is already gone."""
         self._call("Delete a port", lambda network: network.delete_port(port.id, if_revision=port.revision))
 
     def floating_ips(self, **filters: Any) -> list[FloatingIp]:
-        """Return the floating IPs that fit all filters."""
+        """Return the floating IPs that match all filters."""
         return [FloatingIp.read(each, self._has) for each in self._list("List floating IPs", "floatingips", **filters)]
 
     def create_floating_ip(self, network_id: str, port_id: str, description: str, project_id: str) -> None:
         """Create a floating IP for a port."""
         attributes = {"floating_network_id": network_id, "port_id": port_id, "description": description}
         attributes |= self.owner_attributes(project_id)
-        # A second call, after a lost answer, fails because the port already has one.
+        # A retry after a lost response creates no duplicate: it fails because the port already has a floating IP.
         self._call("Create a floating IP", lambda network: network.create_ip(**attributes))
 
     def assign_floating_ip(self, found: FloatingIp, port_id: str | None) -> None:
-        """Assign a floating IP to a port, or to none."""
+        """Assign a floating IP to a port, or unassign it if `port_id` is None."""
         self._call("Assign a floating IP", lambda network: network.update_ip(found.id, port_id=port_id))
 
     def delete_floating_ip(self, found: FloatingIp) -> None:
-        """Delete a floating IP. One that has gone is no error."""
+        """Delete a floating IP. Succeeds if it is already gone."""
         self._call("Delete a floating IP", lambda network: network.delete_ip(found.id))
 
     def external_networks(self) -> dict[str, str]:
-        """Return the names of the networks that have floating IPs, by their IDs."""
+        """Return the names of the external networks, which provide floating IPs, by network ID."""
         found = self._once(["networks"], lambda: self._list("List networks", "networks", **{"router:external": True}))
         return {each["id"]: each["name"] for each in found}
 
@@ -233,14 +236,14 @@ class Neutron:
         return next((subnet_id for port in ports for subnet_id in port.addresses.values()), None)
 
     def gateways(self, subnet_id: str) -> list[str | None]:
-        """Return, for each visible router of a subnet, the external network to which it leads, or None."""
+        """Return the external network ID of each visible router on a subnet; None for a router without a gateway."""
         ports = self._router_ports([subnet_id], fixed_ips=f"subnet_id={subnet_id}", device_owner=_ROUTER_INTERFACES)
         routers = [self._router(router_id) for router_id in sorted({port.device_id for port in ports})]
         gateways = (router.nullable("external_gateway_info") for router in routers if router is not None)
         return [None if gateway is None else gateway["network_id"] for gateway in gateways]
 
     def distributed_routers(self, network_ids: Iterable[str]) -> dict[Subnet, str]:
-        """Return the subnets of networks that have a visible port of a distributed router, with the router's ID."""
+        """Return the ID of the distributed router (DVR) on each subnet of these networks that has a visible one."""
         wanted = sorted(set(network_ids))
         ports = self._router_ports(wanted, network_id=wanted, device_owner=_DISTRIBUTED) if wanted else []
         routers = {subnet_id: port.device_id for port in ports for subnet_id in port.addresses.values()}
@@ -254,25 +257,24 @@ class Neutron:
         try:
             router: Response = self._once([path], lambda: self._request("Read a router", "GET", path)["router"])
         except CloudError as error:
-            # The port of an operator's router is visible in one's own network, but the router is not.
+            # A project can see the port of an operator's router in its own network, but gets 404 for the router.
             if error.kind != "absent":
                 raise
             return None
         return router
 
     def security_groups(self, **filters: Any) -> list[SecurityGroup]:
-        """Return the security groups that fit all filters, with their rules."""
+        """Return the security groups that match all filters, with their rules."""
         found = self._list("List security groups", "security-groups", **filters)
         return [SecurityGroup.read(each, self._has) for each in found]
 
     def create_security_group(self, name: str, description: str, project_id: str) -> None:
-        """Create a security group. Neutron gives it default rules."""
+        """Create a security group. Neutron adds its default egress rules."""
         attributes = {"name": name, "description": description, **self.owner_attributes(project_id)}
-        # If the answer is lost, a second call would create a second group.
+        # Do not retry: if the response was lost, a retry would create a second group.
         self._call("Create a security group", lambda n: n.create_security_group(**attributes), again=False)
 
     def add_rule(self, group_id: str, rule: Rule, project_id: str) -> None:
-        """Add a rule to a security group."""
         low, high = rule.ports or (None, None)
         peer = {"remote_group_id": group_id} if rule.peer == SELF else {"remote_ip_prefix": rule.peer}
         owner = self.owner_attributes(project_id)
@@ -292,16 +294,16 @@ class Neutron:
         )
 
     def remove_rule(self, rule_id: str) -> None:
-        """Remove a rule from its security group. One that has gone is no error."""
+        """Delete a security group rule. Succeeds if it is already gone."""
         self._call("Remove a security group rule", lambda network: network.delete_security_group_rule(rule_id))
 
     def delete_security_group(self, group_id: str) -> None:
-        """Delete a security group. One that has gone is no error."""
+        """Delete a security group. Succeeds if it is already gone."""
         self._call("Delete a security group", lambda network: network.delete_security_group(group_id))
 
 
 def _attributes(port: Port, pairs: Iterable[Pair]) -> list[dict[str, str]]:
-    # Neutron adds the port's own MAC address. To name one is a permission of its own.
+    # Omit the port's own MAC address, which Neutron fills in: specifying a MAC address needs an extra permission.
     return [
         {"ip_address": ip, **({} if mac.lower() == port.mac_address else {"mac_address": mac})} for ip, mac in pairs
     ]

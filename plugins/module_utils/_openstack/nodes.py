@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""The ports of a cluster's nodes, with tags that say whose they are and which address pairs the cluster has added."""
+"""Plan the nodes' ports: their allowed address pairs, and tags that record the node and the pairs that we added."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ from .ownership import tagging, values
 from .resources import Port
 from .security_group import MEMBER
 
-# The cluster's name follows both, and then the node's name or addresses, with spaces between them.
+# Tag prefixes. The full tags are `cloudvip-node=CLUSTER NODE` and `cloudvip-pairs=CLUSTER ADDRESS ADDRESS ...`.
 _NODE, _PAIRS = "cloudvip-node=", "cloudvip-pairs="
-# A port has at most 50 tags, of 255 characters each.
+# Addresses per tag. A port can have at most 50 tags of 255 characters each.
 _PAIRS_PER_TAG = 4
 
 
 def node_of(port: Port, cluster: str) -> str | None:
-    """Return the name of the cluster's node that has, or had, a port."""
+    """Return the name of the current or former cluster node that a port is tagged with, or None."""
     return next(iter(values(port.tags, f"{_NODE}{cluster} ")), None)
 
 
@@ -32,10 +32,10 @@ def added_pairs(port: Port, cluster: str) -> set[str]:
 
 
 class NodePlans:
-    """The plans for the nodes' ports: `tags` comes before all others, and `pairs` after the addresses are reserved.
+    """Collects two plans for the nodes' ports: `tags`, applied first, and `pairs`, applied after the VIPs are reserved.
 
-    :param unnoted: the addresses whose pairs an older version has added
-    :param absent: the addresses that a person has told the cluster to give up
+    :param unnoted: the addresses whose pairs an older version added without recording them in tags
+    :param absent: the addresses of the VIPs that are to be removed
     """
 
     def __init__(self, neutron: Neutron, cluster: str, unnoted: Collection[str], absent: Collection[str]) -> None:
@@ -43,10 +43,10 @@ class NodePlans:
         self.tags, self.pairs = Plan(), Plan()
 
     def add(self, port: Port, node: str | None, wanted: Collection[str]) -> None:
-        """Plan a port.
+        """Plan the tags and the allowed address pairs of one port.
 
-        :param node: whose it is; None if the cluster lets go of it
-        :param wanted: the addresses that it has to use
+        :param node: the name of the port's node; None if the cluster no longer uses the port
+        :param wanted: the VIP addresses that the port must be allowed to use
         """
         subject, new = f"the port {port.id}", merge(port, wanted, ())
         ours = {*added_pairs(port, self._cluster), *new.added}
@@ -59,7 +59,7 @@ class NodePlans:
         self.tags.steps += tagging(self._neutron, subject, port, during)
         self.pairs.steps += new.steps(self._neutron)
         self.pairs.problems += new.obstacles(self._neutron)
-        # What only an operator can remove must not keep a node from being replaced.
+        # If only an operator may remove an old pair, report it as a note, so that it cannot block a node's replacement.
         refusals = old.obstacles(self._neutron)
         self.pairs.notes += refusals
         self.pairs.leftovers += [] if refusals else old.steps(self._neutron)

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""The marks on Neutron's objects.
+"""Read and write the ownership marks on Neutron objects.
 
-Tags say which cluster uses an object, and people set them too. Only what a cluster has made has them in its description
-as well. On a brought object, more tags say how it was before.
+Tags record which cluster uses an object, but users set these tags too. Only an object that the cluster created repeats
+them in its description. On an object that the user brought, extra tags record the original state.
 """
 
 from __future__ import annotations
@@ -20,40 +20,45 @@ from .resources import BROUGHT, Tagged
 _OURS = "cloudvip-"
 CLUSTER = f"{CLUSTER_TAG}="
 VIP = "cloudvip-vip="
-# On a VIP's port or a group: the nodes' ports have tags that say what is the cluster's. Older versions set none.
+# Tag on a VIP's port or a security group. It means that tags on the nodes' ports record which address pairs or
+# memberships the cluster added. Older versions set no such tags.
 NODES_TAGGED = "cloudvip-nodes=tagged"
-# Before a mark that a brought object came with, and before a tag that it has from the inventory.
+# Tag prefixes for restoring an object that the user brought: _HAD records a cluster or VIP tag that the object already
+# had, and _ADDED records a tag that was added from the inventory.
 _HAD, _ADDED = "cloudvip-had=", "cloudvip-added="
 
 
 def marks(cluster: str, vip: str | None = None) -> tuple[str, ...]:
-    """Return the tags of an object that belongs to a cluster, or to one of its VIPs."""
+    """Return the ownership tags for a cluster's object, including the VIP's tag if `vip` is given."""
     return (f"{CLUSTER}{cluster}", *([f"{VIP}{vip}"] if vip else []))
 
 
 def value(found: Tagged, prefix: str) -> str | None:
-    """Return what follows a prefix in a tag, or else in the description: a new object has no tags yet."""
+    """Return the text after `prefix` in an object's tags, or else in its description (new objects have no tags)."""
     return next(iter(values((*found.tags, *found.description.split()), prefix)), None)
 
 
 def values(tags: Iterable[str], prefix: str) -> list[str]:
-    """Return what follows a prefix in each tag that has it."""
+    """Return the text after `prefix` for each tag that starts with it."""
     return [tag.removeprefix(prefix) for tag in tags if tag.startswith(prefix)]
 
 
 def is_made(found: Tagged) -> bool:
-    """Tell whether the cluster that uses an object has made it."""
+    """Return whether the cluster created an object, which its description then records."""
     return f"{CLUSTER}{value(found, CLUSTER)}" in found.description.split()
 
 
 def mark_of(found: Tagged) -> Mark | None:
-    """Return the mark of a port or a floating IP. Tags that only a person has set are none."""
+    """Return the ownership mark of a port or floating IP. None if it is untagged, or only the user has tagged it."""
     cluster = value(found, CLUSTER)
     return Mark(cluster, is_made(found)) if cluster and (is_made(found) or BROUGHT in found.tags) else None
 
 
 def with_marks(found: Tagged, *more: str) -> set[str]:
-    """Return the tags of an object with more of them, in which the mark of a VIP replaces that of another one."""
+    """Return an object's tags plus `more`, without any previous VIP tag.
+
+    On an object that the user brought, also add the tags that record how to restore the original tags.
+    """
     tags = {*more, *(tag for tag in found.tags if not tag.startswith(VIP))}
     if tags == set(found.tags) or is_made(found):
         return tags
@@ -63,14 +68,14 @@ def with_marks(found: Tagged, *more: str) -> set[str]:
 
 
 def tagging(neutron: Neutron, subject: str, found: Tagged, tags: Iterable[str]) -> list[Step]:
-    """Return the step that gives an object these tags, unless it has them."""
+    """Return a list with the step that sets an object's tags to exactly `tags`; empty if nothing differs."""
     old, new = set(found.tags), set(tags)
     take = partial(neutron.retag, found, new - old, old - new)
     return [] if old == new else [Step(f"the tags of {subject}", sorted(old), sorted(new), take, serves=False)]
 
 
 def forgetting(neutron: Neutron, subject: str, found: Tagged) -> list[Step]:
-    """Return the steps that remove what a cluster has written on an object."""
+    """Return the steps that remove the cluster's tags and description from an object, and restore its original tags."""
     kept = [tag for tag in found.tags if not tag.startswith(_OURS) and _ADDED + tag not in found.tags]
     clear = Step(f"the description of {subject}", found.description, None, partial(neutron.clear_description, found))
     tags = tagging(neutron, subject, found, [*kept, *values(found.tags, _HAD)])

@@ -15,7 +15,7 @@ from .resources import Port, canonical
 
 @dataclass(frozen=True)
 class NodePort:
-    """What a node knows about its port. Empty texts are not known."""
+    """The data that identifies a node's Neutron port. An empty string means unknown."""
 
     address: str
     instance_id: str = ""
@@ -23,7 +23,7 @@ class NodePort:
 
     @classmethod
     def from_param(cls, param: Mapping[str, Any]) -> NodePort:
-        """Read an entry of a module's option `ports`. Raises ValueError."""
+        """Parse one entry of the module option `ports`. Raises ValueError."""
         instance_id, mac_address = param["instance_id"] or "", param["mac_address"] or ""
         try:
             return cls(canonical(param["address"]), instance_id.lower(), mac_address.lower())
@@ -31,16 +31,15 @@ class NodePort:
             raise ValueError(f"{error} in `ports`, not {param['address']!r}") from None
 
     def fits(self, port: Port) -> bool:
-        """Tell whether a port can be the node's."""
+        """Return whether a port has the node's address and, if the instance ID is known, belongs to that instance."""
         return self.address in port.addresses and self.instance_id in ("", port.device_id)
 
     def __str__(self) -> str:
-        """Describe it for a message."""
         return f"{self.address} of the instance {self.instance_id}" if self.instance_id else f"the node {self.address}"
 
 
 def parse_nodes(params: Iterable[Mapping[str, Any]]) -> list[NodePort]:
-    """Read a module's option `ports`. Raises PlanError with all problems."""
+    """Parse the module option `ports`. Raises a PlanError that lists all problems."""
     nodes, problems = [], []
     for index, param in enumerate(params):
         try:
@@ -54,10 +53,10 @@ def parse_nodes(params: Iterable[Mapping[str, Any]]) -> list[NodePort]:
 
 @dataclass
 class NodePorts:
-    """The ports of nodes, as they were found; and the problems with those that were not.
+    """Matches nodes to Neutron ports, and collects in `problems` an error for each node without a unique match.
 
-    :param visible: the ports of the nodes' instances, and those with the nodes' addresses
-    :param project_id: the project whose ports are visible
+    :param visible: the candidates: at least the ports of the nodes' instances, and the ports with the nodes' addresses
+    :param project_id: the project that was searched, for error messages
     """
 
     visible: Sequence[Port]
@@ -65,20 +64,23 @@ class NodePorts:
     problems: list[str] = field(default_factory=list)
 
     def each(self, nodes: Iterable[NodePort]) -> list[Port]:
-        """Return the ports of nodes that may be in different networks. Raises PlanError with all problems."""
+        """Return each node's port; the nodes may be in different networks.
+
+        Raises a PlanError that lists all problems.
+        """
         found = [port for node in nodes for port in self.find([node])]
         if self.problems:
             raise PlanError(self.problems)
         return found
 
     def find(self, nodes: Iterable[NodePort], missing_ok: bool = False) -> list[Port]:
-        """Return the ports of nodes that share a network, and note a problem for each that is not found."""
+        """Return the ports of nodes that share a network. A missing or ambiguous port is added to `problems`."""
         fitting = {node: self._fitting(node) for node in nodes}
         networks = [{port.network_id for port in ports} for ports in fitting.values() if ports]
         common = set.intersection(*networks) if networks else set()
         found = []
         for node, ports in fitting.items():
-            # Another network may have the same range, and even the same addresses in it.
+            # Networks may have overlapping addresses. If several ports match, choose the network that all nodes share.
             choice = [port for port in ports if port.network_id in common] if len(ports) > 1 else ports
             if len(choice) == 1:
                 found += choice
@@ -103,6 +105,6 @@ class NodePorts:
         )
 
     def _add(self, problem: str) -> None:
-        # Several VIPs can have the same nodes.
+        # Avoid duplicate errors: the same node is looked up once for each VIP.
         if problem not in self.problems:
             self.problems.append(problem)

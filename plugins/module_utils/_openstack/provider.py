@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""All that a cluster has in OpenStack, as one plan."""
+"""Plan all of a cluster's objects in OpenStack."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from .vip import Reservations, device, main_address
 
 
 class Provider:
-    """See `_cloud.provider.Provider`. Its `cluster` knows what only Neutron can tell about the machines."""
+    """The implementation of `Provider` for OpenStack. `cluster` is completed with instance IDs from Neutron's ports."""
 
     def __init__(self, neutron: Neutron, cluster: Cluster) -> None:
         self._neutron, self.patience = neutron, neutron.patience
@@ -41,7 +41,7 @@ class Provider:
     def _read(self) -> None:
         self._ports = self._neutron.ports(project_id=self._projects)
         self._nodes = NodePorts(self._ports, self._projects[0])
-        # The nodes talk to each other through their first interfaces.
+        # Cluster traffic between the nodes uses each node's first interface.
         asked = [node_port(node, node.interfaces[0]) for node in self.cluster.nodes]
         self._firsts = [port for own in asked for port in self._nodes.find([own], self.cluster.is_removed)]
         groups, name = self._neutron.security_groups, self._settings["security_group"]
@@ -50,7 +50,10 @@ class Provider:
             self._groups += groups(project_id=self._projects[0], name=name)
 
     def members(self) -> Collection[str]:
-        """Return the instances with tagged ports. For an older version, its pairs and its group tell."""
+        """Return the instances whose ports are tagged as the cluster's nodes.
+
+        Older versions tagged no ports, so their nodes are recognised by address pairs and security group membership.
+        """
         groups = {group.id for group in self._groups if self._is_old(group)}
         places = {(port.network_id, a) for port in self._ports if self._is_old(port, True) for a in port.addresses}
         return {
@@ -62,15 +65,14 @@ class Provider:
         } - {""}
 
     def _is_old(self, found: Tagged, or_brought: bool = False) -> bool:
-        """Tell whether an older version has made an object, and this one has not noted what goes with it."""
+        """Return whether an object is from an older version, which did not record its changes in port tags."""
         return value(found, CLUSTER) == self._name and (or_brought or is_made(found)) and NODES_TAGGED not in found.tags
 
     def existing(self, instances: Collection[str]) -> Collection[str]:
-        """Return those of the instances that have a port."""
+        """Return the given instances that still have a port, which shows that they exist."""
         return {port.device_id for port in self._ports}.intersection(instances)
 
     def plan(self) -> Plan:
-        """Return the plan for every kind of object."""
         if self._is_planned:
             self._read()
         self._is_planned = True
@@ -106,7 +108,7 @@ class Provider:
         return plan
 
     def lacks(self) -> dict[str, Any]:
-        """Return what the nodes' ports lack, as the modules for pairs and for a security group do."""
+        """Return the address pairs and group memberships that the nodes' ports lack, in the public modules' format."""
         reserved, ports = self._reservations(), {port.id: port for port in self._ports}
         added = {key: merge(ports[key], wanted, ()).added for key, wanted in self._carried(reserved).items()}
         return {
@@ -133,7 +135,7 @@ class Provider:
         return Reservations(self._neutron, self._name, requests, self._nodes, self._ports)
 
     def _carried(self, reserved: Reservations) -> dict[str, list[str]]:
-        """Return the addresses that the nodes have to use, by the IDs of their ports."""
+        """Return the VIP addresses that each node port must be allowed to use, by port ID."""
         carried: dict[str, list[str]] = {port.id: [] for port in self._firsts}
         for each in self.cluster.wanted:
             for port in reserved.carriers[each.address]:
@@ -146,7 +148,7 @@ class Provider:
         return notices(addresses, self._neutron.distributed_routers(networks))
 
     def _of_nodes(self) -> list[Port]:
-        """Return the ports of the nodes, and of those that the cluster has had."""
+        """Return the ports of the current and former nodes."""
         instances = {*self.cluster.former, *(node.instance_id for node in self.cluster.nodes)} - {""}
         tagged = tagged_ports(self.cluster, self._ports)
         return [
@@ -154,7 +156,7 @@ class Provider:
         ]
 
     def _users(self, reservation: Port, ours: Collection[Port]) -> str:
-        """Return the other machines that may use the address of a port."""
+        """Describe the instances outside the cluster that have an address pair for a VIP port's address; "" if none."""
         return ", ".join(
             f"the instance {port.device_id}, whose port {port.id} has an address pair for it"
             for port in self._ports
@@ -176,21 +178,21 @@ class Provider:
         former = [port.id for port in self._ports if port.device_id in self.cluster.former]
         groups = Groups(self._neutron, self._projects[0], self._groups, self._ports, former)
         rules = parse(self.cluster.rules, MOST_RULES)
-        # A port without port security can be in no group.
+        # A port with port security disabled cannot be in a security group.
         members = [port.id for port in self._firsts if port.port_security]
         request = security_group.Request(
             self._settings["security_group"], self._name, not self.cluster.is_removed, rules, members
         )
         if self._settings["security"] or self.cluster.is_removed:
             return groups.plan(request)
-        # The nodes may have nothing else that lets them talk to each other.
+        # Keep an existing group: it may be the only one that allows the traffic between the nodes.
         text = "The security group {} stays until teardown, though cloudvip_openstack_security is false."
         return Plan(notes=[text.format(group.name) for group in groups.chosen(request)])
 
     def _plan_public(self, reserved: Reservations, vips: Mapping[str, Any], users: Mapping[str, str]) -> Plan:
-        """Plan the floating IPs.
+        """Plan the floating IPs of the VIPs, and the cleanup of unused ones.
 
-        :param users: for each port that no VIP needs, who else it serves
+        :param users: for each VIP port that is no longer needed, a description of who else uses it, or ""
         """
         requests = []
         for each in self.cluster.vips:

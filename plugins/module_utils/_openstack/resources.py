@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""The objects of Neutron, in the form that the plans need."""
+"""Records for Neutron's objects, as the planners use them."""
 
 from __future__ import annotations
 
@@ -15,10 +15,10 @@ from .._peers import SELF
 from .._response import Response
 from .._security_rules import Rule, number
 
-# In such subnets, ports get addresses made from their MAC addresses, and no others.
+# IPv6 address modes in which Neutron derives a port's address from its MAC address, and refuses a chosen address.
 _AUTOMATIC = ("slaac", "dhcpv6-stateless")
 BROUGHT = "cloudvip-brought"
-# The fields that a Neutron sends only if it has an extension, with the extension's alias.
+# The fields that Neutron sends only if an API extension is enabled, with the extension's alias.
 _EXTENSIONS = {
     "allowed_address_pairs": "allowed-address-pairs",
     "description": "standard-attr-description",
@@ -27,12 +27,12 @@ _EXTENSIONS = {
     "tags": "standard-attr-tag",
 }
 
-# Tells whether Neutron has the extension with an alias.
+# A function that returns whether Neutron has the API extension with the given alias.
 HasExtension = Callable[[str], bool]
 
 
 def canonical(address: str) -> str:
-    """Return an address as Neutron returns it. Raises ValueError with what was expected."""
+    """Return an address in the canonical form that Neutron uses. Raises ValueError if it is invalid."""
     try:
         return str(ip_address(address))
     except ValueError:
@@ -40,12 +40,12 @@ def canonical(address: str) -> str:
 
 
 def _extended(found: Response, key: str, has: HasExtension, default: Any) -> Any:
-    """Return the field of an extension, or `default` if Neutron lacks the extension. Raises MissingFieldError."""
+    """Return a field that an API extension provides, or `default` without the extension. Raises MissingFieldError."""
     return default if found.get(key) is None and not has(_EXTENSIONS[key]) else found[key]
 
 
 def _text(found: Response, key: str, tags: Collection[str]) -> str:
-    """Return a name or a description. Neutron allows null for both, but a cluster sets both on its own objects."""
+    """Return an object's name or description. Null is read as "", except on a cluster's own objects, which set both."""
     is_own = BROUGHT not in tags and any(tag.startswith(f"{CLUSTER_TAG}=") for tag in tags)
     return str(found[key] if is_own else found.nullable(key) or "")
 
@@ -61,7 +61,7 @@ def _marks(found: Response, has: HasExtension) -> dict[str, Any]:
 
 
 class Pair(NamedTuple):
-    """An allowed address pair as Neutron has stored it: the address may be a range, in any spelling."""
+    """An allowed address pair as Neutron stores it. `ip_address` may be a CIDR block, and is not normalised."""
 
     ip_address: str
     mac_address: str
@@ -69,7 +69,7 @@ class Pair(NamedTuple):
 
 @dataclass(frozen=True)
 class Subnet:
-    """A subnet. `automatic` tells that nobody can choose an address in it."""
+    """A subnet. `automatic` means that Neutron derives its addresses by SLAAC, so a fixed IP cannot be chosen."""
 
     id: str
     network_id: str
@@ -79,7 +79,7 @@ class Subnet:
 
     @classmethod
     def read(cls, found: Response) -> Subnet:
-        """Read a subnet of a response. Raises MissingFieldError."""
+        """Parse a subnet from a Neutron response. Raises MissingFieldError."""
         gateway, cidr = found.nullable("gateway_ip"), found["cidr"]
         automatic = ":" in cidr and found.nullable("ipv6_address_mode") in _AUTOMATIC
         return cls(found["id"], found["network_id"], cidr, canonical(gateway) if gateway else None, automatic)
@@ -90,10 +90,10 @@ class Subnet:
 
 @dataclass(frozen=True)
 class Port:
-    """A port.
+    """A Neutron port.
 
-    :param addresses: its own addresses, with the IDs of their subnets
-    :param revision: increases with each change; None if this cloud does not count them
+    :param addresses: the subnet ID of each of the port's fixed IPs, by address
+    :param revision: increases with each update; None if the cloud has no revision numbers
     """
 
     id: str
@@ -113,20 +113,20 @@ class Port:
 
     @classmethod
     def read(cls, found: Response, has: HasExtension) -> Port:
-        """Read a port of a response. Raises MissingFieldError."""
+        """Parse a port from a Neutron response. Raises MissingFieldError."""
         marks, pairs = _marks(found, has), _extended(found, "allowed_address_pairs", has, ())
         return cls(
             id=found["id"],
             name=_text(found, "name", marks["tags"]),
             network_id=found["network_id"],
-            # The older name of the field is tenant_id.
+            # Older Neutron releases call this field tenant_id.
             project_id=found.get("project_id") or found.get("tenant_id") or found["project_id"],
             mac_address=found["mac_address"],
             addresses={canonical(fixed["ip_address"]): fixed["subnet_id"] for fixed in found["fixed_ips"]},
             device_id=found["device_id"],
             device_owner=found["device_owner"],
             pairs=tuple(Pair(pair["ip_address"], pair["mac_address"]) for pair in pairs),
-            # Without the extension, port security cannot be switched off.
+            # Without the port-security extension, port security is always on.
             port_security=_extended(found, "port_security_enabled", has, True),
             security_group_ids=tuple(_extended(found, "security_groups", has, ())),
             revision=found.get("revision_number"),
@@ -134,14 +134,13 @@ class Port:
         )
 
     def __str__(self) -> str:
-        """Describe it for a message."""
         name = f"{self.name!r}, " if self.name else ""
         return f"port {self.id} ({name}{', '.join(self.addresses) or 'no address'}, network {self.network_id})"
 
 
 @dataclass(frozen=True)
 class FloatingIp:
-    """A floating IP. `port_id` and `vip_address` tell to what it is assigned; they are None while it is unassigned."""
+    """A floating IP. `port_id` and `vip_address` are its port and fixed IP, or None while it is unassigned."""
 
     id: str
     address: str
@@ -153,7 +152,7 @@ class FloatingIp:
 
     @classmethod
     def read(cls, found: Response, has: HasExtension) -> FloatingIp:
-        """Read a floating IP of a response. Raises MissingFieldError."""
+        """Parse a floating IP from a Neutron response. Raises MissingFieldError."""
         is_assigned = found.nullable("port_id") or found.get("fixed_ip_address")
         return cls(
             id=found["id"],
@@ -167,7 +166,7 @@ class FloatingIp:
 
 @dataclass(frozen=True)
 class SecurityGroup:
-    """A group, with its rules by ID."""
+    """A Neutron security group. `rules` is keyed by rule ID."""
 
     id: str
     name: str
@@ -177,13 +176,16 @@ class SecurityGroup:
 
     @classmethod
     def read(cls, found: Response, has: HasExtension) -> SecurityGroup:
-        """Read a security group of a response. Raises MissingFieldError."""
+        """Parse a security group from a Neutron response. Raises MissingFieldError."""
         rules = {rule["id"]: read_rule(rule, has) for rule in found["security_group_rules"]}
         return cls(found["id"], found["name"], rules, **_marks(found, has))
 
 
 def read_rule(found: Response, has: HasExtension) -> Rule:
-    """Read a rule of a group, in which null means "any". A rule for a group is for IPv4 unless it says otherwise."""
+    """Parse a security group rule, in which a null field means "any".
+
+    If the peer is a group, the result is an IPv4 rule unless it has the extra field `ethertype`.
+    """
     is_ipv6 = found["ethertype"] == "IPv6"
     group = found.nullable("remote_group_id") or found.get("remote_address_group_id")
     network = ip_network(found.nullable("remote_ip_prefix") or ("::/0" if is_ipv6 else "0.0.0.0/0"), strict=False)

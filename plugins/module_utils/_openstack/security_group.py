@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Neutron's security groups, for the planner that the clouds share.
+"""Adapter between Neutron's security groups and the cloud-neutral security group planner.
 
-Which ports a cluster has put into a group is noted in their tags, and not in the group's. So a credential that may only
-change ports is enough to add a node.
+The ports that a cluster added to a group are recorded in the ports' tags, not the group's. So a credential that may
+only update ports is enough to add a node.
 """
 
 from __future__ import annotations
@@ -23,18 +23,18 @@ from .neutron import Neutron
 from .ownership import CLUSTER, NODES_TAGGED, is_made, marks, tagging, value
 from .resources import Port, SecurityGroup
 
-# The quota of a project, unless the operator has changed it. Each group counts.
+# Neutron's default quota of security group rules, which all groups of a project share.
 MOST_RULES = 100
-# Before the ID of a group, in the tags of a port.
+# Tag prefix on a port, followed by the ID of a security group that the cluster added the port to.
 MEMBER = "cloudvip-member-of="
 
 
 @dataclass
 class Groups:
-    """The groups of a cluster's project, as they are now. See `_cloud.security_group.Groups` for most methods.
+    """A snapshot of a project's security groups, which implements `_cloud.security_group.Groups`.
 
-    :param found: the groups that a request may mean
-    :param ports: at least their members, and the ports that are to join them
+    :param found: the candidate groups for a request
+    :param ports: at least the groups' member ports, and the ports that should join
     :param former: the IDs of the ports of former nodes
     """
 
@@ -49,11 +49,14 @@ class Groups:
         self._ports = {port.id: port for port in self.ports}
 
     def chosen(self, request: Request) -> list[Group]:
-        """Return the groups that a request means. They have the cluster's tag, because a name shows nothing."""
+        """Return the groups that match a request.
+
+        Only groups with the cluster's tag count: a name proves no ownership.
+        """
         return choose(request, [self._read(request, g) for g in self.found if value(g, CLUSTER) == request.cluster])
 
     def plan(self, request: Request) -> Plan:
-        """Return the plan of `plan_group`."""
+        """Return the plan of `plan_group`, plus the removal of Neutron's default rules and of stale membership tags."""
         chosen, tag = self.chosen(request), marks(request.cluster or "")[0]
         plan = plan_group(self, request, chosen)
         if request.is_wanted and not chosen and (others := [g.id for g in self.found if g.name == request.name]):
@@ -70,7 +73,7 @@ class Groups:
         return plan
 
     def _without_defaults(self, request: Request, group: Group) -> list[Step]:
-        """Return the step that removes Neutron's default rules from a new group: they permit all outgoing packets."""
+        """Return the step that removes Neutron's default rules from a new group, as they allow all outbound traffic."""
         is_new = group.mark and group.mark.is_made and not group.is_marked and not group.members
         rules = {key: rule.shown() for key, rule in group.rules.items() if is_new and rule not in request.rules}
         subject = f"the default rules of the security group {group.name}"
@@ -81,52 +84,47 @@ class Groups:
         members = [port.id for port in self._ports.values() if found.id in port.security_group_ids]
         ours = {port.id for port in self._ports.values() if MEMBER + found.id in port.tags}
         ours |= {member for member in members if member in self.former and is_made(found)}
-        # A brought group keeps the tag that a person has set, so that is no mark that could be removed.
+        # The user set the cluster tag on a brought group, and it stays. So that tag alone is no mark to be removed.
         is_used = is_made(found) or ours or request.is_wanted
         mark = members_mark(request.cluster or "", is_made(found), ours) if is_used else None
         return Group(found.id, found.name, found.rules, members, mark, f"{CLUSTER}{request.cluster}" in found.tags)
 
     def create(self, name: str, mark: Mark | None) -> None:
-        """Create a group. Its description says whose it is until it gets the tag."""
+        """Create a security group. Its description records the owning cluster until a later step tags it."""
         self.neutron.create_security_group(name, marks(mark.cluster)[0] if mark else "", self.project_id)
 
     def set_mark(self, group: Group, mark: Mark | None) -> None:
-        """Tag the ports that the mark names, and a group that the cluster has made."""
+        """Store `mark` by updating the ports' membership tags, and by tagging the group if the cluster created it."""
         tag, named = {MEMBER + group.id}, replace(group, members=list(self._ports), mark=mark).joined
         for port in self._ports.values():
             if (port.id in named) != tag.issubset(port.tags):
                 self.neutron.retag(port, *((tag, ()) if port.id in named else ((), tag)))
         found = next(found for found in self.found if found.id == group.id)
         if mark and mark.is_made and not (group.is_marked and NODES_TAGGED in found.tags):
-            # A credential that may not change groups has to do without the second tag.
+            # If only NODES_TAGGED is missing, ignore a failure: the credential may not be allowed to update groups.
             with contextlib.suppress(CloudError) if group.is_marked else contextlib.nullcontext():
                 self.neutron.retag(found, [*marks(mark.cluster), NODES_TAGGED], ())
 
     def add_rules(self, group: Group, rules: Sequence[Rule]) -> None:
-        """Add rules."""
         for rule in rules:
             self.neutron.add_rule(group.id, rule, self.project_id)
 
     def remove_rules(self, _group: Group, rule_ids: Sequence[str]) -> None:
-        """Remove rules."""
         for rule_id in rule_ids:
             self.neutron.remove_rule(rule_id)
 
     def join(self, group: Group, member: str) -> None:
-        """Put a port into a group."""
         port = self.neutron.fresh(self._ports[member])
         self.neutron.update_port(port, security_group_ids=sorted({*port.security_group_ids, group.id}))
 
     def leave(self, group: Group, member: str) -> None:
-        """Take a port out of a group."""
         port = self.neutron.fresh(self._ports[member])
         self.neutron.update_port(port, security_group_ids=sorted({*port.security_group_ids} - {group.id}))
 
     def delete(self, group: Group) -> None:
-        """Delete a group."""
         self.neutron.delete_security_group(group.id)
 
     def obstacle(self, member: str, joins: bool) -> str:
-        """Return nothing: a port can be in any number of groups."""
+        """Return "" (no obstacle), because Neutron does not limit the number of groups on a port."""
         del member, joins
         return ""

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Turn a module's options into a client of the cloud. The fragment `cloudvip.ha.openstack` documents the options."""
+"""Build an OpenStack client from a module's options, which the doc fragment `cloudvip.ha.openstack` describes."""
 
 from __future__ import annotations
 
@@ -36,21 +36,21 @@ NODE_PORT = {
     "address": {"type": "str", "required": True},
     "mac_address": {"type": "str"},
 }
-"""The options that name the port of a node."""
+"""The argument spec of the suboptions that identify a node's port."""
 
 _WAY_OUT = (
     "Expected the name of a cloud of clouds.yaml in `cloud` or OS_CLOUD, or OS_AUTH_URL and the other variables of an "
     "openrc file."
 )
 
-# The SDK itself would wait for an answer forever.
+# The default timeout for an API response. The SDK's own default is to wait forever.
 _ANSWER_SECONDS = 30
 
 
 def argument_spec(**options: Any) -> dict[str, Any]:
-    """Return the options of every OpenStack module, and the given ones."""
+    """Return the argument spec that all OpenStack modules share, extended by `options`."""
     return {
-        # The SDK reads the environment variables for those that are not given.
+        # For options that are not set, the SDK falls back to its OS_* environment variables.
         "cloud": {"type": "str"},
         "config_file": {"type": "path"},
         "region_name": {"type": "str"},
@@ -60,7 +60,7 @@ def argument_spec(**options: Any) -> dict[str, Any]:
 
 
 def connection(module: AnsibleModule) -> Any:
-    """Return the SDK's connection for the options of `argument_spec`. Ends the module if there is no SDK.
+    """Return an openstacksdk Connection for the module's options. Fails the module if the SDK is missing.
 
     Raises ModuleError.
     """
@@ -70,31 +70,31 @@ def connection(module: AnsibleModule) -> Any:
 
 
 def connect(module: AnsibleModule) -> Neutron:
-    """Return a client of Neutron for the same."""
+    """Return a Neutron client for the module's options."""
     return Neutron(connection(module), Patience(module.params["timeout"]))
 
 
 def finish(module: AnsibleModule, settled: Settled, **more: Any) -> None:
-    """End a module with the result of its plans, and warn of what they have left."""
+    """Exit the module with the result of `settled` plus `more`, and show the first plan's notes as warnings."""
     for note in settled.first.notes:
         module.warn(note)
     module.exit_json(**{**settled.result, **more})
 
 
 def _region(params: Mapping[str, Any]) -> Any:
-    """Return the SDK's configuration of a cloud."""
+    """Load the SDK's configuration for the selected cloud and region. Raises ModuleError."""
     path = params["config_file"]
     if path and not os.path.isfile(path):
         raise ModuleError(f"config_file = {path!r}: expected a clouds.yaml")
     given = {key: params[key] for key in ("cloud", "region_name") if params[key]}
-    # The SDK logs why it cannot read a file, and goes on as if there were none.
+    # The SDK only logs an unreadable config file and carries on. Capture that log for our error message.
     skipped = io.StringIO()
     handler = logging.StreamHandler(skipped)
     logging.getLogger("openstack.config").addHandler(handler)
     try:
         known = OpenStackConfig(config_files=[path] if path else None)
         region = known.get_one(**given)
-    except Exception as error:  # Each way to authenticate has its own complaints about its options.
+    except Exception as error:  # Each auth plugin raises its own exception types for bad options.
         reason = without_lines(f"{error}. {skipped.getvalue()}")
         raise ModuleError(f"The cloud cannot be used: {reason}{_WAY_OUT}") from error
     finally:

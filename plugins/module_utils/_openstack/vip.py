@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This module util is PRIVATE to the collection.
-"""Ports that reserve the addresses of VIPs: compare the wanted ones with the existing ones, and plan the change."""
+"""Plan the unattached Neutron ports that reserve the VIPs' addresses."""
 
 from __future__ import annotations
 
@@ -19,17 +19,17 @@ from .ownership import CLUSTER, VIP, forgetting, is_made, mark_of, marks, taggin
 from .port import NodePort, NodePorts
 from .resources import Port, Subnet, canonical
 
-# Before the name that a brought port had until the inventory gave it another.
+# Tag prefix on a port that the user brought, followed by the port's name before the inventory renamed it.
 _NAME = "cloudvip-name="
 
 
 @dataclass(frozen=True)
 class Request:
-    """An address that must be reserved, or must not.
+    """The desired state of the port that reserves one VIP's address.
 
-    :param display_name: the name of the port; None keeps the present one
-    :param tags: the tags that the port must have beside the marks; it keeps its others
-    :param nodes: the ports that can have the address
+    :param display_name: the port's name; None keeps the current name
+    :param tags: tags to set in addition to the ownership tags; other tags are kept
+    :param nodes: the nodes' ports that can carry the address
     :param label: the name of the request in messages
     """
 
@@ -47,14 +47,14 @@ class Request:
 
 @dataclass(frozen=True)
 class Place:
-    """Where an address is, and the project of the nodes there."""
+    """The subnet that contains a VIP's address, and the project of the nodes' ports in that network."""
 
     subnet: Subnet
     project_id: str
 
 
 def parse(params: Iterable[Mapping[str, Any]]) -> tuple[Request, ...]:
-    """Read the module's option `vips`. Raises PlanError with all problems."""
+    """Parse the module option `vips`. Raises a PlanError that lists all problems."""
     requests: list[Request] = []
     problems: list[str] = []
     for index, param in enumerate(params):
@@ -81,11 +81,11 @@ def parse(params: Iterable[Mapping[str, Any]]) -> tuple[Request, ...]:
 
 
 def locate(request: Request, ports: Sequence[Port], subnets: Iterable[Subnet]) -> Place:
-    """Return the place of an address.
+    """Return the subnet and the project in which to reserve the requested address.
 
-    :param ports: those of the nodes
-    :param subnets: at least those of the ports' networks
-    :raises ValueError: if no port can have the address
+    :param ports: the nodes' ports
+    :param subnets: at least the subnets of the ports' networks
+    :raises ValueError: if the nodes' ports cannot use the address
     """
     networks = sorted({port.network_id for port in ports})
     if len(networks) > 1:
@@ -105,9 +105,9 @@ def locate(request: Request, ports: Sequence[Port], subnets: Iterable[Subnet]) -
 
 
 class Reservations:
-    """The ports that reserve a cluster's addresses, as they are now.
+    """A snapshot of the ports that reserve a cluster's VIP addresses, and their planner.
 
-    :param visible: at least the ports with the cluster's tag, and none of a project that is not the cluster's
+    :param visible: must include all ports with the cluster's tag, and no ports of unrelated projects
     """
 
     def __init__(
@@ -125,7 +125,7 @@ class Reservations:
                 self._places[request.address] = locate(request, self.carriers[request.address], self.subnets.values())
             except ValueError as error:
                 self._problems += [f"{request}: {error}"] if request.state == "present" else []
-        # An address that is not reserved for the cluster may belong to anybody.
+        # Look among the cluster's own ports first. Any other address may be in use by somebody else's port.
         self.found = {r.address: port for r in requests if (port := self._at(r.address, self.own))}
         lacking = [r.address for r in requests if r.state == "present" and r.address not in self.found]
         others = neutron.ports_at({place.subnet.network_id for place in self._places.values()}, lacking)
@@ -138,11 +138,14 @@ class Reservations:
 
     @property
     def unlisted(self) -> list[Port]:
-        """The ports with the cluster's tag that no request means."""
+        """The ports with the cluster's tag that match no request."""
         return [port for port in self.own if port not in self.found.values()]
 
     def plan(self) -> Plan:
-        """Plan the addresses that are present. The result has each as `result` shows it, once the plan is done."""
+        """Plan the ports of the wanted VIPs.
+
+        The plan's result has their future state by address, as `result` formats it.
+        """
         plan, new = Plan(problems=list(self._problems)), []
         for request in (r for r in self._requests if r.state == "present" and r.address in self._places):
             place, port = self._places[request.address], self.found.get(request.address)
@@ -168,9 +171,9 @@ class Reservations:
         return plan
 
     def let_go(self, plan: Plan, port: Port, user: str = "") -> bool:
-        """Plan the end of a port, and return whether it is deleted.
+        """Plan to delete an unwanted port, or to restore it if the user brought it. Return whether it is deleted.
 
-        :param user: who else has the address, if the port does not say so. The port then keeps its marks
+        :param user: who else uses the address, other than a device on the port. The port then keeps its ownership tags
         """
         subject = f"the port of {main_address(port, self.subnets) or port.id}"
         return let_go(
@@ -185,14 +188,14 @@ class Reservations:
         )
 
     def _new(self, request: Request, place: Place) -> Port:
-        """Return the port that an address is to get. Its description has the marks until it can get tags."""
+        """Return the record of the port to create. Its description holds the ownership marks until it is tagged."""
         own, subnet = marks(self._cluster, request.name), place.subnet
         name, addresses = request.display_name or f"{self._cluster}-{request.name}", {request.address: subnet.id}
         port = Port("", name, subnet.network_id, place.project_id, "", addresses, description=" ".join(own))
         return replace(port, tags=tuple({*own, *request.tags}))
 
     def _refusal(self, subnet: Subnet) -> str:
-        """Say why Neutron would not let us choose an address."""
+        """Return Neutron's error message if its policy forbids creating a port with a fixed IP; otherwise ""."""
         try:
             self._neutron.check_creation(subnet)
         except CloudError as error:
@@ -202,7 +205,7 @@ class Reservations:
         return ""
 
     def _create(self, request: Request, subnet: Subnet, port: Port) -> None:
-        """Create a port. The next plan tags it, or the one that somebody else has just created."""
+        """Create a port. The next plan tags it, or tags the port that a concurrent request has created instead."""
         owner = self._neutron.owner_attributes(port.project_id)
         try:
             self._neutron.create_port(subnet, request.address, name=port.name, description=port.description, **owner)
@@ -214,8 +217,8 @@ class Reservations:
             raise
 
     def _keep(self, plan: Plan, request: Request, port: Port) -> Port:
-        """Plan the name and the tags of a port, and return it with them."""
-        # A port that was named after the VIP still is when the VIP has another name.
+        """Plan to update an existing port's name and tags, and return the port's future state."""
+        # If the port still has its default name CLUSTER-VIP, rename it when the VIP is renamed.
         follows = is_made(port) and port.name == f"{self._cluster}-{value(port, VIP)}"
         name = request.display_name or (f"{self._cluster}-{request.name}" if follows else port.name)
         is_noted = name == port.name or is_made(port) or values(port.tags, _NAME)
@@ -235,13 +238,13 @@ class Reservations:
 
 
 def main_address(port: Port, subnets: Mapping[str, Subnet]) -> str:
-    """Return the address that somebody has chosen for a port. Neutron adds one of each automatic subnet."""
+    """Return a port's explicitly chosen address, as opposed to any that Neutron adds for SLAAC subnets."""
     chosen = [a for a, subnet_id in port.addresses.items() if subnet_id in subnets and not subnets[subnet_id].automatic]
     return next(iter([*chosen, *port.addresses]), "")
 
 
 def result(port: Port, address: str, subnets: Mapping[str, Subnet]) -> dict[str, Any]:
-    """Return a port in the form in which the modules do."""
+    """Return a VIP's port in the format of the modules' results."""
     subnet = subnets.get(port.addresses.get(address, ""))
     return {
         "id": port.id or None,
@@ -256,7 +259,7 @@ def result(port: Port, address: str, subnets: Mapping[str, Subnet]) -> dict[str,
 
 
 def device(port: Port) -> str:
-    """Return what a port is attached to; nothing if it only reserves its addresses."""
+    """Return the owner and ID of the device that a port is attached to, or "" if the port is unattached."""
     return " ".join(filter(None, (port.device_owner, port.device_id)))
 
 
