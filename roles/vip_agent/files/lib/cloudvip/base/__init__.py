@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What all other packages build on. It knows no cloud and no engine."""
+"""The agent's lowest layer: model, state files, interfaces, processes and HTTP. It depends on no cloud or engine."""

@@ -8,55 +8,52 @@ from cloudvip.base import crash
 
 
 class Clock:
-    """All values in seconds."""
+    """The source of time and of random jitter, which tests replace. All values are in seconds."""
 
     def now(self) -> float:
-        """Wall-clock time since the epoch."""
+        """Return the wall-clock time since the epoch."""
         return time.time()
 
     def monotonic(self) -> float:
-        """A clock that is never set."""
         return time.monotonic()
 
     def uptime(self) -> float:
-        """Time since the boot, with the time that the machine slept."""
-        # CLOCK_BOOTTIME, which has a name in Python from 3.7 on.
+        """Return the time since boot, including the time that the machine was suspended."""
+        # 7 is CLOCK_BOOTTIME. Python has the constant only from 3.7 on.
         return time.clock_gettime(7)
 
     def sleep(self, seconds: float) -> None:
-        """Wait."""
         time.sleep(seconds)
 
     def uniform(self, low: float, high: float) -> float:
-        """A random number between `low` and `high`."""
-        # Imported here: only a retry needs it, and a takeover waits for every import.
+        # Imported lazily: only retries need it, and every import delays a takeover.
         import random
 
         return random.uniform(low, high)
 
 
 class Deadline:
-    """A point in time that an operation must not pass."""
+    """The time by which an operation must finish, `seconds` from now on the monotonic clock."""
 
     def __init__(self, clock: Clock, seconds: float) -> None:
         self._clock = clock
         self._end = clock.monotonic() + seconds
 
     def remaining(self) -> float:
-        """Seconds left; negative when it has passed."""
+        """Return the seconds left, which are negative after the deadline."""
         return self._end - self._clock.monotonic()
 
 
 class StallGuard:
-    """Notices that this node was frozen. Use it as a context manager around work that must stop then.
+    """Context manager that detects whether this node was frozen for more than `limit` seconds.
 
-    A node that was frozen in mid-claim must not take the addresses from whoever took over meanwhile. Within `limit`
-    seconds nobody can have taken over: with its shortest timers the cluster takes longer to notice a silent node.
-    Pacemaker's token and consensus are 1.3 s then, and keepalived gives a master up after 0.5 s.
+    A node that was frozen during a claim must not take the addresses from the node that took over meanwhile. A shorter
+    stall is safe, because even the shortest timers need longer to detect a silent node: Pacemaker's token and consensus
+    timeouts add up to 1.3 s, and keepalived declares a master dead after 0.5 s.
     """
 
     def __init__(self, clock: Clock, limit: float) -> None:
-        # Imported here: a monitor runs without threads, and would wait for this.
+        # Imported lazily: the monitor operation uses no threads, and the import would slow it down.
         import threading
 
         self._clock = clock
@@ -75,7 +72,7 @@ class StallGuard:
         self._over.set()
 
     def stalled(self) -> str:
-        """Why nothing more may be done: "this node stood still for 31 s". Empty if it did not."""
+        """Return a message if this node has stalled for longer than the limit, or else an empty string."""
         with self._lock:
             now = self._clock.uptime()
             self._longest = max(self._longest, now - self._last)
@@ -88,7 +85,7 @@ class StallGuard:
 
 
 def duration(seconds: float) -> str:
-    """A length of time in the one unit that a person would use."""
+    """Format a duration in one convenient unit, such as "45 s", "3 min" or "2 d"."""
     for unit, size in (("d", 86400), ("h", 3600), ("min", 60)):
         if abs(seconds) >= 2 * size:
             return f"{seconds / size:.0f} {unit}"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The node's configuration, and how checked values are taken out of the files that the playbook writes."""
+"""The node's configuration, and a validating reader for the JSON files that the playbook writes."""
 
 import json
 import re
@@ -10,36 +10,40 @@ from cloudvip.base.model import Group
 
 CONFIG_FILE = "/etc/cloudvip/config.json"
 CHECKS_FILE = "/etc/cloudvip/checks.json"
-# While this file exists, all checks pass for keepalived. Its user cannot read /run/cloudvip.
+# While this file exists, all health checks pass for keepalived. It is outside of /run/cloudvip, which the user of
+# keepalived's scripts cannot read.
 CHECKS_MUTED = "/run/cloudvip-health/checks-muted"
 _GROUP_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.-]*\Z")
 _MAC = re.compile(r"[0-9a-f]{2}(:[0-9a-f]{2}){5}\Z")
 
-# Whether the engine knows that VIPs have gone from the first group to the second.
+# Takes an old and a new group. Returns whether the engine already knows that VIPs have moved from the old to the new.
 IsTold = Callable[[Group, Group], bool]
 
 
 def always_told(_old: Group, _new: Group) -> bool:
-    """For callers that know the groups only from the configuration."""
+    """Assume that the engine knows the current groups: the default for callers that have only the configuration."""
     return True
 
 
 class ConfigError(Exception):
-    """The configuration cannot be used. The text names the key, its value and what was expected."""
+    """The configuration is invalid or unreadable. The message names the key, its value and what was expected."""
 
 
 def is_group_name(text: str) -> bool:
-    """Whether a text can be a group's name. It becomes a part of a file's name, so it must not be able to leave it."""
+    """Return whether `text` is a valid group name. Names become part of file names, so they must not be paths."""
     return bool(_GROUP_NAME.match(text))
 
 
 def is_mac(value: str) -> bool:
-    """Whether a text is a MAC address in the form that the kernel gives it."""
+    """Return whether `value` is a MAC address in the kernel's format: lower case, with colons."""
     return bool(_MAC.match(value))
 
 
 class Reader:
-    """Takes checked values out of decoded JSON and knows where in the file it stands. All of it raises ConfigError."""
+    """Reads validated values from a decoded JSON object. Invalid values raise ConfigError.
+
+    where: the object's path in the file, for error messages.
+    """
 
     def __init__(self, data: Any, where: str) -> None:
         if not isinstance(data, dict):
@@ -92,12 +96,14 @@ class Reader:
 
 
 class Config(NamedTuple):
-    """What the playbook wrote: the cloud, the VIP groups by name, and what only some read, in `file`.
+    """The node's configuration, as the playbook wrote it to config.json.
 
-    exclusive: whether that cloud delivers an address to one node only. vrrp: the virtual router id of each group, for
-    when keepalived decides about it. router: whether the cloud takes packets from this node whatever their source.
-    nodes: the name of the node that has each interface, by what the cloud calls that. cluster, node: what the
-    inventory calls them; empty in a configuration written by an earlier version.
+    exclusive: whether the cloud delivers an address to one node only.
+    file: the whole file, for the settings that have no field here.
+    vrrp: keepalived's virtual router ID of each group.
+    router: whether the cloud lets this node send packets with any source address.
+    nodes: maps the cloud's ID of each network interface to the name of its node.
+    cluster, node: the names in the inventory; empty if an earlier version wrote the file.
     """
 
     cloud: str
@@ -112,56 +118,59 @@ class Config(NamedTuple):
 
     @property
     def settings(self) -> Reader:
-        """What only the cloud's driver reads. Raises ConfigError."""
+        """The cloud's own section of the configuration, which only its driver reads. Raises ConfigError."""
         return self.file.object(self.cloud)
 
     @property
     def elector(self) -> Optional[str]:
-        """The URL that tells whether an external election has chosen this node. Empty if whoever elects calls the
-        program, None if the cluster elects."""
+        """The URL to poll to learn whether an external election has chosen this node.
+
+        Empty if the external elector calls the agent itself. None if the cluster has no external elector.
+        """
         url = self.file.values().get("elector")
         return url if isinstance(url, str) else None
 
     @property
     def fence_agents(self) -> Dict[str, str]:
-        """The agent of each node's fence device; empty if the cloud fences, or nobody."""
+        """The fence agent of each node's fence device, by node; empty unless the cluster uses fence devices."""
         return dict(self.file.values().get("fence_agents") or {})
 
     @property
     def lingering(self) -> List[str]:
-        """The groups that linger after a planned stop."""
+        """The names of the groups whose addresses linger (keep answering here for a while) after a planned stop."""
         return list(self.file.values().get("lingering") or ())
 
     @property
     def routed(self) -> List[str]:
-        """The groups through which packets are routed."""
+        """The names of the groups whose VIPs are next hops for forwarded traffic."""
         return [name for name in self.file.values().get("routed_groups") or () if name in self.groups]
 
     @property
     def watches_health(self) -> bool:
-        """Whether the nodes tell each other which VIPs they could not serve."""
+        """True if the health service runs, by which the nodes report to each other the VIPs they could not serve."""
         return self.file.values().get("watches_health") is True
 
     @property
     def site(self) -> Dict[str, Any]:
-        """What the playbook has noted of the whole cluster."""
+        """The cluster-wide settings that the playbook has recorded on this node, such as the engine and the members."""
         return dict(self.file.values().get("site") or {})
 
     def holder(self, owner: Optional[str]) -> str:
-        """What to call the node that has this interface."""
+        """Return the name of the node that has the interface `owner`; `owner` itself if unknown, "nobody" if None."""
         return self.nodes.get(owner, owner) if owner else "nobody"
 
     def group(self, name: str) -> Group:
-        """The group of that name. Raises ConfigError."""
+        """Return the configured group with this name. Raises ConfigError."""
         if name not in self.groups:
             expected = ", ".join(sorted(self.groups)) or "none is configured"
             raise ConfigError(f"group {name!r} is not configured on this node; expected one of: {expected}")
         return self.groups[name]
 
     def startable(self, name: str, is_told: IsTold = always_told) -> Group:
-        """The same as the engine knows it, because a run changes the nodes first.
+        """Return the group to claim when the engine starts `name`. Raises ConfigError.
 
-        The group may have another name by now, or VIPs may have left it that no other group would start yet.
+        A playbook run updates the nodes before the engine. So the engine may still use a group's former name, or not
+        know that VIPs have moved to another group. Such VIPs stay in the returned group, or nothing would serve them.
         """
         left = (self.file.values().get("former_groups") or {}).get(name) or ()
         old = self.groups.get(name)
@@ -171,7 +180,7 @@ class Config(NamedTuple):
 
 
 def read(path: str) -> Any:
-    """The decoded JSON of a file that the playbook writes. Raises ConfigError, also when there is none."""
+    """Load a JSON file that the playbook writes. Raises ConfigError, also if the file is missing."""
     try:
         with open(path, encoding="utf-8") as stream:
             return json.load(stream)

@@ -18,17 +18,17 @@ REMEDY = "this is a bug in cloudvip: see docs/diagnosis.md#report-a-bug"
 _HIDDEN = "..."
 _MOST_CHARACTERS = 500
 _MOST_FRAMES = 4
-# A service may hit the same exception twice a second. The journal gets it once in so many seconds.
+# Seconds before the same exception is logged again. A service may hit it twice a second.
 _REPEAT = 60.0
 # Group 1 of each pattern stays, and the rest of the match is masked.
 _PATTERNS = (
     r"(?s)(-----BEGIN [A-Z ]*KEY-----).*?(?:-----END [A-Z ]*KEY-----|\Z)",
     r"(://)[^\s/]+(?=@)",
-    # The path of a web hook is its password.
+    # A webhook's URL path is a secret.
     r"(://[^\s/?#'\"]+[/?#])[^\s'\"]+",
     r"(?i)(authorization['\"]?\s*[=:]\s*)[^\n]+",
     r"(?i)((?:passw|secret|token)[\w-]*['\"]?\s*[=:]\s*)(?:b?'[^']*'|b?\"[^\"]*\"|[^\s,}]+)",
-    # Tokens and parts of keys. Unlike these, the clouds' IDs do not mix upper and lower case.
+    # Long tokens and key material, recognised by mixed case. Cloud IDs do not mix case, so they stay readable.
     r"()(?<![\w+/=.-])(?=[\w+/=.-]*[a-z])(?=[\w+/=.-]*[A-Z])(?=[\w+/=.-]*[0-9])[\w+/=.-]{40,}",
 )
 
@@ -44,7 +44,7 @@ def hide(*secrets: str) -> None:
 
 
 def describe(error: BaseException) -> str:
-    """Return the report of an exception, with the innermost frame first."""
+    """Format an exception as one line with secrets masked, followed by its frames, innermost first."""
     message = str(error)
     for secret in sorted(_secrets, key=len, reverse=True):
         message = message.replace(secret, _HIDDEN)
@@ -55,7 +55,7 @@ def describe(error: BaseException) -> str:
 
 
 def _frames(error: BaseException) -> List[str]:
-    """The frame that raised the exception, and the nearest callers in this program."""
+    """Return the frame that raised the exception, followed by its nearest callers in the agent's own code."""
     frames: List[str] = []
     entry = error.__traceback__
     while entry:
@@ -68,7 +68,7 @@ def _frames(error: BaseException) -> List[str]:
 
 
 def report(error: BaseException) -> str:
-    """Write the report of an exception to the journal, and return the report."""
+    """Log an exception to the journal, with a rate limit for repeats, and return its one-line description."""
     text, now = describe(error), time.monotonic()
     if now - _logged.get(text, -_REPEAT) >= _REPEAT:
         _logged.clear()
@@ -79,8 +79,8 @@ def report(error: BaseException) -> str:
 
 
 def start_thread(work: Callable[[], object], on_crash: Callable[[str], object] = str) -> "threading.Thread":
-    """Run `work` in a daemon thread. An exception is reported, and `on_crash` gets the report."""
-    # Imported here: a monitor runs without threads.
+    """Run `work` in a daemon thread. If it raises, log the exception and pass its description to `on_crash`."""
+    # Imported lazily: the monitor operation uses no threads.
     import threading
 
     def run() -> None:

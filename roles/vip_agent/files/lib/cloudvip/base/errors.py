@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The errors of the cloud, by what can be done about them."""
+"""Errors of cloud API calls, classified by how the caller should react."""
 
 import enum
 from typing import Any, Optional
@@ -11,9 +11,14 @@ _INCOMPLETE = "look again; if the field is still missing, report it: see docs/di
 
 
 class ErrorKind(enum.Enum):
-    """RETRYABLE: unreachable, throttled or broken for now. AUTH: the token was not accepted. PERMISSION: not allowed,
-    or no such object (the API does not tell which). CONFLICT: something else is changing the object. FATAL: the same
-    call will never work."""
+    """The class of a failed cloud call, which determines the retry policy.
+
+    RETRYABLE: the API is unreachable, throttling or temporarily broken.
+    AUTH: the token was rejected.
+    PERMISSION: access was denied, or the object does not exist; the API does not distinguish the two.
+    CONFLICT: another client is changing the object.
+    FATAL: the same call will never succeed.
+    """
 
     RETRYABLE = "retryable"
     AUTH = "auth"
@@ -23,9 +28,10 @@ class ErrorKind(enum.Enum):
 
 
 class CloudError(Exception):
-    """A call to the cloud that did not work. `retry_after` is in seconds, where the server gave one.
+    """A failed call to the cloud.
 
-    remedy: for `cloudvip doctor`, if the error itself shows what to do.
+    retry_after: the server's Retry-After in seconds, if it sent one.
+    remedy: advice for `cloudvip doctor` to print, if the error itself shows what to do.
     """
 
     def __init__(
@@ -63,7 +69,7 @@ def with_request_id(text: str, request_id: str) -> str:
 
 
 def classify(status: int, code: str) -> ErrorKind:
-    """The kind of an HTTP error answer. `code` is the API's own word for it, which may be empty."""
+    """Map an HTTP error status to an ErrorKind. `code` is the API's own error code, and may be empty."""
     if status == 401:
         return ErrorKind.AUTH
     if status in (403, 404):

@@ -5,15 +5,15 @@ import enum
 from typing import NamedTuple, Tuple
 
 PLAYBOOK = "run the playbook again"
-# The kind of a warning that the cloud lacks what the configuration names. No other node is better off, so it keeps none
-# from taking over. But not all is well.
+# Finding.kind of a warning that a configured object is missing in the cloud. All nodes are equally affected, so it
+# blocks no takeover, but the node is not reported as healthy.
 MISSING = "missing"
-# The kind of a warning that a takeover would work today, but would lose something, or fail after the next boot.
+# Finding.kind of a warning that a takeover would work now, but with some loss, or would fail after the next boot.
 DEFECT = "defect"
 
 
 class Level(enum.Enum):
-    """FAILURE: a takeover, or the forwarding after it, would not work. WARNING: it would, but something is odd."""
+    """Severity. FAILURE: a takeover, or forwarding after it, would fail. WARNING: both would work despite a problem."""
 
     OK = "ok"
     WARNING = "warning"
@@ -21,11 +21,14 @@ class Level(enum.Enum):
 
 
 class Finding(NamedTuple):
-    """One thing that doctor looked at.
+    """The result of one check of `cloudvip doctor`.
 
-    remedy: what to do about it; empty if all is well. temporary: it may go away by itself. operation: the call that
-    was refused. permissions: at least one of these it lacks. kind: for programs that treat some findings apart.
-    groups: the VIP groups that a failure concerns; empty for all.
+    remedy: how to fix the problem; empty if there is none.
+    temporary: the problem may go away by itself.
+    operation: the API call that was denied.
+    permissions: the node lacks at least one of these.
+    kind: a category, such as MISSING or DEFECT, for code that treats some findings specially.
+    groups: the VIP groups that a failure affects; empty means all.
     """
 
     level: Level
@@ -40,20 +43,20 @@ class Finding(NamedTuple):
 
 
 def ok(subject: str, text: str) -> Finding:
-    """All is well."""
+    """Return a finding for a check that passed."""
     return Finding(Level.OK, subject, text)
 
 
 def warning(subject: str, text: str, remedy: str) -> Finding:
-    """A takeover would work, but something is odd."""
+    """Return a finding for a problem that does not prevent a takeover."""
     return Finding(Level.WARNING, subject, text, remedy)
 
 
 def defect(subject: str, text: str, remedy: str) -> Finding:
-    """A takeover would work, but not all is well."""
+    """Return a warning that does not prevent a takeover, but keeps the node from being reported as healthy."""
     return Finding(Level.WARNING, subject, text, remedy, kind=DEFECT)
 
 
 def failure(subject: str, text: str, remedy: str, temporary: bool = False) -> Finding:
-    """A takeover would not work."""
+    """Return a finding for a problem that would make a takeover fail."""
     return Finding(Level.FAILURE, subject, text, remedy, temporary)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The order of a cluster's configurations. The playbook numbers them."""
+"""Generation numbers, which the playbook gives to each configuration so that nodes can detect a stale one."""
 
 import hashlib
 from typing import Any, NamedTuple
@@ -8,11 +8,11 @@ from cloudvip.base.config import Config
 
 
 class Generation(NamedTuple):
-    """One version of the configuration.
+    """One version of the cluster's configuration.
 
-    number: rises with each change; 0 if a release without generations has written the configuration.
-    digest: a fingerprint of all that matters for serving. vips: a fingerprint of the groups' revisions, which is all
-    that can be compared with such a release.
+    number: increases with each change; 0 if the configuration is from a release without generations.
+    digest: a hash of all settings that affect serving.
+    vips: a hash of the groups' revisions, the only thing that can be compared with a release without generations.
     """
 
     number: int = 0
@@ -20,18 +20,19 @@ class Generation(NamedTuple):
     vips: str = ""
 
     def lacks(self, other: "Generation") -> bool:
-        """Whether a node with this generation has missed a change that a node with the other one has.
+        """Return whether a node with this generation has missed a change that a node with `other` has.
 
-        It has not if the change was reverted. After two parts of a cluster were changed separately, both lack one.
+        A change that was reverted does not count. If two parts of a cluster were changed separately, each lacks the
+        other's change.
         """
         if self.number:
             return other.number >= self.number and other.digest != self.digest
-        # An upgrade gives an unchanged cluster the number 1.
+        # An upgrade from a release without generations assigns number 1, even if nothing has changed.
         return other.number > 1 or (other.number == 1 and other.vips != self.vips)
 
 
 def generation_of(config: Config) -> Generation:
-    """The generation of a node's configuration. Raises ConfigError."""
+    """Return the generation of a node's configuration. Raises ConfigError."""
     revisions = sorted((name, group.revision) for name, group in config.groups.items())
     vips = hashlib.sha256(repr(revisions).encode("utf-8")).hexdigest()[:12]
     if "generation" not in config.file.names():
@@ -41,5 +42,5 @@ def generation_of(config: Config) -> Generation:
 
 
 def decode_generation(data: Any) -> Generation:
-    """The generation in decoded JSON. Raises KeyError, TypeError, ValueError and OverflowError."""
+    """Build a Generation from decoded JSON. Raises KeyError, TypeError, ValueError and OverflowError."""
     return Generation(int(data["number"]), str(data["digest"]), str(data["vips"]))

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Source routing for VIPs, and the whole configuration of the interfaces that nothing else configures.
+"""Source routing for VIPs, and the full configuration of the interfaces that no network manager configures.
 
-A packet from a VIP has to leave by the VIP's interface: a network that checks sources drops it elsewhere. Whoever
-configures an interface sees to this for its primary address at best. So each interface has a table with its subnet and
-gateway, and there is a rule for each VIP. An interface that nothing else configures also gets its address, with a rule
-as well, and its MTU. Everything is compared first, and only what differs is touched: an interface may hold VIPs.
+A packet from a VIP must leave by the VIP's interface, or a network that checks source addresses drops it. Network
+managers ensure this only for the primary address, if at all. So each interface gets a routing table with its subnet and
+gateway, and each VIP gets a policy rule. An otherwise unmanaged interface also gets its primary address, a rule for
+that address, and its MTU. Only differences are applied, because an interface may be serving VIPs.
 """
 
 import ipaddress
@@ -17,29 +17,30 @@ from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Reader, is_mac
 from cloudvip.base.netdev import Ip, NetdevError, Run, run_ip
 
-# The routing tables of the interfaces; nothing else may use them.
+# The routing table numbers that are reserved for the VIPs' interfaces.
 _TABLES = range(7000, 8000)
-# Of every rule: after the kernel's table of local addresses (0), before the main table (32766).
+# Priority of the source routing rules: after the kernel's local table (0), before the main table (32766).
 PRIORITY = 7000
-# A container or a VPN's peer that asks a VIP of its own node is answered by the main table, whose routes into the cloud
-# do not count for this: those of interfaces in this group, and those that are as good as a default route. A VPN that
-# takes everything has 0.0.0.0/1 or 2000::/3.
+# Replies from a VIP to a local container or a VPN peer need the main table, so a rule with priority _INSIDE tries that
+# table first. The rule suppresses routes into the cloud: routes through interfaces in _GROUP, and prefixes no longer
+# than _WIDEST, which act as default routes (a full-tunnel VPN installs 0.0.0.0/1 or 2000::/3).
 _INSIDE = PRIORITY - 1
 _GROUP = "7000"
 _WIDEST = 3
 _MAIN = 254
-# Tells the default route of IPv6 from that of IPv4, which ip also calls "default".
+# Distinguishes the IPv6 default route from the IPv4 one; `ip` prints "default" for both.
 _ALL_IPV6 = "::/0"
 _PAUSE = 0.5
 
 
 class VipInterface(NamedTuple):
-    """An interface that VIPs can be on, with the routing table by which their answers leave.
+    """The desired state of an interface that can carry VIPs.
 
-    address, prefix: its primary one. gateway: the subnet's. table: its routing table.
-    vips: the addresses of the VIPs on it. mtu: None if something else configures the interface, its address included.
-    ipv6: its IPv6 network and the gateway there, each empty if an IPv6 VIP cannot be on it.
-    copies_routes: its table also gets the main table's routes through it, to further subnets and routers.
+    address, prefix: its primary address.
+    table: the routing table for packets from its VIPs.
+    mtu: None if another program configures the interface and its primary address.
+    ipv6: its IPv6 network and gateway; empty strings if it cannot carry IPv6 VIPs.
+    copies_routes: also copy the main table's routes through this interface into `table`.
     """
 
     mac: str
@@ -74,9 +75,9 @@ def _read(reader: Reader, vips: Callable[[str], bool], expected: str) -> VipInte
 
 
 def vip_interfaces(top: Reader) -> Tuple[VipInterface, ...]:
-    """The interfaces in the node's configuration. Raises ConfigError."""
+    """Return the interfaces that the node's configuration lists. Raises ConfigError."""
     found = []
-    # A configuration written by an earlier version has none, or none that something else configures.
+    # A configuration from an earlier version may lack "interfaces", "shared_interfaces" or both.
     for reader in top.objects("interfaces") if "interfaces" in top.names() else ():
         interface = _read(reader, _is_ipv4, "a list of IPv4 addresses")
         found.append(interface._replace(mtu=reader.number("mtu", 1280, 65535)))
@@ -88,9 +89,11 @@ def vip_interfaces(top: Reader) -> Tuple[VipInterface, ...]:
 
 
 class Link(NamedTuple):
-    """An interface. addresses: each with its prefix length. group: by which the kernel tells interfaces apart.
+    """A network interface as the kernel reports it.
 
-    member: whether it is a port of a bond or a bridge, which has its MAC address too.
+    addresses: pairs of address and prefix length.
+    group: the interface group, which policy rules can match.
+    member: whether it is a port of a bond or a bridge, which then shares its MAC address.
     """
 
     name: str
@@ -103,7 +106,7 @@ class Link(NamedTuple):
 
 
 class Route(NamedTuple):
-    """A route in one of our tables. gateway, source: empty where there is none."""
+    """An IP route. `gateway` and `source` are empty if the route has none."""
 
     table: int
     destination: str
@@ -113,7 +116,10 @@ class Route(NamedTuple):
 
 
 class Rule(NamedTuple):
-    """A rule that leads from a source, an address or a network, to one of our tables, or for what is inside to main."""
+    """A policy routing rule from a source address or network to one of our tables, or to the main table.
+
+    needs_port: the rule matches only packets that have a source port.
+    """
 
     source: str
     table: int
@@ -122,7 +128,7 @@ class Rule(NamedTuple):
 
 
 class Current(NamedTuple):
-    """What the kernel has: the interfaces, of routes and rules those of our tables, and the static routes of main."""
+    """The kernel's current state: all interfaces, our routes and rules, and the main table's static routes."""
 
     links: Tuple[Link, ...]
     routes: FrozenSet[Route]
@@ -130,9 +136,10 @@ class Current(NamedTuple):
     main: Tuple[Route, ...] = ()
 
     def link(self, interface: VipInterface) -> Optional[Link]:
-        """The link with the interface's MAC address; of a VLAN and its parent, the one with its address too.
+        """Return the link with the interface's MAC address. If a VLAN shares it, prefer the link with the IP address.
 
-        Where something else configures it, the address is enough: a bond or a bridge changes its MAC address.
+        For an interface that another program configures, the IP address alone also matches, because bonds and bridges
+        change their MAC address.
         """
         own = (interface.address, interface.prefix)
         alike = (
@@ -143,7 +150,7 @@ class Current(NamedTuple):
 
 def _routes(interface: VipInterface, name: str, main: Sequence[Route]) -> List[Route]:
     subnet = ipaddress.ip_network((interface.address, interface.prefix), strict=False)
-    # By its source an address is known as ours.
+    # The route's source marks the primary address as added by us, so that plan() can remove it later.
     source = interface.address if interface.mtu else ""
     routes = [
         Route(interface.table, str(subnet), "", name, source),
@@ -167,10 +174,11 @@ def _rules(interface: VipInterface, inside: bool) -> List[Rule]:
 
 
 def _inside_routes(interface: VipInterface, main: Sequence[Route], outside: Collection[str]) -> List[Route]:
-    """Copies of the main table's IPv6 routes to containers and VPNs, for where the rule for these does not apply.
+    """Return copies, for the interface's table, of the main table's IPv6 routes to containers and VPNs.
 
-    firewalld's reverse-path check ignores what a rule suppresses (seen with Linux 7.3), and would expect all clients
-    behind the default route. That check knows no ports, so the rule is only for packets that have one.
+    They serve packets without a port, which the IPv6 rule with priority _INSIDE does not match. That rule requires a
+    port to hide from firewalld's reverse-path check, which sees no ports. The check ignores a rule's suppress options
+    (seen with Linux 7.3), and would expect all clients behind the main default route.
     """
     if not any(":" in vip for vip in interface.vips):
         return []
@@ -195,17 +203,18 @@ def _rule_words(rule: Rule) -> str:
 
 
 def plan(desired: Sequence[VipInterface], current: Current) -> List[str]:
-    """What `ip -batch` has to do, in this order. Of an interface that is not there, nothing is wanted.
+    """Return the `ip -batch` commands, in order, that bring the kernel to the desired state.
 
-    Of one that something else configures, only the routing table and the rules are wanted, and that once it is up.
+    Missing interfaces are skipped. An interface that another program configures gets only rules and, once it is up,
+    routes.
 
-    What is in our tables and is not wanted was an interface that is configured no more: its rules, its routes and its
-    primary address go. They stay while a VIP is on it that is configured no more: it is in use until it is released.
+    Unwanted entries in our tables belong to an interface that has left the configuration. Its rules, routes and primary
+    address are deleted, but not while it still carries a VIP that has not been released.
     """
     lines: List[str] = []
     routes: List[Route] = []
     rules: List[Rule] = []
-    # The configuration of an earlier version does not name all of them.
+    # A configuration from an earlier version omits the interfaces that other programs configure.
     has_all = any(interface.mtu is None for interface in desired)
     known = {current.link(interface) for interface in desired if has_all}
     lines += [
@@ -228,19 +237,19 @@ def plan(desired: Sequence[VipInterface], current: Current) -> List[str]:
             routes += _routes(interface, link.name, current.main) if link.up or interface.mtu else []
             routes += _inside_routes(interface, current.main, {each.name for each in known if each}) if has_all else []
             rules += _rules(interface, has_all)
-    # A rule comes after the routes that it leads to and goes before them: no packet is to find half a table.
-    # systemd-networkd takes away what it has not made itself and does not believe to be the kernel's.
+    # Add routes before their rules, and delete rules first, so that no packet uses an incomplete table. "protocol
+    # kernel" keeps systemd-networkd from deleting them as foreign.
     lines += [f"route replace {_route_words(r)} protocol kernel" for r in routes if r not in current.routes]
     lines += [f"rule add {_rule_words(r)} protocol kernel" for r in rules if r not in current.rules]
-    # The mover puts a VIP on with the longest prefix.
+    # VIPs are recognised by their host prefix, /32 or /128.
     held = {a for link in current.links for a, prefix in link.addresses if prefix == (128 if ":" in a else 32)}
     held -= {rule.source for rule in rules}
     in_use = {rule.table for rule in current.rules if rule.source in held}
     lines += [f"rule delete {_rule_words(r)}" for r in sorted(current.rules.difference(rules)) if r.table not in in_use]
-    # A route that was replaced had the table and the destination of the new one.
+    # "route replace" has already overwritten any old route with the same table and destination.
     wanted = {(route.table, route.destination) for route in routes}
     stale = [r for r in sorted(current.routes) if (r.table, r.destination) not in wanted and r.table not in in_use]
-    # Before the routes, from which they are known.
+    # Delete stale primary addresses before their routes, because only the routes' source marks them as ours.
     kept = {interface.address for interface in desired}
     lines += [
         f"address delete {address}/{prefix} dev {link.name}"
@@ -252,7 +261,10 @@ def plan(desired: Sequence[VipInterface], current: Current) -> List[str]:
 
 
 def absent(desired: Sequence[VipInterface], current: Current) -> List[str]:
-    """For each interface that is not there yet, that it is not. Without VIPs, those that others configure may lack."""
+    """Return a message for each interface that is missing, or that another program should have brought up.
+
+    An interface without VIPs that another program configures is not required.
+    """
     problems = []
     for interface in desired:
         link = current.link(interface)
@@ -269,15 +281,12 @@ def absent(desired: Sequence[VipInterface], current: Current) -> List[str]:
 
 
 def differences(desired: Sequence[VipInterface], current: Current) -> List[str]:
-    """Everything that is not as it should be."""
+    """Return a message for each difference between the desired and the current state."""
     return absent(desired, current) + [f"not done: ip {line}" for line in plan(desired, current)]
 
 
 def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rules: str = "[]") -> Current:
-    """The output of `ip -json` for address, and for route with table all and for rule with -4 and -6.
-
-    Raises NetdevError.
-    """
+    """Parse the JSON output of `ip address`, `ip route show table all` and `ip rule`. Raises NetdevError."""
     try:
         return Current(
             tuple(
@@ -327,40 +336,44 @@ def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rul
 
 
 def _is_static(route: Dict[str, Any]) -> bool:
-    """Whether it is a plain route of the main table. Those of a routing daemon may be a million, and change often."""
+    """Return whether `route` is a simple static route of the main table.
+
+    A routing daemon's routes are excluded: there may be a million, and they change often.
+    """
     is_plain = route.keys().isdisjoint(("table", "type", "via", "encap")) and "onlink" not in route.get("flags", ())
     is_made_here = route.get("protocol", "boot") in ("boot", "kernel", "static", "dhcp", "ra")
     return is_plain and is_made_here and "dev" in route and route["dst"] != "default"
 
 
 def _is_ours(entry: Dict[str, Any]) -> bool:
-    # Tables that have a name are given by it.
+    # `ip` prints a table's name instead of its number, if it has one.
     table = str(entry.get("table", ""))
     return table.isdigit() and int(table) in _TABLES
 
 
 class Interfaces(Ip):
-    """Looks at the interfaces and configures them."""
+    """Reads and configures the VIPs' interfaces, routing tables and policy rules."""
 
     def __init__(self, clock: Clock, run: Run = run_ip) -> None:
         super().__init__(run)
         self._clock = clock
 
     def read(self) -> Current:
-        """What the kernel has now. Raises NetdevError."""
-        # Not -4 for the addresses: that leaves out what has none yet.
+        """Return the kernel's current interfaces, routes and rules. Raises NetdevError."""
+        # Without -4, which would omit interfaces that have no IPv4 address yet.
         found = [self.ask("-json", "address", "show")]
-        # The kernel may have been told to do without IPv6.
+        # IPv6 may be disabled in the kernel.
         for family in ("-4", "-6") if os.path.exists("/proc/net/if_inet6") else ("-4",):
             found.append(self.ask("-json", family, "route", "show", "table", "all"))
             found.append(self.ask("-json", family, "rule", "show"))
         return parse(*found)
 
     def apply(self, desired: Sequence[VipInterface], seconds: float) -> List[str]:
-        """Make it so, and return what was done. What is there already is configured at once.
+        """Bring the kernel to the desired state, and return the `ip` commands that were run.
 
-        seconds: how long to wait for interfaces that are not there; at boot one may come late.
-        Raises NetdevError if it is not so in the end; what could be done is done.
+        seconds: how long to wait for missing interfaces, which may appear late at boot. The others are configured at
+            once.
+        Raises NetdevError if differences remain, after applying all that it can.
         """
         deadline = Deadline(self._clock, seconds)
         done: List[str] = []
@@ -370,7 +383,7 @@ class Interfaces(Ip):
             current = self.read()
             lines = plan(desired, current)
             if lines and lines != tried:
-                # Of a rule, unlike of a route, ip does not see itself that it is for IPv6.
+                # `ip` infers the address family of a route, but needs -6 for an IPv6 rule.
                 ipv6 = [line for line in lines if line.startswith("rule ") and ":" in line]
                 tried, problem = lines, self.batch([line for line in lines if line not in ipv6])
                 problem += self.batch(ipv6, "-6") if ipv6 else ""

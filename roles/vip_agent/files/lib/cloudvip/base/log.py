@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One line per decision, to the journal by way of syslog."""
+"""Logging to the journal through syslog, with one line for each decision."""
 
 import json
 import re
@@ -12,21 +12,19 @@ def _value(value: object) -> str:
 
 
 class Log:
-    """The log that every entry point shares."""
+    """The syslog logger that all entry points of the agent use."""
 
     def __init__(self) -> None:
         syslog.openlog("cloudvip", syslog.LOG_PID, syslog.LOG_DAEMON)
 
     def decision(self, operation: str, group: str, outcome: str, **fields: object) -> None:
-        """One decision as `key=value`, to be read by people and by programs. Fields that are empty are left out."""
+        """Log an operation's outcome as `key=value` pairs, omitting empty fields. A `problem` makes it a warning."""
         fields = dict({"operation": operation, "group": group, "outcome": outcome}, **fields)
         text = " ".join(f"{key}={_value(value)}" for key, value in fields.items() if value not in ("", None))
         (self.warning if fields.get("problem") else self.info)(text)
 
     def info(self, text: str) -> None:
-        """Something was done."""
         syslog.syslog(syslog.LOG_INFO, text)
 
     def warning(self, text: str) -> None:
-        """Something is not as it should be."""
         syslog.syslog(syslog.LOG_WARNING, text)

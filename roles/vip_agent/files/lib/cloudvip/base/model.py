@@ -1,22 +1,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is known about a group of VIPs, and the one function that decides what follows from it. No input or output."""
+"""The data model of VIP groups, and decide(), the pure function that chooses each operation's actions."""
 
 import enum
 from types import MappingProxyType
 from typing import Any, Container, Dict, Iterable, Mapping, NamedTuple, Optional, Sequence, Tuple
 
-# Seconds for which nodes that both believe in their claims leave things as they are: long enough not to flap,
-# short enough in case the other one has died unnoticed.
+# Hold-down time, in seconds, before a node takes back VIPs that another node has also claimed. Long enough to prevent
+# flapping, and short enough to recover if the other node has died unnoticed.
 HOLD_DOWN = 600.0
-# Seconds for which the old holder goes on answering after a planned stop. A claim usually takes a second or two, and
-# ten on a node that has just booted. Meanwhile, programs on the old holder that call a VIP reach their own node.
+# Seconds for which the old holder keeps answering for its VIPs after a planned stop. The new holder's claim usually
+# takes a second or two, and ten just after boot. Meanwhile, local connections to a VIP stay on the old holder.
 LINGER = 30
-# How often an address of a held group that the cloud delivers elsewhere is taken back.
+# How many times the holder takes back an address that the cloud delivers elsewhere.
 RECLAIMS = 3
 
 
 class Presence(enum.Enum):
-    """Where something is, as seen from this node. UNKNOWN means that it could not be looked at, never "not here"."""
+    """Where an address is, as seen from this node. UNKNOWN means that the lookup failed, never "not here"."""
 
     HERE = "here"
     ELSEWHERE = "elsewhere"
@@ -33,7 +33,7 @@ class Link(enum.Enum):
 
 
 class Operation(enum.Enum):
-    """What is asked for."""
+    """The operations that the agent performs on a VIP group."""
 
     CLAIM = "claim"
     ADOPT = "adopt"
@@ -44,7 +44,7 @@ class Operation(enum.Enum):
 
 
 class Outcome(enum.Enum):
-    """How it ended; ocf.py makes return codes of these."""
+    """The result of an operation. ocf.py maps these to OCF return codes."""
 
     SUCCESS = "success"
     NOT_RUNNING = "not running"
@@ -52,11 +52,13 @@ class Outcome(enum.Enum):
 
 
 class Vip(NamedTuple):
-    """One VIP as this node serves it. `interface` is the name that its interface had when it was configured.
+    """One VIP, as configured for this node.
 
-    cloud: what its cloud knows it by. Only the cloud's driver looks inside. by_mac: whether `mac` alone identifies the
-    interface, as it does in a cloud. On an ordinary host, a VLAN has the MAC address of its parent, and a bond or a
-    bridge changes its own. primary: there, the node's own address on the interface; empty from earlier versions.
+    interface: the interface's name at the time of configuration.
+    cloud: the cloud's IDs for the VIP, which only the cloud's driver interprets.
+    by_mac: whether `mac` alone identifies the interface, as in a cloud. On an ordinary host, a VLAN shares its parent's
+        MAC address, and bonds and bridges change theirs.
+    primary: on an ordinary host, the node's own address on the interface; empty in files of earlier versions.
     """
 
     name: str
@@ -70,20 +72,17 @@ class Vip(NamedTuple):
 
     @classmethod
     def read(cls, data: Mapping[str, Any]) -> "Vip":
-        """A VIP as files have it: all that is not the model's stands beside it, and is the cloud's.
-
-        Raises KeyError and TypeError.
-        """
+        """Build a Vip from its flat JSON form; unknown keys go into `cloud`. Raises KeyError and TypeError."""
         cloud = {key: value for key, value in data.items() if key not in cls._fields}
         known = data["name"], data["address"], data["prefix"], data["interface"], data["mac"]
         primary = data.get("primary", "")
         if tuple(map(type, (*known, primary))) != (str, str, int, str, str, str):
             raise TypeError(known)
-        # Without `by_mac`, as in all claims of earlier versions, a VIP that a cloud has an object for is in a cloud.
+        # Claims of earlier versions lack `by_mac`. It defaults to true for a VIP that has cloud IDs.
         return cls(*known, MappingProxyType(cloud), bool(data.get("by_mac", cloud)), primary)
 
     def flat(self) -> Dict[str, Any]:
-        """The reverse of read()."""
+        """Return the flat JSON form that read() parses."""
         flat = dict(zip(self._fields[:5], self), **self.cloud)
         if self.primary:
             flat["primary"] = self.primary
@@ -91,20 +90,19 @@ class Vip(NamedTuple):
 
     @property
     def missing(self) -> str:
-        """What to say when its interface is not found."""
+        """The error message to show when the VIP's interface is not found."""
         if self.by_mac:
             return f"no interface has the MAC address {self.mac} ({self.interface})"
         return f"the interface {self.interface} has gone, or no longer has the address {self.primary or self.mac}"
 
     @property
     def ipv6(self) -> bool:
-        """Whether it is an IPv6 address."""
         return ":" in self.address
 
     def is_same(self, other: "Optional[Vip]") -> bool:
-        """Whether it needs no new claim: it does on another interface or as another object, not under another name.
+        """Return whether `other` has the same address, interface and cloud object, and so needs no new claim.
 
-        A claim that was written by an earlier version may lack something of what the cloud knows.
+        The name may differ. Cloud IDs that one side lacks are ignored, because earlier versions stored fewer.
         """
         return (
             other is not None
@@ -120,7 +118,7 @@ class Vip(NamedTuple):
 
 
 class Group(NamedTuple):
-    """VIPs that are together on one node. revision: a fingerprint of them."""
+    """VIPs that are always on the same node. `revision` is a hash of the VIPs, which changes when they do."""
 
     name: str
     revision: str
@@ -128,14 +126,13 @@ class Group(NamedTuple):
 
 
 class Claim(NamedTuple):
-    """What this node has claimed and not released. It outlives the process, not a reboot.
+    """The stored record of the VIPs that this node has claimed and not released. A reboot clears it.
 
-    complete: False from the moment a claim begins until it has succeeded, so that one cut short is not taken for one
-    that holds.
-    pending: why a VIP could not be claimed yet, or not all of it, by address. One for which the cloud lacks something
-    is among `vips` and on its interface, so that services can bind to it. Any other is neither.
-    since: when each VIP was last claimed, by address, in seconds of wall-clock time.
-    arrived: for a VIP that was claimed again while this node held it, the time of the first claim.
+    complete: False until the claim has succeeded, so that an interrupted claim is not mistaken for a valid one.
+    pending: by address, why a VIP is not fully claimed yet. If its cloud object is missing, the VIP is still in `vips`
+        and on its interface, so that services can bind to it. Other pending VIPs are in neither.
+    since: by address, the wall-clock time of the VIP's latest claim.
+    arrived: by address, the time of the first claim, for a VIP that was claimed again while this node held it.
     """
 
     group: str
@@ -147,16 +144,19 @@ class Claim(NamedTuple):
     arrived: Mapping[str, float] = MappingProxyType({})
 
     def held_since(self) -> Dict[str, float]:
-        """Since when this node has held each VIP without interruption, by address."""
+        """Return, by address, the time since which this node has held each VIP without interruption."""
         return {address: self.arrived.get(address, at) for address, at in self.since.items()}
 
 
 class Observation(NamedTuple):
-    """One VIP: what should be, and where the cloud and the interface (`local`) each have it.
+    """The desired and the observed state of one VIP, as input for decide().
 
-    doubtful: that the cloud has it elsewhere does not show that another node has taken it over. gone: the cloud has
-    nothing that a node could claim. free: it is elsewhere, and no node has claimed it there. foreign: it is with a
-    machine outside of the cluster.
+    wanted, claimed: the VIP is in the configuration; it is in this node's complete claim.
+    cloud, local: where the cloud delivers it; whether its interface has it.
+    doubtful: the cloud's "elsewhere" may be stale, and does not prove a takeover.
+    gone: the cloud has no object left that a node could claim.
+    free: it is elsewhere, but no node has claimed it.
+    foreign: a machine outside of the cluster has it.
     """
 
     vip: Vip
@@ -172,10 +172,11 @@ class Observation(NamedTuple):
 
 
 class Decision(NamedTuple):
-    """What an operation has to do, and the result if all of that works.
+    """The actions that an operation must take, and its outcome if they all succeed.
 
-    assign: VIPs that the cloud is asked to deliver here. add, remove: VIPs to put on, take off the interfaces.
-    refused: VIPs that cannot be served here now, with the reason.
+    assign: VIPs that the cloud must deliver to this node.
+    add, remove: VIPs to add to the interfaces, and to remove from them.
+    refused: VIPs that cannot be served here now, each with the reason.
     """
 
     outcome: Outcome
@@ -191,7 +192,7 @@ def _names(observations: Iterable[Observation]) -> str:
 
 
 def _link_fault(observation: Observation) -> str:
-    """Why the VIP's interface cannot carry it, or an empty string. An unknown state is not a fault."""
+    """Return why the VIP's interface cannot carry it, or an empty string. An unknown link state is not a fault."""
     vip = observation.vip
     if observation.link is Link.MISSING:
         return f"{vip.address}: {vip.missing}; is it attached?"
@@ -207,7 +208,7 @@ def _claim(observations: Sequence[Observation]) -> Decision:
         return Decision(Outcome.FAILED, "; ".join(reason for _vip, reason in refused), refused=refused)
     return Decision(
         Outcome.SUCCESS,
-        # Every address is assigned, wherever the cloud has it: one PUT is cheaper than asking first, and idempotent.
+        # Assign every address, wherever the cloud has it now: the call is idempotent, and cheaper than a lookup first.
         assign=tuple(s.vip for s in wanted),
         add=tuple(s.vip for s in wanted if s.local is not Presence.HERE),
         remove=tuple(s.vip for s in observations if not s.wanted),
@@ -227,15 +228,16 @@ def _apply(observations: Sequence[Observation]) -> Decision:
 
 
 def may_take_back(count: int, last: float, now: float) -> bool:
-    """Whether an address may be taken back that was taken back `count` times since its claim, most recently at `last`.
+    """Return whether the holder may take back an address that the cloud delivers elsewhere.
 
-    At once, and then so rarely that it cannot flap between two nodes that both have a claim.
+    count, last: how often it was taken back since its claim, and when most recently.
+    The first attempt is immediate. Later ones wait for HOLD_DOWN, so that the address cannot flap between two nodes.
     """
     return count == 0 or (count < RECLAIMS and now - last >= HOLD_DOWN)
 
 
 def _monitor(observations: Sequence[Observation], interrupted: bool, repair: bool, exclusive: bool) -> Decision:
-    # What is claimed counts, not what is configured: the configuration changes before the cluster says "reload".
+    # Check the claimed VIPs rather than the configured ones: the configuration changes before the engine reloads.
     claimed = [s for s in observations if s.claimed]
     counted = claimed or list(observations)
     present = [s for s in counted if s.local is Presence.HERE]
@@ -249,12 +251,13 @@ def _monitor(observations: Sequence[Observation], interrupted: bool, repair: boo
         if taken:
             problems += [f"another node has {_names(taken)}"]
         elif claimed and repair:
-            # No harm even if another node has taken over and the cloud is exclusive: the audit finds out.
+            # Restoring the address is harmless in an exclusive cloud even after a takeover, which the audit detects.
             return Decision(Outcome.SUCCESS, problems[0] + "; put back", add=tuple(s.vip for s in missing))
     if not present:
         return Decision(Outcome.NOT_RUNNING, "; ".join(problems) if claimed else "")
     if not claimed:
-        # Whoever configured them, nothing says that the cloud delivers them here; a stop takes them off.
+        # Without a claim, the cloud may not deliver these addresses here. Failing makes the engine stop the group,
+        # which removes them.
         cause = "an earlier claim did not finish" if interrupted else "this node has not claimed the group"
         return Decision(Outcome.FAILED, f"{cause}; present all the same: {_names(present)}")
     return Decision(Outcome.FAILED if problems else Outcome.SUCCESS, "; ".join(problems))
@@ -276,17 +279,16 @@ def _audit(
     has_no_peer = all(s.free or s.foreign for s in existing)
     is_unrivalled = has_no_peer or any(s.cloud is Presence.HERE or s.doubtful for s in existing)
     if len(lost) == len(existing) and not is_unrivalled:
-        # Another node has taken the group over (a split cluster, or this node was frozen), or a person has. Taking it
-        # back would make it flap, so this node lets go and the cluster decides. Pacemaker treats "not running" and
-        # "failed" alike here: with migration-threshold=1 it stops the group on this node, which has no effect any more,
-        # and starts it elsewhere or leaves it where it runs. "Not running" is the one that is true, that every later
-        # monitor and probe will confirm, and that asks nothing of a stop.
+        # Another node has taken the group over (split brain, or this node was frozen), or an operator has moved it.
+        # Taking it back would cause flapping, so this node releases it and the cluster decides. Pacemaker treats "not
+        # running" and "failed" alike here: with migration-threshold=1, it stops the group on this node, which is now a
+        # no-op, and starts it elsewhere or leaves it where it runs. NOT_RUNNING is accurate, agrees with every later
+        # monitor and probe, and does not depend on a stop.
         reason = f"the whole group was moved away; {reason} (cloudvip status shows where)"
         return Decision(Outcome.NOT_RUNNING, reason, remove=tuple(s.vip for s in claimed) if repair else ())
-    # A part elsewhere was moved by mistake or by a lost change, and a restart would interrupt the rest. It is
-    # taken back only while the cloud still delivers something here, or nothing to another node: that is what tells it
-    # from a takeover.
-    # Where the cloud is not exclusive, nobody can take it from the other node.
+    # These VIPs were moved by mistake or by a lost update, and restarting the group would interrupt the others. Take
+    # them back only if it is no takeover: the cloud still delivers a VIP here, or none to another node. In a
+    # non-exclusive network, an address cannot be taken away from another node.
     held = repair and exclusive and is_unrivalled
     assign = tuple(s.vip for s in lost if held and s.vip.address not in not_again)
     return Decision(Outcome.SUCCESS, reason, assign=assign)
@@ -300,15 +302,17 @@ def decide(
     not_again: Container[str] = (),
     exclusive: bool = True,
 ) -> Decision:
-    """What `operation` has to do about the VIPs of one group, and with which result.
+    """Return the actions and the outcome of `operation` for the VIPs of one group.
 
-    interrupted: the group's last claim began and never finished. repair: a monitor or an audit may act, not only look.
-    not_again: addresses that an audit must not take back now. exclusive: whether the cloud delivers to one node only.
+    interrupted: the group's last claim began but never finished.
+    repair: a monitor or an audit may make changes, instead of only reporting.
+    not_again: addresses that an audit must not take back now.
+    exclusive: whether the cloud delivers an address to one node only.
     """
     if operation is Operation.CLAIM:
         return _claim(observations)
     if operation is Operation.RELEASE:
-        # Not only those seen on their own interface: an address has to go from wherever on this node it is.
+        # Remove every VIP, even if it was not seen on its own interface: it may be on another one.
         return Decision(Outcome.SUCCESS, remove=tuple(s.vip for s in observations))
     if operation is Operation.APPLY:
         return _apply(observations)

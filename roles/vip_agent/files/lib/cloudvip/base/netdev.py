@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""This node's network interfaces, through iproute2: one process to look, one to change."""
+"""Add and remove VIPs on this node's interfaces with iproute2, using one `ip` process for each read or change."""
 
 import json
 import math
@@ -8,18 +8,22 @@ from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Se
 from cloudvip.base import process
 from cloudvip.base.model import Link, Presence, Vip
 
-# Called with the arguments and the input of a program, returns its output, raises process.ProcessError.
+# Runs a program, given its argv and stdin, and returns its stdout. Raises process.ProcessError.
 Run = Callable[[Sequence[str], bytes], bytes]
 LOOPBACK = "lo"
 _IPV4 = "/proc/sys/net/ipv4/"
 
 
 class NetdevError(Exception):
-    """The interfaces cannot be read, or are not as they should be after a change."""
+    """The interfaces cannot be read, or a change to them did not take effect."""
 
 
 class Interface(NamedTuple):
-    """addresses: each one's prefix lengths, as it may be there more than once. member: a port of a bond or a bridge."""
+    """A network interface as `ip address` reports it.
+
+    member: whether it is a port of a bond or a bridge.
+    addresses: maps each address to its prefix lengths; an address can be present more than once.
+    """
 
     name: str
     mac: str
@@ -29,7 +33,7 @@ class Interface(NamedTuple):
 
 
 def parse(text: str) -> List[Interface]:
-    """The interfaces in the output of `ip -json address show`. Raises NetdevError."""
+    """Parse the output of `ip -json address show`. Raises NetdevError."""
     try:
         return [
             Interface(
@@ -57,12 +61,12 @@ def _addresses(entries: Sequence[Any]) -> Dict[str, Tuple[int, ...]]:
 
 
 def find(interfaces: Iterable[Interface], vip: Vip) -> Optional[Interface]:
-    """The interface of a VIP, whatever its name is today; None if it has gone.
+    """Return the VIP's interface, even if it was renamed, or None if it is gone.
 
-    A VLAN, a bridge or a bond shares its MAC address with what it stands on. In a cloud they are all in one network, so
-    the configured name decides, and failing that the one that is not just a port. On an ordinary host they are not, and
-    the node's own address decides. Earlier versions have not noted that: the interface then has to be in the VIP's
-    subnet or, while none is, have the configured name.
+    A VLAN, bridge or bond shares its MAC address with the underlying device. In a cloud, they are all in one network,
+    so prefer the configured name, and then an interface that is not a port. On an ordinary host, they are in different
+    networks, so the node's own address decides. Earlier versions did not store that address; for their VIPs, choose the
+    interface in the VIP's subnet, or else the one with the configured name.
     """
     if vip.primary:
         return _by_own_address(interfaces, vip)
@@ -77,13 +81,16 @@ def find(interfaces: Iterable[Interface], vip: Vip) -> Optional[Interface]:
 
 
 def name_of(interfaces: Iterable[Interface], vip: Vip) -> str:
-    """What the interface of a VIP is called today, or was called if it has gone."""
+    """Return the current name of the VIP's interface, or the configured name if the interface is gone."""
     interface = find(interfaces, vip)
     return interface.name if interface else vip.interface
 
 
 def _by_own_address(interfaces: Iterable[Interface], vip: Vip) -> Optional[Interface]:
-    """The interface with the node's own address. A network manager may take that off for a moment."""
+    """Return the interface that has the node's own address, `vip.primary`.
+
+    Fall back to the configured name, because a network manager may remove the address for a moment.
+    """
     named = owner = None
     for interface in interfaces:
         if interface.name == vip.interface:
@@ -92,14 +99,14 @@ def _by_own_address(interfaces: Iterable[Interface], vip: Vip) -> Optional[Inter
             owner = interface
     if owner or named is None:
         return owner
-    # After a boot, another interface may have the name. It then has an address in another subnet.
+    # After a reboot, the name may belong to another interface, which then has an address in another subnet.
     is_bare = all(a.startswith("fe80:") or set(prefixes) <= {32, 128} for a, prefixes in named.addresses.items())
     return named if named.mac == vip.mac or is_bare else None
 
 
 def _is_in_subnet(interface: Interface, vip: Vip) -> bool:
-    """Whether an interface has an address of its own in the subnet of a VIP."""
-    # Imported here: most monitors do without it, and they run every few seconds.
+    """Return whether the interface has an address in the VIP's subnet, other than the VIP itself."""
+    # Imported lazily: the monitor operation runs every few seconds, and rarely needs it.
     import ipaddress
 
     try:
@@ -109,12 +116,12 @@ def _is_in_subnet(interface: Interface, vip: Vip) -> bool:
             for address, prefixes in interface.addresses.items()
         )
     except ValueError:
-        # A damaged claim must not keep a release from working.
+        # A corrupt claim file must not prevent a release.
         return False
 
 
 def observe(interfaces: Optional[Sequence[Interface]], vip: Vip) -> Tuple[Presence, Link]:
-    """Where a VIP is as far as this node's interfaces tell. `interfaces` is None when they could not be read."""
+    """Return whether the VIP is on its interface, and the link state. `interfaces` is None if reading them failed."""
     if interfaces is None:
         return Presence.UNKNOWN, Link.UNKNOWN
     interface = find(interfaces, vip)
@@ -125,25 +132,25 @@ def observe(interfaces: Optional[Sequence[Interface]], vip: Vip) -> Tuple[Presen
 
 
 def run_ip(argv: Sequence[str], data: bytes) -> bytes:
-    """Run the real program."""
+    """Run `ip` with `data` as its stdin. This is the default `Run`, which tests replace."""
     return process.run(argv, data)
 
 
 class Ip:
-    """The program ip."""
+    """A wrapper around the `ip` command of iproute2."""
 
     def __init__(self, run: Run = run_ip) -> None:
         self._run = run
 
     def ask(self, *arguments: str) -> str:
-        """Its output. Raises NetdevError."""
+        """Run `ip` with these arguments, and return its stdout. Raises NetdevError."""
         try:
             return self._run(["ip", *arguments], b"").decode("utf-8", "replace")
         except process.ProcessError as error:
             raise NetdevError(str(error)) from error
 
     def batch(self, lines: Sequence[str], *options: str) -> str:
-        """Do all that can be done; the problem in parentheses if there was one."""
+        """Run the lines with `ip -batch`, continuing after errors. Return any error in parentheses, or else ""."""
         try:
             self._run(["ip", *options, "-force", "-batch", "-"], "\n".join(lines).encode("ascii") + b"\n")
         except process.ProcessError as error:
@@ -152,50 +159,52 @@ class Ip:
 
 
 class Netdev(Ip):
-    """Reads and changes the interfaces."""
+    """Reads the network interfaces, and adds and removes VIPs on them."""
 
     def read(self) -> List[Interface]:
-        """All interfaces with their addresses. Raises NetdevError."""
+        """Return all interfaces with their addresses. Raises NetdevError."""
         return parse(self.ask("-json", "address", "show"))
 
     def change(self, interfaces: Sequence[Interface], add: Sequence[Vip] = (), remove: Sequence[Vip] = ()) -> None:
-        """Put VIPs on their interfaces and take others off wherever they are, all in one process.
+        """Add VIPs to their interfaces, and remove others from any interface, in a single `ip` process.
 
-        interfaces: what read() returned. Raises NetdevError if it is not so afterwards; what could be done is done.
+        interfaces: the result of read().
+        Raises NetdevError if a change did not take effect, after applying all that it can.
         """
         lines = self._removals(interfaces, remove)
         for vip in add:
             interface = find(interfaces, vip)
             if interface is None:
                 raise NetdevError(vip.missing)
-            # With the longest prefix it is an address and nothing else: no route to the subnet, never chosen as a
-            # source, and never the primary one whose removal takes the others of its subnet along. IPv6 needs more for
-            # that: "deprecated" (preferred for 0 s) so that it is no source. And no detection of duplicates by the
-            # kernel, which would not use the address if the node that had it before still answers.
+            # With a host prefix, the VIP adds no subnet route, is never chosen as a source address, and is never a
+            # primary address whose removal also deletes the secondary ones. An IPv6 address must also be deprecated
+            # (preferred_lft 0) not to be a source. nodad skips duplicate address detection, which would disable the
+            # address while the previous holder still answers.
             options = "/128 dev {} nodad preferred_lft 0" if vip.ipv6 else "/32 dev {}"
             lines.append(f"address replace {vip.address}{options.format(interface.name)} noprefixroute")
-            # Only now, so that the node has the address all the time.
+            # Remove the VIP from other interfaces only after adding it, so that the node never lacks it.
             lines += self._removals([i for i in interfaces if i is not interface], [vip])
         if not lines:
             return
-        # An address that went away by itself is no failure, so what counts is how it is now.
+        # An error of `ip`, such as for an address that was already gone, matters only if the end state is wrong.
         problem = self.batch(lines)
         self._verify(self.read(), add, remove, problem)
 
     def linger(self, interfaces: Sequence[Interface], vips: Sequence[Vip], seconds: float) -> None:
-        """Put VIPs on the loopback interface for so long, and then take them off all others.
+        """Move VIPs to the loopback interface, where they expire after `seconds`.
 
-        Raises NetdevError if one is left on another interface. One that cannot linger is only taken off.
+        Raises NetdevError if a VIP remains on another interface. A VIP that cannot be added to loopback is just
+        removed.
         """
         lifetime = f"dev {LOOPBACK} valid_lft {math.ceil(seconds)} preferred_lft 0"
-        # Neither is ever chosen as a source.
+        # These options keep the kernel from choosing the VIP as a source address.
         ipv4, ipv6 = f"/32 {lifetime} scope host", f"/128 {lifetime} nodad"
         lines = [f"address replace {vip.address}{ipv6 if vip.ipv6 else ipv4}" for vip in vips]
         problem = self.batch(lines + self._removals(_besides_loopback(interfaces), vips))
         self._verify(_besides_loopback(self.read()), (), vips, problem)
 
     def end_linger(self, vips: Sequence[Vip]) -> None:
-        """Take VIPs off the loopback interface. If that fails, the kernel does it soon."""
+        """Remove VIPs from the loopback interface. Errors are ignored, because the addresses expire soon anyway."""
         self.batch([f"address delete {vip.address}/{128 if vip.ipv6 else 32} dev {LOOPBACK}" for vip in vips])
 
     @staticmethod
@@ -219,7 +228,7 @@ def _besides_loopback(interfaces: Sequence[Interface]) -> List[Interface]:
 
 
 def sysctl(name: str) -> str:
-    """A setting of the kernel below net.ipv4; empty if there is none."""
+    """Return the value of a sysctl below /proc/sys/net/ipv4, or an empty string if it does not exist."""
     try:
         with open(_IPV4 + name, encoding="ascii") as stream:
             return stream.read().strip()
@@ -228,5 +237,5 @@ def sysctl(name: str) -> str:
 
 
 def dotted(path: str) -> str:
-    """What sysctl calls a file below /proc/sys, and the reverse. The name of an interface may have a full stop."""
+    """Convert a path below /proc/sys to a sysctl key, or back. Dots in interface names become slashes in keys."""
     return path.translate(str.maketrans("/.", "./"))

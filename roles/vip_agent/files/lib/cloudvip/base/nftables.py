@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The library behind the program nft. firewalld brings it along without the program."""
+"""A ctypes binding of libnftables. firewalld installs the library, but not the `nft` command."""
 
 import ctypes
 
@@ -9,7 +9,7 @@ _JSON = 1 << 4
 
 
 class Nftables:
-    """One connection to the kernel. Raises OSError if the node does not have the library."""
+    """A libnftables context with its own netlink connection. Raises OSError if the library is not installed."""
 
     def __init__(self, json: bool = False) -> None:
         library = self._library = ctypes.CDLL("libnftables.so.1")
@@ -21,7 +21,7 @@ class Nftables:
         library.nft_ctx_buffer_error(self._context)
 
     def run(self, commands: str) -> str:
-        """Carry out all of the commands or none, and return their output. Raises ProcessError."""
+        """Run nft commands as one atomic transaction, and return their output. Raises ProcessError."""
         failed = self._library.nft_run_cmd_from_buffer(self._context, commands.encode("utf-8"))
         output: bytes = self._library.nft_ctx_get_output_buffer(self._context) or b""
         errors: bytes = self._library.nft_ctx_get_error_buffer(self._context) or b""
@@ -30,5 +30,5 @@ class Nftables:
         return output.decode("utf-8", "replace")
 
     def close(self) -> None:
-        """End the connection. The kernel then deletes the tables that it owns."""
+        """Close the connection. The kernel then deletes the tables that this connection owns."""
         self._library.nft_ctx_free(self._context)

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether the rules of iptables and nftables drop what a router forwards, or what the other nodes send.
+"""Predict whether iptables or nftables rules drop forwarded traffic, or traffic from the other nodes.
 
-No packet is sent. The rules are followed for the first packet of an IPv4 connection, of which only a little is
-known: a rule that asks for more may match or not. A packet counts as lost if no rule can let it through.
+No packet is sent. The rules are evaluated for the first packet of an IPv4 connection, of which only a few fields are
+known. A rule that tests other fields may or may not match. A packet counts as lost only if no rule can accept it.
 """
 
 import contextlib
@@ -18,20 +18,25 @@ from cloudvip.base.nftables import Nftables
 _ACCEPT, _DROP, _RETURN = "accept", "drop", "return"
 _VERDICTS = {"ACCEPT": _ACCEPT, "DROP": _DROP, "REJECT": _DROP, "RETURN": _RETURN, "QUEUE": _ACCEPT, "NFQUEUE": _ACCEPT}
 _NUMBERS = {"udp": "17", "vrrp": "112"}
-# What iptables and nft call the fields of a packet. The nodes send from the port that they send to.
+# Map the match options of iptables and nft to the fields of a packet. The nodes use the same source and destination
+# port.
 _OPTIONS = {"-s": "source", "-p": "protocol", "--dport": "port", "--sport": "port"}
 _KEYS = {"ip saddr": "source", "ip protocol": "protocol", "l4proto": "protocol", "udp dport": "port"}
 _ADDRESSES = {"-s": "source", "-d": "destination", "ip saddr": "source", "ip daddr": "destination"}
-# What it drops, the inventory has asked for.
+# Our own nftables table is not evaluated: it drops only what the inventory asks for.
 OWN_TABLE = "inet cloudvip"
 
 
 class NotUnderstoodError(process.ProcessError):
-    """The firewall has listed its rules, but this module cannot read one of them."""
+    """The firewall's rules were listed, but one of them could not be parsed."""
 
 
 class Packet(NamedTuple):
-    """The interfaces by which it comes and goes. One for the node itself goes by none, and has the other fields."""
+    """A hypothetical packet to evaluate the rules for.
+
+    A forwarded packet has only its `incoming` and `outgoing` interface. A packet for this node has an empty `outgoing`,
+    and also `source`, `protocol` and `port`.
+    """
 
     incoming: str
     outgoing: str
@@ -41,11 +46,11 @@ class Packet(NamedTuple):
 
     @property
     def hook(self) -> str:
-        """Where the kernel filters it."""
+        """The netfilter hook that filters this packet."""
         return "forward" if self.outgoing else "input"
 
     def has(self, field: str, value: Any) -> Optional[bool]:
-        """Whether a field has a value, which is written as by iptables or nft. None if that is not known."""
+        """Return whether the packet's `field` matches `value`, in iptables or nft syntax. None means unknown."""
         if isinstance(value, dict):
             ((kind, inner),) = value.items()
             if kind == "set":
@@ -65,9 +70,11 @@ class Packet(NamedTuple):
 
 
 class Rule(NamedTuple):
-    """matches: None if the interfaces do not tell. verdict: one of the three, or the name of a chain; else empty.
+    """A firewall rule, evaluated for one packet.
 
-    only: the field and the networks on which alone the match depends, if there are such.
+    matches: None if the packet's known fields do not decide it.
+    verdict: accept, drop, return, the name of a chain or another target, or empty.
+    only: pairs of field and network, if one address test is the rule's only undecided condition.
     """
 
     matches: Optional[bool]
@@ -77,7 +84,7 @@ class Rule(NamedTuple):
 
 
 class Filter(NamedTuple):
-    """A chain through which the kernel sends all such packets, with those that it leads to."""
+    """A base chain on the packet's netfilter hook, with all chains of its table that it may jump to."""
 
     program: str
     table: str
@@ -89,12 +96,12 @@ class Filter(NamedTuple):
         return f"{self.program}, table {self.table}, chain {self.chain}"
 
     def drops(self) -> bool:
-        """Whether the packet is lost here for certain."""
+        """Return whether this chain is certain to drop the packet."""
         ends = self._ends(self.chain)
         return _ACCEPT not in ends and not (_RETURN in ends and self.policy == _ACCEPT)
 
     def blocks(self, chain: str, field: str) -> Iterator[IPv4Network]:
-        """The networks in a field for which a rule of this chain, or of one that it leads to, drops every packet."""
+        """Yield the networks that `chain`, or a chain it jumps to, always drops as "source" or "destination"."""
         for rule in self.chains[chain]:
             leads_on = rule.verdict in self.chains
             if rule.only and (rule.verdict == _DROP or (leads_on and self._ends(rule.verdict) == {_DROP})):
@@ -103,10 +110,10 @@ class Filter(NamedTuple):
                 yield from self.blocks(rule.verdict, field)
 
     def _ends(self, chain: str) -> Set[str]:
-        """What may become of it there."""
+        """Return the verdicts that the packet can reach in `chain`: any of accept, drop and return."""
         ends: Set[str] = set()
         for rule in self.chains[chain]:
-            # Many targets, such as LOG, let a packet go on to the next rule.
+            # Skip non-terminating targets such as LOG, after which the packet continues to the next rule.
             if rule.matches is False or rule.verdict not in (_ACCEPT, _DROP, _RETURN, *self.chains):
                 continue
             found = self._ends(rule.verdict) if rule.verdict in self.chains else {rule.verdict}
@@ -118,7 +125,7 @@ class Filter(NamedTuple):
 
 
 def lost(packets: Iterable[Packet]) -> Dict[Packet, Filter]:
-    """Which of these packets do not pass, and in which chain. Raises process.ProcessError."""
+    """Map each packet that the firewall drops to the chain that drops it. Raises process.ProcessError."""
     return Ruleset().lost(packets)
 
 
@@ -131,22 +138,22 @@ def _parsing() -> Iterator[None]:
 
 
 class Ruleset:
-    """All rules of this node, as the programs print them. The constructor and the methods raise ProcessError."""
+    """A snapshot of this node's iptables and nftables rules. The constructor and the methods raise ProcessError."""
 
     def __init__(self) -> None:
-        # Both kinds of iptables may be in use at the same time, and each shows its own only.
+        # iptables-nft and iptables-legacy can be in use together, and each lists only its own rules.
         self._iptables = {name: _ask(f"{name}-save") for name in ("iptables", "iptables-legacy")}
         self._parsed: Dict[Packet, List[Filter]] = {}
         with _parsing():
             self._nft = _ruleset()
 
     def lost(self, packets: Iterable[Packet]) -> Dict[Packet, Filter]:
-        """Which of these packets do not pass, and the first chain in which each is lost."""
+        """Map each packet that the firewall drops to the first chain that drops it."""
         with _parsing():
             return {packet: chain for packet in packets for chain in reversed(self._of(packet)) if chain.drops()}
 
     def blocks(self, packet: Packet, field: str) -> List[Tuple[IPv4Network, Filter]]:
-        """The networks that a rule drops as the "source" or the "destination" of such a packet, with their chains."""
+        """Return the networks that are blocked as the packet's "source" or "destination", each with its chain."""
         with _parsing():
             return [(network, each) for each in self._of(packet) for network in each.blocks(each.chain, field)]
 
@@ -161,12 +168,12 @@ class Ruleset:
             for chain in _iptables(program, text, packet):
                 seen.add(("ip " + chain.table, chain.chain))
                 yield chain
-        # nft does not understand all rules that iptables makes.
+        # Skip the chains that iptables has listed, because nft cannot decode all rules that iptables creates.
         yield from (chain for chain in _nftables(self._nft, packet) if (chain.table, chain.chain) not in seen)
 
 
 def _ask(*argv: str) -> str:
-    """What a program says; nothing if it is not there. Raises ProcessError."""
+    """Run a program and return its stdout, or an empty string if it is not installed. Raises ProcessError."""
     try:
         return process.run(argv).decode("utf-8", "replace")
     except process.ProcessError as error:
@@ -176,9 +183,10 @@ def _ask(*argv: str) -> str:
 
 
 def _ruleset() -> List[Any]:
-    """What `nft --json list ruleset` says, without our own tables.
+    """Return the JSON entries of the nftables tables that filter input or forwarding, except our own tables.
 
-    Before version 1.1, nftables garbles the JSON of a table with one flag, such as the copy that version 0.3.0 holds.
+    Tables are listed one by one: before 1.1, nftables garbles the JSON of a table with exactly one flag, such as the
+    copy of our table that cloudvip 0.3.0 holds.
     """
     try:
         nftables = Nftables(json=True)
@@ -194,7 +202,7 @@ def _ruleset() -> List[Any]:
 
 
 def _is(name: str, pattern: str) -> bool:
-    """Whether an interface is meant by what a rule says; iptables and nft have different signs for a beginning."""
+    """Return whether an interface name matches a rule's pattern. The wildcard is "+" in iptables and "*" in nft."""
     return name.startswith(pattern[:-1]) if pattern[-1:] in ("+", "*") else name == pattern
 
 
@@ -203,12 +211,12 @@ def _all(matches: Sequence[Optional[bool]]) -> Optional[bool]:
 
 
 def _only(matches: Sequence[Optional[bool]], field: str, value: Any) -> Tuple[Tuple[str, IPv4Network], ...]:
-    """The networks that a rule names for a field, if nothing else keeps the rule from matching."""
+    """Return (field, network) for each network in `value`, if the rule's match depends on that address alone."""
     if not field or False in matches or matches.count(None) != 1:
         return ()
     found = []
     for each in value["set"] if isinstance(value, dict) and "set" in value else [value]:
-        # Ranges, and sets that cannot be looked up, are left out.
+        # Skip address ranges, and named sets that cannot be resolved.
         with contextlib.suppress(ValueError, KeyError):
             text = "{addr}/{len}".format(**each["prefix"]) if isinstance(each, dict) else str(each)
             found.append((field, IPv4Network(text, strict=False)))
@@ -273,7 +281,7 @@ def _nftables(ruleset: Sequence[Any], packet: Packet) -> Iterator[Filter]:
 
 
 def _nftables_rules(expressions: Sequence[Any], packet: Packet, sets: Dict[str, Any]) -> Iterator[Rule]:
-    """More than one for a map of verdicts. sets: the named sets of the rule's table."""
+    """Convert an nftables rule to Rules, one for each entry of a verdict map. `sets` are the table's named sets."""
     matches: List[Optional[bool]] = []
     named: Tuple[str, Any] = ("", "")
     for expression in expressions:
@@ -305,7 +313,7 @@ def _verdict(expression: Any) -> Tuple[str, bool]:
 
 
 def _lacks_header(left: Any, packet: Packet) -> bool:
-    """Whether a rule is about another protocol. It then does not match, not even with `!=`."""
+    """Return whether a match tests a protocol header that the packet lacks. It then fails, even with `!=`."""
     header = left.get("payload", {}).get("protocol") if isinstance(left, dict) else None
     return header == "ip6" or (header in ("tcp", "udp", "icmp", "icmpv6") and packet.protocol not in ("", header))
 
@@ -321,7 +329,7 @@ def _matches(left: Any, right: Any, packet: Packet) -> Optional[bool]:
 
 
 def _known(left: Any, packet: Packet) -> Optional[str]:
-    """What the packet has there; None if that is not known, and nothing if it has none."""
+    """Return the packet's value for the left side of an nft match: None if unknown, "" if the packet has none."""
     if not isinstance(left, dict):
         return None
     ((kind, value),) = left.items()
@@ -334,14 +342,14 @@ def _known(left: Any, packet: Packet) -> Optional[str]:
         "meta nfproto": "ipv4",
         "meta protocol": "ip",
         "ct state": "new",
-        # Such as dnat.
+        # The packet has no conntrack status, such as dnat.
         "ct status": "",
     }
     return facts.get(f"{kind} {key}")
 
 
 def _among(known: Optional[str], right: Any) -> Optional[bool]:
-    """Whether it is one of the values that a rule names; a set that has a name is not looked up."""
+    """Return whether `known` is among the values on the right side of a match; None if unknown or a named set."""
     if known is None or (isinstance(right, str) and right.startswith("@")):
         return None
     if isinstance(right, (list, dict)):

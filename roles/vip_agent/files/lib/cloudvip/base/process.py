@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How other programs are started (arguments, no shell, a fixed environment, a time limit), and how ours ends."""
+"""Run other programs (no shell, a fixed environment, a timeout), detach background work, and exit safely."""
 
 import contextlib
 import os
@@ -13,16 +13,16 @@ from typing import Callable, Mapping, NoReturn, Optional, Sequence, Tuple
 from cloudvip.base import crash
 
 _ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C"}
-# As much as the kernel keeps of what a program says and nobody has read.
+# The capacity of a pipe, in bytes.
 _PIPE = 65536
 
 
 class ProcessError(Exception):
-    """A program could not be started, took too long or failed."""
+    """A program could not be started, timed out or failed."""
 
 
 class TimedOutError(ProcessError):
-    """A program took too long, so its answer is unknown."""
+    """A program timed out, so its result is unknown."""
 
 
 def run(
@@ -33,11 +33,13 @@ def run(
     session: bool = False,
     environment: Mapping[str, str] = MappingProxyType({}),
 ) -> bytes:
-    """Run a program with `data` as its input and return its output.
+    """Run a program with `data` as its stdin, and return its stdout.
 
-    timeout: seconds. fds: file descriptors that it inherits. session: it gets a session of its own, and what it has
-    started ends with it when its time is over. environment: variables that it gets beside the fixed ones.
-    Raises ProcessError with the program's own words.
+    timeout: in seconds.
+    fds: file descriptors that the program inherits.
+    session: run it in a new session, so that a timeout also kills its children.
+    environment: variables to add to the fixed environment.
+    Raises ProcessError, which includes the program's error output.
     """
     try:
         if data or fds or session or environment or not hasattr(os, "posix_spawn"):
@@ -55,7 +57,7 @@ def run(
 
 
 def attempt(argv: Sequence[str], data: bytes, timeout: float) -> Tuple[int, str]:
-    """Run a program whose exit status is an answer, and return that and all that it says. Raises ProcessError."""
+    """Run a program, and return its exit status and its stdout plus stderr. Raises ProcessError if it cannot finish."""
     try:
         status, output, errors = _run_with_subprocess(argv, data, timeout, (), True, {})
     except OSError as error:
@@ -65,8 +67,8 @@ def attempt(argv: Sequence[str], data: bytes, timeout: float) -> Tuple[int, str]
     return status, (output + errors).decode("utf-8", "replace")
 
 
-# Both return the exit status (negative for a signal, None if the time was over), the output and the errors. A program
-# whose time is over is not waited for: `ip` may hang in the kernel, where a signal does not reach it.
+# The two _run_with_* functions return the exit status (negative for a signal, None on timeout), stdout and stderr. A
+# killed program is not waited for, because `ip` can hang uninterruptibly in the kernel.
 
 
 def _run_with_subprocess(
@@ -97,7 +99,7 @@ def _run_with_subprocess(
 
 
 def _run_with_spawn(argv: Sequence[str], timeout: float) -> Tuple[Optional[int], bytes, bytes]:
-    """Run a program that needs only arguments: a monitor would spend a sixth of its time on subprocess."""
+    """Run a program without stdin through posix_spawn. Using subprocess would take a sixth of a monitor's time."""
     end = time.monotonic() + timeout
     (reader, writer), (error_reader, error_writer) = os.pipe(), os.pipe()
     with open(reader, "rb", 0), open(error_reader, "rb", 0):
@@ -142,19 +144,19 @@ def _spawn(argv: Sequence[str], output: int, errors: int) -> int:
 
 
 def detach(work: Callable[[], object]) -> None:
-    """Do something in a process of its own, for which nobody waits and which has no file of this one open."""
+    """Run `work` in a detached background process (double fork) that inherits no open files."""
     child = os.fork()
     if child:
         os.waitpid(child, 0)
         return
     try:
         os.setsid()
-        # The child must not inherit the consumer's reload on SIGHUP.
+        # Do not inherit the SIGHUP handler with which the keepalived consumer reloads.
         signal.signal(signal.SIGHUP, signal.SIG_DFL)
         null = os.open("/dev/null", os.O_RDWR)
         for stream in range(3):
             os.dup2(null, stream)
-        # Before the parent goes on: among them is the group's lock.
+        # Close inherited files before the parent continues, because one of them is the group's lock.
         for descriptor in os.listdir("/proc/self/fd"):
             if int(descriptor) > 2:
                 with contextlib.suppress(OSError):
@@ -168,10 +170,10 @@ def detach(work: Callable[[], object]) -> None:
 
 
 def leave(status: int) -> NoReturn:
-    """End this process at once with an exit status.
+    """Flush the output and exit immediately, without running exit handlers.
 
-    A call that nobody waits for any more may still be in the midst of TLS on its own thread, and the C library's
-    orderly end, which takes OpenSSL down under it, now and then aborts the process.
+    An abandoned call may still be using TLS in its thread. A normal exit would shut OpenSSL down under that thread,
+    which sometimes aborts the process.
     """
     for stream in (sys.stdout, sys.stderr):
         try:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The node's HTTP proxy, for notifications. Calls of the cloud never use one, so that no takeover depends on it."""
+"""HTTP proxy support for notifications. Cloud API calls never use a proxy, so that no takeover depends on one."""
 
 import base64
 import contextlib
@@ -14,7 +14,7 @@ from cloudvip.base import crash
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.transport import Endpoint, Response, check, time_left
 
-# Logins get their environment from this file, but systemd's services do not.
+# Login sessions get their environment from this file, but systemd services do not, so read it explicitly.
 ENVIRONMENT = "/etc/environment"
 _VARIABLE = re.compile(r"\s*(?:export\s+)?((?:https?|all|no)_proxy)=([\"']?)(.*)\2\s*\Z", re.IGNORECASE)
 _URL = re.compile(r"(?:http://|(?!\w+://))(?:(.*)@)?([^@/:]+|\[[^]]+\])(?::([0-9]+))?/?", re.IGNORECASE)
@@ -22,7 +22,7 @@ _LONGEST_HEAD = 16384
 
 
 def variables() -> Dict[str, str]:
-    """The proxy variables of /etc/environment and of this process, which wins. The names are in lower case."""
+    """Return the proxy variables, with lower-case names. The process's environment overrides /etc/environment."""
     lines = []
     with contextlib.suppress(OSError), open(ENVIRONMENT, encoding="utf-8", errors="replace") as stream:
         lines = stream.read().splitlines()
@@ -35,7 +35,7 @@ def variables() -> Dict[str, str]:
 
 
 def proxy_for(url: str, settings: Mapping[str, str]) -> str:
-    """The proxy for a URL, or an empty string. settings: the result of variables()."""
+    """Return the proxy to use for a URL, or an empty string. `settings` is the result of variables()."""
     parts = urlsplit(url)
     exceptions = ["localhost", "127.0.0.0/8", "::1", *settings.get("no_proxy", "").lower().replace(",", " ").split()]
     if any(_covers(exception, parts.hostname or "", parts.netloc) for exception in exceptions):
@@ -51,7 +51,7 @@ def _covers(exception: str, host: str, netloc: str) -> bool:
 
 
 def post(server: str, target: str, headers: Dict[str, str], body: bytes, timeout: float) -> None:
-    """Post to a server, through the node's proxy if one applies. Raises CloudError, without the proxy's credentials."""
+    """Send a POST request, through the node's proxy if one applies. Raises CloudError, with credentials masked."""
     proxy, endpoint = proxy_for(server, variables()), Endpoint(server)
     headers = dict(headers, host=endpoint.netloc)
     if proxy:
@@ -66,7 +66,7 @@ def post(server: str, target: str, headers: Dict[str, str], body: bytes, timeout
 
 
 class _Proxy(Endpoint):
-    """The connection to a proxy, for requests to one server. Raises CloudError."""
+    """The endpoint of the HTTP proxy at `url`, for requests to one `server`. Raises CloudError for an invalid URL."""
 
     def __init__(self, url: str, server: str) -> None:
         found = _URL.fullmatch(url)
@@ -81,7 +81,7 @@ class _Proxy(Endpoint):
         crash.hide(*self._secrets)
 
     def post(self, target: str, headers: Dict[str, str], body: bytes, timeout: float) -> None:
-        """Send HTTPS through a tunnel, and HTTP with its whole URL. Raises CloudError."""
+        """POST through the proxy: HTTPS in a CONNECT tunnel, HTTP with an absolute URL. Raises CloudError."""
         if self._server.scheme == "http":
             target, headers = self._server.geturl() + target, {**headers, **self._login}
         try:

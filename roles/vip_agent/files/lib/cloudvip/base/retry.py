@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Calls of a cloud: many at the same time, and how long to wait before a failed one is tried again, if at all."""
+"""Run cloud API calls in parallel, and compute the back-off before a failed call is retried."""
 
 import collections
 from typing import Callable, Deque, List, Optional, Sequence, TypeVar
@@ -10,23 +10,24 @@ from cloudvip.base.errors import CloudError, ErrorKind
 
 _T = TypeVar("_T")
 
-# More calls than this at once meet the service's throttling sooner than they save time.
+# Maximum number of parallel calls. More would trigger the API's rate limit rather than save time.
 _POOL = 32
 _FIRST = 0.2
 _LONGEST = 5.0
-# All the calls of a claim together keep to this rate while the service throttles or fails. The last one of fifty need
-# not wait as long as fifty must: it is all that keeps the group from starting.
+# While the API throttles or fails, the retries of a claim together stay below this rate. The back-off shrinks to
+# _LONGEST_ALONE as calls succeed, because even one remaining call keeps the group from starting.
 _CALLS_PER_SECOND = 10.0
 _LONGEST_ALONE = 1.0
-# A new policy or object takes seconds to be seen everywhere, so the first "not found" may be wrong; the fourth is not.
+# A new policy or object takes seconds to propagate, so "not found" is believed only at the fourth attempt.
 _PERMISSION_ATTEMPTS = 4
 _CONFLICT_ATTEMPTS = 6
 
 
 def at_once(work: Callable[[_T], None], items: Sequence[_T], deadline: Deadline) -> str:
-    """Work on all items at the same time. Returns at the deadline at the latest, whatever is still going on.
+    """Call `work` for each item in parallel threads, and wait until all finish or the deadline passes.
 
-    Returns the report of the first unexpected exception, or an empty string. The other items are still worked on.
+    Return the description of the first unexpected exception, or an empty string. An exception does not stop the other
+    items.
     """
     crashes: List[str] = []
     waiting: Deque[_T] = collections.deque(items)
@@ -48,10 +49,11 @@ def at_once(work: Callable[[_T], None], items: Sequence[_T], deadline: Deadline)
 
 
 def delay(error: CloudError, attempt: int, calls: int, uniform: Callable[[float, float], float]) -> Optional[float]:
-    """Seconds to wait before the next attempt, or None when another one is of no use.
+    """Return the back-off in seconds before the next attempt, or None if a retry is pointless.
 
-    attempt: how many attempts have failed in this way so far, from 1. calls: how many calls are still to
-    succeed, this one included. uniform: the source of the jitter.
+    attempt: how many attempts have failed with this kind of error, from 1.
+    calls: how many calls have yet to succeed, including this one.
+    uniform: the source of the jitter.
     """
     if error.kind is ErrorKind.PERMISSION and attempt >= _PERMISSION_ATTEMPTS:
         return None

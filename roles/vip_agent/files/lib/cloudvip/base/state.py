@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The runtime state under /run/cloudvip: small JSON files, root only, each replaced in one step."""
+"""The runtime state in /run/cloudvip: small JSON files that only root can read, each replaced atomically."""
 
 import fcntl
 import json
@@ -11,20 +11,20 @@ from cloudvip.base.model import Claim, Vip
 
 RUN_DIRECTORY = "/run/cloudvip"
 DURABLE_DIRECTORY = "/var/lib/cloudvip"
-# The file of a group that says how often in a row each check has failed.
+# Prefix of a group's state file that counts the consecutive failures of each health check.
 FAILURES = "checks-"
-# The file that says what was wrong with a group, until it is released.
+# Prefix of a group's state file that stores why the group failed, until it is released.
 TROUBLE = "trouble-"
-# The file of a group that says which VIPs the history has as taken or missing.
+# Prefix of a group's state file that lists the VIPs that the history has recorded as taken or missing.
 LOSSES = "losses-"
 
 
 class BusyError(Exception):
-    """Another process on this node is changing the group."""
+    """Another process on this node holds the group's lock."""
 
 
 class Lock:
-    """Held, as a context, by whoever changes a group. A release does not wait for it: it leaves a mark in it."""
+    """Context manager for a group's lock. A release does not wait for the lock, but marks the lock file instead."""
 
     def __init__(self, descriptor: int) -> None:
         self._descriptor = descriptor
@@ -37,23 +37,22 @@ class Lock:
         os.close(self._descriptor)
 
     def released(self) -> str:
-        """That the group was released since, in words; empty if it was not."""
+        """Return a message if the group was released since this lock was taken, or else an empty string."""
         marked = os.fstat(self._descriptor).st_size != self._size
         return "the group was released meanwhile" if marked else ""
 
 
 class State:
-    """The files of one directory. durable: each file is flushed to the disk, so that it survives a power cut."""
+    """A directory of JSON state files. With `durable`, each write is fsynced, so that it survives a power cut."""
 
     def __init__(self, directory: str = RUN_DIRECTORY, durable: bool = False) -> None:
         self._directory, self._durable = directory, durable
 
     def path(self, name: str) -> str:
-        """Where a file is."""
         return os.path.join(self._directory, name + ".json")
 
     def read(self, name: str) -> Optional[Dict[str, Any]]:
-        """The content of a file; None if there is none, or none that can be read as what write() left."""
+        """Return the JSON object in a state file, or None if the file is missing, unreadable or corrupt."""
         try:
             with open(self.path(name), encoding="ascii") as stream:
                 data = json.load(stream)
@@ -62,9 +61,9 @@ class State:
         return data if isinstance(data, dict) else None
 
     def write(self, name: str, data: Any) -> None:
-        """Replace a file. A reader sees the old content or the new, never a part. Raises OSError."""
+        """Replace a state file atomically. Raises OSError."""
         os.makedirs(self._directory, mode=0o700, exist_ok=True)
-        # More than one process, and thread, may write the same file: each has its own temporary one.
+        # Several processes and threads may write the same file, so each uses its own temporary file.
         temporary = f"{self.path(name)}.{os.getpid()}.{get_ident()}"
         descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, 0o600)
         try:
@@ -88,25 +87,25 @@ class State:
                 os.close(directory)
 
     def put(self, box: str, name: str, data: Any) -> None:
-        """Write a file into a subdirectory, where a service waits for it. Raises OSError."""
+        """Write a file atomically into the spool subdirectory `box`, which a service watches. Raises OSError."""
         self.write(name, data)
         target = self.within(box).path(name)
         os.makedirs(os.path.dirname(target), mode=0o700, exist_ok=True)
         os.replace(self.path(name), target)
 
     def within(self, box: str) -> "State":
-        """The files of a subdirectory."""
+        """Return a State for the subdirectory `box`."""
         return State(os.path.join(self._directory, box))
 
     def names(self) -> List[str]:
-        """The files that there are, in order."""
+        """Return the sorted names of the state files, without the suffix."""
         try:
             return sorted(name[: -len(".json")] for name in os.listdir(self._directory) if name.endswith(".json"))
         except OSError:
             return []
 
     def remove(self, name: str) -> None:
-        """Remove a file if it is there. Raises OSError."""
+        """Remove a state file if it exists. Raises OSError."""
         try:
             os.unlink(self.path(name))
         except FileNotFoundError:
@@ -114,7 +113,7 @@ class State:
         self._sync()
 
     def lock(self, group: str, wait: bool = False) -> Lock:
-        """Take the group's lock, which also ends with the process. Raises OSError, and BusyError unless it waits."""
+        """Take the group's flock. Raises OSError, and BusyError if the lock is held and `wait` is false."""
         descriptor = self._open_lock(group)
         try:
             fcntl.flock(descriptor, fcntl.LOCK_EX | (0 if wait else fcntl.LOCK_NB))
@@ -124,7 +123,7 @@ class State:
         return Lock(descriptor)
 
     def is_locked(self, group: str) -> bool:
-        """Whether a process has the group's lock. Makes no file. Raises OSError."""
+        """Return whether a process holds the group's lock, without creating the lock file. Raises OSError."""
         if not os.path.lexists(os.path.join(self._directory, "lock-" + group)):
             return False
         try:
@@ -134,8 +133,8 @@ class State:
             return True
 
     def mark_released(self, group: str) -> None:
-        """Let whoever has the group's lock know that it was released. Raises OSError."""
-        # The mark is one byte more: atomic, ordered, and there for whoever compares the size.
+        """Signal to the process that holds the group's lock that the group was released. Raises OSError."""
+        # Appending a byte is atomic. Lock.released() detects it by the changed file size.
         descriptor = self._open_lock(group)
         try:
             os.write(descriptor, b".")
@@ -148,11 +147,11 @@ class State:
         return os.open(path, os.O_WRONLY | os.O_CREAT | os.O_APPEND | os.O_NOFOLLOW, 0o600)
 
     def has_claim(self, group: str) -> bool:
-        """Whether anything was claimed and not released, be it readable or not."""
+        """Return whether the group has a claim file, even a corrupt one."""
         return os.path.lexists(self.path("claimed-" + group))
 
     def claimed_groups(self) -> List[str]:
-        """The groups of which anything was claimed and not released, whatever the configuration says."""
+        """Return the names of the groups that have a claim file, whether or not they are still configured."""
         try:
             names = os.listdir(self._directory)
         except OSError:
@@ -161,7 +160,7 @@ class State:
         return sorted(n[len(prefix) : -len(suffix)] for n in names if n.startswith(prefix) and n.endswith(suffix))
 
     def claim(self, group: str) -> Optional[Claim]:
-        """What this node has claimed of a group; None if nothing, or if what is written cannot be understood."""
+        """Return this node's stored claim of a group, or None if the claim file is missing or corrupt."""
         data = self.read("claimed-" + group)
         if data is None:
             return None
@@ -179,7 +178,7 @@ class State:
             return None
 
     def write_claim(self, claim: Claim) -> None:
-        """Remember a claim. Raises OSError."""
+        """Store a claim in its group's claim file. Raises OSError."""
         self.write(
             "claimed-" + claim.group,
             {
@@ -193,7 +192,7 @@ class State:
         )
 
     def remove_claim(self, group: str) -> None:
-        """Forget a claim, and what audits, checks and monitors have seen of it since. Raises OSError."""
+        """Delete a group's claim, and the state that its audits, health checks and monitors stored. Raises OSError."""
         self.remove("claimed-" + group)
         self.remove("audit-" + group)
         self.remove(FAILURES + group)

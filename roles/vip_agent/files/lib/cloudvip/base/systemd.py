@@ -8,19 +8,19 @@ from typing import Callable, Sequence
 
 from cloudvip.base import process
 
-# Seconds between two looks at a unit that is about to change.
+# Seconds between polls of a unit that is changing its state.
 _PAUSE = 0.1
-# systemd starts a unit only while its file is here: see service.conf.
+# systemd starts a managed unit only while it has a permit file in this directory: see service.conf.
 PERMITS = "/run/cloudvip/units"
-# What systemd calls the state of a service that does its work.
+# The ActiveState values of a running service.
 RUNNING = ("active", "reloading", "refreshing")
 _CHANGING = ("activating", "deactivating", "maintenance")
-# Runs systemctl with these arguments for at most so many seconds. Raises ProcessError.
+# Runs systemctl, given its arguments and a timeout in seconds, and returns its stdout. Raises ProcessError.
 Systemctl = Callable[[Sequence[str], float], bytes]
 
 
 def known_as(resource: str) -> str:
-    """The unit that the cluster runs here as this resource; empty if there is none."""
+    """Return the name of the unit whose permit file names this cluster resource, or an empty string."""
     with contextlib.suppress(OSError):
         for name in os.listdir(PERMITS):
             with open(os.path.join(PERMITS, name), encoding="utf-8") as stream:
@@ -30,18 +30,17 @@ def known_as(resource: str) -> str:
 
 
 def systemctl(arguments: Sequence[str], seconds: float) -> bytes:
-    """Run systemctl."""
     return process.run(["systemctl", *arguments], timeout=seconds)
 
 
 def is_shutting_down(run: Systemctl = systemctl, seconds: float = 10.0) -> bool:
-    """Whether the node is. Raises ProcessError."""
+    """Return whether the node is shutting down. Raises ProcessError."""
     return run(["show", "--property=SystemState", "--value"], seconds).strip() == b"stopping"
 
 
 def notify(state: str) -> None:
-    """Tell systemd, if it has asked to be told. Raises OSError."""
-    # Imported here: the monitor of a service does without it.
+    """Send an sd_notify message to systemd, if NOTIFY_SOCKET is set. Raises OSError."""
+    # Imported lazily: the monitor operation of a service does not need it.
     import socket
 
     address = os.environ.get("NOTIFY_SOCKET", "")
@@ -51,7 +50,7 @@ def notify(state: str) -> None:
 
 
 class Unit:
-    """One service, and the time that there is for it."""
+    """A systemd service. All calls on this object share one time budget of `seconds`."""
 
     def __init__(self, name: str, seconds: float, run: Systemctl) -> None:
         self.name = name + ".service"
@@ -59,27 +58,27 @@ class Unit:
         self._run = run
 
     def permit(self, resource: str = "") -> None:
-        """Let systemd start it, also when it fails or its package is upgraded. Raises OSError.
+        """Create the permit file that lets systemd start or restart the unit. Raises OSError.
 
-        resource: what the cluster calls it, for known_as().
+        resource: the cluster's name for the unit, which known_as() looks up.
         """
         os.makedirs(PERMITS, exist_ok=True)
         with open(os.path.join(PERMITS, self.name), "w", encoding="utf-8") as stream:
             stream.write(resource)
 
     def awaits_adoption(self) -> bool:
-        """Whether the playbook lets it run only until it is known where its group is."""
+        """Return whether the unit has the playbook's provisional permit, valid until its group's holder is known."""
         with contextlib.suppress(OSError), open(os.path.join(PERMITS, self.name), encoding="utf-8") as stream:
             return stream.read() == "until adoption"
         return False
 
     def forbid(self) -> None:
-        """Have systemd not start it any more."""
+        """Delete the unit's permit file, so that systemd no longer starts it."""
         with contextlib.suppress(OSError):
             os.unlink(os.path.join(PERMITS, self.name))
 
     def do(self, verb: str) -> str:
-        """Have systemd start or stop it, and return what went wrong."""
+        """Run `systemctl VERB` on the unit, and return the error message, or an empty string on success."""
         try:
             self._run([verb, *self._mode(verb), self.name], self.left())
         except process.ProcessError as error:
@@ -87,16 +86,19 @@ class Unit:
         return ""
 
     def _mode(self, verb: str) -> Sequence[str]:
-        """While the node shuts down, systemd is to stop the unit after the cluster, which waits for it to stop."""
+        """Return the systemctl options that avoid a deadlock when the unit is stopped during a shutdown.
+
+        systemd orders the unit's stop after the cluster's stop, but the cluster waits for the unit to stop.
+        """
         return ["--job-mode=ignore-dependencies"] if verb == "stop" and is_shutting_down(self._run, self.left()) else ()
 
     def active_state(self) -> str:
-        """What systemd calls its state now. Raises ProcessError."""
+        """Return the unit's current ActiveState. Raises ProcessError."""
         shown = self._run(["show", "--property=ActiveState", "--value", self.name], self.left())
         return shown.decode("utf-8", "replace").strip()
 
     def started(self) -> float:
-        """When it last became active, in seconds of the monotonic clock. Raises ProcessError."""
+        """Return when the unit last became active, in seconds of the monotonic clock. Raises ProcessError."""
         shown = self._run(["show", "--property=ActiveEnterTimestampMonotonic", "--value", self.name], self.left())
         text = shown.strip() or b"0"
         if not text.isdigit():
@@ -104,7 +106,7 @@ class Unit:
         return int(text) / 1e6
 
     def state(self) -> str:
-        """What systemd calls its state, as soon as that lasts. Raises ProcessError."""
+        """Wait until the unit has settled or the time is up, and return its ActiveState. Raises ProcessError."""
         while True:
             state = self.active_state()
             if state not in _CHANGING or self.left() <= _PAUSE:
@@ -112,5 +114,5 @@ class Unit:
             time.sleep(_PAUSE)
 
     def left(self) -> float:
-        """The seconds that are left."""
+        """Return the seconds left of the unit's time budget, but at least one poll interval."""
         return max(_PAUSE, self._end - time.monotonic())

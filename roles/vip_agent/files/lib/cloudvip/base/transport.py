@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One HTTP call within a time limit, over TLS that is always verified.
+"""A minimal HTTP client with one timeout for the whole call. TLS is always verified.
 
-Python's own http.client is not used: loading it takes as long as all the rest of a takeover's imports, and its time
-limit is one for each wait, so that a server that sends a byte now and then is never left.
+Python's http.client is not used. Importing it takes as long as all other imports of a takeover together, and its
+timeout applies to each read, so a server that trickles bytes would never time out.
 """
 
 import contextlib
@@ -20,18 +20,18 @@ from cloudvip.base import crash
 from cloudvip.base.errors import THROTTLED, CloudError, ErrorKind, classify, with_request_id
 from cloudvip.base.state import State
 
-# Seconds for the TCP connection, shared by the addresses of a name, and as much again for the TLS handshake.
+# Timeout in seconds for the TCP connection, shared by all addresses of a host. The TLS handshake gets the same again.
 _CONNECT_TIMEOUT = 3.0
 _SHORTEST_CONNECT = 1.0
-# More than the longest page of a list; an answer that never ends must not fill the memory.
+# Maximum response size in bytes. It exceeds the largest page of a list, and keeps an endless response out of memory.
 _LONGEST_ANSWER = 4000000
-# OCI, OpenStack, Nova before microversion 2.46, and AWS.
+# The request ID headers of OCI, OpenStack, Nova before microversion 2.46, and AWS.
 _REQUEST_IDS = ("opc-request-id", "x-openstack-request-id", "x-compute-request-id", "x-amzn-requestid")
 _URL = re.compile(r"(https?)://((\[[^]]*\]|[^/:]*)(?::([0-9]+))?)(.*)", re.DOTALL)
 
 
 class Response(NamedTuple):
-    """`headers` has its names in lower case."""
+    """An HTTP response. The names in `headers` are in lower case."""
 
     status: int
     headers: Dict[str, str]
@@ -43,7 +43,7 @@ class Response(NamedTuple):
         return next(filter(None, map(self.headers.get, _REQUEST_IDS)), "")
 
     def json(self) -> Any:
-        """The body as JSON. Raises CloudError."""
+        """Return the body, decoded as JSON. Raises CloudError."""
         try:
             return json.loads(self.body.decode("utf-8"))
         except (ValueError, RecursionError) as error:
@@ -58,7 +58,7 @@ def _length(text: str, base: int) -> int:
 
 
 def _chunks(data: bytes) -> Optional[bytes]:
-    """A body that came in chunks; None as long as the last one has not come. Raises ValueError."""
+    """Decode a chunked HTTP body, or return None if the last chunk has not arrived. Raises ValueError."""
     body = b""
     while True:
         size, found, data = data.partition(b"\r\n")
@@ -74,12 +74,12 @@ def _chunks(data: bytes) -> Optional[bytes]:
 
 
 def parse(data: bytes, ended: bool) -> Optional[Response]:
-    """What a server has sent so far as an HTTP/1.1 answer; None if there is more to come.
+    """Parse the bytes received so far as an HTTP/1.1 response, or return None if it is incomplete.
 
-    ended: whether the server has closed the connection. Raises ValueError for what is no answer.
+    ended: whether the server has closed the connection. Raises ValueError if the data is not valid HTTP.
     """
     status, rest = 100, data
-    # Interim answers may come before the real one.
+    # Skip interim 1xx responses.
     while 100 <= status < 200:
         head, found, rest = rest.partition(b"\r\n\r\n")
         if not found:
@@ -101,7 +101,7 @@ def parse(data: bytes, ended: bool) -> Optional[Response]:
 
 
 class Client(NamedTuple):
-    """How to introduce oneself to a server: the files of a certificate, and the name that the server's has to have."""
+    """TLS client options: the client certificate and its key, and the name to expect in the server's certificate."""
 
     certfile: Optional[str] = None
     keyfile: Optional[str] = None
@@ -109,10 +109,9 @@ class Client(NamedTuple):
 
 
 class Endpoint:
-    """A server that is reached by its URL. Each call has a connection of its own; calls from many threads are fine.
+    """An HTTP or HTTPS server. Thread-safe: each call opens its own connection.
 
-    state: where the addresses that the host's name had are remembered, so that a takeover needs no DNS; None for a
-    server that is reached without one.
+    state: where the host's IP addresses are cached, so that a takeover needs no DNS. None disables the cache.
     """
 
     def __init__(
@@ -141,11 +140,12 @@ class Endpoint:
         timeout: float,
         may_send: Optional[Callable[[], str]] = None,
     ) -> Response:
-        """Send one request and return the answer, whatever its status.
+        """Send one request and return the response, whatever its status.
 
-        timeout: seconds for all of it, however slowly the server sends. may_send: asked when the connection stands,
-        right before the request goes out; an answer is the reason why it must not.
-        Raises CloudError: RETRYABLE if there is no answer, FATAL if the request was not to be sent or the server's
+        timeout: seconds for the whole call, however slowly the server sends.
+        may_send: called after connecting, just before sending. A non-empty result cancels the request, and is the
+            reason.
+        Raises CloudError: RETRYABLE if there is no response, FATAL if `may_send` cancelled the request or the server's
         certificate is not trusted.
         """
         end = time.monotonic() + timeout
@@ -166,7 +166,7 @@ class Endpoint:
             raise CloudError(ErrorKind.RETRYABLE, f"{self.netloc}: {str(error) or type(error).__name__}") from error
 
     def remember(self) -> None:
-        """Resolve the host's name and keep its addresses. A name that does not resolve leaves the old ones."""
+        """Resolve the host name and cache its addresses. If DNS fails, the cached addresses stay."""
         with contextlib.suppress(OSError):
             self._resolve(time.monotonic() + _CONNECT_TIMEOUT)
 
@@ -176,7 +176,7 @@ class Endpoint:
         except (OSError, ValueError) as error:
             if _is_untrusted(error):
                 raise CloudError(ErrorKind.FATAL, f"{self.netloc}: {error}") from error
-            # Name the proxy, or whoever relies on it would look for the fault elsewhere.
+            # Mention that the proxy is ignored, or a user who relies on it would look for the fault elsewhere.
             proxy = self._tls and next((name for name in ("https_proxy", "HTTPS_PROXY") if os.environ.get(name)), None)
             note = f"; cloudvip connects directly and does not use {proxy}" if proxy else ""
             raise OSError((str(error) or type(error).__name__) + note) from error
@@ -186,7 +186,7 @@ class Endpoint:
         try:
             return self._open(remembered or self._resolve(end), end)
         except (OSError, ValueError):
-            # Also when it is somebody else who answers at the old address by now, with another certificate.
+            # Resolve the name again. This also covers a cached address that now belongs to another server.
             fresh: List[str] = []
             with contextlib.suppress(OSError):
                 fresh = [address for address in self._resolve(end) if address not in remembered]
@@ -207,7 +207,7 @@ class Endpoint:
 
     def _dial(self, addresses: List[str], end: float) -> socket.socket:
         problem = OSError("no address")
-        # Several that do not answer must leave time to ask the DNS for others.
+        # Split the timeout, so that several dead addresses leave time for a new DNS lookup.
         each = max(_CONNECT_TIMEOUT / max(len(addresses), 1), _SHORTEST_CONNECT)
         for address in addresses:
             try:
@@ -225,13 +225,13 @@ class Endpoint:
             except (OSError, UnicodeError) as error:
                 found.append(error)
 
-        # In a thread of its own, because the system's resolver knows no time limit.
+        # Resolve in a thread, because getaddrinfo() has no timeout.
         crash.start_thread(ask, lambda text: found.append(OSError(text))).join(time_left(end))
         answer = found[0] if found else OSError(f"{self._host}: no answer from DNS in time")
         if isinstance(answer, Exception):
             raise answer
         addresses = list(dict.fromkeys(str(entry[4][0]) for entry in answer))
-        # A failed write only costs the cache.
+        # Caching is best effort.
         with contextlib.suppress(OSError):
             if self._state and addresses != self._remembered():
                 self._state.write(self._memory, {"addresses": addresses})
@@ -243,12 +243,12 @@ class Endpoint:
         return [a for a in addresses if isinstance(a, str)] if isinstance(addresses, list) else []
 
     def _tls_context(self) -> ssl.SSLContext:
-        # Loading the certificates is the expensive part, so all the threads of a claim share one context.
+        # Loading the CA certificates is expensive, so all threads of a claim share one context.
         with self._lock:
             if self._context is None:
                 folder = ssl.get_default_verify_paths().capath
-                # Where the system's bundle lies beside the same certificates one by one, under their hashes, only the
-                # one that is needed is loaded.
+                # If the system's CA directory has hashed certificates beside the bundle, as on Debian, use it: OpenSSL
+                # then loads only the certificate that it needs.
                 if not self._ca_bundle and folder and os.path.exists(folder + "/ca-certificates.crt"):
                     context = ssl.create_default_context(capath=folder)
                 else:
@@ -258,23 +258,23 @@ class Endpoint:
 
 
 def _trusting(ca_bundle: Optional[str]) -> ssl.SSLContext:
-    """Raises CloudError."""
+    """Return a TLS context that trusts `ca_bundle`, or the system's CAs if that is None. Raises CloudError."""
     try:
         context = ssl.create_default_context(cafile=ca_bundle)
     except OSError as error:
         raise CloudError(ErrorKind.FATAL, f"the certificates in {ca_bundle} cannot be read: {error}") from error
     if ca_bundle:
-        # From 3.13 on, Python refuses an authority without a key usage, which is what `openssl req -x509` makes and
-        # curl accepts (python/cpython, issue 107361). Signatures, names and dates are checked all the same.
+        # From 3.13 on, Python rejects a CA certificate without a key usage, which `openssl req -x509` creates and curl
+        # accepts (python/cpython, issue 107361). Signatures, names and dates are still verified.
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     return context
 
 
 def _showing(context: ssl.SSLContext, client: Client) -> ssl.SSLContext:
-    """Raises CloudError."""
+    """Load the client certificate, if any, into the TLS context, and return the context. Raises CloudError."""
     if client.certfile:
         try:
-            # Without a password, OpenSSL would ask the terminal for that of an encrypted key.
+            # Without a password argument, OpenSSL would prompt on the terminal if the key is encrypted.
             context.load_cert_chain(client.certfile, client.keyfile, password="")
         except OSError as error:
             files = " and ".join(filter(None, (client.certfile, client.keyfile)))
@@ -283,13 +283,13 @@ def _showing(context: ssl.SSLContext, client: Client) -> ssl.SSLContext:
 
 
 def _is_untrusted(error: Exception) -> bool:
-    """Whether a certificate was refused for good. One that is not yet valid passes once the clock has been set."""
+    """Return whether certificate verification failed permanently. "Not yet valid" may pass once the clock is set."""
     refused = isinstance(error, ssl.CertificateError) or "CERTIFICATE_VERIFY_FAILED" in str(error)
     return refused and "not yet valid" not in str(error)
 
 
 def time_left(end: float) -> float:
-    """The seconds until `end`. Raises OSError when there are none."""
+    """Return the seconds until the monotonic time `end`. Raises socket.timeout if it has passed."""
     left = end - time.monotonic()
     if left <= 0:
         raise socket.timeout("timed out")
@@ -312,7 +312,7 @@ def _receive(connection: socket.socket, end: float) -> Response:
 
 
 def check(response: Response, what: str) -> Response:
-    """Return a successful answer, and raise a CloudError for any other. `what` names the call."""
+    """Return the response if its status is 2xx, or else raise CloudError. `what` names the call in the message."""
     if 200 <= response.status < 300:
         return response
     try:
