@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The command `cloudvip`, for people, the playbook and the timers."""
+"""The `cloudvip` command line, which operators, the playbook and the systemd units run."""
 
 from typing import TYPE_CHECKING, Callable, Optional, Sequence, TextIO
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Do a command's work in a process of its own, which goes on if the command is interrupted or its SSH session ends."""
+"""Run a command's work in a background process that survives Ctrl-C and the end of the SSH session."""
 
 import contextlib
 import json
@@ -20,17 +20,17 @@ GOES_ON = 3
 
 
 class Person:
-    """Whoever has run the command, and may not be listening any more."""
+    """The pipe from the background process to the foreground command, which may have exited already."""
 
     def __init__(self, descriptor: int) -> None:
         self._descriptor = descriptor
 
     def tell(self, text: str, is_failure: bool) -> None:
-        """Have the command print a line."""
+        """Make the foreground command print a line: to stderr if `is_failure`, or else to stdout."""
         self._send([text, is_failure])
 
     def dismiss(self, status: int) -> None:
-        """Have the command end with this exit status."""
+        """Make the foreground command exit with this status."""
         self._send(status)
 
     def _send(self, message: object) -> None:
@@ -39,10 +39,12 @@ class Person:
 
 
 def run(work: Callable[[Person], int], seconds: Optional[float], output: TextIO, errors: TextIO) -> Optional[int]:
-    """Return the exit status of `work`: GOES_ON if it has not ended after so many seconds, None if it was killed.
+    """Run `work` in a forked process, relay its output, and return its exit status.
 
-    The caller must not have started a thread yet. One that ends may be loading a library at the moment of the fork,
-    and glibc would then end the new process when that loads one too.
+    Return GOES_ON after `seconds` or Ctrl-C, while the work continues, and None if the process was killed.
+
+    The caller must not have started any thread. An exiting thread may be loading a library at the moment of the fork,
+    and glibc would then abort the child when it loads one too.
     """
     reader, writer = os.pipe()
     if not os.fork():
@@ -75,7 +77,7 @@ def run(work: Callable[[Person], int], seconds: Optional[float], output: TextIO,
 
 def _work(work: Callable[[Person], int], person: Person) -> None:
     os.setsid()
-    # So that `work` clears up.
+    # Turn SIGTERM into SystemExit, so that `work` can clean up.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     null = os.open(os.devnull, os.O_RDWR)
     for stream in range(3):

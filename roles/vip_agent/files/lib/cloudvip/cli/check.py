@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`cloudvip check`. keepalived starts it for each health check every few seconds, so it loads no other command."""
+"""`cloudvip check`. keepalived runs it every few seconds for each health check, so it imports no other command."""
 
 import argparse
 import json

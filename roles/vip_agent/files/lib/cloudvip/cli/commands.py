@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The table of commands, and how one of them is run."""
+"""The table of `cloudvip` commands, their argument parser, and the dispatch to their handlers."""
 
 import argparse
 import math
@@ -15,13 +15,17 @@ from cloudvip.cli import handlers
 from cloudvip.cli.usage import CHECK, EXIT, NO_CONFIG, check_options
 from cloudvip.core.mover import Mover
 
-# The name of an argument, and what else argparse is to know of it.
+# The name of an argument, and the keyword arguments for argparse's add_argument().
 _Argument = Tuple[str, Dict[str, Any]]
 _LONGEST_REASON = 200
 
 
 class Command(NamedTuple):
-    """A command. subcommands: one of them has to follow. needs_root: whether it does with the given options."""
+    """One command of `cloudvip`.
+
+    subcommands: (name, help, arguments) of each subcommand. If there are any, one is required.
+    needs_root: returns whether the command needs root with the given options.
+    """
 
     name: str
     run: Callable[[handlers.Call], int]
@@ -287,7 +291,7 @@ def _parser() -> argparse.ArgumentParser:
             below = own.add_subparsers(dest="subcommand", metavar="COMMAND")
             for name, text, arguments in command.subcommands:
                 _add_arguments(below.add_parser(name, help=text), arguments)
-    # Only for the help: a health check does not load this module.
+    # Registered only so that --help lists it: `cloudvip check` bypasses this module.
     choices.add_parser("check", help=CHECK, parents=[check_options()], add_help=False)
     return parser
 
@@ -298,7 +302,7 @@ def _add_arguments(parser: argparse.ArgumentParser, arguments: Sequence[_Argumen
 
 
 def _for_any_text(stream: TextIO) -> TextIO:
-    """In the C locale, Python 3.6 writes only ASCII, and the reason of a maintenance may be any text."""
+    """Reopen an ASCII stream as UTF-8. Python 3.6 uses ASCII in the C locale, but a maintenance reason is any text."""
     if stream.encoding != "ANSI_X3.4-1968":
         return stream
     return open(stream.fileno(), "w", buffering=1, encoding="utf-8", errors="replace", closefd=False)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What each command of `cloudvip` does. Each returns its exit status, and imports what only it needs."""
+"""The handlers of the `cloudvip` commands. Each returns its exit status, and imports its dependencies lazily."""
 
 import argparse
 import json
@@ -14,11 +14,11 @@ from cloudvip.core.mover import Mover, Result
 
 _CLAIM_SECONDS = 60.0
 _ADOPT_SECONDS = 20.0
-# How long a renewal of the token may take, with all that it asks for.
+# Timeout for a token renewal, including all of its requests.
 _TOKEN_SECONDS = 60.0
-# For an interface to appear, at boot.
+# How long to wait for an interface to appear at boot.
 _INTERFACES_SECONDS = 30.0
-# The state file that says that the interfaces have been configured since the boot.
+# Name of the state file that marks the interfaces as configured since boot.
 _APPLIED = "interfaces-applied"
 
 _AFTER_CLAIM = (
@@ -33,7 +33,7 @@ _AFTER_RELEASE = "If it runs here, the next monitor finds it gone, and the clust
 
 
 class Call(NamedTuple):
-    """One call of a command."""
+    """The context of one command invocation, which every handler receives."""
 
     mover: Mover
     options: argparse.Namespace
@@ -42,7 +42,7 @@ class Call(NamedTuple):
 
 
 def run_claim(call: Call) -> int:
-    """`cloudvip claim`."""
+    """Claim a group by hand, bypassing the engine. Refuse if another node would keep answering for it."""
     group = _begin_manual_move(call)
     holder = call.mover.taken_by(group)
     if holder:
@@ -54,7 +54,7 @@ def run_claim(call: Call) -> int:
 
 
 def run_release(call: Call) -> int:
-    """`cloudvip release`."""
+    """Release a group by hand, bypassing the engine."""
     group = _begin_manual_move(call)
     if call.mover.lingering.of(group):
         call.output.write(f"{group}: lingers no more\n")
@@ -64,9 +64,9 @@ def run_release(call: Call) -> int:
 
 
 def _begin_manual_move(call: Call) -> str:
-    """Check the group's name and return it, and note for the history who moves it. Raises ConfigError."""
+    """Validate and return the group name, and set the reason that the history records. Raises ConfigError."""
     group: str = call.options.group
-    # What was claimed can be released without a configuration, but a mistyped name must not look like a success.
+    # A claimed group can be released without a configuration, but a mistyped name must fail.
     if not is_group_name(group) or not (call.mover.state.claim(group) or call.mover.lingering.was_noted(group)):
         call.mover.config().group(group)
     call.mover.reason = f"a person ran cloudvip {call.options.command}"
@@ -87,7 +87,7 @@ def _finish(result: Result, errors: TextIO) -> int:
 
 
 def run_apply(call: Call) -> int:
-    """`cloudvip apply`."""
+    """Apply a changed configuration to the groups that this node holds, or that linger here."""
     mover, options, output = call.mover, call.options, call.output
     config = mover.config()
     if options.group:
@@ -106,19 +106,19 @@ def run_apply(call: Call) -> int:
 
 
 def run_status(call: Call) -> int:
-    """`cloudvip status`."""
+    """Print where each VIP is, and whether this node would take over."""
     from cloudvip.report.status import status_and_verdict
     from cloudvip.report.status_text import table
 
     mover, options, output = call.mover, call.options, call.output
     data, verdict = status_and_verdict(mover)
     output.write((json.dumps(data, indent=2) if options.json else table(data, verdict)) + "\n")
-    # Programs find the verdict in the JSON, and take every other exit status for no answer.
+    # With --json, always exit with 0: callers read the verdict from the JSON, and treat other statuses as no answer.
     return 0 if options.json else verdict.exit_status
 
 
 def run_audit(call: Call) -> int:
-    """`cloudvip audit`."""
+    """Compare this node's claims with the interfaces and the cloud. Return 1 on a mismatch, 3 if unknown."""
     mover, options, output = call.mover, call.options, call.output
     if options.group:
         mover.config().group(options.group)
@@ -133,12 +133,12 @@ def run_audit(call: Call) -> int:
         held = "held by this node" if groups[name]["claimed"] else "not held by this node"
         lines = wrong + [f"unknown: {text}" for text in unknown] or [f"as it should be, {held}"]
         output.write("".join(f"{name}: {line}\n" for line in lines))
-    # What is known to be wrong weighs more than what is not known.
+    # A known mismatch (1) takes precedence over an unknown result (3).
     return 1 if 1 in codes else max(codes, default=0)
 
 
 def run_reset_damping(call: Call) -> int:
-    """`cloudvip reset-damping`."""
+    """Reset this node's flap damping: its failure counts, and its counts of restarts of fenced nodes."""
     from cloudvip.core.damping import forget_failures
     from cloudvip.core.power_on import restarted_nodes
 
@@ -151,11 +151,11 @@ def run_reset_damping(call: Call) -> int:
 
 
 def run_history(call: Call) -> int:
-    """`cloudvip history`."""
+    """Add queued events to the history, and print the history unless --keep is given."""
     from cloudvip.report.history import HistoryWriter, history, table
 
     mover, options, output = call.mover, call.options, call.output
-    # A person need not wait for the service either.
+    # Store the queued events first, so that the output does not lag behind the history service.
     HistoryWriter(mover).keep()
     if not options.keep:
         events = history()
@@ -164,7 +164,7 @@ def run_history(call: Call) -> int:
 
 
 def run_doctor(call: Call) -> int:
-    """`cloudvip doctor`."""
+    """Run the diagnostic checks, and print their findings and the verdict."""
     from cloudvip.base.findings import Level
     from cloudvip.report.doctor import doctor
     from cloudvip.report.verdict import Verdict
@@ -189,7 +189,7 @@ def run_doctor(call: Call) -> int:
 
 
 def run_interfaces(call: Call) -> int:
-    """`cloudvip interfaces`."""
+    """Report how the interfaces and their source routing differ from the configuration, or repair them."""
     from cloudvip.base.interfaces import Interfaces, differences, vip_interfaces
 
     mover, options, output = call.mover, call.options, call.output
@@ -216,7 +216,7 @@ def run_interfaces(call: Call) -> int:
 
 
 def run_token(call: Call) -> int:
-    """`cloudvip token`."""
+    """Show the age and the remaining life of the cloud's token, after renewing it for `token refresh`."""
     mover, options, output = call.mover, call.options, call.output
     config = mover.config()
     driver = mover.cloud(config)
@@ -236,7 +236,7 @@ def run_token(call: Call) -> int:
 
 
 def run_adopt(call: Call) -> int:
-    """`cloudvip adopt`."""
+    """Record a claim for each group that this node already serves without one, and settle the groups' services."""
     from cloudvip.core.adopt import adopt, settle_services
 
     adopted = [name for name in call.mover.config().groups if adopt(call.mover, name, _ADOPT_SECONDS)]
@@ -247,7 +247,7 @@ def run_adopt(call: Call) -> int:
 
 
 def run_metrics(call: Call) -> int:
-    """`cloudvip metrics`."""
+    """Print the Prometheus metrics, or write them into node_exporter's textfile directory."""
     from cloudvip.report.metrics import metrics, write
 
     if call.options.textfile is None:
@@ -258,7 +258,7 @@ def run_metrics(call: Call) -> int:
 
 
 def run_notify(call: Call) -> int:
-    """`cloudvip notify`."""
+    """Send the queued notifications to the hooks listed on stdin, or with --test, a test message."""
     if call.options.test:
         from cloudvip.report.doctor.hooks import send_test
 
@@ -269,7 +269,7 @@ def run_notify(call: Call) -> int:
 
 
 def run_trial(call: Call) -> int:
-    """`cloudvip trial`."""
+    """Test a staged agent and configuration before they take effect, and print the failures as JSON."""
     from cloudvip.report.trial import trial
 
     failures = trial(call.options.directory)
@@ -278,7 +278,7 @@ def run_trial(call: Call) -> int:
 
 
 def run_vrrp(call: Call) -> int:
-    """`cloudvip vrrp`."""
+    """Run the service that follows keepalived's VRRP states, or only write the interface names for keepalived."""
     from cloudvip.engines.keepalived.config import name_interfaces
     from cloudvip.engines.keepalived.consumer import Consumer
 
@@ -290,7 +290,7 @@ def run_vrrp(call: Call) -> int:
 
 
 def run_handover(call: Call) -> int:
-    """`cloudvip handover`."""
+    """Keep the groups on this node for the given seconds while keepalived stops, for a change of the engine."""
     from cloudvip.engines.keepalived.worker import handover
 
     handover(call.mover, call.options.seconds)
@@ -298,7 +298,7 @@ def run_handover(call: Call) -> int:
 
 
 def run_elector(call: Call) -> int:
-    """`cloudvip elector`."""
+    """Run the service that claims and releases groups as an external election decides."""
     from cloudvip.engines.external.elector import ElectorService
 
     ElectorService(call.mover).run()

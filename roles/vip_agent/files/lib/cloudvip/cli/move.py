@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`cloudvip move`: which groups go where, and what refuses that."""
+"""`cloudvip move`: select the groups and their targets, refuse unsafe moves, and run the others."""
 
 import contextlib
 from typing import Dict, List, Sequence
@@ -23,7 +23,7 @@ _REFUSED = 4
 
 
 def run(call: Call) -> int:
-    """Return the exit status. Raises ConfigError."""
+    """Move the selected groups, and return the exit status. Raises ConfigError."""
     mover, options = call.mover, call.options
     if options.at_shutdown and not is_shutting_down():
         return 0
@@ -47,7 +47,10 @@ def run(call: Call) -> int:
 
 
 def _groups(mover: Mover, config: Config, group: str, target: str) -> List[str]:
-    """The group that is named. Else those that this node holds, or all if it holds none and a target is named."""
+    """Return the groups to move: the named one, or else those that this node holds.
+
+    If `target` is this node, or is given while this node holds no group, return all groups.
+    """
     if group and group not in config.groups:
         raise MoveError(f"{group!r}: expected a group of the cluster: {', '.join(sorted(config.groups))}")
     if group:
@@ -57,7 +60,7 @@ def _groups(mover: Mover, config: Config, group: str, target: str) -> List[str]:
 
 
 def _plan(call: Call, config: Config, groups: Sequence[str]) -> Dict[str, Steering]:
-    """How to move each group that is not where it is to be. Raises MoveError and ProcessError."""
+    """Return a Steering for each group that is not on the target yet. Raises MoveError and ProcessError."""
     mover, target = call.mover, call.options.to
     nodes = sorted({config.node, *peers(config).values()})
     if target and target not in nodes:
@@ -81,17 +84,17 @@ def _steering(call: Call, config: Config, group: str, targets: Targets) -> Steer
         try:
             return targets.steering(group, options.to)
         except (MoveError, ProcessError):
-            # Any node is better than one that is off.
+            # At shutdown, move anyway: an unfit target is better than this node, which will be off.
             if not options.at_shutdown:
                 raise
     return engine.steering(call.mover, config, group, options.to)
 
 
 def _examine(mover: Mover, config: Config, steerings: Dict[str, Steering]) -> None:
-    """Raise MoveError if a claim is known to fail. This asks the cloud, in threads."""
+    """Raise MoveError if the target's claim is known to fail. Starts threads, so call it only after the fork."""
     for group in steerings:
         delivered_to(mover, config, group)
-    # Targets has the verdicts of the other nodes only.
+    # Targets has checked only the other nodes, so check this node if it is a target.
     arriving = [group for group, steering in steerings.items() if steering.target == config.node]
     if arriving:
         reasons = [reason for reason in Verdict(doctor(mover)).objections() if any(map(reason.concerns, arriving))]
@@ -128,7 +131,7 @@ def _move(call: Call, config: Config, steerings: Dict[str, Steering]) -> int:
 
 
 def _stand_aside(call: Call, config: Config, groups: Sequence[str]) -> int:
-    """Return as soon as the node stands aside, which it goes on doing in the background."""
+    """Keep this node from getting the group in its next move. Return once that is in effect in the background."""
     if not call.options.group:
         raise MoveError("--stand-aside needs a group")
 

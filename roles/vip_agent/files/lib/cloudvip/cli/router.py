@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`cloudvip router`."""
+"""`cloudvip router`: manage a router's routes, its nftables table and its connection sync."""
 
 from typing import Callable, Dict, List
 
@@ -18,7 +18,7 @@ _CHANGES: Dict[str, Callable[[Mover], List[str]]] = {
 
 
 def run(call: Call) -> int:
-    """Run one of its commands."""
+    """Run a subcommand of `cloudvip router`, and return the exit status."""
     mover, command = call.mover, call.options.subcommand
     if command == "watch":
         watch(mover)

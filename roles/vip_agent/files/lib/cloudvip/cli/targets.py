@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Choose the target of a planned move by the nodes' own verdicts."""
+"""Choose the target of a planned move, by each node's own verdict on whether it could take over."""
 
 import contextlib
 from typing import Dict, List, Sequence, Set
@@ -17,13 +17,16 @@ from cloudvip.report.connections import connections
 from cloudvip.report.health import health_of
 from cloudvip.report.inquiry import HURRIED, PATIENT, SILENT, inquire, objections
 
-# Seconds to wait for a temporary cause to go away. A standby needs some to get the connections of a new holder.
+# Seconds to wait for a temporary objection to clear. A standby needs a few to sync the connections of a new holder.
 _PATIENCE = 20.0
 _PAUSE = 0.5
 
 
 class Targets:
-    """The candidates of one command. Each is asked once for all groups. The methods raise ProcessError and OSError."""
+    """Evaluates the candidate targets of one command, and caches each node's verdict for all groups.
+
+    The methods raise ProcessError and OSError.
+    """
 
     def __init__(self, engine: Engine, mover: Mover, config: Config, is_hurried: bool = False) -> None:
         self._engine, self._mover, self._config = engine, mover, config
@@ -34,13 +37,13 @@ class Targets:
         self._verdicts: Dict[str, Sequence[Reason]] = {}
 
     def steering(self, group: str, wanted: str) -> Steering:
-        """How to move a group to the wanted node, or to any fit one. Raises MoveError."""
+        """Return the Steering that moves a group to `wanted`, or to any able node if it is empty. Raises MoveError."""
         engine, mover, config = self._engine, self._mover, self._config
         others = sorted(peers(config).values())
         try:
             steering = engine.steering(mover, config, group, wanted)
         except MoveError:
-            # The engine sees only the symptom, such as a standby. The node itself knows the cause and the remedy.
+            # The engine sees only the symptom, such as a standby. Prefer the node's own report of cause and remedy.
             found = self.objections(group, config.node, [wanted] if wanted else others) if engine.steers else {}
             if found and all(found.values()):
                 raise MoveError(_refusal(found)) from None
@@ -57,7 +60,10 @@ class Targets:
         return steering_to(engine, mover, config, group, fit)
 
     def fit(self, group: str, source: str, nodes: Sequence[str]) -> List[str]:
-        """Those of the nodes that can take a group from source. Raises MoveError if there is none."""
+        """Return the nodes that can take the group from `source`, waiting a while for temporary objections to clear.
+
+        Raises MoveError if no node can.
+        """
         while True:
             found = self.objections(group, source, nodes)
             fit = [node for node in nodes if not found[node]]
@@ -70,7 +76,7 @@ class Targets:
             self._asked.clear()
 
     def objections(self, group: str, source: str, nodes: Sequence[str]) -> Dict[str, List[Reason]]:
-        """Why each of the nodes cannot take a group from source. The list of a fit node is empty."""
+        """Return, by node, the reasons why it cannot take the group from `source`; an empty list if it can."""
         if not self._asked.issuperset(nodes):
             self._ask(nodes)
         health, verdicts = self._health, self._verdicts
@@ -78,8 +84,8 @@ class Targets:
             node: objections(self._config, group, health.get(source), health.get(node), verdicts.get(node))
             for node in nodes
         }
-        # A node of which nothing is known runs an older version, or is down. In the second case, an engine that cannot
-        # be given a target would elect an unfit node.
+        # A node that has not replied either runs an older version or is down. If it is down, an engine that cannot be
+        # given a target would elect an unfit node instead, so treat the silence as an objection.
         is_electable = (found[node] and group not in health[node].ineligible for node in nodes if node in health)
         if not self._engine.steers and any(is_electable):
             found.update((node, [SILENT]) for node in nodes if node not in health and node not in verdicts)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The help that `cloudvip check` shares with the other commands."""
+"""Help texts and options that `cloudvip check` shares with the main argument parser."""
 
 import argparse
 
@@ -23,7 +23,7 @@ CHECK = "whether the health checks pass on this node; needs no root, which would
 
 
 def check_options() -> argparse.ArgumentParser:
-    """What `cloudvip check` can be told."""
+    """Return a parent parser with the options of `cloudvip check`."""
     options = argparse.ArgumentParser(add_help=False)
     options.add_argument("name", metavar="NAME", nargs="?")
     text = "for keepalived: also pass if there is no such check any more, or while flap damping keeps the groups here"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`cloudvip maintenance on` and `off`. Both go on in the background after Ctrl-C or a lost connection."""
+"""`cloudvip maintenance on` and `off`. Both continue in the background after Ctrl-C or a lost connection."""
 
 from cloudvip.base.process import ProcessError
 from cloudvip.base.state import BusyError
@@ -10,12 +10,12 @@ from cloudvip.cli.maintenance.leave import Leaving
 from cloudvip.cli.maintenance.transition import REFUSED, UNCHANGED
 from cloudvip.engines.steering import MoveError
 
-# A group's name has no dot, so no group has this lock.
+# Name of the maintenance lock. The dot prevents a clash with a group's lock: the inventory allows none in group names.
 _LOCK = "cloudvip.maintenance"
 
 
 def run(call: Call) -> int:
-    """Return the exit status. Raises ConfigError and OSError."""
+    """Enter or leave maintenance, and return the exit status. Raises ConfigError and OSError."""
     config = call.mover.config()
     transition = Entering if call.options.subcommand == "on" else Leaving
 

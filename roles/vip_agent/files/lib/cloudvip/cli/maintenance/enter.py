@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`cloudvip maintenance on`: refuse, store the state, hand the groups over, and take the node out of the election."""
+"""`cloudvip maintenance on`: run preflight checks, store the state, hand over the groups, and leave the election."""
 
 import contextlib
 from typing import Dict, List
@@ -16,17 +16,18 @@ from cloudvip.engines.move import Move, delivered_to, move, steering_to, wait_fo
 from cloudvip.engines.peers import peers
 from cloudvip.engines.steering import MoveError, Steering
 
-# Seconds: between two looks, and for how long the hand-over may make no progress.
+# Seconds: the poll interval, and how long the hand-over may go without progress.
 _PAUSE, _STALLED = 0.5, 60.0
 
 
 class Entering(Transition):
-    """The state is stored before the first move. If the process dies, the node is in maintenance and takes no group,
-    and doctor reports what it still holds.
+    """Puts this node into maintenance.
+
+    The maintenance state is stored before the first move. If the process dies, the node is in maintenance and takes no
+    group, and doctor reports the groups that it still holds.
     """
 
     def run(self) -> int:
-        """See Transition."""
         mover, before, reason = self._mover, self._before, self._options.reason
         period = before or Period("", int(mover.clock.now()))
         period = period if reason is None else period._replace(reason=reason)
@@ -59,7 +60,10 @@ class Entering(Transition):
         return [name for name in self._mover.state.claimed_groups() if name in self._config.groups]
 
     def _needs_successors(self, is_out: bool) -> bool:
-        """Whether the cluster loses a candidate or a vote. Raises MoveError if the groups cannot be handed over."""
+        """Return whether this maintenance takes a candidate holder or a quorum vote from the cluster.
+
+        Raises MoveError if this node holds groups but its engine is not running.
+        """
         if self._withdrawal.is_running():
             return not (is_out and self._before)
         if self._held():
@@ -70,14 +74,14 @@ class Entering(Transition):
         return False
 
     def _successors(self) -> Dict[str, List[str]]:
-        """The other nodes that could serve each group. Raises MoveError unless the cluster can spare this node."""
+        """Return, by group, the other nodes that could serve it. Raises MoveError if this node cannot be spared."""
         targets = Targets(self._engine, self._mover, self._config)
         found = {group: self._fit(targets, group) for group in self._config.groups}
         problem = self._withdrawal.quorum_problem()
         if problem:
             raise MoveError(f"the cluster cannot spare this node: {problem}")
         for group in self._held():
-            # Without the cloud, no other node could claim the group.
+            # Called to raise MoveError if the cloud is unreachable, because no other node could then claim the group.
             delivered_to(self._mover, self._config, group)
         return found
 
@@ -90,7 +94,7 @@ class Entering(Transition):
 
     def _hand_over(self) -> None:
         mover, config = self._mover, self._config
-        # Ask again, now that the others can see this node's state: one of them may be entering at the same time.
+        # Check again now that the peers can see this node's maintenance: a peer may be entering it at the same time.
         successors = self._successors()
         steerings: Dict[str, Steering] = {}
         failures = []
@@ -108,7 +112,8 @@ class Entering(Transition):
                 try:
                     steerings[group] = steering_to(self._engine, mover, config, group, successors[group])
                 except MoveError:
-                    # A constraint that pins the group here prevents a move, but gives way to a standby.
+                    # A Pacemaker constraint that pins the group here blocks a move, but the standby that follows
+                    # overrides it.
                     if not self._engine.has_membership:
                         raise
             move(mover, config, steerings, ended)
@@ -130,7 +135,7 @@ class Entering(Transition):
             clock.sleep(_PAUSE)
 
     def _take_back(self, was_out: bool) -> str:
-        """Restore the state from before the command, and return a sentence about it."""
+        """Roll back a failed attempt to enter maintenance, and return a sentence that describes the resulting state."""
         if not self._before:
             with contextlib.suppress(MoveError, ProcessError):
                 with self._mover.maintenance.suspended():

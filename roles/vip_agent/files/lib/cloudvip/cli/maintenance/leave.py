@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`cloudvip maintenance off`: prove that a takeover would work, first without the engine and then with it."""
+"""`cloudvip maintenance off`: verify that a takeover would work, before and again after starting the engine."""
 
 import contextlib
 from typing import List
@@ -17,16 +17,15 @@ from cloudvip.engines.steering import MoveError
 from cloudvip.report.doctor import doctor
 from cloudvip.report.verdict import ENGINE, Verdict
 
-# Seconds for what heals by itself, such as Pacemaker's memory of a failed start, and between two looks.
+# Seconds: how long to wait for temporary failures, such as Pacemaker's record of a failed start, and the poll interval.
 _PATIENCE, _PAUSE = 75.0, 1.0
 _BY_HAND = "taken out of service by hand"
 
 
 class Leaving(Transition):
-    """The state is deleted last. If the process dies, the node is still in maintenance."""
+    """Returns this node to service. The maintenance state is deleted last, so after a crash it is still in force."""
 
     def run(self) -> int:
-        """See Transition."""
         mover, withdrawal = self._mover, self._withdrawal
         is_out = self._before or withdrawal.is_withdrawn()
         if not is_out and withdrawal.is_restored():
@@ -50,7 +49,7 @@ class Leaving(Transition):
         return 0
 
     def _resume(self, must_prove: bool) -> Verdict:
-        """Start the engine, and return the node's verdict. Raises MoveError if the proof fails."""
+        """Start the engine, and return the node's verdict. With `must_prove`, raises MoveError if doctor fails."""
         if self._before:
             self._repair()
         if must_prove:
@@ -59,7 +58,7 @@ class Leaving(Transition):
         return self._prove(with_engine=True) if must_prove else Verdict([])
 
     def _repair(self) -> None:
-        """Catch up on the repairs that have paused. The proof names whatever they cannot mend."""
+        """Run the interface and router repairs that maintenance has paused. Doctor later reports what they miss."""
         with contextlib.suppress(NetdevError):
             Interfaces(self._mover.clock).apply(vip_interfaces(self._config.file), 0.0)
         if self._config.site.get("routing"):
@@ -79,11 +78,12 @@ class Leaving(Transition):
     def _stay(self, cause: str, period: Period) -> int:
         held = self._mover.state.claimed_groups()
         if held and not self._withdrawal.is_withdrawn():
-            # The holder has failed meanwhile, and a node with a fault serves more than none.
+            # The previous holder has failed meanwhile. Stay in service: a faulty holder is better than none.
             self._mover.maintenance.leave()
             self._record(MAINTENANCE_OFF, period.reason)
             return self._failed(f"{cause}\nThis node is in service all the same, because it holds {', '.join(held)}")
-        # The state itself keeps the node from claiming, and doctor reports an engine that has it in service.
+        # Errors can be ignored: the stored maintenance state blocks claims, and doctor reports an engine that still has
+        # this node in service.
         with contextlib.suppress(ProcessError):
             self._withdrawal.announce(True)
         with contextlib.suppress(ProcessError):

@@ -11,12 +11,12 @@ from cloudvip.core.mover import Mover
 from cloudvip.engines.registry import deciding
 
 REFUSED = 4
-# The playbooks take their `changed` from this sentence.
+# The playbooks search the output for this sentence to decide `changed`.
 UNCHANGED = "Nothing was changed."
 
 
 class Transition(abc.ABC):
-    """One call of the command. Raises MoveError if the node's engine has no maintenance."""
+    """One run of `maintenance on` or `off`. Raises MoveError if the node's engine does not support maintenance."""
 
     def __init__(self, mover: Mover, config: Config, options: argparse.Namespace, person: Person) -> None:
         self._mover, self._config, self._options, self._person = mover, config, options, person
@@ -26,7 +26,10 @@ class Transition(abc.ABC):
 
     @abc.abstractmethod
     def run(self) -> int:
-        """Return the exit status. Raises MoveError, BusyError and ProcessError only before it has changed anything."""
+        """Carry out the transition, and return the exit status.
+
+        Raises MoveError, BusyError and ProcessError only before anything has changed.
+        """
 
     def _done(self, text: str) -> int:
         self._person.tell(f"{self._config.node} {text}", False)
@@ -38,6 +41,6 @@ class Transition(abc.ABC):
         return 1
 
     def _record(self, event: str, reason: str) -> None:
-        """Write the journal and the history, from which the hooks are called."""
+        """Record the event in the journal and in the history, which triggers the notification hooks."""
         self._mover.log.decision("maintenance", "", self._options.subcommand, reason=reason)
         note_node(self._mover.state, self._mover.clock, event, reason)
