@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The clouds. Each is a folder whose `CLOUD` is its record (see driver.py), and a row here."""
+"""The registry of cloud drivers. Each cloud is a subpackage that defines `CLOUD` (see driver.py), listed in CLOUDS."""
 
 from cloudvip.base.clock import Clock
 from cloudvip.base.config import Config
@@ -7,7 +7,7 @@ from cloudvip.base.state import State
 from cloudvip.clouds import aws, l2, oci, openstack
 from cloudvip.clouds.driver import Driver
 
-# By the name that the configuration gives the cloud.
+# Keyed by the value of "cloud" in the node's configuration.
 CLOUDS = {
     "oci": oci.CLOUD,
     "openstack": openstack.CLOUD,
@@ -17,5 +17,5 @@ CLOUDS = {
 
 
 def connect(config: Config, state: State, clock: Clock) -> Driver:
-    """The driver of the configuration's cloud. Raises ConfigError if the cloud's own settings cannot be used."""
+    """Create the driver for the configured cloud. Raises ConfigError if the cloud's settings are invalid."""
     return CLOUDS[config.cloud].driver(config, state, clock)

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Fence through management controllers, hypervisors and power switches, with the distribution's fence agents.
 
-An agent gets its options from a file that only root can read, on its standard input. So the cluster's configuration and
-the agent's command line have no password.
+The options are stored in a file that only root can read, and passed to the fence agent on stdin. So no password appears
+in the cluster's configuration or on a command line.
 """
 
 import os
@@ -21,14 +21,15 @@ from cloudvip.clouds.slots import TimedTieBreaker
 FILE = "/etc/cloudvip/fence-devices.json"
 DIRECTORY = "/usr/sbin"
 ON, OFF = "on", "off"
-# What an agent returns for the status of a machine that is off, but also for a wrong option.
+# A fence agent's exit status for "the machine is off". An invalid option gives the same status.
 _IS_OFF = 2
-# A management controller takes seconds to answer. This is still less than the other node waits.
+# TimedTieBreaker's `at_once` for fence devices, in seconds. A management controller responds slowly, but this is still
+# less than the other node's fencing delay.
 _AT_ONCE = 8.0
 
 
 class Device(NamedTuple):
-    """What switches one node. secrets: the values of its options that no message may show."""
+    """The fence device of one node. `secrets` are the option values to mask in messages."""
 
     agent: str
     options: Dict[str, str]
@@ -36,7 +37,7 @@ class Device(NamedTuple):
 
 
 def _call(agent: str, options: Mapping[str, str], deadline: Deadline) -> Tuple[int, str]:
-    """The exit status of an agent, and what it says. Raises CloudError."""
+    """Run a fence agent with the options on stdin, and return its exit status and output. Raises CloudError."""
     lines = "".join(f"{name}={value}\n" for name, value in options.items())
     try:
         return process.attempt([agent], lines.encode("utf-8"), max(1.0, deadline.remaining()))
@@ -45,7 +46,7 @@ def _call(agent: str, options: Mapping[str, str], deadline: Deadline) -> Tuple[i
 
 
 class Devices(Power):
-    """The power of the nodes, each by its name. Raises ConfigError."""
+    """Power control through the nodes' fence devices. The instance ID is the node's name. Raises ConfigError."""
 
     def __init__(self, clock: Clock, file: str = FILE) -> None:
         super().__init__(clock, Goal(OFF, (OFF,), ()), Goal(ON, (ON,), ()), ON)
@@ -62,7 +63,7 @@ class Devices(Power):
         crash.hide(*(secret for device in self.devices.values() for secret in device.secrets))
 
     def state(self, instance_id: str, deadline: Deadline) -> str:
-        """ON or OFF."""
+        """Query the node's fence device, and return ON or OFF."""
         status, said = self._run(instance_id, "status", min(ANSWER_SECONDS, deadline.remaining()))
         if status != 0 and not (status == _IS_OFF and "status: off" in said.lower()):
             raise self._failure(instance_id, status, said)
@@ -72,7 +73,7 @@ class Devices(Power):
     def act(
         self, instance_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
     ) -> str:
-        """An agent returns when the machine is so."""
+        """Switch the node on or off, and return the new state. The fence agent blocks until the switch is done."""
         refusal = may_send() if may_send else ""
         if refusal:
             raise CloudError(ErrorKind.FATAL, refusal)
@@ -94,7 +95,7 @@ class Devices(Power):
         return _call(device.agent, options, deadline)
 
     def _failure(self, node: str, status: int, said: str) -> CloudError:
-        """What an agent has said, without the secrets."""
+        """Return a CloudError with the output of a failed fence agent, with the secrets masked."""
         device = self.devices[node]
         for secret in device.secrets:
             said = said.replace(secret, "...")
@@ -103,7 +104,10 @@ class Devices(Power):
 
 
 class DeviceFenceDriver(FenceDriver):
-    """The devices of the cluster's nodes. A server often cannot reach its own management controller."""
+    """Fences the cluster's nodes through their fence devices.
+
+    `own` is empty, because a server often cannot reach its own management controller.
+    """
 
     start_seconds = 30.0
 
@@ -114,13 +118,16 @@ class DeviceFenceDriver(FenceDriver):
         super().__init__(self._devices, "", {node: node for node in self._devices.devices})
 
     def tie_breaker(self) -> Optional[TimedTieBreaker]:
-        """Of more than two nodes, only the majority stops any."""
+        """Return a tie-breaker for a two-node cluster. Larger clusters need none: only the side with quorum fences."""
         if len(self.nodes) != 2:
             return None
         return TimedTieBreaker(self._devices, self._state, sorted(self.nodes).index(self._node), _AT_ONCE)
 
     def monitor(self, deadline: Deadline) -> None:
-        """Look only for the agents. One broken device must not stop the resource that stands for all of them."""
+        """Check only that the fence agents are installed.
+
+        One Pacemaker resource represents all devices, so a single broken device must not fail it.
+        """
         del deadline
         for node, device in self._devices.devices.items():
             if node != self._node and not os.access(device.agent, os.X_OK):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the program asks of every cloud: its record, and its driver."""
+"""The interface that each cloud implements: a Driver, and a Cloud record that describes it."""
 
 import abc
 from typing import (
@@ -31,11 +31,13 @@ if TYPE_CHECKING:
 
 
 class Assigned(NamedTuple):
-    """How the move of one VIP ended.
+    """The result of assigning one VIP to this node.
 
-    seconds: how long it took. error: None if this node has all of it that any node could get. note: what a person
-    should know although it worked. missing: what no node could get, in the words of Location.missing.
-    retried: the last error that a later attempt overcame.
+    seconds: how long the assignment took.
+    error: None if this node got every part of the VIP that any node could get.
+    note: a remark for the operator, although the assignment succeeded.
+    missing: describes the parts that no node could get, as Location.missing does.
+    retried: the last error that a retry overcame.
     """
 
     vip: Vip
@@ -51,13 +53,19 @@ class Assigned(NamedTuple):
 class Location(NamedTuple):
     """Where the cloud delivers a VIP.
 
-    detail: why that is unknown, or what is odd about it. owner: the interface that gets it, as the cloud calls it.
-    refused: it is unknown because a permission is missing. rival: who else answers for it, in words; empty where the
-    cloud is exclusive. contested: that is a node. lasting: it is unknown for a reason that waiting does not fix.
-    doubtful: that it is elsewhere may be out of date. unseen: no read has shown this node's last claim of it yet.
-    partly: it is elsewhere, but a part of what leads to it is here. free: it is elsewhere, and nobody has it.
-    missing: what leads to it and no node could get, in words; `presence` is that of the rest. gone: there is no rest.
-    remedy: CloudError.remedy of the error that has made it unknown.
+    detail: why the location is unknown, or what is unusual about it.
+    owner: the cloud's ID of the interface that receives the VIP's traffic.
+    refused: the location is unknown because a permission is missing.
+    rival: describes another machine that also answers for the VIP; always empty in an exclusive cloud.
+    contested: the rival is a node of this cluster.
+    lasting: the location is unknown because of a permanent error.
+    doubtful: ELSEWHERE may come from a stale read.
+    unseen: no read has confirmed this node's latest claim yet.
+    partly: the VIP is elsewhere, but one of its parts, such as a route, points here.
+    free: the VIP is not assigned to any interface.
+    missing: describes the parts that no node could get; `presence` refers to the remaining parts.
+    gone: all parts are missing.
+    remedy: CloudError.remedy of the error that made the location unknown.
     """
 
     presence: Presence
@@ -77,22 +85,23 @@ class Location(NamedTuple):
 
 
 def unknown(error: CloudError) -> Location:
-    """The location of a VIP whose lookup has failed."""
+    """Return the UNKNOWN location for a VIP whose lookup failed with `error`."""
     refused, lasting = error.kind is ErrorKind.PERMISSION, error.kind is ErrorKind.FATAL
     return Location(Presence.UNKNOWN, str(error), refused=refused, lasting=lasting, remedy=error.remedy)
 
 
 def nowhere(missing: str) -> Location:
-    """The location of a VIP of which no node could get anything."""
+    """Return the location for a VIP whose cloud objects are all missing, so that no node can claim it."""
     return Location(Presence.ELSEWHERE, missing, missing=missing, gone=True)
 
 
 class NodeView:
-    """This node as `cloudvip doctor` shows it to a driver or an engine. One step may fill in what later ones need.
+    """The node's data that the checks of `cloudvip doctor` share. Earlier checks fill in fields for later ones.
 
-    config_file: not the one in force during a trial. by_interface: one VIP of each interface, by the interface's name.
-    primary: the addresses that the cloud has given to the node itself. held: who has each VIP, by its address; empty
-    until somebody has asked.
+    config_file: the configuration under test, which during a trial is not the active one.
+    by_interface: one VIP of each interface, by interface name.
+    primary: the node's own addresses, as the cloud reports them.
+    held: the location of each VIP, by address; empty until a check has looked it up.
     """
 
     def __init__(self, config: Config, config_file: str, state: State, deadline: Deadline) -> None:
@@ -109,32 +118,32 @@ class NodeView:
         self.held: Dict[str, Location] = {}
 
     def at_most(self, seconds: float) -> float:
-        """So many seconds, or what is left of the time that doctor has."""
+        """Return `seconds`, capped to the time left until doctor's deadline."""
         return max(0.0, min(seconds, self._deadline.remaining()))
 
 
 class Driver(abc.ABC):
-    """All that the node knows of one cloud. The methods may be called from several threads."""
+    """The agent's interface to one cloud. The methods may be called from several threads."""
 
     @abc.abstractmethod
     def assign(
         self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[Assigned], None], may_send: Callable[[], str]
     ) -> None:
-        """Have the cloud deliver every VIP to this node, retrying what can be retried.
+        """Make the cloud deliver each VIP to this node, retrying transient errors.
 
-        may_send: asked right before each request goes out; an answer is the reason why it must not, and the end.
-        done: called with each VIP's result as it comes, from any thread; every VIP has had its result when this
-        returns, which is at the deadline at the latest.
+        done: called with each VIP's result, from any thread. All results are in when this method returns, which is at
+            the deadline at the latest.
+        may_send: called just before each request. A non-empty result aborts the assignment, and is the reason.
         """
 
     @abc.abstractmethod
     def locate(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, Location]:
-        """Where the cloud delivers each VIP, by address. A cloud that does not answer makes it UNKNOWN."""
+        """Return where the cloud delivers each VIP, by address; UNKNOWN if the cloud does not respond."""
 
     def others(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, str]:
-        """The VIPs that another machine is known to have, by address, each with its interface as the cloud calls it.
+        """Map the address of each VIP that another machine is known to have to the cloud's ID of that interface.
 
-        Those that are gone are among them, with an empty text.
+        VIPs whose cloud objects are gone are included, with an empty string.
         """
         return {
             address: place.owner or ""
@@ -143,45 +152,46 @@ class Driver(abc.ABC):
         }
 
     def announce(self, vips: Sequence[Vip], held: Callable[[], Collection[str]], seconds: float) -> None:
-        """Tell the neighbours that this node has the VIPs on its interfaces, where nobody else tells them.
+        """Send gratuitous ARP or neighbour advertisements for the VIPs, where needed. The default is a no-op.
 
-        seconds: for how long to repeat it, without the caller waiting. held: the addresses that this node still has.
+        held: returns the addresses that this node still holds.
+        seconds: how long to repeat the announcements in the background.
         """
         del vips, held, seconds
 
     def holders(self, vips: Sequence[Vip], seconds: float) -> Dict[str, Location]:
-        """Who has each VIP, by address: locate() for people, who also want to know the owner."""
+        """Return each VIP's location by address, as locate() does, but with its owner filled in for reports."""
         return self.locate(vips, Deadline(Clock(), seconds))
 
     def renew(self, vips: Sequence[Vip], seconds: float, only_if_due: bool = False) -> bool:
-        """Renew ahead of need what a takeover signs with. Returns whether anything was renewed. Raises CloudError."""
+        """Renew the credentials for a takeover in advance, and return whether they were renewed. Raises CloudError."""
         del vips, seconds, only_if_due
         return False
 
     def facts(self) -> Dict[str, Any]:
-        """What `cloudvip status` says of this cloud beside the VIPs. Asks nobody."""
+        """Return the cloud-specific fields of `cloudvip status`, from local data only."""
         return {}
 
     def examine(self, node: NodeView) -> "Iterator[Finding]":
-        """What `cloudvip doctor` looks at in this cloud only. Moves nothing."""
+        """Yield the findings of the cloud-specific checks of `cloudvip doctor`. Moves no VIP."""
         del node
         return iter(())
 
 
-# Sends a title and a text to a topic, which comes first. Raises CloudError.
+# Publishes a notification, given the topic, the title and the text. Raises CloudError.
 Publish = Callable[[str, str, str], None]
 
 
 class Cloud(NamedTuple):
-    """The record of a cloud. Every monitor loads it, so its functions import what they need when they are called.
+    """The properties and factories of one cloud. Every monitor loads this record, so the factories import lazily.
 
-    driver: makes the driver, or raises ConfigError.
-    exclusive: the cloud delivers an address to one node only. Elsewhere, two nodes can both answer for it.
-    by_mac: each interface has a MAC address of its own.
-    fence_driver: makes what switches instances off, or raises ConfigError or CloudError. None without fencing.
-    fences_without_config: that also works on an instance that has only the fence agent, and then gets no configuration.
-    publisher: makes what sends notifications to topics, from the cloud's part of notify.json. None without topics.
-    topic_advice: what `cloudvip doctor` adds if a message to a topic has failed.
+    driver: creates the driver, or raises ConfigError.
+    exclusive: the cloud delivers an address to one node only. Otherwise, two nodes can both answer for it.
+    by_mac: each interface has a unique MAC address.
+    fence_driver: creates the fence driver, or raises ConfigError or CloudError. None if the cloud cannot fence.
+    fences_without_config: fencing also works where only the fence agent is installed; the Config is then None.
+    publisher: creates a Publish function from the cloud's section of notify.json. None if the cloud has no topics.
+    topic_advice: a hint that `cloudvip doctor` adds when publishing to a topic has failed.
     """
 
     driver: Callable[[Config, State, Clock], Driver]

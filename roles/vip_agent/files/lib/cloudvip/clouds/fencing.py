@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What fencing asks of a cloud, and how `cloudvip doctor` tries it."""
+"""The interfaces that a cloud implements for fencing, and the fencing checks of `cloudvip doctor`."""
 
 import abc
 from typing import Dict, Iterator, Optional
@@ -9,7 +9,7 @@ from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
 from cloudvip.clouds.power import Instances, Power
 
-# Seconds for the cloud to answer a question.
+# Timeout for a status query to the cloud or a fence device.
 ANSWER_SECONDS = 30.0
 
 
@@ -18,26 +18,26 @@ class TieBreaker(abc.ABC):
 
     @abc.abstractmethod
     def take(self, deadline: Deadline) -> None:
-        """Raises CloudError if it is the other node's, or if the API does not say."""
+        """Acquire this node's turn to fence. Raises CloudError if the other node has the turn, or may have it."""
 
     @abc.abstractmethod
     def over(self) -> str:
-        """Why the request must not be sent any more, if so. A node may have stood still meanwhile."""
+        """Return a reason if this node's turn has expired, for example during a stall, or else an empty string."""
 
     @abc.abstractmethod
     def end(self, deadline: Deadline) -> None:
-        """The other node is off."""
+        """Give up the turn, after the other node has been switched off."""
 
 
 class FenceDriver(abc.ABC):
-    """The instances that this one can switch off. Its methods raise CloudError.
+    """The base class of fencing backends: the instances that this node can switch off. The methods raise CloudError.
 
-    own: what the cloud calls this instance; empty if its power cannot be read from here. nodes: what it calls each node
-    of the cluster, by name.
+    own: this node's instance ID; empty if its power state cannot be read from here.
+    nodes: the instance ID of each cluster node, by name.
     """
 
-    # The cluster waits for the end of the agent before it starts anything that ran on the node. So a node that cannot
-    # be started within so many seconds stays off.
+    # How long to try to restart a fenced node before leaving it off. Keep it short: the cluster recovers the node's
+    # resources only after the fence agent has exited.
     start_seconds = 10.0
 
     def __init__(self, power: Power, own: str, nodes: Dict[str, str]) -> None:
@@ -47,18 +47,18 @@ class FenceDriver(abc.ABC):
 
     @abc.abstractmethod
     def tie_breaker(self) -> Optional[TieBreaker]:
-        """The tie-breaker for a split brain; None if only one side would fence the other."""
+        """Return the tie-breaker for a split brain, or None if only one side would fence the other."""
 
     def instances(self) -> Dict[str, str]:
-        """What the cloud calls the instances that can be fenced, by name."""
+        """Return the IDs of the instances that can be fenced, by name."""
         return self.nodes
 
     def prepare(self) -> None:
-        """Renew ahead of need what a fencing depends on."""
+        """Renew in advance whatever fencing depends on, such as a token. The default is a no-op."""
         return
 
     def monitor(self, deadline: Deadline) -> None:
-        """Ask for the state of every node."""
+        """Check that the power state of every node can be read."""
         for name, instance_id in self.nodes.items():
             try:
                 self.power.state(instance_id, deadline)
@@ -67,7 +67,7 @@ class FenceDriver(abc.ABC):
 
 
 def examine_fencing(instances: Instances, nodes: Dict[str, str], deadline: Deadline) -> Iterator[Finding]:
-    """Read the state of each node's instance, and try the permissions to stop and start it. Does neither."""
+    """Read each instance's state, test the permissions to stop and start it without doing so, and yield findings."""
     for name, instance_id in nodes.items():
         subject = "fencing of " + name
         try:
@@ -89,7 +89,7 @@ def examine_fencing(instances: Instances, nodes: Dict[str, str], deadline: Deadl
 
 
 def _start(instances: Instances, subject: str, instance_id: str, deadline: Deadline) -> Optional[Finding]:
-    """A warning if this node may not start the instance. The fencing itself would work."""
+    """Return a warning if this node may not restart the instance after fencing it, or else None."""
     try:
         instances.ask_to_start(instance_id, deadline)
     except CloudError as error:

@@ -1,25 +1,25 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which options a fence agent must not get, because it would take them for true.
+"""Find the boolean options that must be omitted when false, because a fence agent would treat them as true.
 
-Since fence-agents 4.12.0, an agent keeps a flag whose value is 0, and many only test whether it is there (ClusterLabs/
-fence-agents, commit 90c4f78e). The module fence_device_info has the same rule for the proof of a new device.
+Since fence-agents 4.12.0, a flag with the value 0 is kept, and many agents only test whether it is present
+(ClusterLabs/fence-agents, commit 90c4f78e). The module fence_device_info applies the same rule to test a new device.
 """
 
 import re
 from typing import List, Mapping
 
 _FALSE = ("0", "no", "off", "false")
-# For an agent that does not describe itself: the flags that do harm when they act as true.
+# The flags that are dangerous if treated as true. Used when the fence agent's metadata does not describe an option.
 _HARMFUL = ("ssl_insecure", "missing_as_off")
 
 
 def switched_off(options: Mapping[str, str]) -> List[str]:
-    """The names of the options that say no. Only the metadata tells a flag from `plug: 0`."""
+    """Return the names of the options with a false-like value. These may include non-flags, such as `plug: 0`."""
     return [name for name, value in options.items() if value.strip('" ').lower() in _FALSE]
 
 
 def is_off_by_default(name: str, metadata: str) -> bool:
-    """Whether an option is a flag that is off if the agent does not get it."""
+    """Return whether the fence agent's XML metadata describes the option as a boolean that defaults to false."""
     name = name.replace("-", "_")
     content = re.search(
         f'<parameter name="{re.escape(name)}".*?<content ([^>]*)', metadata.replace("-", "_"), re.DOTALL

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The power of instances, whichever the cloud: switched off and proved to be off, or switched on."""
+"""Cloud-independent power control: switch an instance off or on, and wait until its state proves it."""
 
 import abc
 import contextlib
@@ -9,18 +9,21 @@ from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.findings import Finding
 
-# Seconds between two looks at an instance. An API that fails is asked less and less often.
+# Seconds between polls of an instance's state. The interval backs off to _LONGEST_PAUSE while the API fails.
 _PAUSE = 1.0
 _LONGEST_PAUSE = 5.0
 _BOOT_PAUSE = 2.0
 
 
 class Goal(NamedTuple):
-    """A power action, the states that prove that it is done, and those in which to wait for it.
+    """A power action, and the meaning of the instance's states for it.
 
-    In all other states the action is sent, again and again: a refused one may be accepted later. lost: the states from
-    which there is no way to the goal. gentle: states under way that may belong to a slower action of somebody else, in
-    which the action is sent once.
+    done: states that prove that the action has finished.
+    under_way: states in which to wait.
+    lost: states from which the goal cannot be reached.
+    gentle: `under_way` states that may come from another client's graceful action, so ours is still sent once.
+
+    In any other state, the action is sent repeatedly, because a rejected action may be accepted later.
     """
 
     action: str
@@ -31,13 +34,15 @@ class Goal(NamedTuple):
 
 
 class Power(abc.ABC):
-    """How a cloud or a fence device tells and changes the power of instances.
+    """The base class for reading and changing the power state of instances, through a cloud or a fence device.
 
-    off, on: what proves that an instance is. booting: what is enough for whoever need not wait for the boot.
-    asked, answered: for time slots, the uptime of the last look at a state, and the time of day of its answer.
+    off, on: the goals of stopping and of starting an instance.
+    booting: the state that shows that a start has begun, for callers that do not wait for the boot.
+    asked, answered: for TimedTieBreaker, this node's uptime at the last state query, and the response's wall-clock
+        time.
     """
 
-    # Why a start that was accepted may come to nothing, where a usual reason is known.
+    # A hint for the operator if an accepted start fails, in clouds where that has a common cause.
     start_advice = ""
 
     def __init__(self, clock: Clock, off: Goal, on: Goal, booting: str) -> None:
@@ -49,21 +54,21 @@ class Power(abc.ABC):
 
     @abc.abstractmethod
     def state(self, instance_id: str, deadline: Deadline) -> str:
-        """The state of an instance, in the cloud's own words. Raises CloudError if the API does not say it."""
+        """Return the instance's state, as the cloud names it. Raises CloudError if it cannot be read."""
 
     @abc.abstractmethod
     def act(
         self, instance_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
     ) -> str:
-        """Begin a power action, and return the state in which the instance is then. Raises CloudError."""
+        """Start a power action, and return the instance's state afterwards. Raises CloudError."""
 
     def unrecognised(self, state: str) -> str:
-        """The field and the call that a state is from, if this program does not know the state; otherwise empty."""
+        """Return the response field that `state` came from if the agent does not know this state, or else ""."""
         del state
         return ""
 
     def known(self, state: str) -> str:
-        """Return the state. Raises CloudError for a value that the cloud has added since this program was written."""
+        """Return `state` unchanged, or raise CloudError if the agent does not know it, such as a newly added value."""
         if self.unrecognised(state):
             raise CloudError(ErrorKind.RETRYABLE, self._unknown_value(state))
         return state
@@ -72,7 +77,7 @@ class Power(abc.ABC):
         return f"{self.unrecognised(state)} has the unknown value {state}"
 
     def advice(self, instance_id: str, state: str) -> str:
-        """What a person can do about an instance that stays in this state when it should stop; empty for most."""
+        """Return what the operator can do about an instance that is stuck in `state` instead of stopping, or ""."""
         del instance_id, state
         return ""
 
@@ -85,12 +90,13 @@ class Power(abc.ABC):
         may_act: Callable[[], str] = str,
         may_send: Optional[Callable[[], str]] = None,
     ) -> None:
-        """Bring an instance to a state that proves the goal.
+        """Poll the instance, and send the goal's action as needed, until its state proves that the goal is reached.
 
-        tell: called with its state after each look. may_act: asked before each action, and may_send once more right
-        before the request goes out; an answer is the reason why it must not, and the end.
-        Raises CloudError if the API has not named such a state by the deadline. One that does not answer, refuses or
-        does not find the instance proves nothing: it may be running.
+        tell: called with the state after each poll.
+        may_act, may_send: called before each action, and again just before its request is sent. A non-empty result
+            aborts, and is the reason.
+        Raises CloudError if there is no proof by the deadline. A timeout, a denial or a 404 proves nothing: the
+        instance may still be running.
         """
         problem = CloudError(ErrorKind.RETRYABLE, "no time left")
         pause, is_sent = _PAUSE, False
@@ -107,7 +113,7 @@ class Power(abc.ABC):
                     found, is_sent = self.act(instance_id, goal.action, deadline, may_send), True
                 elif found in goal.gentle and not is_sent:
                     is_sent = True
-                    # If the cloud refuses, the action that is under way still leads to the goal.
+                    # Ignore a rejection, because the action in progress also leads to the goal.
                     with contextlib.suppress(CloudError):
                         if not may_act():
                             self.act(instance_id, goal.action, deadline, may_send)
@@ -129,9 +135,9 @@ class Power(abc.ABC):
         raise CloudError(problem.kind, "; ".join([str(problem), *unknown])) if unknown else problem
 
     def failed_start(self, instance_id: str, deadline: Deadline) -> str:
-        """Watch an instance whose start was accepted, and return why it does not run. Empty if it does.
+        """Watch an instance after an accepted start, and return why it is not running, or "" if it is.
 
-        Reads may lag, and show how it ran and stopped before the start. So only the order of the states tells.
+        Stale reads may still show the states from before the start, so the result depends on the order of the states.
         """
         problem, was_down, was_booting = "", False, False
         while deadline.remaining() > 0:
@@ -155,16 +161,16 @@ class Power(abc.ABC):
 
 
 class Instances(Power):
-    """The power of a cloud's instances, where a permission can be tried without using it."""
+    """Power control of a cloud's instances, where permissions can be tested without stopping or starting anything."""
 
     @abc.abstractmethod
     def ask_to_stop(self, instance_id: str, deadline: Deadline) -> None:
-        """Raise CloudError if this node may not stop an instance that runs. Does not stop it."""
+        """Raise CloudError if this node may not stop the running instance. Does not stop it."""
 
     def ask_to_start(self, instance_id: str, deadline: Deadline) -> None:
-        """The same for a start, in a cloud that has a permission of its own for that."""
+        """Raise CloudError if this node may not start the instance. A no-op unless starting has its own permission."""
         del instance_id, deadline
 
     @abc.abstractmethod
     def refused(self, subject: str, error: CloudError) -> Optional[Finding]:
-        """What to do about an error of these methods; None if the cloud has only not answered."""
+        """Return a finding with a remedy if `error` means that the call was denied, or None if it may be transient."""

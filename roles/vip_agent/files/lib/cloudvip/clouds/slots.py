@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keep two nodes from switching each other off at the same moment, by the clock."""
+"""A fencing tie-breaker with time slots, which keeps two nodes from switching each other off at the same moment."""
 
 import math
 
@@ -9,21 +9,22 @@ from cloudvip.base.state import State
 from cloudvip.clouds.fencing import TieBreaker
 from cloudvip.clouds.power import Power
 
-# That a node has tried to switch off the other one, and not heard that it is off.
+# Name of the state file that records an attempt to fence the other node, until that node is confirmed off.
 _TRIED = "fencing"
 _MEMORY = 600.0
-# Of two nodes, the cluster has one begin ten seconds after the other. Whoever has an answer this soon sends at once;
-# whoever has not waits until the other one has begun as well.
+# The cluster delays the fencing by one node of a pair by ten seconds. A node whose first state query succeeds within
+# _AT_ONCE seconds sends its stop immediately. Otherwise it waits _BOTH seconds, until the other node has begun too.
 _AT_ONCE, _BOTH = 4.0, 25.0
-# From then on, each node has seconds of its own, by a clock that both read: so many after the beginning of its half of
-# each period. What is sent must be sent soon, so that it is carried out before the other half begins.
+# The time slots, in seconds of a clock that both nodes read. Each node owns the first _OWN seconds of its _HALF of a
+# period. It must send within _USE seconds, so that the stop takes effect before the other node's half begins.
 _HALF, _OWN, _USE = 20.0, 8.0, 4.0
 
 
 class TimedTieBreaker(TieBreaker):
-    """Gives each node time slots of its own, where there is no lock that only one of them could take.
+    """Gives each node of a pair its own time slots for fencing, where no shared lock is available.
 
-    number: 0 for one of the nodes, 1 for the other. at_once: how long the first answer may take.
+    number: this node's slot, 0 or 1.
+    at_once: if the first state query succeeds within this many seconds, fence without waiting for a slot.
     """
 
     def __init__(self, power: Power, state: State, number: int, at_once: float = _AT_ONCE) -> None:
@@ -39,7 +40,7 @@ class TimedTieBreaker(TieBreaker):
         self._end = 0.0
 
     def take(self, deadline: Deadline) -> None:
-        """By the time of the last answer."""
+        """Acquire the turn to fence if the last state query was prompt or in this node's slot, or raise CloudError."""
         del deadline
         waited = self._power.asked - self._begin
         if not (self._is_first and waited < self._at_once):
@@ -49,10 +50,9 @@ class TimedTieBreaker(TieBreaker):
         self._end = self._power.asked + _USE
 
     def over(self) -> str:
-        """By the time for which the turn lasts."""
         return "" if self._clock.uptime() < self._end else "this node was too slow to use its turn"
 
     def end(self, deadline: Deadline) -> None:
-        """Forget the attempt."""
+        """Delete the record of the fencing attempt, so that the next fencing counts as a first attempt."""
         del deadline
         self._state.remove(_TRIED)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""AWS, where calls of EC2 move secondary addresses, routes and Elastic IPs."""
+"""AWS support: EC2 API calls move secondary addresses, routes and Elastic IPs."""
 
 from typing import TYPE_CHECKING, Optional
 

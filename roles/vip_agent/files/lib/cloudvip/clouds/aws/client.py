@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Calls of EC2, signed with Signature Version 4."""
+"""A minimal EC2 API client that signs its requests with Signature Version 4."""
 
 import contextlib
 import hashlib
@@ -20,9 +20,9 @@ if TYPE_CHECKING:
 
 _VERSION = "2016-11-15"
 _ALGORITHM = "AWS4-HMAC-SHA256"
-# Seconds for one call. Longer than a slow API needs, short enough that one that hangs leaves time for another attempt.
+# Timeout of one call, in seconds: long enough for a slow API, and short enough to leave time for a retry.
 _TIMEOUT = 8.0
-# By the error's code, where the status does not tell.
+# EC2 error codes whose kind cannot be derived from the HTTP status.
 _KINDS = {
     "AuthFailure": ErrorKind.AUTH,
     "ExpiredToken": ErrorKind.AUTH,
@@ -36,9 +36,9 @@ _KINDS = {
 
 
 def signed(host: str, region: str, body: bytes, credential: Credential, now: float) -> Dict[str, str]:
-    """The headers of a request to EC2."""
+    """Return the headers of an EC2 request, including its Signature Version 4 authorization."""
     stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(now))
-    # In the order of their names.
+    # Signature Version 4 requires the headers sorted by name.
     headers = {
         "content-type": "application/x-www-form-urlencoded; charset=utf-8",
         "host": host,
@@ -68,13 +68,13 @@ def _form(parameters: Mapping[str, str]) -> bytes:
 
 
 def text_of(response: Response, element: str) -> str:
-    """The text of the first such element. A takeover needs no more of XML, and does not wait for a parser to load."""
+    """Return the text of the first XML element with this name, or "". A regex saves a takeover the parser's import."""
     found = re.search(f"<{element}>([^<]*)<", response.body.decode("utf-8", "replace"), re.IGNORECASE)
     return found.group(1) if found else ""
 
 
 def request_id(response: Response) -> str:
-    """The ID of the request. EC2 puts it into the body, and a gateway that answers instead into a header."""
+    """Return the request ID: from the body if EC2 responded, or from a header if a gateway did."""
     return text_of(response, "RequestID") or response.request_id
 
 
@@ -84,7 +84,7 @@ def _checked(response: Response, action: str) -> Response:
         return response
     by_status = ErrorKind.RETRYABLE if response.status in (408, 429) or response.status >= 500 else ErrorKind.FATAL
     kind = _KINDS.get(code, ErrorKind.AUTH if response.status == 401 else by_status)
-    # A refusal ends with a thousand letters that only an administrator can decode.
+    # Drop the long encoded authorization message, which only an administrator can decode.
     message = text_of(response, "Message").partition(" Encoded authorization")[0]
     text = with_request_id(f"{action}: {response.status} {code} {message}".strip(), request_id(response))
     is_throttled = response.status == 429 or code in ("EC2ThrottledException", "RequestLimitExceeded")
@@ -92,9 +92,9 @@ def _checked(response: Response, action: str) -> Response:
 
 
 class Client:
-    """Raises ConfigError if the configuration lacks something of AWS's.
+    """The EC2 API client of this instance. Raises ConfigError if an AWS setting is missing.
 
-    skew: seconds that the API's clock is ahead of this node's, once it has refused a request for that.
+    skew: seconds that the API's clock is ahead of this node's, measured after an authentication error.
     """
 
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
@@ -102,7 +102,7 @@ class Client:
         self.clock = clock
         self.instance_id = settings.text("instance_id", bool, "the ID of this instance")
         self.metadata_url = settings.text("metadata_url", lambda url: url.startswith("http://"), "an http:// URL")
-        # The instances that the cluster's nodes switch off, by the node's name; none without fencing.
+        # The instance IDs of the nodes to fence, by node name; empty without fencing.
         self.instances: Dict[str, str] = settings.values().get("instances") or {}
         self.credentials = Credentials(self.metadata_url, state, clock)
         url = settings.text("endpoint", lambda url: url.startswith("https://"), "an https:// URL")
@@ -117,7 +117,7 @@ class Client:
         deadline: Deadline,
         may_send: Optional[Callable[[], str]] = None,
     ) -> Response:
-        """Send a call, and once more if its credentials or its time are refused. Raises CloudError."""
+        """Call an EC2 action, and retry once if the credentials or the timestamp are rejected. Raises CloudError."""
         body = _form({"Action": action, "Version": _VERSION, **parameters})
         credential = self.credentials.other_than(None)
         response = self._send(action, body, credential, deadline, may_send)
@@ -127,13 +127,13 @@ class Client:
             if error.kind is not ErrorKind.AUTH:
                 raise
         self.skew = date_of(response, self.clock) - self.clock.now()
-        # If only the clock was wrong, the old ones do.
+        # If no new credentials can be fetched, retry with the old ones: clock skew may have been the only problem.
         with contextlib.suppress(CloudError):
             credential = self.credentials.other_than(credential)
         return _checked(self._send(action, body, credential, deadline, may_send), action)
 
     def read(self, action: str, parameters: Mapping[str, str], deadline: Deadline) -> "Element":
-        """The answer to a call. Raises CloudError."""
+        """Call an EC2 action, and return the parsed XML response. Raises CloudError."""
         return parsed(self.call(action, parameters, deadline), action)
 
     def _send(
@@ -155,7 +155,7 @@ class Client:
 
 
 def parsed(response: Response, action: str) -> "Element":
-    """The XML of an answer, without namespaces. Raises CloudError."""
+    """Parse the XML response to an action, and strip the namespaces. Raises CloudError."""
     from xml.etree import ElementTree
 
     try:
@@ -170,7 +170,7 @@ def parsed(response: Response, action: str) -> "Element":
 
 
 def text_in(element: "Element", action: str, path: str) -> str:
-    """The text of a field in the response to an action. Raises MissingFieldError if it is absent or empty."""
+    """Return the text of a field in the response to an action. Raises MissingFieldError if it is absent or empty."""
     text = element.findtext(path)
     if not text:
         raise MissingFieldError(action, path)
@@ -178,7 +178,7 @@ def text_in(element: "Element", action: str, path: str) -> str:
 
 
 def items_in(element: "Element", action: str, name: str, may_be_empty: bool = True) -> "List[Element]":
-    """The items of a list in the response to an action. Raises MissingFieldError if the list itself is absent."""
+    """Return the items of a list in the response to an action. Raises MissingFieldError if the list is absent."""
     items = element.findall(name + "/item")
     if not items and (element.find(name) is None or not may_be_empty):
         raise MissingFieldError(action, name)
@@ -186,7 +186,7 @@ def items_in(element: "Element", action: str, name: str, may_be_empty: bool = Tr
 
 
 def date_of(response: Response, clock: Clock) -> float:
-    """When the API has answered, by its own clock if it says."""
+    """Return the response's Date header as a timestamp, or the local time if the header is missing or invalid."""
     from email.utils import parsedate_to_datetime
 
     try:

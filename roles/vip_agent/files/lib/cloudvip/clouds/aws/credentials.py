@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The metadata service, and the credentials of the instance's role from there. They are kept for a takeover."""
+"""Fetch the IAM role's credentials from the instance metadata service, and cache them for takeovers."""
 
 import calendar
 import contextlib
@@ -16,21 +16,22 @@ from cloudvip.base.transport import Endpoint
 
 _TIMEOUT = 2.0
 _ROLES = "iam/security-credentials/"
-# The state files of the credentials, and of when the service has last handed them out.
+# Names of the state files that store the credentials, and the time of their last fetch.
 _FILE, _FETCHED = "token", "token-fetched"
-# Seconds. AWS promises new credentials only five minutes before the old ones expire.
+# Seconds: the refresh interval, and the minimum lifetime. AWS guarantees new credentials only five minutes before the
+# old ones expire.
 _FRESH, _SHORTEST_LIFE = 100.0, 300.0
 
 
 class Metadata:
-    """Version 2 of the service behind `url`, for example http://169.254.169.254/latest."""
+    """A client of the instance metadata service (IMDSv2) at `url`, for example http://169.254.169.254/latest."""
 
     def __init__(self, url: str) -> None:
         self._endpoint = Endpoint(url)
         self._token = ""
 
     def get(self, path: str) -> str:
-        """The value at a path below meta-data/. Raises CloudError."""
+        """Return the value at a path below meta-data/. Raises CloudError."""
         if not self._token:
             asked = {"x-aws-ec2-metadata-token-ttl-seconds": "60", "content-length": "0"}
             self._token = self._call("PUT", "api/token", asked)
@@ -54,7 +55,7 @@ class Metadata:
 
 
 class Credential(NamedTuple):
-    """What requests are signed with. expires: in seconds since the epoch."""
+    """Temporary AWS credentials for signing requests. `expires` is in seconds since the epoch."""
 
     key_id: str
     secret: str
@@ -63,7 +64,7 @@ class Credential(NamedTuple):
 
 
 class Credentials:
-    """Those of this instance. Calls from many threads are fine."""
+    """A thread-safe cache of the credentials of this instance's IAM role."""
 
     def __init__(self, url: str, state: State, clock: Clock) -> None:
         self._url = url
@@ -72,24 +73,24 @@ class Credentials:
         self._lock = threading.Lock()
 
     def cached(self) -> Optional[Credential]:
-        """The kept ones. AWS goes on accepting expired ones while it cannot hand out new ones."""
+        """Return the cached credentials, even if expired, or None. AWS accepts expired ones during its outages."""
         try:
             return Credential(**self._state.read(_FILE) or {})
         except TypeError:
             return None
 
     def age(self) -> Optional[float]:
-        """Seconds since the service has last handed them out."""
+        """Return the seconds since the credentials were last fetched, or None if none are cached."""
         at = (self._state.read(_FETCHED) or {}).get("at")
         return self._clock.now() - at if isinstance(at, float) and self.cached() else None
 
     def is_due(self) -> bool:
-        """Whether it is time to ask for them again."""
+        """Return whether the credentials should be fetched again."""
         age = self.age()
         return age is None or not 0 <= age < _FRESH
 
     def other_than(self, refused: Optional[Credential]) -> Credential:
-        """The kept ones, or else new ones. Of many threads, only one asks the service. Raises CloudError."""
+        """Return the cached credentials, or fetch new ones if they are absent or `refused`. Raises CloudError."""
         with self._lock:
             kept = self.cached()
             credential = kept if kept and kept != refused else self.fetch()
@@ -97,19 +98,19 @@ class Credentials:
         return credential
 
     def fetch(self) -> Credential:
-        """Ask the service, and keep what it says. Raises CloudError."""
+        """Fetch credentials from the metadata service, and cache them. Raises CloudError."""
         service = Metadata(self._url)
         try:
             said = json.loads(service.get(_ROLES + service.get(_ROLES).split()[0]))
         except (ValueError, LookupError):
-            # Without the error's own words, which may quote the secret.
+            # Omit the original exception, whose message may quote the secret.
             raise CloudError(ErrorKind.RETRYABLE, "metadata service: the answer has no credentials") from None
         fields = ("AccessKeyId", "SecretAccessKey", "Token")
         key_id, secret, token = (required(said, "metadata " + _ROLES, field) for field in fields)
         try:
             expires: float = calendar.timegm(time.strptime(said.get("Expiration"), "%Y-%m-%dT%H:%M:%SZ"))
         except (ValueError, TypeError):
-            # Only reports show the time, so a takeover must not fail without it.
+            # The expiry time is only for reports, so a takeover must not fail without it.
             expires = self._clock.now() + _SHORTEST_LIFE
         found = Credential(key_id, secret, token, expires)
         with contextlib.suppress(OSError):

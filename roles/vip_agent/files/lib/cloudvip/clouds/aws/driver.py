@@ -18,19 +18,19 @@ from cloudvip.clouds.driver import Assigned, Driver, Location, NodeView, nowhere
 if TYPE_CHECKING:
     from cloudvip.base.findings import Finding
 
-# An account may make 50 changes at once, and then five each second. Some are left to others.
+# EC2's rate limit for an account is a burst of 50 changes, and then five a second. Leave some for other clients.
 _BURST, _PER_SECOND = 40, 5.0
-# Seconds after a change for which a read may not show it. AWS tells its users to allow for five minutes.
+# Seconds for which a read may be stale after a change. AWS documents up to five minutes of eventual consistency.
 _STALE = 360.0
-# The state file of an address that says when this node has moved it, until a read shows that.
+# Prefix of an address's state file that stores when this node moved the address, until a read confirms the move.
 _UNSEEN = "unseen-"
-# How often a call tries to get credentials if the node has none. Another node may well have some.
+# Attempts of a call while the node has no credentials. Fail early, because another node may have credentials.
 _CREDENTIAL_ATTEMPTS = 2
 _LATE = "EC2 did not answer in time"
 
 
 class _Moved(NamedTuple):
-    """How the call for a part has ended."""
+    """The result of the EC2 call that moves a Part: a secondary address, a route or an Elastic IP."""
 
     seconds: float = 0.0
     attempts: int = 0
@@ -41,7 +41,7 @@ class _Moved(NamedTuple):
 
 
 class Aws(Client, Driver):
-    """The driver of AWS. Raises ConfigError if the configuration lacks something of AWS's."""
+    """The AWS driver. Raises ConfigError if an AWS setting is missing."""
 
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
         super().__init__(config, state, clock)
@@ -50,7 +50,7 @@ class Aws(Client, Driver):
     def assign(
         self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[Assigned], None], may_send: Callable[[], str]
     ) -> None:
-        """One call for the secondary addresses of each interface, and one for each route and Elastic IP."""
+        """Move the VIPs here: one call for each interface's secondary addresses, each route and each Elastic IP."""
         calls: Dict[Tuple[str, Optional[Part]], List[Part]] = {}
         for vip in vips:
             for part in parts_of(vip):
@@ -66,7 +66,7 @@ class Aws(Client, Driver):
             result = self._move(calls[key], key[0], deadline, may_send, lambda: len(calls) - number)
             is_refused = result.error is not None and result.error.kind is ErrorKind.FATAL
             for part in calls[key]:
-                # One wrong address fails the call for all.
+                # One invalid address fails the whole call, so retry each address separately.
                 alone = is_refused and len(calls[key]) > 1
                 moved[part] = self._move([part], key[0], deadline, may_send, lambda: 1) if alone else result
 
@@ -109,7 +109,7 @@ class Aws(Client, Driver):
             self.clock.sleep(wait)
 
     def _is_missing(self, part: Part, error: CloudError, deadline: Deadline) -> bool:
-        """Whether no other node could do better with a part. If the error does not tell, a read has to."""
+        """Return whether a move failed because no node could get the part. Look it up if the error is ambiguous."""
         if says_missing(error):
             return True
         if error.kind not in (ErrorKind.FATAL, ErrorKind.PERMISSION):
@@ -120,7 +120,7 @@ class Aws(Client, Driver):
             return False
 
     def locate(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, Location]:
-        """One read for each kind of part, all at the same time."""
+        """Return each VIP's location by address, reading addresses, routes and Elastic IPs in parallel."""
         parts: Dict[str, List[Part]] = {}
         for part in (part for vip in vips for part in parts_of(vip)):
             parts.setdefault(part.action, []).append(part)
@@ -146,7 +146,7 @@ class Aws(Client, Driver):
         }
 
     def _with_doubts(self, vip: Vip, place: Location, age: float) -> Location:
-        """The location, and whether the read may be older than this node's claim. age: that of the claim."""
+        """Return the location, flagged if the read may predate this node's claim, which is `age` seconds old."""
         if place.presence is Presence.HERE:
             with contextlib.suppress(OSError):
                 self._state.remove(_UNSEEN + vip.address)
@@ -155,7 +155,7 @@ class Aws(Client, Driver):
         return place._replace(doubtful=abs(age) < _STALE, unseen=abs(self.clock.now() - moved) < _STALE)
 
     def renew(self, vips: Sequence[Vip], seconds: float, only_if_due: bool = False) -> bool:
-        """Fetch the role's credentials, and the addresses of EC2. Raises CloudError."""
+        """Refresh the cached credentials and endpoint addresses. Return whether the credentials changed."""
         del vips, seconds
         if only_if_due and not self.credentials.is_due():
             return False
@@ -163,7 +163,7 @@ class Aws(Client, Driver):
         return self.credentials.cached() != self.credentials.fetch()
 
     def facts(self) -> Dict[str, Any]:
-        """The instance, and how fresh its credentials are."""
+        """Return the instance ID, the credentials' age and remaining life, and the instances to fence."""
         credential, age = self.credentials.cached(), self.credentials.age()
         return {
             "instance_id": self.instance_id,
@@ -175,7 +175,7 @@ class Aws(Client, Driver):
         }
 
     def examine(self, node: NodeView) -> "Iterator[Finding]":
-        """Every call of a takeover, tried without moving anything."""
+        """Try each EC2 call of a takeover without moving anything, and yield doctor's findings."""
         from cloudvip.clouds.aws.examine import examine
 
         return examine(self, node, lambda: self.holders(node.vips, node.at_most(20.0)))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What `cloudvip doctor` looks at in AWS."""
+"""The AWS checks of `cloudvip doctor`."""
 
 from typing import Callable, Dict, Iterator, Tuple
 
@@ -14,14 +14,16 @@ from cloudvip.clouds.driver import Location, NodeView
 from cloudvip.clouds.fencing import examine_fencing
 
 _SECONDS = 20.0
-# The assignment has no dry run. EC2 checks the permission before it finds that this address is in no subnet.
+# AssignPrivateIpAddresses has no dry run, so doctor requests this address, which is in no subnet. EC2 checks the
+# permission before it rejects the address.
 _NOWHERE = "198.51.100.1"
-# What it answers then. The second is for a full interface, and AWS does not say which of the two it checks first.
+# Error codes that prove that the test assignment was permitted. The second is for an interface that has no room for
+# more addresses; AWS does not document which of the two it checks first.
 _PERMITTED = ("InvalidParameterValue", "PrivateIpAddressLimitExceeded")
 
 
 def examine(client: Client, node: NodeView, holders: Callable[[], Dict[str, Location]]) -> Iterator[Finding]:
-    """All findings, in the order in which a person would troubleshoot."""
+    """Yield doctor's findings for AWS, in troubleshooting order."""
     yield from _metadata(client)
     if not client.credentials.cached():
         return
@@ -51,7 +53,7 @@ def _metadata(client: Client) -> Iterator[Finding]:
         instance = Metadata(client.metadata_url).get("instance-id")
         client.credentials.fetch()
     except CloudError as error:
-        # With the kept credentials, a takeover works for some hours.
+        # Only a warning if credentials are cached, because takeovers then keep working for some hours.
         remedy = error.remedy or f"if it lasts: is the service switched on? If the instance has no profile, {PLAYBOOK}"
         yield (
             warning(subject, str(error), remedy)
@@ -69,12 +71,12 @@ def _metadata(client: Client) -> Iterator[Finding]:
 
 
 def _permissions(client: Client, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
-    """Try one call for each object that the policy has to name. Raises CloudError."""
+    """Try one harmless call for each object that the IAM policy must cover, and yield findings. Raises CloudError."""
     tried: Dict[Tuple[str, str, str], Part] = {
         (interface_of(vip), part.action, part.place): part
         for vip in node.vips
         for part in parts_of(vip)
-        # That is a finding of its own.
+        # Skip objects that do not exist; another check reports them.
         if missing([part]) not in node.held[vip.address].missing
     }
     for (interface, action, place), part in tried.items():
@@ -97,7 +99,10 @@ def _permissions(client: Client, node: NodeView, deadline: Deadline) -> Iterator
 
 
 def _interfaces(client: Client, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
-    """Whether each network interface is this instance's, and may take what routes lead to it. Raises CloudError."""
+    """Check that each network interface is attached here, and has no source/destination check if routes lead to it.
+
+    Raises CloudError.
+    """
     vips = {interface_of(vip): vip for vip in node.vips}
     routed = {interface_of(vip) for vip in node.vips if node.config.router or vip.cloud["routes"]}
     action = "DescribeNetworkInterfaces"

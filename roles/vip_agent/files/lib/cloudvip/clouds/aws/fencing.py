@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the fence agent does in AWS."""
+"""Fencing in AWS: stop and start EC2 instances."""
 
 from typing import Callable, Dict, Optional
 
@@ -14,20 +14,24 @@ from cloudvip.clouds.power import Goal, Instances
 from cloudvip.clouds.slots import TimedTieBreaker
 
 _STOP = "StopInstances"
-# Force alone would first wait for the operating system.
+# With Force alone, EC2 would still wait for the operating system to shut down.
 _AT_ONCE = {"Force": "true", "SkipOsShutdown": "true"}
 _OFF = Goal(_STOP, ("stopped", "terminated"), ("stopping", "shutting-down"), gentle=("stopping",))
 _ON = Goal("StartInstances", ("running",), ("pending", "stopping"), ("shutting-down", "terminated"))
 
 
 def refused(subject: str, error: CloudError) -> Finding:
-    """What to do about a call that the policy does not permit. A new policy takes a while."""
+    """Return the finding for a call that the IAM policy denies. It is temporary, because policies propagate slowly."""
     remedy = f"{PLAYBOOK}; if that does not help, a permissions boundary or a service control policy forbids it"
     return failure(subject, str(error), remedy, temporary=True)
 
 
 class Ec2Instances(Instances):
-    """A read may say `stopped` of an instance that runs again. So only the answer to a stop proves that it is off."""
+    """Power control of EC2 instances.
+
+    A stale read may report `stopped` for an instance that runs again. So a `stopped` counts as proof only after a
+    response to StopInstances has reported it.
+    """
 
     start_advice = "if a volume is encrypted with a KMS key of your own, the nodes need kms:CreateGrant for that key"
 
@@ -35,7 +39,7 @@ class Ec2Instances(Instances):
         super().__init__(client.clock, _OFF, _ON, "pending")
         self._client = client
         self._unproved: Optional[str] = None
-        # The field and the call that each state was last read from.
+        # Maps each state to the response field and the call that it was last read from, for error messages.
         self._sources: Dict[str, str] = {}
 
     def reach(
@@ -47,12 +51,12 @@ class Ec2Instances(Instances):
         may_act: Callable[[], str] = str,
         may_send: Optional[Callable[[], str]] = None,
     ) -> None:
-        """See Power.reach()."""
+        """Bring the instance to the goal as Power.reach() does, but distrust `stopped` until a stop confirms it."""
         self._unproved = instance_id if goal is self.off else None
         super().reach(instance_id, goal, deadline, tell, may_act, may_send)
 
     def state(self, instance_id: str, deadline: Deadline) -> str:
-        """Describe the instance."""
+        """Return the instance's state from DescribeInstances, or "said to be stopped" if that may be stale."""
         path = "reservationSet/item/instancesSet/item/instanceState/name"
         state = self._ask("DescribeInstances", {"InstanceId.1": instance_id}, path, deadline)
         return "said to be stopped" if (instance_id, state) == (self._unproved, "stopped") else state
@@ -60,7 +64,7 @@ class Ec2Instances(Instances):
     def act(
         self, instance_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
     ) -> str:
-        """Stop or start it."""
+        """Force-stop or start the instance, and return its new state."""
         parameters = {"InstanceId.1": instance_id, **(_AT_ONCE if action == _STOP else {})}
         state = self._ask(action, parameters, "instancesSet/item/currentState/name", deadline, may_send)
         if state == "stopped":
@@ -68,20 +72,20 @@ class Ec2Instances(Instances):
         return state
 
     def unrecognised(self, state: str) -> str:
-        """By the values that EC2's API reference lists."""
+        """Return the response field that `state` came from if EC2's API reference does not list it, or else ""."""
         is_known = state in (*_OFF.done, *_OFF.under_way, *_ON.done, *_ON.under_way)
         return "" if is_known else self._sources.get(state, "")
 
     def ask_to_stop(self, instance_id: str, deadline: Deadline) -> None:
-        """A dry run."""
+        """Test the permission to stop the instance with a dry run."""
         self._client.call(_STOP, {"InstanceId.1": instance_id, "DryRun": "true", **_AT_ONCE}, deadline)
 
     def ask_to_start(self, instance_id: str, deadline: Deadline) -> None:
-        """A dry run."""
+        """Test the permission to start the instance with a dry run."""
         self._client.call(_ON.action, {"InstanceId.1": instance_id, "DryRun": "true"}, deadline)
 
     def refused(self, subject: str, error: CloudError) -> Optional[Finding]:
-        """Only the policy refuses for good."""
+        """Return a finding if the IAM policy denied the call, or None for other errors, which may be transient."""
         return refused(subject, error) if error.kind is ErrorKind.PERMISSION else None
 
     def _ask(
@@ -101,7 +105,7 @@ class Ec2Instances(Instances):
 
 
 class AwsFenceDriver(FenceDriver):
-    """The instances of the cluster."""
+    """Fences the cluster's nodes through the EC2 API."""
 
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
         client = Client(config, state, clock)
@@ -110,6 +114,6 @@ class AwsFenceDriver(FenceDriver):
         self._state = state
 
     def tie_breaker(self) -> Optional[TimedTieBreaker]:
-        """Of more than two nodes, only the majority stops any."""
+        """Return a tie-breaker for a two-node cluster. Larger clusters need none: only the side with quorum fences."""
         is_pair = len(self.nodes) == 2
         return TimedTieBreaker(self.power, self._state, sorted(self.nodes).index(self._node)) if is_pair else None

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What leads to a VIP in AWS: a secondary address, routes, an Elastic IP. How each is moved, and where each is."""
+"""Move and locate the parts of a VIP in AWS: its secondary address, its routes and its Elastic IP."""
 
 from typing import TYPE_CHECKING, Callable, Dict, Iterable, Iterator, List, NamedTuple, Optional, Sequence, Tuple
 
@@ -18,7 +18,7 @@ _MISSING = {
     REPLACE: "the route to {1} in {0} does not exist",
     ASSOCIATE: "the Elastic IP {0} does not exist",
 }
-# The last is the message of an InvalidParameterValue, which has many other causes.
+# Error texts for a missing object. The last is matched by message, because its code InvalidParameterValue is ambiguous.
 _NOT_FOUND = (
     "InvalidRouteTableID.NotFound",
     "InvalidRoute.NotFound",
@@ -40,10 +40,11 @@ _TARGETS = (
 
 
 class Part(NamedTuple):
-    """One such thing, by the action that moves it.
+    """One AWS object that directs traffic to a VIP: a secondary address, a route or an Elastic IP.
 
-    place: the subnet of an address, the table of a route, or the allocation of an Elastic IP. value: the address, the
-    route's destination, or this node's private address for the Elastic IP.
+    action: the EC2 action that moves it.
+    place: the address's subnet, the route's table, or the Elastic IP's allocation ID.
+    value: the address, the route's destination, or this node's private address for the Elastic IP.
     """
 
     action: str
@@ -52,22 +53,25 @@ class Part(NamedTuple):
 
 
 def missing(parts: Iterable[Part]) -> str:
-    """That no node could get these parts, in words."""
+    """Return a message that explains why no node can get these parts."""
     return "; ".join(_MISSING[part.action].format(part.place, part.value) for part in parts)
 
 
 def says_missing(error: CloudError) -> bool:
-    """Whether EC2 has refused to move a part because it does not exist."""
+    """Return whether the EC2 error means that the route, route table or Elastic IP does not exist."""
     return any(words in str(error) for words in _NOT_FOUND)
 
 
 def interface_of(vip: Vip) -> str:
-    """This node's network interface for a VIP. Raises ConfigError."""
+    """Return the ID of this node's network interface for a VIP. Raises ConfigError."""
     return Reader(dict(vip.cloud), f"VIP {vip.name}").text("interface_id", bool, "the ID of a network interface")
 
 
 def parts_of(vip: Vip) -> List[Part]:
-    """All that a claim has to move. The Elastic IP of a secondary address follows by itself. Raises ConfigError."""
+    """Return the objects that a claim of the VIP must move. Raises ConfigError.
+
+    The Elastic IP of a secondary address is not among them, because it follows that address.
+    """
     known = Reader(dict(vip.cloud), f"VIP {vip.name}")
     subnet, allocation = known.optional_text("subnet_id"), known.optional_text("allocation_id")
     parts = [Part(ASSIGN, subnet, vip.address)] if subnet else []
@@ -79,7 +83,7 @@ def parts_of(vip: Vip) -> List[Part]:
 
 
 def parameters(parts: Sequence[Part], interface: str) -> Dict[str, str]:
-    """Those of the call that moves one part to an interface, or any number of secondary addresses."""
+    """Return the parameters of the EC2 call that moves one part, or several secondary addresses, to an interface."""
     action, place, value = parts[0]
     if action == ASSIGN:
         own = {"AllowReassignment": "true", **numbered("PrivateIpAddress", (part.value for part in parts))}
@@ -91,19 +95,19 @@ def parameters(parts: Sequence[Part], interface: str) -> Dict[str, str]:
 
 
 def numbered(name: str, values: Iterable[str]) -> Dict[str, str]:
-    """A list as parameters."""
+    """Encode a list as the EC2 query parameters NAME.1, NAME.2 and so on."""
     return {f"{name}.{number}": value for number, value in enumerate(values, 1)}
 
 
 def filters(*wanted: Tuple[str, Iterable[str]]) -> Dict[str, str]:
-    """Filters as parameters. Unlike a list of IDs, they do not fail if one of the objects has gone."""
+    """Encode EC2 filters as query parameters. Unlike a list of IDs, a filter does not fail for a deleted object."""
     found = {}
     for number, (name, values) in enumerate(wanted, 1):
         found.update({f"Filter.{number}.Name": name, **numbered(f"Filter.{number}.Value", sorted(set(values)))})
     return found
 
 
-# For each part that a node could get, its network interface; None if it has none, or else what a route leads to.
+# Pairs of an existing part and its owner: a network interface, a route's other target, or None if it is unassigned.
 Owners = Iterator[Tuple[Part, Optional[str]]]
 
 
@@ -116,7 +120,7 @@ def _addresses(client: Client, parts: Sequence[Part], deadline: Deadline) -> Own
         primary.add((subnet, text_in(item, action, "privateIpAddress")))
         for address in items_in(item, action, "privateIpAddressesSet", may_be_empty=False):
             found[subnet, text_in(address, action, "privateIpAddress")] = text_in(item, action, "networkInterfaceId")
-    # A claim creates one that no interface has.
+    # An unassigned address is not missing, because a claim creates it. Only a primary address cannot be claimed.
     return ((part, found.get((part.place, part.value))) for part in parts if (part.place, part.value) not in primary)
 
 
@@ -125,7 +129,7 @@ def _routes(client: Client, parts: Sequence[Part], deadline: Deadline) -> Owners
     asked = filters(("route-table-id", (part.place for part in parts)))
     for table in items_in(client.read(action, asked, deadline), action, "routeTableSet"):
         table_id = text_in(table, action, "routeTableId")
-        # Every table has the VPC's local route.
+        # An empty list means an incomplete response, because every table has the VPC's local route.
         routes = items_in(table, action, "routeSet", may_be_empty=False)
         by_destination = {_first(route, _DESTINATIONS): route for route in routes}
         for part in (part for part in parts if part.place == table_id):
@@ -140,7 +144,7 @@ def _first(element: "Element", fields: Sequence[str]) -> Optional[str]:
 
 
 def _target(route: "Element", action: str) -> Optional[str]:
-    """Where a route leads; None if its target was deleted. Raises MissingFieldError."""
+    """Return the ID of a route's target, or None if the target was deleted. Raises MissingFieldError."""
     target = _first(route, _TARGETS)
     if target is None and route.findtext("state") != "blackhole":
         raise MissingFieldError(action, "networkInterfaceId or other known target, and its state is not blackhole")
@@ -157,7 +161,7 @@ def _elastic_ips(client: Client, parts: Sequence[Part], deadline: Deadline) -> O
         yield from ((part, owner) for part in parts if part.place == allocation)
 
 
-# By the action that moves them. Each raises CloudError.
+# The function that looks up the owners of each kind of part, keyed by Part.action. Each raises CloudError.
 OWNERS: Dict[str, Callable[[Client, Sequence[Part], Deadline], Owners]] = {
     ASSIGN: _addresses,
     REPLACE: _routes,

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A plain network, in which a node announces its addresses to its neighbours."""
+"""Support for a plain layer 2 network, where a node moves a VIP by announcing it with ARP or neighbour discovery."""
 
 from cloudvip.base.clock import Clock
 from cloudvip.base.config import Config

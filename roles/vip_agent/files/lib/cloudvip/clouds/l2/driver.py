@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The driver of a plain network: the node that has an address announces it to its neighbours.
+"""The driver for a plain layer 2 network: the holder of a VIP announces it with gratuitous ARP or its IPv6 equivalent.
 
-Two nodes can both answer for an address there. Each sees that the other does, and both know which one has to let go:
-the one whose name comes later. It does when it hears the other one announce the address, which a node whose cluster has
-died does not. A device that is no node of the cluster moves nothing; it is reported.
+Two nodes can both answer for an address. Both detect the conflict, and the node whose name sorts later releases the
+VIP. It does so only after receiving the other node's announcement, which a node with a dead cluster does not send. A
+conflict with a device outside of the cluster is reported, but moves nothing.
 """
 
 import contextlib
@@ -33,19 +33,22 @@ from cloudvip.clouds.l2.neighbours import Heard, Question, announce, ask
 if TYPE_CHECKING:
     from cloudvip.base.findings import Finding
 
-# Seconds after the first announcement. A switch that learns, or a neighbour that is busy, may miss that.
+# When to repeat an announcement, in seconds after the first one, which a switch or a busy neighbour may miss.
 _AGAIN = (0.1, 1.0, *range(3, 77, 2))
 _TICK = 0.1
-# A node that stood still for so long (seconds) may have been replaced, and does not go on.
+# Stop announcing after a stall of this many seconds, because another node may have taken over.
 _STALL = 1.0
-# How long to wait for answers, and for what is announced every two seconds.
+# Seconds to listen for ARP replies, and for another node's announcements, which repeat every two seconds.
 _ANSWER, _ANNOUNCEMENT = 0.5, 2.5
 
 
 class _Seen(NamedTuple):
-    """One VIP: whether this node's interfaces have it, and which other nodes and devices answer for it.
+    """The result of probing the network for one VIP.
 
-    nodes: a MAC address of each, by its name. announcing: those that say so unasked. devices: their MAC addresses.
+    here: this node's interfaces have the VIP.
+    nodes: the MAC address of each other node that answers for it, by node name.
+    announcing: the names of the nodes that also announce it unsolicited.
+    devices: the MAC addresses of answering devices outside of the cluster.
     """
 
     here: bool
@@ -55,13 +58,13 @@ class _Seen(NamedTuple):
 
 
 class L2(Driver):
-    """The driver of a plain network. A cloud in which nodes move addresses without an API can build on it."""
+    """The driver for a plain network, and the base class for clouds where nodes move addresses without an API."""
 
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
         del state
         self._node = config.node
         self._nodes = config.nodes
-        # For each own address, the other nodes' addresses on that link, with the MAC addresses that they once had.
+        # Maps each of this node's own addresses to the other nodes' addresses on that link and their configured MACs.
         self._neighbours: Dict[str, Dict[str, str]] = config.file.values().get("neighbours") or {}
         self._vips = {vip.address for group in config.groups.values() for vip in group.vips}
         self._router = config.router
@@ -71,21 +74,22 @@ class L2(Driver):
     def assign(
         self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[Assigned], None], may_send: Callable[[], str]
     ) -> None:
-        """A plain network has no API to call."""
+        """Report success for every VIP, because a plain network has no API to call."""
         del deadline, may_send
         for vip in vips:
             done(Assigned(vip, 0.0, 1, "", None))
 
     def locate(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, Location]:
-        """Whether this node gets what is sent to each VIP, as soon as its interface has it: if no other node answers.
+        """Probe the network, and return each VIP's location by address.
 
-        Of two nodes that both have it, one does.
+        A VIP is HERE if no other node answers for it, even if this node does not have it yet. If two nodes have it, it
+        is HERE for the one that wins the conflict.
         """
         del deadline
         return self._located(vips, self._judge)
 
     def others(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, str]:
-        """The VIPs for which another node answers, whether this one has them too or not."""
+        """Map each VIP that another node answers for to that node's MAC address, even if this node has the VIP too."""
         del deadline
         try:
             seen = self._probe(vips, _ANSWER)
@@ -94,7 +98,7 @@ class L2(Driver):
         return {address: found.nodes[min(found.nodes)] for address, found in seen.items() if found.nodes}
 
     def holders(self, vips: Sequence[Vip], seconds: float) -> Dict[str, Location]:
-        """Who has each VIP, by address."""
+        """Return each VIP's location by address. Unlike in locate(), a VIP that no node has is ELSEWHERE."""
         del seconds
         return self._located(vips, self._holder)
 
@@ -112,7 +116,7 @@ class L2(Driver):
         links = {vip.address: find(interfaces, vip) for vip in vips}
         questions = [Question(link.name, link.mac, address, self.own(link)) for address, link in links.items() if link]
         heard = ask(questions, seconds)
-        # An interface of this node may be asked through another one.
+        # Ignore replies from this node itself, which one interface may receive from another.
         own = {interface.mac for interface in interfaces}
         unknown = {a for a, found in heard.items() if found.answering - own - set(self._nodes)}
         known_as = self._recognise([(vip, links[vip.address]) for vip in vips if vip.address in unknown])
@@ -130,7 +134,7 @@ class L2(Driver):
         return seen
 
     def _recognise(self, places: Sequence[Tuple[Vip, Optional[Interface]]]) -> Dict[str, str]:
-        """The configured MAC addresses of the other nodes, by those with which they answer on these links now."""
+        """Map the MAC addresses that the other nodes now use on these links to their configured MAC addresses."""
         asked = {
             Question(link.name, link.mac, address, self.own(link)): configured
             for vip, link in places
@@ -141,12 +145,12 @@ class L2(Driver):
         return {mac: configured for question, configured in asked.items() for mac in heard[question.address].answering}
 
     def own(self, link: Interface) -> str:
-        """An IPv4 address of an interface that is no VIP, best the one with a subnet; 0.0.0.0 if there is none."""
+        """Return a non-VIP IPv4 address of the interface, preferring one with a subnet, or 0.0.0.0 if there is none."""
         own = [address for address in link.addresses if ":" not in address and address not in self._vips]
         return min(own, key=lambda address: link.addresses[address], default="0.0.0.0")
 
     def _outranked(self, vip: Vip, seen: _Seen) -> bool:
-        """Whether this node is to let go if another one has the VIP too: both find the same."""
+        """Return whether another answering node wins a conflict over the VIP, because its name sorts first."""
         return bool(seen.nodes) and min(seen.nodes) < (self._node or self._nodes.get(vip.mac, vip.mac))
 
     def _judge(self, vip: Vip, seen: _Seen) -> Location:
@@ -168,23 +172,23 @@ class L2(Driver):
         return judged._replace(presence=Presence.ELSEWHERE, owner=min(seen.devices, default=None))
 
     def examine(self, node: NodeView) -> "Iterator[Finding]":
-        """Whether the network lets this node send from the VIPs that it has."""
+        """Yield doctor's findings on whether the network lets this node send from the VIPs that it holds."""
         from cloudvip.clouds.l2.examine import examine
 
         node.held = self.holders(node.vips, _ANSWER)
         yield from examine(node, self.own, self._clock.now())
 
     def announce(self, vips: Sequence[Vip], held: Callable[[], Collection[str]], seconds: float) -> None:
-        """Tell the neighbours that this node has the VIPs, at once and again for so many seconds."""
+        """Announce the VIPs to the neighbours now, and repeat that in the background for `seconds`."""
         vips = self._where_they_are(vips)
         self._announce_once(vips)
         if seconds:
-            # If the process cannot be started, the first announcement has to do.
+            # If the fork fails, the first announcement has to suffice.
             with contextlib.suppress(OSError):
                 detach(lambda: self._repeat(vips, held, seconds))
 
     def _where_they_are(self, vips: Sequence[Vip]) -> Sequence[Vip]:
-        """The VIPs that have an interface, each with the name and the MAC address that this has now."""
+        """Return the VIPs with the current name and MAC address of their interface, omitting those without one."""
         try:
             interfaces = self._netdev.read()
         except NetdevError:
@@ -195,7 +199,7 @@ class L2(Driver):
     def _announce_once(self, vips: Sequence[Vip]) -> None:
         links: Dict[Tuple[str, str, str], List[str]] = {}
         for vip in vips:
-            # An IPv6 address is sent from, so it alone may fail.
+            # Announce each IPv6 address separately: it is the packet's source address, so it can fail on its own.
             links.setdefault((vip.interface, vip.mac, vip.address * vip.ipv6), []).append(vip.address)
         for (interface, mac, _source), addresses in links.items():
             try:
@@ -207,13 +211,13 @@ class L2(Driver):
                 continue
 
     def _repeat(self, vips: Sequence[Vip], held: Callable[[], Collection[str]], seconds: float) -> None:
-        """Announce the VIPs again while this node has them: for so long, and longer if another node answers too."""
+        """Repeat the announcements while this node holds the VIPs: for `seconds`, or longer if another node answers."""
         began = last = self._clock.uptime()
         for offset in _AGAIN:
             if offset > seconds:
                 if not any(seen.nodes for seen in self._probe(vips, _ANSWER).values()):
                     return
-                # A node that is frozen, or whose cluster has died, still answers ARP.
+                # Keep announcing: a node that is frozen, or whose cluster has died, still answers ARP.
                 seconds, last = _AGAIN[-1], last + _ANSWER
             while last < began + offset:
                 self._clock.sleep(min(_TICK, began + offset - last))

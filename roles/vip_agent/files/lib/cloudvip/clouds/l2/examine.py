@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a network lets this node speak for the VIPs that it has. Some drop what a machine may not send."""
+"""Check that the network accepts packets from the VIPs that this node holds. Anti-spoofing filters may drop them."""
 
 import contextlib
 import json
@@ -12,14 +12,17 @@ from cloudvip.clouds.driver import NodeView
 from cloudvip.clouds.l2.neighbours import answered
 
 _SECONDS = 1.0
-# For so many seconds after a claim, `cloudvip move` may still have prolonged the linger.
+# Extra seconds to allow for the old holder's linger, which `cloudvip move` may extend this long after the claim.
 _LATE = 5.0
 
 
 def examine(node: NodeView, own_address: Callable[[Interface], str], now: float) -> Iterator[Finding]:
-    """What the neighbours do not answer to. VIPs that are elsewhere are left out: asking would take them over."""
+    """Yield a failure for each held VIP whose ARP requests the network drops.
+
+    VIPs that are elsewhere are not tested, because an ARP request from them would divert their traffic to this node.
+    """
     held: Dict[str, List[str]] = {}
-    # An old holder does not answer to an address that still lingers there.
+    # Skip recently claimed VIPs: the old holder ignores ARP requests from an address that still lingers there.
     claims = filter(None, map(node.state.claim, node.config.lingering))
     fresh = {address for claim in claims for address, at in claim.since.items() if now < at + LINGER + _LATE}
     for vip in node.vips:
@@ -35,7 +38,7 @@ def examine(node: NodeView, own_address: Callable[[Interface], str], now: float)
 
 
 def _dropped(own: str, node: NodeView, interface: Interface, vips: List[str]) -> List[str]:
-    """The VIPs to which another node does not answer although it answers to the interface's own address."""
+    """Return the VIPs whose ARP requests a peer does not answer, although it answers those from the address `own`."""
     with contextlib.suppress(OSError):
         for neighbour in _neighbours(node, interface) if vips else ():
             heard = answered(interface.name, interface.mac, [own, *vips], neighbour, _SECONDS)
@@ -45,7 +48,7 @@ def _dropped(own: str, node: NodeView, interface: Interface, vips: List[str]) ->
 
 
 def _neighbours(node: NodeView, interface: Interface) -> List[str]:
-    """The addresses of other nodes that this one has spoken to lately, as the members of a cluster do."""
+    """Return the other nodes' addresses in the interface's ARP cache, which cluster traffic keeps filled."""
     try:
         entries = json.loads(Ip().ask("-json", "-4", "neighbour", "show", "dev", interface.name) or "[]")
         found = [entry["dst"] for entry in entries if entry.get("lladdr") in node.config.nodes]

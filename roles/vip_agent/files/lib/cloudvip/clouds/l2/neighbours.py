@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Announce addresses to the neighbours of a node and ask for theirs: ARP for IPv4, neighbour discovery for IPv6."""
+"""Announce addresses and probe for their owners, with ARP for IPv4 and neighbour discovery for IPv6."""
 
 import contextlib
 import select
@@ -11,7 +11,7 @@ from typing import Collection, Dict, List, NamedTuple, Sequence, Set, Tuple
 _ARP, _IPV4 = 0x0806, 0x0800
 _REQUEST, _REPLY = 1, 2
 _EVERYBODY, _NOBODY = b"\xff" * 6, bytes(6)
-# The shortest Ethernet packet, without its checksum.
+# The minimum length of an Ethernet frame, without its checksum.
 _SHORTEST = 60
 _SOLICITATION, _ADVERTISEMENT = 135, 136
 _SOURCE_MAC, _TARGET_MAC = 1, 2
@@ -23,15 +23,15 @@ _ONLY_ADVERTISEMENTS = struct.pack("=8I", *(0xFFFFFFFF & ~(1 << _ADVERTISEMENT >
 _SOLICITED = 0x40000000
 # Seconds after which to repeat a request, because a neighbour may miss one.
 _AGAIN = 0.2
-# After so many requests, the answers are read for so many seconds. A socket keeps about 250, and drops the rest.
+# Pause for _BREATH seconds after every _BURST addresses, because a socket buffers only about 250 packets.
 _BURST, _BREATH = 32, 0.005
 
 
 class Question(NamedTuple):
-    """A request for the owner of an address.
+    """An ARP request or neighbour solicitation for `address`.
 
-    :param mac: that of the interface that sends it
-    :param sender: an IPv4 address that the interface has itself, never a VIP. OpenStack drops requests without one.
+    mac: the MAC address of the sending interface.
+    sender: the interface's own IPv4 address, not a VIP. OpenStack drops requests without one.
     """
 
     interface: str
@@ -41,7 +41,7 @@ class Question(NamedTuple):
 
 
 class Heard(NamedTuple):
-    """The MAC addresses of all devices that answer for an address, and those that have announced it unasked."""
+    """The MAC addresses of all devices that answer for an address, and of those that announce it unsolicited."""
 
     answering: Set[str]
     announcing: Set[str]
@@ -56,22 +56,22 @@ def _text(mac: bytes) -> str:
 
 
 def _arp(operation: int, mac: bytes, sender: bytes, target_mac: bytes, target: bytes) -> bytes:
-    """Build a broadcast packet."""
+    """Build a broadcast Ethernet frame with an ARP packet."""
     head = _EVERYBODY + mac + struct.pack("!HHHBBH", _ARP, 1, _IPV4, 6, 4, operation)
     return (head + mac + sender + target_mac + target).ljust(_SHORTEST, b"\0")
 
 
 def announce(interface: str, mac: str, addresses: Sequence[str], router: bool) -> None:
-    """Tell all devices of a network that this node has these addresses now. Raises OSError."""
+    """Send gratuitous ARP, or unsolicited neighbour advertisements, for the addresses. Raises OSError."""
     own = _packed(mac)
     ipv4 = [socket.inet_aton(address) for address in addresses if ":" not in address]
     if ipv4:
-        # One socket for all: the kernel takes milliseconds to close one.
+        # Share one socket, because the kernel takes milliseconds to close a packet socket.
         with socket.socket(socket.AF_PACKET, socket.SOCK_RAW) as link:
             link.bind((interface, 0))
             for number, ip in enumerate(ipv4, 1):
-                # By a request and by a reply, because some devices accept only one of them. Linux accepts a reply whose
-                # sender and target are equal.
+                # Send both a request and a reply, because some devices accept only one of them. Linux accepts a reply
+                # whose sender and target are equal.
                 link.send(_arp(_REQUEST, own, ip, _NOBODY, ip))
                 link.send(_arp(_REPLY, own, ip, own, ip))
                 if not number % _BURST:
@@ -85,7 +85,7 @@ def _icmpv6(interface: str) -> socket.socket:
     channel = socket.socket(socket.AF_INET6, socket.SOCK_RAW, socket.IPPROTO_ICMPV6)
     channel.setsockopt(socket.IPPROTO_ICMPV6, _FILTER, _ONLY_ADVERTISEMENTS)
     channel.setsockopt(socket.SOL_SOCKET, socket.SO_BINDTODEVICE, interface.encode() + b"\0")
-    # Receivers ignore other hop limits, because such a packet may have passed a router.
+    # Neighbour discovery requires a hop limit of 255, which proves that the packet has not passed a router.
     channel.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_MULTICAST_HOPS, 255)
     channel.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_MULTICAST_LOOP, 0)
     return channel
@@ -100,9 +100,9 @@ def _advertise(interface: str, mac: bytes, address: str, router: bool) -> None:
 
 
 def ask(questions: Sequence[Question], seconds: float) -> Dict[str, Heard]:
-    """Return who answers for each address within the given seconds.
+    """Send the requests, listen for `seconds`, and return the MAC addresses that answer for each address.
 
-    An interface that cannot send has no neighbours. Raises PermissionError.
+    Interfaces that cannot send are skipped. Raises PermissionError.
     """
     heard = {question.address: Heard(set(), set()) for question in questions}
     with contextlib.ExitStack() as stack:
@@ -128,7 +128,7 @@ def ask(questions: Sequence[Question], seconds: float) -> Dict[str, Heard]:
 
 
 def answered(interface: str, mac: str, senders: Collection[str], neighbour: str, seconds: float) -> Set[str]:
-    """Return to which of this node's IPv4 addresses a neighbour answers. Raises OSError."""
+    """Send an ARP request to `neighbour` from each sender, and return the senders that get a reply. Raises OSError."""
     left = set(senders)
     with _arp_only(interface) as link:
         began = time.monotonic()
@@ -137,7 +137,7 @@ def answered(interface: str, mac: str, senders: Collection[str], neighbour: str,
                 _send(link, Question(interface, mac, neighbour, sender))
             while left and select.select([link], (), (), max(0.0, began + until - time.monotonic()))[0]:
                 data = link.recv(2048)
-                # The neighbour's own requests arrive even if the network drops all that this node sends.
+                # Count only replies: the neighbour's own requests arrive even if all of this node's frames are dropped.
                 if parse_arp(data)[0] == neighbour and data[20:22] == struct.pack("!H", _REPLY):
                     left.discard(socket.inet_ntoa(data[38:42].ljust(4, b"\0")))
     return set(senders) - left
@@ -162,7 +162,7 @@ def _send(channel: socket.socket, question: Question) -> None:
 
 
 def _listen(channels: List[socket.socket], end: float, heard: Dict[str, Heard]) -> None:
-    """Collect the answers until a time of the monotonic clock."""
+    """Add the replies and announcements that arrive to `heard`, until the monotonic time `end`."""
     while True:
         left = end - time.monotonic()
         if left <= 0:
@@ -171,7 +171,7 @@ def _listen(channels: List[socket.socket], end: float, heard: Dict[str, Heard]) 
             try:
                 data = channel.recv(2048)
             except OSError:
-                # The interface has just gone down. It reports this only once.
+                # The interface has just gone down. The socket raises this error only once.
                 continue
             address, mac, unasked = (parse_advertisement if channel.family == socket.AF_INET6 else parse_arp)(data)
             if address in heard and len(mac) == len(_NOBODY):
@@ -181,13 +181,13 @@ def _listen(channels: List[socket.socket], end: float, heard: Dict[str, Heard]) 
 
 
 def parse_arp(data: bytes) -> Tuple[str, bytes, bool]:
-    """Return for which address an ARP packet speaks, the sender's MAC address, and whether it is an announcement."""
+    """Return an ARP packet's sender IP address and MAC address, and whether it is a gratuitous ARP."""
     sender, target = data[28:32].ljust(4, b"\0"), data[38:42]
     return socket.inet_ntoa(sender), data[22:28], sender == target
 
 
 def parse_advertisement(data: bytes) -> Tuple[str, bytes, bool]:
-    """Return the same for a neighbour advertisement."""
+    """Return a neighbour advertisement's target IPv6 address and MAC address, and whether it is unsolicited."""
     data = data.ljust(24, b"\0")
     address = socket.inet_ntop(socket.AF_INET6, data[8:24])
     unasked = not struct.unpack("!I", data[4:8])[0] & _SOLICITED

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Oracle Cloud, where a call of the API moves an address."""
+"""Oracle Cloud (OCI) support: an API call moves a private IP to this node's VNIC."""
 
 from typing import TYPE_CHECKING, Any, Mapping, Optional
 

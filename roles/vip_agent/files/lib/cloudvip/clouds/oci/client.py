@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The client of OCI's API, and the objects that have an address."""
+"""A minimal OCI API client, and the private IP and IPv6 objects that it reads."""
 
 import json
 import re
@@ -18,14 +18,15 @@ from cloudvip.clouds.oci.token import Credential, Federation, Session
 
 _BASE = "/20160918/"
 _PAGE_SIZE = "100"
-# Seconds for one call. Longer than a slow API needs, short enough that one that hangs leaves time for another attempt.
+# Timeout of one call, in seconds: long enough for a slow API, and short enough to leave time for a retry.
 _TIMEOUT = 8.0
 
 
 class Ids(NamedTuple):
-    """What OCI knows a VIP by. private_ip_id: the OCID of its object, which for an IPv6 address is an `ipv6`.
+    """The OCIDs that belong to a VIP.
 
-    subnet_id: empty in a claim that was written by an earlier version.
+    private_ip_id: the OCID of its private IP object, or of its `ipv6` object.
+    subnet_id: empty in a claim that an earlier version wrote.
     """
 
     vnic_id: str
@@ -34,7 +35,7 @@ class Ids(NamedTuple):
 
 
 class Kind(NamedTuple):
-    """One of the two kinds of objects that have an address: its part of the API's paths, and of their names."""
+    """The type of an address object, private IP or IPv6: its URL path, and its name in API operations."""
 
     path: str
     name: str
@@ -44,7 +45,7 @@ _IPV4, _IPV6 = Kind("privateIps", "PrivateIp"), Kind("ipv6", "Ipv6")
 
 
 class PrivateIp(NamedTuple):
-    """What the cloud says of an address. `vnic_id` is None while no VNIC has it."""
+    """A private IP or IPv6 object, as the API returns it. `vnic_id` is None while it is unassigned."""
 
     id: str
     address: str
@@ -53,14 +54,14 @@ class PrivateIp(NamedTuple):
 
 
 def canonical(address: str) -> str:
-    """An IPv6 address can be written in many ways. Raises OSError."""
+    """Return an IPv6 address in its canonical notation, and an IPv4 address unchanged. Raises OSError."""
     return socket.inet_ntop(socket.AF_INET6, socket.inet_pton(socket.AF_INET6, address)) if ":" in address else address
 
 
 def as_private_ip(data: Any, call: str, ours: Collection[str]) -> PrivateIp:
-    """Parse an object in the response to a call. Raises MissingFieldError.
+    """Parse a private IP or IPv6 object in the response to `call`. Raises MissingFieldError.
 
-    ours: the OCIDs of VIPs, which are known not to be primary addresses.
+    ours: the OCIDs of our VIPs. They are never primary addresses, so they need no isPrimary field.
     """
     object_id = required(data, call, "id")
     try:
@@ -72,42 +73,41 @@ def as_private_ip(data: Any, call: str, ours: Collection[str]) -> PrivateIp:
 
 
 def vnic_of(data: Any, call: str) -> Optional[str]:
-    """The VNIC that has an object, or None if it is known to have none. Raises MissingFieldError."""
+    """Return the OCID of the VNIC that has an address object, or None if it is unassigned. Raises MissingFieldError."""
     if not isinstance(data, dict):
         raise MissingFieldError(call, "vnicId")
     if data.get("vnicId"):
         return str(data["vnicId"])
-    # An unassigned address has no vnicId either. Only its state tells that from an incomplete response.
+    # Only ipState distinguishes an unassigned address from an incomplete response; both lack vnicId.
     if data.get("ipState") != "AVAILABLE":
         raise MissingFieldError(call, f"vnicId, and its ipState is {data.get('ipState') or 'missing'}")
     return None
 
 
 def ids(vip: Vip) -> Ids:
-    """The OCIDs of a VIP."""
     return Ids(*(str(vip.cloud.get(key, "")) for key in Ids._fields))
 
 
 def kind_of(vip: Vip) -> Kind:
-    """The kind of object that has the VIP's address."""
+    """Return the type of the VIP's OCI object: private IP or IPv6."""
     return _IPV6 if vip.ipv6 else _IPV4
 
 
 def missing(vip: Vip, found: Optional[PrivateIp]) -> str:
-    """Why no node could get a VIP; empty if one could. found: the object that has its address, if there is one."""
+    """Return why no node can claim the VIP, or "". `found` is the object that has its address, if there is one."""
     if found is None:
         return f"the {'IPv6' if vip.ipv6 else 'private IP'} {vip.address} does not exist in {ids(vip).subnet_id}"
-    # Oracle gives a free address to any new VNIC, and never moves that.
+    # Oracle may give a free address to any new VNIC as its primary address, which cannot be moved.
     return f"{vip.address} is the primary address of {found.vnic_id}" if found.is_primary else ""
 
 
 def quote(text: str) -> str:
-    """A text as part of a URL."""
+    """Percent-encode text for use in a URL."""
     return re.sub(r"[^A-Za-z0-9._~-]", lambda match: "".join(f"%{byte:02X}" for byte in match.group().encode()), text)
 
 
 def explained(error: CloudError, operation: str) -> CloudError:
-    """The error with the permissions that the operation needs, if they may be what is missing."""
+    """Add the required policy statement to a permission error. Return other errors unchanged."""
     if error.kind is not ErrorKind.PERMISSION:
         return error
     from cloudvip.clouds.oci.permissions import NEEDED, statement
@@ -117,11 +117,11 @@ def explained(error: CloudError, operation: str) -> CloudError:
 
 
 class Client:
-    """Signs and sends calls. Raises ConfigError if the configuration lacks something of OCI's."""
+    """Signs and sends OCI API calls as this instance. Raises ConfigError if an OCI setting is missing."""
 
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
         self.settings = read_settings(config)
-        # The instances that the cluster's nodes switch off, by the node's name; none without fencing.
+        # The instance OCIDs of the nodes to fence, by node name; empty without fencing.
         self.instances: Dict[str, str] = config.settings.values().get("instances") or {}
         federation = Federation(self.settings, state, clock)
         self.session = Session(federation, state, clock)
@@ -139,7 +139,7 @@ class Client:
         self._endpoint.remember()
 
     def accepts(self, credential: Credential, vnic_id: str, deadline: Deadline) -> bool:
-        """Whether the API takes a credential. Only a 401 means no; an outage does not."""
+        """Return whether the API accepts a credential. Only a 401 counts as a rejection; an outage does not."""
         request = self._request("GET", f"{_IPV4.path}?vnicId={quote(vnic_id)}&limit=1")
         try:
             self._call("ListPrivateIps", request, credential, deadline)
@@ -150,7 +150,7 @@ class Client:
     def get(
         self, kind: Kind, object_id: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
     ) -> PrivateIp:
-        """One object. Raises CloudError."""
+        """Read one private IP or IPv6 object by its OCID. Raises CloudError."""
         operation = "Get" + kind.name
         response = self.send(operation, "GET", f"{kind.path}/{quote(object_id)}", deadline, may_send)
         return as_private_ip(response.json(), operation, [object_id])
@@ -164,9 +164,10 @@ class Client:
         ours: Collection[str] = (),
         skipped: Optional[List[CloudError]] = None,
     ) -> List[PrivateIp]:
-        """All objects that match, by as many pages as it takes. Raises CloudError.
+        """List all address objects that match the query, following pagination. Raises CloudError.
 
-        ours: see as_private_ip(). skipped: gets the errors of incomplete objects, which then fail nothing.
+        ours: see as_private_ip().
+        skipped: if given, incomplete objects are skipped, and their errors are appended here instead of raised.
         """
         operation = f"List{kind.name}s"
         query = dict(query, limit=_PAGE_SIZE)
@@ -192,15 +193,15 @@ class Client:
     def look_up(
         self, vip: Vip, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
     ) -> Optional[PrivateIp]:
-        """The object that has a VIP's address now, whatever its OCID; None if there is none. Raises CloudError.
+        """Return the object that has the VIP's address now, whatever its OCID, or None. Raises CloudError.
 
-        A 404 also means "not allowed". It only counts as "not there" after a list that this node was allowed to read.
+        A 404 can also mean "access denied", so it counts as "not found" only after a list call has succeeded.
         """
         known, kind = ids(vip), kind_of(vip)
         query = {"subnetId": known.subnet_id, "ipAddress": vip.address}
         found = self.find(kind, query, deadline, may_send, [known.private_ip_id])
         try:
-            # A list may leave out what no VNIC has.
+            # A list may omit unassigned addresses, so also read the object directly.
             return found[0] if found else self.get(kind, known.private_ip_id, deadline, may_send)
         except CloudError as error:
             if error.kind is not ErrorKind.PERMISSION:
@@ -210,7 +211,7 @@ class Client:
     def call(
         self, operation: str, method: str, path: str, deadline: Deadline, body: Any = None, if_match: str = ""
     ) -> Response:
-        """Any call of the API, sent once. if_match: an etag that the object must still have. Raises CloudError."""
+        """Send an API call without a token retry. `if_match` is the object's expected ETag. Raises CloudError."""
         request = self._request(method, path, body, if_match)
         return self._call(operation, request, self.session.credential(), deadline)
 
@@ -222,7 +223,7 @@ class Client:
         deadline: Deadline,
         may_send: Optional[Callable[[], str]] = None,
     ) -> Response:
-        """Any call without a body, with another token if the first is refused. Raises CloudError."""
+        """Send an API call without a body, and retry with a new token if the first is rejected. Raises CloudError."""
         request = self._request(method, path)
         credential = self.session.credential()
         try:

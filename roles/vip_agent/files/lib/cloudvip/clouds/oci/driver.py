@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""OCI's private-IP API: one UpdatePrivateIp moves an address, one ListPrivateIps tells what a VNIC has.
+"""The OCI driver: UpdatePrivateIp moves an address, and ListPrivateIps shows the addresses of a VNIC.
 
-IPv6 addresses are objects of another kind, with the same calls under another path.
+IPv6 addresses are a separate object type, with equivalent calls under another path.
 """
 
 import collections
@@ -41,16 +41,16 @@ from cloudvip.clouds.oci.token import Credential
 if TYPE_CHECKING:
     from cloudvip.base.findings import Finding
 
-# How often a claim tries to get a token when it has none.
+# How many times a claim tries to fetch a token when it has none.
 _TOKEN_ATTEMPTS = 2
 _LATE = "the API did not answer in time"
 
 
 class Oci(Client, Driver):
-    """The driver of Oracle Cloud. Raises ConfigError if the configuration lacks something of OCI's."""
+    """The Oracle Cloud driver. Raises ConfigError if an OCI setting is missing."""
 
     def renew(self, vips: Sequence[Vip], seconds: float, only_if_due: bool = False) -> bool:
-        """Get a new token and keep it if the API accepts it; until then the old one stays. Raises CloudError."""
+        """Fetch a new token, and replace the cached one only if the API accepts it. Raises CloudError."""
         if only_if_due and not self.session.due():
             return False
         from cloudvip.clouds.oci.lookup import refresh_token
@@ -59,13 +59,13 @@ class Oci(Client, Driver):
         return True
 
     def holders(self, vips: Sequence[Vip], seconds: float) -> Dict[str, Location]:
-        """Who has each VIP, by address: one list per subnet, all at the same time."""
+        """Return each VIP's location and owner by address, listing all subnets in parallel."""
         from cloudvip.clouds.oci.lookup import holders
 
         return holders(self, vips, seconds)
 
     def facts(self) -> Dict[str, Any]:
-        """The instance, the token's age and the clock's difference."""
+        """Return the instance ID, the token's age and remaining life, the clock skew, and the instances to fence."""
         credential, now = self.session.cached(), self.clock.now()
         return {
             "instance_id": self.settings.instance_id,
@@ -76,7 +76,7 @@ class Oci(Client, Driver):
         }
 
     def examine(self, node: NodeView) -> "Iterator[Finding]":
-        """Every call of a takeover, tried without moving anything."""
+        """Try each API call of a takeover without moving anything, and yield doctor's findings."""
         from cloudvip.clouds.oci.examine import examine
 
         return examine(self, node)
@@ -84,13 +84,13 @@ class Oci(Client, Driver):
     def assign(
         self, vips: Sequence[Vip], deadline: Deadline, done: Callable[[Assigned], None], may_send: Callable[[], str]
     ) -> None:
-        """One UpdatePrivateIp for each VIP, all at once."""
+        """Move the VIPs to this node, with one UpdatePrivateIp call for each, in parallel."""
         results: Dict[str, Assigned] = {}
         lock = threading.Lock()
 
         def report(result: Assigned) -> None:
             with lock:
-                # Past the deadline the caller has been told that this VIP failed; a late result is dropped.
+                # Drop a late result: at the deadline, this VIP was already reported as failed.
                 if result.vip.address in results:
                     return
                 results[result.vip.address] = result
@@ -105,9 +105,9 @@ class Oci(Client, Driver):
             report(Assigned(vip, 0.0, 0, "", late))
 
     def locate(self, vips: Sequence[Vip], deadline: Deadline) -> Dict[str, Location]:
-        """Where the cloud delivers each VIP, by address: one list per VNIC and kind, all at the same time.
+        """Return each VIP's location by address, with one list call for each VNIC and IP version, in parallel.
 
-        Only an address that is not where it should be costs a call of its own.
+        Only a VIP that is missing from its VNIC's list costs an extra call.
         """
         present: Dict[Tuple[str, Kind], FrozenSet[str]] = {}
         problems: Dict[Tuple[str, Kind], str] = {}
@@ -116,7 +116,7 @@ class Oci(Client, Driver):
         def look(key: Tuple[str, Kind]) -> None:
             vnic_id, kind = key
             try:
-                # A VIP whose entry is incomplete is read by itself below.
+                # Skip incomplete entries; confirm() below reads those VIPs individually.
                 found = self.find(kind, {"vnicId": vnic_id}, deadline, ours=ours, skipped=[])
                 present[key] = frozenset(item.address for item in found)
             except CloudError as error:
@@ -145,10 +145,9 @@ class Oci(Client, Driver):
         return located
 
     def _confirmed(self, vip: Vip, deadline: Deadline) -> Location:
-        """Where a VIP is that the list of this node's VNIC does not have. Raises CloudError.
+        """Read the object of a VIP that is missing from this node's VNIC, and return its location. Raises CloudError.
 
-        A list may lag behind the move that has just been made, and a group is let go of for what is said here: so read
-        the object itself.
+        A list may be stale just after a move, and a wrong "elsewhere" would make this node release the group.
         """
         try:
             found: Optional[PrivateIp] = self.get(kind_of(vip), ids(vip).private_ip_id, deadline)
@@ -165,7 +164,7 @@ class Oci(Client, Driver):
     def _assign(self, vip: Vip, deadline: Deadline, may_send: Callable[[], str], left: Callable[[], int]) -> Assigned:
         began = self.clock.monotonic()
         attempts = tokenless = 0
-        # A throttled call says nothing about the permission, so each kind of failure has its own attempts.
+        # Count the attempts for each error kind, so that throttling does not use up the retries for permission errors.
         failures: Dict[ErrorKind, int] = collections.defaultdict(int)
         object_id = ids(vip).private_ip_id
         note = retried = ""
@@ -182,13 +181,14 @@ class Oci(Client, Driver):
             wait = delay(failure, failures[failure.kind], left(), self.clock.uniform)
             tokenless += credential is None
             if tokenless >= _TOKEN_ATTEMPTS:
-                # Another node may well have a token, and gets its turn only when this one has failed.
+                # Give up early: another node may have a token, and can only try after this node has failed.
                 wait = None
             try:
                 if failure.kind is ErrorKind.AUTH and credential:
                     self.session.replace(credential)
                     continue
-                # At once, because the group's services wait for the claim; and once more before giving up.
+                # Check whether the object was deleted or recreated: after the first denial, because the group's
+                # services wait for the claim, and again before giving up.
                 if failure.kind is ErrorKind.PERMISSION and (wait is None or failures[failure.kind] == 1) and not note:
                     found = self._find_again(vip, failure, deadline, may_send)
                     if found is None or missing(vip, found):
@@ -212,7 +212,7 @@ class Oci(Client, Driver):
     def _update(
         self, vip: Vip, object_id: str, credential: Credential, deadline: Deadline, may_send: Callable[[], str]
     ) -> str:
-        """UpdatePrivateIp; returns the request's id."""
+        """Assign the address object to this node's VNIC, and return the request ID."""
         kind, vnic_id = kind_of(vip), ids(vip).vnic_id
         operation = "Update" + kind.name
         request = self._request("PUT", f"{kind.path}/{quote(object_id)}", {"vnicId": vnic_id})
@@ -221,13 +221,13 @@ class Oci(Client, Driver):
             answer = response.json()
             if not isinstance(answer, dict):
                 raise MissingFieldError(operation, "object")
-            # The status says that the update is done. A missing field must not fail the claim on every node.
+            # The HTTP status already confirms the update. A missing field must not fail the claim on every node.
             with contextlib.suppress(MissingFieldError):
                 if vnic_of(answer, operation) != vnic_id:
                     raise CloudError(ErrorKind.CONFLICT, f"{operation}: the answer names another VNIC")
             return response.request_id
         except CloudError as error:
-            # The conflict may be with this node's own request, whose answer was lost.
+            # The conflict may come from this node's own earlier request, whose response was lost.
             if error.kind is ErrorKind.CONFLICT and self.get(kind, object_id, deadline, may_send).vnic_id == vnic_id:
                 return ""
             if error.kind is not ErrorKind.PERMISSION:
@@ -237,7 +237,7 @@ class Oci(Client, Driver):
     def _find_again(
         self, vip: Vip, failure: CloudError, deadline: Deadline, may_send: Callable[[], str]
     ) -> Optional[PrivateIp]:
-        """look_up() after a refused update. Raises CloudError: `failure` if this node may not look either."""
+        """Look up the VIP's object after a denied call. Raises CloudError: `failure` if the lookup is denied too."""
         if not ids(vip).subnet_id:
             raise failure
         try:

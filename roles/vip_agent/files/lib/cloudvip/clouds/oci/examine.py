@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The part of `cloudvip doctor` that asks Oracle Cloud: every call of a takeover, tried without moving anything."""
+"""The OCI checks of `cloudvip doctor`, which try each API call of a takeover without moving anything."""
 
 import configparser
 import contextlib
@@ -20,18 +20,18 @@ from cloudvip.clouds.oci.lookup import holders, refresh_token, within
 from cloudvip.clouds.oci.metadata import Metadata
 from cloudvip.clouds.oci.permissions import MOVE, NEEDED, first_vnic_refused, refused, scope
 
-# Limits, in seconds: for all that is asked of the API, for the metadata service, and for a new token.
+# Timeouts in seconds: for all API calls together, for the metadata service, and for a new token.
 _SECONDS = 20.0
 _METADATA_SECONDS = 10.0
 _TOKEN_SECONDS = 15.0
 _VNICS = "metadata vnics/"
 _OCID_FILES = "/etc/oci-utils.conf.d/*"
-# For systemd to say whether a service runs.
+# Timeout of `systemctl is-active`.
 _SYSTEMD_SECONDS = 5.0
 
 
 def _proxy() -> str:
-    """That no proxy is used, if this node has one in its environment; else empty."""
+    """Return a hint that cloud calls ignore the proxy, if the node has one configured, or else an empty string."""
     name = min(proxy.variables().keys() - {"no_proxy"}, default="")
     return name and f" {name} is set on this node, but cloudvip uses no proxy for the cloud: it needs a direct route."
 
@@ -55,23 +55,23 @@ def _failed(
 
 
 def _unknown(subject: str, call: str, field: str) -> Finding:
-    """A warning about a field that only doctor needs."""
+    """Return a warning that a check was skipped, because a response lacks a field that only doctor needs."""
     error = MissingFieldError(call, field)
     return warning(subject, f"cannot be checked: {error}", error.remedy)
 
 
 def examine(client: Client, node: NodeView) -> Iterator[Finding]:
-    """All findings, in the order in which a person would troubleshoot."""
+    """Yield doctor's findings for Oracle Cloud, in troubleshooting order."""
     yield from _metadata(client, node)
     yield from ocid(node)
     yield from _token(client, node)
     if node.held:
-        # Without a token nothing can be asked.
+        # _token() has filled node.held because there is no valid token, so no API call can work.
         return
     deadline = Deadline(client.clock, node.at_most(_SECONDS))
     node.held = holders(client, node.vips, node.at_most(_SECONDS))
     places: Dict[Tuple[Kind, str], Vip] = {}
-    # The calls are tried on an object that the cloud has as it is configured, if there is one.
+    # Try the calls on one VIP of each subnet, preferably one whose object matches the configuration.
     for vip in sorted(node.vips, key=lambda vip: bool(node.held[vip.address].detail)):
         places.setdefault((kind_of(vip), ids(vip).subnet_id), vip)
     tried = [found for vip in places.values() for found in _allowed(client, vip, node.held[vip.address], deadline)]
@@ -79,7 +79,7 @@ def examine(client: Client, node: NodeView) -> Iterator[Finding]:
         tried += _first_claims(client, node, deadline)
     yield from _completed(client, node, tried)
     if client.instances:
-        # Imported here: few clusters have fencing.
+        # Imported lazily: few clusters have fencing.
         from cloudvip.clouds.fencing import examine_fencing
         from cloudvip.clouds.oci import turn
         from cloudvip.clouds.oci.power import OciInstances
@@ -89,14 +89,14 @@ def examine(client: Client, node: NodeView) -> Iterator[Finding]:
     yield _clock(client.skew)
     if node.state.claimed_groups():
         yield from _reboot(client, deadline)
-    # A server may forward for its containers, which the cloud does not see.
+    # Check routers only. An ordinary server may have ip_forward on for its containers, which OCI does not see.
     if node.config.router and sysctl("ip_forward") == "1":
         for vip in node.by_interface.values():
             yield _forwarding(client, vip, deadline)
 
 
 def _completed(client: Client, node: NodeView, findings: Sequence[Finding]) -> Iterator[Finding]:
-    """Each refusal once, however many subnets it concerns, and with the compartment of the instance."""
+    """Yield the findings without duplicate permission failures, and with the instance's compartment in the remedies."""
     compartment_id = "<compartment>"
     if any(compartment_id in finding.remedy for finding in findings):
         with contextlib.suppress(CloudError):
@@ -112,7 +112,7 @@ def _completed(client: Client, node: NodeView, findings: Sequence[Finding]) -> I
 
 
 def _metadata(client: Client, node: NodeView) -> Iterator[Finding]:
-    """Whether the metadata service answers, and for this instance with the VNICs of its VIPs."""
+    """Check that the metadata service responds, and reports the configured instance and VNICs."""
     url, subject = client.settings.metadata_url, "metadata service"
     try:
         service = Metadata(url)
@@ -138,7 +138,7 @@ def _metadata(client: Client, node: NodeView) -> Iterator[Finding]:
 
 
 def _vnic(node: NodeView, name: str, vip: Vip, attached: Dict[str, Any]) -> Iterator[Finding]:
-    """Whether a VNIC is this instance's, with the MAC address and the subnet that its VIPs need."""
+    """Check that the VIP's VNIC is attached to this instance, and has the expected MAC address and subnet."""
     vnic_id = ids(vip).vnic_id
     if vnic_id not in attached:
         detached = failure(name, f"{vnic_id} is not a VNIC of this instance", f"attach it, or {PLAYBOOK}")
@@ -160,14 +160,14 @@ def _vnic(node: NodeView, name: str, vip: Vip, attached: Dict[str, Any]) -> Iter
 
 
 def ocid(node: NodeView) -> Iterator[Finding]:
-    """Whether oci-utils puts private IPs on the interfaces too: its daemon does so each minute, and takes none off."""
+    """Warn if the oci-utils daemon `ocid` manages the VNICs: it adds private IPs every minute, and removes none."""
     try:
         process.run(["systemctl", "is-active", "--quiet", "ocid.service"], timeout=node.at_most(_SYSTEMD_SECONDS))
     except process.ProcessError:
         return
     parser = configparser.ConfigParser(interpolation=None, strict=False)
     try:
-        # A later file wins.
+        # Later files override earlier ones.
         parser.read(sorted(glob.glob(_OCID_FILES)))
         enabled = parser.get("vnic", "enabled", fallback="true").lower() == "true"
     except (configparser.Error, UnicodeDecodeError):
@@ -180,8 +180,8 @@ def ocid(node: NodeView) -> Iterator[Finding]:
 
 
 def _token(client: Client, node: NodeView) -> Iterator[Finding]:
-    """Whether there is a token to sign with, and a new one to be had."""
-    # A token that was issued before the instance was in its dynamic group is refused for as long as it lives.
+    """Check that the token can be renewed. If no valid token is left, mark all VIPs in `node.held` as UNKNOWN."""
+    # Always renew: a token that was issued before the instance joined its dynamic group is denied until it expires.
     problem, remedy, temporary = "", "", False
     try:
         refresh_token(client, node.vips, node.at_most(_TOKEN_SECONDS))
@@ -204,7 +204,7 @@ def _token(client: Client, node: NodeView) -> Iterator[Finding]:
 
 
 def _allowed(client: Client, vip: Vip, holder: Location, deadline: Deadline) -> Iterator[Finding]:
-    """Try every operation of a takeover on one VIP, the writes in such a way that they change nothing."""
+    """Test the permission for each API call of a takeover on one VIP. The updates are no-ops."""
     kind, address = kind_of(vip), vip.address
     listing, reading, writing = f"List{kind.name}s", "Get" + kind.name, "Update" + kind.name
     if holder.presence is Presence.UNKNOWN and not holder.refused:
@@ -226,7 +226,7 @@ def _allowed(client: Client, vip: Vip, holder: Location, deadline: Deadline) -> 
     else:
         yield ok(listing, f"allowed in the subnet of {address}")
     if isinstance(read, CloudError):
-        # An object that was deleted is a finding of its own.
+        # A deleted object is reported by another check.
         if holder.refused or not holder.detail:
             yield _failed(client, reading, address, read)
         return
@@ -236,13 +236,13 @@ def _allowed(client: Client, vip: Vip, holder: Location, deadline: Deadline) -> 
     except CloudError as error:
         yield _failed(client, reading, address, error)
         return
-    # Where the service reserves no private IPs, they have no lifetime.
+    # Choose a field for a no-op update. Where OCI does not support reserved private IPs, there is no `lifetime`.
     harmless = "lifetime" if found.get("lifetime") in ("RESERVED", "EPHEMERAL") else "displayName"
     as_it_is = {harmless: found[harmless]} if found.get(harmless) else {}
     compartment_id = str(found.get("compartmentId") or "")
     yield ok(reading, f"allowed for {address}")
-    # It names the VNIC that has the VIP already, and if another node takes the VIP over at this very moment, the
-    # etag is no longer the object's and the request is refused.
+    # The update names the VIP's current VNIC, so it changes nothing. If another node takes the VIP over at this moment,
+    # the ETag no longer matches, and the API rejects the request.
     etag = read.headers.get("etag") or "none"
     write = attempt(writing, "PUT", {"vnicId": vnic_id} if vnic_id else as_it_is, etag)
     if not isinstance(write, CloudError) or write.kind is ErrorKind.CONFLICT:
@@ -260,7 +260,7 @@ def _allowed(client: Client, vip: Vip, holder: Location, deadline: Deadline) -> 
 
 
 def _first_claims(client: Client, node: NodeView, deadline: Deadline) -> Iterator[Finding]:
-    """Try to assign one unassigned VIP of each subnet, with an etag that makes a permitted call fail with 412."""
+    """Test the permission to assign one unassigned VIP of each subnet, with a wrong ETag so that nothing moves."""
     unassigned = (vip for vip in node.vips if node.held[vip.address] == Location(Presence.ELSEWHERE))
     for vip in {(kind_of(vip), ids(vip).subnet_id): vip for vip in unassigned}.values():
         kind, known = kind_of(vip), ids(vip)
@@ -273,7 +273,7 @@ def _first_claims(client: Client, node: NodeView, deadline: Deadline) -> Iterato
 
 
 def _reboot(client: Client, deadline: Deadline) -> Iterator[Finding]:
-    """Whether Oracle has scheduled a reboot of this instance. Without INSTANCE_READ, a node does not learn of it."""
+    """Warn if Oracle has scheduled a maintenance reboot of this instance. Without INSTANCE_READ, yield nothing."""
     try:
         answer = client.send("GetInstance", "GET", "instances/" + quote(client.settings.instance_id), deadline, None)
         due = answer.json().get("timeMaintenanceRebootDue")
@@ -285,7 +285,7 @@ def _reboot(client: Client, deadline: Deadline) -> Iterator[Finding]:
 
 
 def _clock(skew: float) -> Finding:
-    """Whether this node's clock is that of the cloud. skew: how many seconds the API's is ahead."""
+    """Return the finding on clock skew. `skew` is how many seconds the API's clock is ahead of this node's."""
     if not skew:
         return ok("clock", "within a minute of the API's")
     text = f"{duration(abs(skew))} {'behind' if skew > 0 else 'ahead of'} the API's; signatures are corrected for it"
@@ -293,7 +293,7 @@ def _clock(skew: float) -> Finding:
 
 
 def _forwarding(client: Client, vip: Vip, deadline: Deadline) -> Finding:
-    """Whether the cloud lets a router forward through the VNIC of a VIP."""
+    """Check that the source/destination check of the VIP's VNIC is off, so that a router can forward through it."""
     vnic_id, subject = ids(vip).vnic_id, f"source/destination check of {vip.interface}"
     try:
         vnic = client.call("GetVnic", "GET", "vnics/" + vnic_id, deadline).json()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the fence agent does in Oracle Cloud, as one of a cluster's nodes or on an instance that has only the agent."""
+"""Fencing in Oracle Cloud, on a cloudvip node or on an instance that has only the fence agent."""
 
 import ssl
 from typing import Dict, Optional
@@ -16,14 +16,14 @@ from cloudvip.clouds.oci.power import OciInstances, names
 from cloudvip.clouds.oci.turn import OciTieBreaker
 
 METADATA_URL = "http://169.254.169.254/opc/v2"
-# Where an instance without a configuration remembers what the metadata service has said of it.
+# Name of the state file that caches the instance metadata, on an instance without a configuration.
 _FILE = "instance"
-# What precedes the tenancy in the subject of an instance's certificate.
+# The prefix of the tenancy's OCID in the subject of an instance's certificate.
 _TENANT = b"opc-tenant:"
 
 
 class OciFenceDriver(FenceDriver):
-    """Signs its requests as the instance on which it runs."""
+    """Fences nodes through the OCI API, authenticated as the local instance (instance principal)."""
 
     def __init__(
         self, config: Optional[Config], state: State, clock: Clock, log: Log, metadata_url: str = METADATA_URL
@@ -34,11 +34,11 @@ class OciFenceDriver(FenceDriver):
         self._metadata_url = metadata_url
         self._client = Oci(config or self._found(), state, clock)
         own = self._client.settings.instance_id
-        # Without a cluster of ours, a monitor can only ask for this one.
+        # Without a list of nodes, as in a cluster that cloudvip did not build, monitor() queries only this instance.
         super().__init__(OciInstances(self._client), own, self._client.instances or {"this instance": own})
 
     def tie_breaker(self) -> Optional[OciTieBreaker]:
-        """Of more than two nodes, only the majority stops any."""
+        """Return a tie-breaker for a two-node cluster with VIPs. In larger ones, only the side with quorum fences."""
         groups = self._config.groups.values() if self._config else ()
         vips = [vip for group in groups for vip in group.vips]
         if len(self._client.instances) != 2 or not vips:
@@ -46,28 +46,28 @@ class OciFenceDriver(FenceDriver):
         return OciTieBreaker(self._client, vips, lambda text: self._log.warning(f"fencing: {text}"))
 
     def instances(self) -> Dict[str, str]:
-        """The OCIDs of the cluster's nodes, or of all instances of the compartment."""
+        """Return the OCIDs of the cluster's nodes by name, or without a node list, of the compartment's instances."""
         if self._client.instances:
             return self._client.instances
         compartment_id = self._ask().text("compartment_id", bool, "an OCID")
         return names(self._client, compartment_id, Deadline(self._client.clock, ANSWER_SECONDS))
 
     def prepare(self) -> None:
-        """Renew the token, so that a fencing depends neither on the metadata service nor on DNS."""
+        """Renew the token if it is due, so that fencing needs neither the metadata service nor DNS."""
         try:
             self._client.renew((), ANSWER_SECONDS / 2, only_if_due=True)
         except CloudError as error:
-            # The old token may still do, which the next calls will show.
+            # Only warn: the old token may still be valid, as the next calls will show.
             self._log.warning(f"fencing: the token cannot be renewed: {error}")
 
     def _found(self) -> Config:
-        """What the metadata service says of an instance without a configuration, now or earlier."""
+        """Build a Config from cached or fresh instance metadata, for an instance that has no configuration file."""
         known = self._state.read(_FILE)
         place = Reader(known, _FILE) if known else self._ask()
         return Config("oci", True, Reader({"oci": place.values()}, _FILE), {}, {}, False)
 
     def _ask(self) -> Reader:
-        """What the metadata service says of this instance, as the settings of a node."""
+        """Derive the OCI settings from the instance metadata, cache them and return them."""
         service = Metadata(self._metadata_url)
         instance, call = service.json("instance/"), "metadata instance/"
         region = required(instance, call, "regionInfo.regionIdentifier")
@@ -89,8 +89,8 @@ class OciFenceDriver(FenceDriver):
 
 
 def _tenancy(certificate: str) -> str:
-    """The tenancy that an instance's certificate (PEM) names. Raises ValueError."""
+    """Return the tenancy's OCID from an instance's certificate in PEM format. Raises ValueError."""
     der = ssl.PEM_cert_to_DER_cert(certificate.strip())
     start = der.index(_TENANT)
-    # The standard library has no X.509 parser. In DER, the byte before a text is its length.
+    # The standard library has no X.509 parser. In DER, the byte before a string is its length.
     return der[start + len(_TENANT) : start + der[start - 1]].decode("ascii")

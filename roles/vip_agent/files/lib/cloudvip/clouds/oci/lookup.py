@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What people and timers ask of the API: who has each VIP, by one list per subnet, and a new token."""
+"""OCI calls for reports and timers, which a takeover does not need: look up the VIPs' holders, and renew the token."""
 
 from typing import Callable, Dict, List, Sequence, Tuple, TypeVar
 
@@ -17,7 +17,7 @@ _ACCEPT_SECONDS = 20.0
 
 
 def holders(client: Client, vips: Sequence[Vip], seconds: float) -> Dict[str, Location]:
-    """Who has each VIP, by address; asked all at once."""
+    """Return each VIP's location and owner by address, listing all subnets in parallel."""
     deadline = Deadline(client.clock, seconds)
     places: Dict[Tuple[Kind, str], List[Vip]] = {}
     for vip in vips:
@@ -30,10 +30,10 @@ def holders(client: Client, vips: Sequence[Vip], seconds: float) -> Dict[str, Lo
             skipped: List[CloudError] = []
             ours = {ids(vip).private_ip_id for vip in mine}
             items = client.find(kind, {"subnetId": subnet_id}, deadline, ours=ours, skipped=skipped)
-            # A list may leave out what no VNIC has: read the object itself.
+            # A list may omit unassigned addresses, so read the unlisted objects directly.
             items += [item for vip in mine if not _match(vip, items) for item in _object(client, vip, deadline)]
             for vip in mine:
-                # An incomplete entry may be the one that has its address now.
+                # An unmatched VIP is UNKNOWN if an incomplete entry was skipped, because that entry may be the VIP's.
                 found[vip.address] = unknown(skipped[0]) if skipped and not _match(vip, items) else _holder(vip, items)
         except CloudError as error:
             found.update((vip.address, unknown(error)) for vip in mine)
@@ -44,18 +44,18 @@ def holders(client: Client, vips: Sequence[Vip], seconds: float) -> Dict[str, Lo
 
 
 def _object(client: Client, vip: Vip, deadline: Deadline) -> List[PrivateIp]:
-    """The VIP's object, if there is one. Raises CloudError."""
+    """Return a list with the VIP's object, or an empty list if it does not exist. Raises CloudError."""
     try:
         return [client.get(kind_of(vip), ids(vip).private_ip_id, deadline)]
     except CloudError as error:
-        # The list was allowed.
+        # The preceding list call was permitted, so this error means "not found".
         if error.kind is ErrorKind.PERMISSION:
             return []
         raise
 
 
 def _match(vip: Vip, items: Sequence[PrivateIp]) -> List[PrivateIp]:
-    """The VIP's object, or failing that another one with its address; none if there is neither."""
+    """Return a list with the item that has the VIP's OCID, or else its address; empty if there is neither."""
     ours = [item for item in items if item.id == ids(vip).private_ip_id]
     return ours or [item for item in items if item.address == vip.address][:1]
 
@@ -70,7 +70,7 @@ def _holder(vip: Vip, items: Sequence[PrivateIp]) -> Location:
 
 
 def refresh_token(client: Client, vips: Sequence[Vip], seconds: float) -> None:
-    """Get a new token and keep it if the API accepts it; until then the old one stays. Raises CloudError."""
+    """Fetch a new token, and replace the cached one only if the API accepts it. Raises CloudError."""
     deadline = Deadline(client.clock, min(seconds, _ACCEPT_SECONDS))
 
     def refresh() -> None:
@@ -81,9 +81,9 @@ def refresh_token(client: Client, vips: Sequence[Vip], seconds: float) -> None:
 
 
 def within(seconds: float, work: Callable[[], _T]) -> _T:
-    """What `work` returns, if it does in time. For work whose own time limits add up to more; it goes on unwatched.
+    """Run `work` in a thread, and return its result. After `seconds`, the thread is abandoned.
 
-    Raises CloudError: that of `work`, or one that says that the time is over.
+    Raises CloudError if `work` does, or on timeout.
     """
     if seconds <= 0:
         raise CloudError(ErrorKind.RETRYABLE, "no time left")

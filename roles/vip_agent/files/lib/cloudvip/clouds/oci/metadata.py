@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The instance metadata service: who this node is, in certificates."""
+"""A client of OCI's instance metadata service, which also provides the instance's identity certificates."""
 
 import json
 from typing import Any, NamedTuple
@@ -11,7 +11,7 @@ _TIMEOUT = 5.0
 
 
 class Identity(NamedTuple):
-    """What the instance proves itself with, in PEM. The key stays in memory."""
+    """The certificates and the private key that authenticate the instance, in PEM. The key is never written to disk."""
 
     certificate: str
     key: str
@@ -19,35 +19,35 @@ class Identity(NamedTuple):
 
 
 class Metadata:
-    """The service behind `url`, for example http://169.254.169.254/opc/v2."""
+    """A client of the instance metadata service at `url`, for example http://169.254.169.254/opc/v2."""
 
     def __init__(self, url: str) -> None:
         self._endpoint = Endpoint(url)
 
     def get(self, path: str) -> str:
-        """The value at a path such as `instance/region`. Raises CloudError."""
+        """Return the value at a path such as `instance/region`. Raises CloudError."""
         endpoint = self._endpoint
         target = f"{endpoint.path}/{path}"
-        # It has JSON, plain text and PEM.
+        # Accept any type, because the service returns JSON, plain text and PEM.
         headers = {"host": endpoint.netloc, "authorization": "Bearer Oracle", "accept": "*/*"}
         try:
             response = check(endpoint.call("GET", target, headers, b"", _TIMEOUT), target)
         except CloudError as error:
-            # Whatever it answers, it says nothing about this node's permissions or about the objects.
+            # Always RETRYABLE: a 401 or 404 from the metadata service says nothing about IAM permissions or VIPs.
             raise CloudError(ErrorKind.RETRYABLE, f"metadata service: {error}", remedy=error.remedy) from error
         if response.body.strip() in (b"", b"null"):
             raise MissingFieldError("metadata " + path, "value")
         return response.body.decode("utf-8", "replace")
 
     def json(self, path: str) -> Any:
-        """The parsed value at a path such as `vnics/`. Raises CloudError."""
+        """Return the decoded JSON at a path such as `vnics/`. Raises CloudError."""
         try:
             return json.loads(self.get(path))
         except ValueError:
             raise MissingFieldError("metadata " + path, "JSON") from None
 
     def identity(self) -> Identity:
-        """The instance's certificate, its key and the certificate's issuer. Raises CloudError."""
+        """Return the instance's certificate, its private key and the intermediate certificate. Raises CloudError."""
         return Identity(
             self.get("identity/cert.pem"), self.get("identity/key.pem"), self.get("identity/intermediate.pem")
         )

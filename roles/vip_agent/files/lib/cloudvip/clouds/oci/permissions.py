@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which permissions the calls of a takeover and of fencing need, by Oracle's policy reference for the core services."""
+"""The IAM permissions that takeovers and fencing need, according to Oracle's policy reference for core services."""
 
 from typing import Dict, Sequence, Tuple
 
 from cloudvip.base.findings import Finding, Level
 
 MOVE = ("VNIC_ASSIGN", "VNIC_UNASSIGN")
-# UpdateIpv6 needs those of MOVE only for a move.
+# The permissions of each API operation. UpdateIpv6 needs the MOVE permissions only when it changes the VNIC.
 NEEDED: Dict[str, Tuple[str, ...]] = {
     "ListPrivateIps": ("PRIVATE_IP_READ",),
     "GetPrivateIp": ("PRIVATE_IP_READ",),
@@ -19,7 +19,8 @@ NEEDED: Dict[str, Tuple[str, ...]] = {
     "ListInstances": ("INSTANCE_READ",),
     "InstanceAction": ("INSTANCE_POWER_ACTIONS",),
 }
-# The creation of an address needs these. Oracle does not document whether the first VNIC of a reserved address does.
+# Creating an address needs these permissions. Oracle does not document whether the first assignment of a reserved
+# address to a VNIC needs them too.
 FIRST_VNIC = {"UpdatePrivateIp": ("PRIVATE_IP_ASSIGN", "SUBNET_ATTACH"), "UpdateIpv6": (*MOVE, "SUBNET_ATTACH")}
 _REFUSED = (
     "a policy has to say the next line, where <group> is the nodes' dynamic group. A new policy or dynamic group takes "
@@ -29,19 +30,19 @@ _REFUSED = (
 
 
 def scope(compartment_id: str) -> str:
-    """Where a statement holds."""
-    # A tenancy's root compartment has the tenancy's OCID, and the policy language another word for it.
+    """Return the location clause of a policy statement: "tenancy" or "compartment id OCID"."""
+    # The root compartment has the tenancy's OCID, and the policy language calls it "tenancy".
     root = compartment_id.startswith("ocid1.tenancy.")
     return "tenancy" if root else f"compartment id {compartment_id or '<compartment>'}"
 
 
 def statement(permissions: Sequence[str], compartment_id: str = "") -> str:
-    """The policy statement that allows it, with placeholders for what this node does not know."""
+    """Return the policy statement that grants the permissions, with placeholders for the values that are unknown."""
     return f"allow dynamic-group <group> to {{{', '.join(permissions)}}} in {scope(compartment_id)}"
 
 
 def first_vnic_refused(operation: str, text: str) -> Finding:
-    """What to do if the nodes may update an unassigned address, but not assign it."""
+    """Return the finding for a node that may update an unassigned address, but not assign it to a VNIC."""
     needed = FIRST_VNIC[operation]
     text += f"; giving the address its first VNIC needs more than updating it, probably {' or '.join(needed)}"
     remedy = "add the next line to a policy of your own, where <group> is the nodes' dynamic group, and run again\n"
@@ -49,9 +50,9 @@ def first_vnic_refused(operation: str, text: str) -> Finding:
 
 
 def refused(operation: str, text: str, lacking: Sequence[str] = (), compartment_id: str = "") -> Finding:
-    """What to do about a call that the API does not permit.
+    """Return the finding for a denied API call, with the policy statement that would permit it.
 
-    lacking: at least one of these, if that is known to be only a part of what the operation needs.
+    lacking: the node lacks at least one of these permissions. The default is all that the operation needs.
     """
     needed = NEEDED[operation]
     permissions = tuple(lacking) or needed

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The power of instances in Oracle Cloud."""
+"""Power control of OCI instances, for fencing."""
 
 from typing import Any, Callable, Dict, Optional
 
@@ -10,8 +10,8 @@ from cloudvip.clouds.oci.client import Client, explained, quote
 from cloudvip.clouds.oci.permissions import refused
 from cloudvip.clouds.power import Goal, Instances
 
-# The API says STOPPING as soon as it has accepted the action, while the instance still runs. After a SOFTSTOP or a
-# SOFTRESET, it waits in that state for up to 15 minutes.
+# The API reports STOPPING as soon as it accepts the action, while the instance still runs. After a SOFTSTOP or a
+# SOFTRESET, the instance may stay in that state for up to 15 minutes.
 OFF = Goal("STOP", ("STOPPED", "TERMINATED"), ("STOPPING", "TERMINATING"), gentle=("STOPPING",))
 ON = Goal("START", ("RUNNING",), ("STARTING", "PROVISIONING", "STOPPING"), ("TERMINATING", "TERMINATED"))
 _STATES = (*OFF.done, *OFF.under_way, *ON.done, *ON.under_way, "MOVING", "CREATING_IMAGE")
@@ -23,24 +23,25 @@ _TAG_DOUBT = (
 
 
 class OciInstances(Instances):
-    """The state of an instance is its lifecycleState."""
+    """Reads, stops and starts OCI instances. An instance's state is its lifecycleState."""
 
     def __init__(self, client: Client) -> None:
         super().__init__(client.clock, OFF, ON, "STARTING")
         self._client = client
 
     def state(self, instance_id: str, deadline: Deadline) -> str:
-        """By GetInstance."""
         return self._ask("GetInstance", "GET", instance_id, deadline)
 
     def act(
         self, instance_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
     ) -> str:
-        """By InstanceAction."""
         return self._ask("InstanceAction", "POST", instance_id, deadline, "?action=" + action, may_send)
 
     def ask_to_stop(self, instance_id: str, deadline: Deadline) -> None:
-        """There is one permission for all actions. This one is refused for its etag, and else would change nothing."""
+        """Test the permission to stop the instance, which is the same for all power actions.
+
+        The test is a START with a wrong ETag. The API rejects it, and it would not affect a running instance anyway.
+        """
         path = f"instances/{quote(instance_id)}?action=START"
         try:
             self._client.call("InstanceAction", "POST", path, deadline, if_match="none")
@@ -49,16 +50,16 @@ class OciInstances(Instances):
                 raise CloudError(error.kind, f"{error}; {_TAG_DOUBT}") from error
 
     def unrecognised(self, state: str) -> str:
-        """By the values that Oracle's API reference lists."""
+        """Return the response field that `state` came from if Oracle's API reference does not list it, or else ""."""
         return "" if state in _STATES else "lifecycleState in the response to GetInstance"
 
     def advice(self, instance_id: str, state: str) -> str:
-        """None: every state ends by itself."""
+        """Return no advice, because no state of an OCI instance needs an operator to end it."""
         del instance_id, state
         return ""
 
     def refused(self, subject: str, error: CloudError) -> Optional[Finding]:
-        """What the policy lacks."""
+        """Return a finding that names the missing permission if the call was denied, or else None."""
         operation = str(error).partition(":")[0]
         return refused(operation, f"{subject}: {error}") if error.kind is ErrorKind.PERMISSION else None
 
@@ -82,7 +83,7 @@ class OciInstances(Instances):
 
 
 def names(client: Client, compartment_id: str, deadline: Deadline) -> Dict[str, str]:
-    """The OCIDs of a compartment's instances by their names, at most 1000. Raises CloudError."""
+    """Return the OCIDs of up to 1000 instances of a compartment, by display name. Raises CloudError."""
     path = f"instances?compartmentId={quote(compartment_id)}&limit=1000"
     try:
         items = client.send("ListInstances", "GET", path, deadline).json()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the node's configuration has for Oracle Cloud."""
+"""The OCI section of the node's configuration."""
 
 import re
 from typing import NamedTuple, Optional
@@ -10,7 +10,7 @@ _OCID = re.compile(r"ocid1\.[a-z0-9]+\.\S+\Z")
 
 
 class Settings(NamedTuple):
-    """Where OCI is reached, and as which instance."""
+    """The URLs of OCI's services, and the identity of this instance."""
 
     tenancy_id: str
     instance_id: str
@@ -33,7 +33,7 @@ def _is_http(value: str) -> bool:
 
 
 def read_settings(config: Config) -> Settings:
-    """What the configuration has for this driver, checked. Raises ConfigError."""
+    """Validate the OCI settings and the VIPs' OCIDs, and return the settings. Raises ConfigError."""
     for vip in (vip for group in config.groups.values() for vip in group.vips):
         reader = Reader(dict(vip.cloud), f"VIP {vip.name}")
         reader.text("vnic_id", _is_ocid, "the OCID of a VNIC")

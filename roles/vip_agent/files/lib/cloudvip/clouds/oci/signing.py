@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""OCI's request signatures (draft-cavage-http-signatures, rsa-sha256), and the clock that they are made by."""
+"""OCI request signatures (draft-cavage-http-signatures, rsa-sha256), with correction of clock skew."""
 
 import base64
 import contextlib
@@ -16,15 +16,16 @@ from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response
 
 _DATE = "%a, %d %b %Y %H:%M:%S GMT"
-# The servers refuse 300 s; answers take their time, so less than this is no difference (seconds).
+# Clock skew below this many seconds is ignored: it may be response latency, and the servers tolerate 300 s.
 _TOLERANCE = 60.0
 _STATE_FILE = "clock"
 
 
 class Request(NamedTuple):
-    """`target` is the path with the query, exactly as it goes onto the wire.
+    """An HTTP request to sign.
 
-    if_match: an etag, to have the request refused when the object has another one.
+    target: the path and the query, exactly as sent.
+    if_match: an ETag; the server rejects the request if the object has another one.
     """
 
     method: str
@@ -35,9 +36,9 @@ class Request(NamedTuple):
 
 
 class SigningClock:
-    """This node's clock, corrected by the servers' own: they refuse a signature that is five minutes off.
+    """This node's clock, corrected to the servers' time, because they reject signatures that are five minutes off.
 
-    skew: what is added to this node's clock, in seconds; 0 as long as the difference does not matter.
+    skew: the seconds to add to the local clock; 0 while the difference is negligible.
     """
 
     def __init__(self, clock: Clock, state: State) -> None:
@@ -49,12 +50,12 @@ class SigningClock:
             self.skew = 0.0
 
     def now(self) -> float:
-        """Seconds since the epoch as the servers count them."""
+        """Return the servers' estimated time, in seconds since the epoch."""
         return self._clock.now() + self.skew
 
     def learn(self, date: str) -> None:
         """Correct the skew by a server's `Date` header."""
-        # The same minute, as nearly always: nothing to learn, and no parser to load.
+        # Fast path: if the times agree to the minute, as they nearly always do, skip importing the date parser.
         if date[:22] == http_date(self.now())[:22]:
             return
         import calendar
@@ -67,7 +68,7 @@ class SigningClock:
         if abs(skew - self.skew) <= _TOLERANCE:
             return
         self.skew = skew
-        # A failed write only costs the cache.
+        # Caching is best effort.
         with contextlib.suppress(OSError):
             if skew:
                 self._state.write(_STATE_FILE, {"skew": skew})
@@ -76,14 +77,14 @@ class SigningClock:
 
 
 def run_openssl(arguments: List[str], data: bytes = b"", key: str = "") -> bytes:
-    """Run openssl. A private key goes through a pipe, named KEY in the arguments: never in argv, never on a disk.
+    """Run openssl and return its stdout. Raises CloudError.
 
-    Raises CloudError: without signatures there is no cloud, but that says nothing about the addresses.
+    The argument "KEY" is replaced by a pipe that supplies `key`, so that the private key is never in argv or on disk.
     """
     reader = -1
     try:
         if key:
-            # A key fits a pipe's buffer many times over, so this cannot block.
+            # This write cannot block, because a key is much smaller than a pipe's buffer.
             reader, writer = os.pipe()
             os.write(writer, key.encode("ascii"))
             os.close(writer)
@@ -99,15 +100,15 @@ def run_openssl(arguments: List[str], data: bytes = b"", key: str = "") -> bytes
 
 @functools.lru_cache(maxsize=None)
 def _libcrypto() -> Any:
-    """The libcrypto that Python's own TLS uses; these functions are the same in OpenSSL 1.1.1 and 3.
+    """Load the libcrypto that Python's ssl module uses. The bound functions are the same in OpenSSL 1.1.1 and 3.
 
-    `openssl dgst` signs one file only, and a process for each address would be most of what a claim costs.
-    Raises OSError, AttributeError, ImportError or MemoryError where there is no way to it.
+    `openssl dgst` signs only one file, and starting a process for each address would dominate the time of a claim.
+    Raises OSError, AttributeError, ImportError or MemoryError if the library is not accessible.
     """
     import _ssl
     import ctypes
 
-    # The handle of a module also finds what is in the libraries that the module needs.
+    # A handle of the _ssl module also resolves the symbols of the libraries that it links to.
     library = ctypes.CDLL(_ssl.__file__)
     pointer, number, size, text = ctypes.c_void_p, ctypes.c_int, ctypes.c_size_t, ctypes.c_char_p
     prototypes: Tuple[Tuple[Any, ...], ...] = (
@@ -129,7 +130,7 @@ def _libcrypto() -> Any:
 
 
 class _PrivateKey:
-    """Frees a private key of libcrypto when it goes: the consumer runs for months, with a new key every ten minutes."""
+    """Owns a libcrypto key, and frees it when collected. A long-running service loads a new key every ten minutes."""
 
     def __init__(self, handle: Any, free: Callable[[Any], None]) -> None:
         self.handle = handle
@@ -144,16 +145,16 @@ def _private_key(pem: str) -> _PrivateKey:
     library = _libcrypto()
     data = pem.encode("ascii")
     bio = library.BIO_new_mem_buf(data, len(data))
-    # With a passphrase, even an empty one, it never asks a terminal for one.
+    # Passing an empty passphrase keeps OpenSSL from prompting on the terminal.
     handle = library.PEM_read_bio_PrivateKey(bio, None, None, b"")
     library.BIO_free(bio)
-    # What it leaves behind would be taken for an error of the next TLS call.
+    # Clear OpenSSL's error queue, or the next TLS call would report its entries as its own failure.
     library.ERR_clear_error()
     return _PrivateKey(handle, library.EVP_PKEY_free)
 
 
 def sign(key: str, message: bytes) -> str:
-    """The RSA-SHA256 signature in base64. `key` is a private key in PEM. Raises CloudError."""
+    """Return the RSA-SHA256 signature of `message` in base64. `key` is a private key in PEM. Raises CloudError."""
     try:
         signature = _sign(key, message)
     except (OSError, AttributeError, ImportError, MemoryError):
@@ -183,15 +184,15 @@ def _sign(key: str, message: bytes) -> bytes:
 
 
 def http_date(now: float) -> str:
-    """A time (seconds since the epoch) as HTTP writes it."""
+    """Format seconds since the epoch as an HTTP date."""
     return time.strftime(_DATE, time.gmtime(now))
 
 
 def signed_headers(request: Request, key_id: str, key: str, now: float, sign_host: bool = True) -> Dict[str, str]:
-    """All headers of a request, the signature among them.
+    """Return all headers of a request, including its signature. Raises CloudError.
 
-    now: seconds since the epoch; the API refuses more than 5 minutes of difference. sign_host: the federation
-    endpoint wants the host left out. Raises CloudError.
+    now: seconds since the epoch. The API rejects a clock skew of more than 5 minutes.
+    sign_host: false for the federation endpoint, which expects a signature without the host header.
     """
     headers = {"date": http_date(now), "host": request.host, "accept": "application/json"}
     names = ["date", "(request-target)"] + (["host"] if sign_host else [])
@@ -221,10 +222,7 @@ def signed_call(
     may_send: Optional[Callable[[], str]] = None,
     sign_host: bool = True,
 ) -> Response:
-    """Send a signed request and return the answer. One that was refused for a clock that is off is sent again.
-
-    Raises CloudError.
-    """
+    """Sign and send a request, and return the response. Retry once after a 401 due to clock skew. Raises CloudError."""
     end = time.monotonic() + timeout
     for last in (False, True):
         skew = clock.skew

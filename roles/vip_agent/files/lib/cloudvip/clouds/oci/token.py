@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The instance-principal token: got from the federation endpoint, cached, renewed before anybody waits for it."""
+"""The instance principal token: fetch it from the federation endpoint, cache it, and renew it before it expires."""
 
 import base64
 import contextlib
@@ -20,15 +20,16 @@ if TYPE_CHECKING:
     from cloudvip.clouds.oci.metadata import Identity
 
 _TIMEOUT = 10.0
-# A token with less than this left (seconds) is not used for a new call.
+# A token is replaced when it has fewer seconds left than this.
 _MARGIN = 30.0
 _FILE = "token"
 
 
 class Credential(NamedTuple):
-    """A token and the session key that belongs to it: one is useless without the other, so they are stored as one.
+    """A token and its session key, which only work together.
 
-    key: PEM. issued, expires: seconds since the epoch by this node's clock.
+    key: the private key, in PEM.
+    issued, expires: seconds since the epoch, by this node's clock.
     """
 
     token: str
@@ -38,12 +39,12 @@ class Credential(NamedTuple):
 
     @property
     def key_id(self) -> str:
-        """What stands for the token in a signature."""
+        """The `keyId` parameter of a request signature that is made with this token."""
         return "ST$" + self.token
 
 
 def _unarmour(pem: str) -> str:
-    """The base64 of the first object in a PEM text, as one line."""
+    """Return the base64 body of the first object in a PEM text, as one line."""
     lines = []
     for line in pem.strip().splitlines()[1:]:
         if line.startswith("-----"):
@@ -53,15 +54,15 @@ def _unarmour(pem: str) -> str:
 
 
 def fingerprint(certificate: str, algorithm: str) -> str:
-    """The fingerprint of a PEM certificate by `sha256` or `sha1`, as the federation endpoint wants it."""
+    """Return the `sha256` or `sha1` fingerprint of a PEM certificate, in the federation endpoint's format."""
     digest = hashlib.new(algorithm, base64.b64decode(_unarmour(certificate))).hexdigest()
-    # Oracle's SDKs write the first in lower case and the second in upper case.
+    # Oracle's SDKs write SHA-256 fingerprints in lower case, and SHA-1 fingerprints in upper case.
     digest = digest.upper() if algorithm == "sha1" else digest
     return ":".join(digest[i : i + 2] for i in range(0, len(digest), 2))
 
 
 def lifetime(token: str) -> float:
-    """How long a token lives, in seconds, by its own claims. Raises CloudError."""
+    """Return a token's total lifetime in seconds, from its JWT claims `iat` and `exp`. Raises CloudError."""
     try:
         payload = token.split(".")[1]
         claims = json.loads(base64.urlsafe_b64decode(payload + "=" * (-len(payload) % 4)).decode("utf-8"))
@@ -73,7 +74,7 @@ def lifetime(token: str) -> float:
 
 
 class Federation:
-    """Gets new credentials."""
+    """A client of the federation endpoint, which exchanges the instance's certificate for a token."""
 
     def __init__(self, settings: Settings, state: State, clock: Clock) -> None:
         self._settings = settings
@@ -82,8 +83,8 @@ class Federation:
         self.signing_clock = SigningClock(clock, state)
 
     def fetch(self) -> Credential:
-        """A new token for a new session key. Raises CloudError."""
-        # Imported here: a takeover with a cached token never needs it.
+        """Generate a session key, and fetch a token for it. Raises CloudError."""
+        # Imported lazily: a takeover with a cached token never needs it.
         from cloudvip.clouds.oci.metadata import Metadata
 
         identity = Metadata(self._settings.metadata_url).identity()
@@ -97,10 +98,10 @@ class Federation:
         now = self._clock.now()
         response = self._ask(identity, dict(body, fingerprintAlgorithm="SHA256"), "fed-x509-sha256", "sha256")
         if response.status in (400, 401):
-            # Oracle's SDKs for Go and Java ask as above, the one for Python as here.
+            # Fall back from SHA-256, which Oracle's Go and Java SDKs use, to SHA-1, which its Python SDK uses.
             response = self._ask(identity, body, "fed-x509", "sha1")
         token = required(check(response, "federation").json(), "federation", "token")
-        # Counted by this node's clock, which may be off by minutes, so that the cache is right by the same clock.
+        # Compute the expiry by the local clock, which may be minutes off, because the cache is checked by that clock.
         return Credential(token, key, now, now + lifetime(token))
 
     def _ask(self, identity: "Identity", body: Dict[str, Any], scheme: str, algorithm: str) -> Response:
@@ -118,7 +119,7 @@ class Federation:
 
 
 class Session:
-    """The credential of this process, shared by its threads: from the cache while that is good, else a new one."""
+    """Provides the credential that all threads share: the cached one while it is valid, or else a new one."""
 
     def __init__(self, federation: Federation, state: State, clock: Clock) -> None:
         self._federation = federation
@@ -130,7 +131,7 @@ class Session:
         self._failures: List[CloudError] = []
 
     def cached(self) -> Optional[Credential]:
-        """The stored credential, expired or not; None if there is none."""
+        """Return the cached credential, even if it has expired, or None if there is none."""
         data = self._state.read(_FILE)
         if data is None:
             return None
@@ -140,7 +141,7 @@ class Session:
             return None
 
     def credential(self) -> Credential:
-        """A credential to sign with. Raises CloudError."""
+        """Return a valid credential, and fetch a new one if the cached one is about to expire. Raises CloudError."""
         failures = len(self._failures)
         with self._lock:
             known = self._current
@@ -150,17 +151,17 @@ class Session:
                 try:
                     known = self._fetch(failures)
                 except CloudError:
-                    # The last seconds of a token are better than none.
+                    # If the renewal fails, use the old token for its last seconds.
                     if known is None or not self._lasts(known, 0.0):
                         raise
             self._current = known
             return known
 
     def replace(self, refused: Credential) -> None:
-        """Get another credential, because the API did not accept this one. Raises CloudError.
+        """Fetch a new credential, because the API has rejected `refused`. Raises CloudError.
 
-        Once per process: threads that were refused together get the same new one, and if that is refused too, no
-        further one would fare better.
+        This happens only once in a session. Threads that were rejected together share the new credential, and if the
+        API rejects that too, a third would not help.
         """
         failures = len(self._failures)
         with self._lock:
@@ -172,9 +173,9 @@ class Session:
             self._replaced = True
 
     def refresh(self, accepted: Callable[[Credential], bool]) -> Credential:
-        """Get a new credential ahead of need and keep it if `accepted` says so; until then the old one stays.
+        """Fetch a new credential in advance, and cache it if `accepted` returns true for it.
 
-        Raises CloudError, and the old one still stays.
+        Raises CloudError otherwise, and the old credential stays in the cache.
         """
         fresh = self._federation.fetch()
         if not accepted(fresh):
@@ -188,26 +189,26 @@ class Session:
         return fresh
 
     def due(self) -> bool:
-        """Whether half of the stored credential's life has passed."""
+        """Return whether the token needs renewal: none is cached, or half of its lifetime has passed."""
         credential = self.cached()
         now = self._clock.now()
-        # Issued in the future: the clock was set back, and when the token really ends is not known any more.
+        # An issue time in the future means that the clock was set back, so the real expiry is unknown.
         return credential is None or now < credential.issued or now > (credential.issued + credential.expires) / 2
 
     def _lasts(self, credential: Optional[Credential], seconds: float) -> bool:
         return credential is not None and credential.expires - seconds > self._clock.now()
 
     def _fetch(self, failures: int) -> Credential:
-        """A new credential. `failures`: how many there had been when the caller began to wait for its turn."""
+        """Fetch and cache a new credential. `failures` counts the failed fetches before the caller took the lock."""
         if len(self._failures) > failures:
-            # Another thread has just failed; asking for each address would only add to the service's load.
+            # Another thread's fetch has just failed. Reuse its error instead of calling the service once for each VIP.
             raise self._failures[-1]
         try:
             credential = self._federation.fetch()
         except CloudError as error:
             self._failures.append(error)
             raise
-        # A token that cannot be cached is as good as any for the call that waits for it.
+        # Caching is best effort: the waiting call can use the token anyway.
         with contextlib.suppress(OSError):
             self._store(credential)
         return credential

@@ -16,7 +16,11 @@ _TIMEOUT = 10.0
 
 
 class Publisher:
-    """settings: the `oci` part of config.json, and `notification_endpoint`. state: where a token of its own is kept."""
+    """Publishes messages to topics of OCI Notifications.
+
+    settings: the `oci` section of config.json, plus `notification_endpoint`.
+    state: where the publisher caches its own token.
+    """
 
     def __init__(self, settings: Mapping[str, Any], state: State, clock: Clock) -> None:
         federation = Federation(Settings(*(settings[key] for key in Settings._fields)), state, clock)

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which node of a pair may switch off the other one.
+"""The fencing tie-breaker in OCI, which decides which node of a pair may switch off the other.
 
-In a split brain, both nodes may ask the cloud at the same moment, and it would switch off both. So a
-node first writes its name into a tag of a VIP. The API takes that from only one of them, because each names the version
-of the object that it has seen.
+In a split brain, both nodes may send a stop at the same moment, and the cloud would switch off both. So a node first
+takes its "turn" by writing its name into a tag of a VIP. The write is conditional on the object's ETag, so only one
+node succeeds.
 """
 
 import contextlib
@@ -21,14 +21,15 @@ from cloudvip.clouds.oci.client import Client, ids, kind_of, quote
 TAG = "cloudvip-fencing"
 # Oracle's limit for the free-form tags of a resource.
 _MOST_TAGS = 10
-# Seconds within which a node has to use its turn, and after which the other one may take it away. What is sent in the
-# last moment may be under way for eight more. Each node counts by its own clock, because the two may differ.
+# Seconds: a node must use its turn within _USE, and the other node may take the turn over after _RESPECT. A request
+# sent at the last moment can take eight more seconds. Each node measures by its own clock, because the clocks may
+# differ.
 _USE = 8.0
 _RESPECT = 20.0
 
 
 class _Tagged(NamedTuple):
-    """A VIP with the free-form tags of its object, and the version of the object."""
+    """A VIP with the free-form tags and the ETag of its OCI object."""
 
     vip: Vip
     tags: Dict[str, str]
@@ -36,9 +37,9 @@ class _Tagged(NamedTuple):
 
 
 class OciTieBreaker(TieBreaker):
-    """Both nodes use the same VIP: the first by its OCID that exists and has room for the tag.
+    """Uses a tag on a VIP as a lock. Both nodes choose the VIP with the lowest OCID that exists and has room for it.
 
-    warn: gets the reason if there is no such VIP.
+    warn: called with the reason if there is no such VIP.
     """
 
     def __init__(self, client: Client, vips: Iterable[Vip], warn: Callable[[str], None]) -> None:
@@ -52,19 +53,19 @@ class OciTieBreaker(TieBreaker):
         self._end = 0.0
 
     def take(self, deadline: Deadline) -> None:
-        """By writing this node's name."""
+        """Acquire the turn to fence by writing this node's name into the tag. Raises CloudError if that fails."""
         obstacle = self._use_first(lambda found: self._take(found, deadline), deadline)
         if obstacle and self._end != math.inf:
             self._warn(obstacle)
-            # A deleted or full VIP must not keep a silent node running.
+            # Fence without the lock: deleted VIPs or full tags must not keep an unresponsive node running.
             self._end = math.inf
 
     def obstacle(self, deadline: Deadline) -> str:
-        """Why no VIP can take the tag, if so. Changes nothing. Raises CloudError."""
+        """Return why no VIP can take the tag, or an empty string if one can. Changes nothing. Raises CloudError."""
         return self._use_first(lambda _: None, deadline)
 
     def _use_first(self, use: Callable[[_Tagged], None], deadline: Deadline) -> str:
-        """Use the first VIP that can take the tag, or return why none can."""
+        """Call `use` with the first VIP that can take the tag and return "", or else return why no VIP can."""
         reasons = []
         for vip in self._vips:
             try:
@@ -88,18 +89,17 @@ class OciTieBreaker(TieBreaker):
         if owner not in ("", self._node) and clock.monotonic() - self._seen[1] < _RESPECT:
             raise CloudError(ErrorKind.RETRYABLE, f"it is the turn of {owner}")
         end = clock.uptime() + _USE
-        # The other node has to see that this is a new turn.
+        # The random suffix lets the other node distinguish this turn from an earlier one.
         found.tags[TAG] = f"{self._node} {os.urandom(4).hex()}"
         self._taken = found.vip
         self._write(found, deadline)
         self._end = end
 
     def over(self) -> str:
-        """By the time for which the turn lasts."""
         return "" if self._client.clock.uptime() < self._end else "this node was too slow to use its turn"
 
     def end(self, deadline: Deadline) -> None:
-        """Let the next one, whoever that is, take its turn without waiting."""
+        """Remove this node's tag, so that the next fencing, by either node, need not wait for the turn to expire."""
         with contextlib.suppress(CloudError):
             found = self._read(self._taken or self._vips[0], deadline)
             if found.tags.pop(TAG, "").startswith(self._node + " "):
@@ -108,7 +108,7 @@ class OciTieBreaker(TieBreaker):
     def _read(self, vip: Vip, deadline: Deadline) -> _Tagged:
         operation = "Get" + kind_of(vip).name
         answer = self._client.send(operation, "GET", _path(vip), deadline)
-        # An update replaces all tags. Without the present ones, it would delete the VIP's mark and the other's turn.
+        # Require the current tags: an update replaces them all, and would delete the ownership tag and the peer's turn.
         tags = required(answer.json(), operation, "freeformTags", dict)
         return _Tagged(vip, dict(tags), required(answer.headers, operation, "etag"))
 
@@ -122,7 +122,7 @@ def _path(vip: Vip) -> str:
 
 
 def examine(client: Client, vips: Sequence[Vip], deadline: Deadline) -> Iterator[Finding]:
-    """What `cloudvip doctor` says of the turn."""
+    """Yield a finding for `cloudvip doctor` if a two-node cluster could not use the tie-breaker's tag."""
     if len(client.instances) != 2 or not vips:
         return
     try:
@@ -131,7 +131,7 @@ def examine(client: Client, vips: Sequence[Vip], deadline: Deadline) -> Iterator
         yield failure("fencing", f"this node could not take its turn: {error}", error.remedy, temporary=True)
         return
     except CloudError:
-        # Other findings say why the API does not answer.
+        # Other checks report why the API does not respond.
         return
     if obstacle:
         yield warning("fencing", obstacle, "the nodes need one VIP that they may update, with at most 9 other tags")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""OpenStack: a plain network for the VIPs, and Nova for fencing."""
+"""OpenStack support: VIPs move as in a plain network, and fencing uses Nova."""
 
 from typing import TYPE_CHECKING, Optional
 

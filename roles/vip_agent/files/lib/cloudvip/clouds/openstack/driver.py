@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The driver of OpenStack. Only the playbook calls the cloud for a VIP, so a node acts as in a plain network."""
+"""The OpenStack driver. Only the playbook calls the API for VIPs, so a node moves them as in a plain network."""
 
 import os
 from typing import TYPE_CHECKING, Any, Dict, Iterator
@@ -13,25 +13,25 @@ from cloudvip.clouds.l2.driver import L2
 if TYPE_CHECKING:
     from cloudvip.base.findings import Finding
 
-# Seconds for all that `cloudvip doctor` asks Nova.
+# Timeout for all Nova calls of `cloudvip doctor` together.
 _EXAMINE_SECONDS = 30.0
 
 
 class OpenStack(L2):
-    """A plain network whose nodes may fence each other."""
+    """The driver of a plain network, extended by status and checks for fencing through Nova."""
 
     def __init__(self, config: Config, state: State, clock: Clock) -> None:
         super().__init__(config, state, clock)
-        # The servers that the cluster's nodes switch off, by the node's name; none without fencing.
+        # The server IDs of the nodes to fence, by node name; empty without fencing.
         settings = config.file.values().get(config.cloud) or {}
         self._instances: Dict[str, str] = settings.get("instances") or {}
 
     def facts(self) -> Dict[str, Any]:
-        """Which servers are fenced."""
+        """Return the servers to fence, for `cloudvip status`."""
         return {"fencing": self._instances} if self._instances else {}
 
     def examine(self, node: NodeView) -> "Iterator[Finding]":
-        """The network, and whether this node could fence the others."""
+        """Yield doctor's findings on the network, and on whether this node could fence the others."""
         yield from super().examine(node)
         if self._instances:
             yield from self._examine_fencing(node)
@@ -41,7 +41,7 @@ class OpenStack(L2):
         from cloudvip.clouds.fencing import examine_fencing
         from cloudvip.clouds.openstack.nova import FILE, Nova
 
-        # Beside the configuration, which is not the one in force during a trial.
+        # Read the credential from the configuration's directory, so that a trial tests the staged file.
         file = os.path.join(os.path.dirname(node.config_file), os.path.basename(FILE))
         try:
             nova = Nova(node.state, self._clock, file)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the fence agent does in OpenStack, as one of a cluster's nodes."""
+"""Fencing in OpenStack."""
 
 from typing import Optional
 
@@ -12,7 +12,7 @@ from cloudvip.clouds.slots import TimedTieBreaker
 
 
 class OpenStackFenceDriver(FenceDriver):
-    """The servers of the cluster."""
+    """Fences the cluster's nodes through the Nova API."""
 
     def __init__(self, config: Config, state: State, clock: Clock, file: str = FILE) -> None:
         self._node = config.node
@@ -22,7 +22,7 @@ class OpenStackFenceDriver(FenceDriver):
         super().__init__(self._nova, nodes.text(self._node, bool, "the ID of this server"), nodes.values())
 
     def tie_breaker(self) -> Optional[TimedTieBreaker]:
-        """Of more than two nodes, only the majority stops any."""
+        """Return a tie-breaker for a two-node cluster. Larger clusters need none: only the side with quorum fences."""
         if len(self.nodes) != 2:
             return None
         return TimedTieBreaker(self._nova, self._state, sorted(self.nodes).index(self._node))

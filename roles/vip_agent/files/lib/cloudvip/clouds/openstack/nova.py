@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a node asks of OpenStack: the power of the others, if it has to switch them off. No VIP needs any of it.
+"""A minimal Nova client that reads, stops and starts servers for fencing. Moving a VIP never needs it.
 
-It has an application credential that may do nothing else.
+It authenticates with an application credential, whose access rules normally permit only these calls.
 """
 
 import json
@@ -17,13 +17,13 @@ from cloudvip.base.state import State
 from cloudvip.base.transport import Endpoint, Response, check
 from cloudvip.clouds.power import Goal, Instances
 
-# Only root may read it, because it has the secret of the credential.
+# Only root may read this file, because it contains the application credential's secret.
 FILE = "/etc/cloudvip/fencing.json"
-# Seconds for one call.
+# Timeout of one call, in seconds.
 _TIMEOUT = 5.0
-# Nova refuses to stop a server with one of these statuses, until a person runs this command of `openstack server`.
+# Statuses in which Nova refuses to stop a server, each with the `openstack server` subcommand that ends it.
 _UNSTOPPABLE = {"PAUSED": "unpause", "SUSPENDED": "resume", "RESCUE": "unrescue", "VERIFY_RESIZE": "resize confirm"}
-# A server that was deleted is usually not found, which proves nothing.
+# These statuses prove that a server is off. A deleted server usually returns 404 instead, which proves nothing.
 _GONE = ("DELETED", "SHELVED", "SHELVED_OFFLOADED")
 _OFF = Goal("os-stop", ("SHUTOFF", *_GONE), ("powering-off",), tuple(_UNSTOPPABLE))
 _ON = Goal("os-start", ("ACTIVE",), ("powering-on", "powering-off"), _GONE)
@@ -38,13 +38,13 @@ _RULES = (
 
 
 class Nova(Instances):
-    """The state of a server is its task while it has one, such as powering-off, and its status otherwise.
+    """Power control of Nova servers. A server's state is its current task, such as powering-off, or else its status.
 
-    asked, answered: the time of the last call by this node's uptime, and by the clock of the API.
+    asked, answered: the time of the last call, by this node's uptime and by the API's clock.
     """
 
     def __init__(self, state: State, clock: Clock, file: str = FILE) -> None:
-        """Raises ConfigError."""
+        """Read the endpoints and the application credential from `file`. Raises ConfigError."""
         super().__init__(clock, _OFF, _ON, "powering-on")
         settings = Reader(read(file), file)
         ca_bundle = settings.optional_text("ca")
@@ -56,11 +56,11 @@ class Nova(Instances):
         self._tasks: Set[str] = set()
 
     def state(self, instance_id: str, deadline: Deadline) -> str:
-        """Show the server."""
+        """Return the server's task state if it has one, or else its status."""
         answer: Any = self._send("GET", instance_id, "", b"", deadline).json()
         if required(answer, _SHOW, "server.id") != instance_id:
             raise CloudError(ErrorKind.RETRYABLE, f"{_SHOW}: the answer is about another server")
-        # Null means that there is no task. Without the field, a server that is starting would look switched off.
+        # Null means no task, but a missing field is an error: a starting server would look switched off.
         if _TASK not in answer["server"]:
             raise MissingFieldError(_SHOW, "server." + _TASK)
         task = answer["server"][_TASK]
@@ -69,18 +69,21 @@ class Nova(Instances):
         return str(task or required(answer, _SHOW, "server.status"))
 
     def unrecognised(self, state: str) -> str:
-        """Only a status can be unknown: any task means that the server is not off."""
+        """Return the response field that `state` came from if it is an unknown status, or else "".
+
+        Every task state counts as known, because any task means that the server is not off.
+        """
         return "" if state in _STATUSES or state in self._tasks else f"server.status in the response to {_SHOW}"
 
     def act(
         self, instance_id: str, action: str, deadline: Deadline, may_send: Optional[Callable[[], str]] = None
     ) -> str:
-        """Post an action."""
+        """Send a power action, and return "accepted", because Nova's response contains no state."""
         self._send("POST", instance_id, "/action", json.dumps({action: None}).encode("ascii"), deadline, may_send)
         return "accepted"
 
     def ask_to_stop(self, instance_id: str, deadline: Deadline) -> None:
-        """Try a start, which needs the same permission. Nova refuses it for a running server, or changes nothing."""
+        """Test the permission to stop the server by sending a start, which has no effect on a running server."""
         try:
             self.act(instance_id, "os-start", deadline)
         except CloudError as error:
@@ -91,7 +94,7 @@ class Nova(Instances):
                 raise CloudError(ErrorKind.FATAL, text) from error
 
     def refused(self, subject: str, error: CloudError) -> Optional[Finding]:
-        """Why the credential is of no use."""
+        """Return a finding with a remedy if the call was denied, or None for a transient error or a conflict."""
         if error.kind in (ErrorKind.RETRYABLE, ErrorKind.CONFLICT):
             return None
         if _RULES in str(error):
@@ -103,7 +106,7 @@ class Nova(Instances):
         return failure(subject, str(error), "create the credential again, as docs/fencing.md says; run the playbook")
 
     def advice(self, instance_id: str, state: str) -> str:
-        """For a status in which Nova stops no server, and for a task that only the server's hypervisor can end."""
+        """Return what the operator can do if Nova cannot stop the server in this state, or else an empty string."""
         confirm = "make sure that the server is off, and then: stonith_admin --confirm NODE"
         if state in _UNSTOPPABLE:
             return f"Nova only stops it after: openstack server {_UNSTOPPABLE[state]} {instance_id}"
@@ -120,7 +123,7 @@ class Nova(Instances):
         deadline: Deadline,
         may_send: Optional[Callable[[], str]] = None,
     ) -> Response:
-        """Call Nova, with another token if it refuses the first. Raises CloudError."""
+        """Call Nova, and retry with a new token if the cached one is rejected. Raises CloudError."""
         what, target = f"{method} /servers/{instance_id}{path}", f"/servers/{instance_id}{path}"
         for is_new in (not self._token, True):
             if is_new:
@@ -137,7 +140,7 @@ class Nova(Instances):
         return response
 
     def _authenticate(self, deadline: Deadline) -> str:
-        """A token from Keystone. Raises CloudError."""
+        """Return a new token from Keystone. Raises CloudError."""
         identity = {"methods": ["application_credential"], "application_credential": self._credential}
         body = json.dumps({"auth": {"identity": identity}}).encode("ascii")
         response = self._call(self._keystone, "POST", "/auth/tokens?nocatalog", {}, body, deadline)
@@ -171,7 +174,7 @@ def _is_url(value: str) -> bool:
 
 
 def _seconds(response: Response, what: str) -> float:
-    """When the API has answered, by its own clock. Raises CloudError."""
+    """Return the response's Date header, in seconds since the epoch. Raises CloudError."""
     try:
         return parsedate_to_datetime(response.headers["date"]).timestamp()
     except (KeyError, TypeError, ValueError) as error:
@@ -179,7 +182,7 @@ def _seconds(response: Response, what: str) -> float:
 
 
 def _checked(response: Response, what: str) -> Response:
-    """The answer, if it is a success. OpenStack packs its reasons into an object with one key. Raises CloudError."""
+    """Return a successful response, or raise CloudError with the message that OpenStack nests under a single key."""
     try:
         (reason,) = response.json().values()
         text = json.dumps({"message": reason["message"]})
