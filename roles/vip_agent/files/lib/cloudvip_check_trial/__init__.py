@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The trial of new health checks, which the playbook brings along for one task. It is never installed on a node.
+"""Try new health checks before they take effect. The playbook ships this package for one task and never installs it.
 
-A new node has no program yet and an old one has another version. So the modules of `cloudvip` that this imports are
-brought along too.
+A new node has no agent yet, and an existing node may have another version. So the playbook also ships the `cloudvip`
+modules that this package imports.
 """

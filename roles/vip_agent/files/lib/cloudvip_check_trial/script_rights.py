@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether others than root may change the script of a check. Whoever may can become root if root runs it."""
+"""Find health check scripts that non-root users can modify. If root runs such a script, they can become root."""
 
 import grp
 import os
@@ -10,18 +10,18 @@ import stat
 from typing import Iterator
 
 _INTERPRETER = re.compile(r"(env|(ba|da|k|z)?sh|(platform-)?python|perl|ruby|php|node)[0-9.]*\Z")
-# As many symbolic links as the kernel follows.
+# The kernel's limit of symbolic links in one path lookup.
 _LINKS = 40
 
 
 def problem(command: str) -> str:
-    """Say who besides root may change what a command runs; empty if nobody may."""
+    """Return how a non-root user could modify the program or script that `command` runs, or an empty string."""
     found = (_weakness(step) for program in _programs(command) for step in _steps(program))
     return next(filter(None, found), "")
 
 
 def _programs(command: str) -> Iterator[str]:
-    """The program and, if that is an interpreter, the script that it is given. Other arguments are data."""
+    """Yield the absolute paths of the command's program and, if that is an interpreter, of its script."""
     for word in shlex.split(command):
         if word.startswith("-") or "=" in word.partition("/")[0]:
             continue
@@ -33,7 +33,7 @@ def _programs(command: str) -> Iterator[str]:
 
 
 def _steps(path: str) -> Iterator[str]:
-    """Each directory, link and file through which the kernel goes to open a path."""
+    """Yield each directory, symbolic link and file that the kernel traverses to open `path`."""
     here, rest, links = "/", path.split("/"), 0
     while rest and links < _LINKS:
         step = os.path.normpath(os.path.join(here, rest.pop(0)))
@@ -55,7 +55,7 @@ def _weakness(path: str) -> str:
     if found.st_uid != 0:
         names = (account.pw_name for account in pwd.getpwall() if account.pw_uid == found.st_uid)
         return f"{path} belongs to the user {next(names, found.st_uid)}"
-    # In a sticky directory, nobody may replace what belongs to root.
+    # A symbolic link's mode is irrelevant, and in a sticky directory, other users cannot replace root's files.
     if stat.S_ISLNK(found.st_mode) or (stat.S_ISDIR(found.st_mode) and found.st_mode & stat.S_ISVTX):
         return ""
     if found.st_mode & stat.S_IWOTH:
@@ -66,7 +66,11 @@ def _weakness(path: str) -> str:
 
 
 def _has_members(gid: int) -> bool:
-    """Debian gives /usr/local to the group staff, which is empty. Only system users have the group root."""
+    """Return whether a Unix group has non-root members, or is unknown.
+
+    Debian gives /usr/local to the empty group staff, which is safe. Users whose primary group is root are system users,
+    and do not count.
+    """
     try:
         listed = set(grp.getgrgid(gid).gr_mem) - {"root"}
     except KeyError:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a health check depends on: the addresses that it asks, and the systemd services that answer it."""
+"""Find what a health check depends on: the addresses that it connects to, and the systemd services that answer it."""
 
 import contextlib
 import os
@@ -13,7 +13,7 @@ _LISTEN = "0A"
 
 
 def addresses(check: Check) -> List[str]:
-    """The addresses to which a check connects."""
+    """Return the resolved IP addresses that a health check connects to."""
     found = target(check)
     try:
         return sorted({str(entry[4][0]) for entry in socket.getaddrinfo(*found)}) if found else []
@@ -22,7 +22,7 @@ def addresses(check: Check) -> List[str]:
 
 
 def units(check: Check) -> List[str]:
-    """The services to which the processes belong that make a check pass. An empty name stands for other processes."""
+    """Return the systemd services whose processes make a check pass. "" stands for a process outside of any service."""
     found = target(check)
     if found:
         sockets = _listening({address for address in addresses(check) if _is_local(address)}, found[1])
@@ -38,7 +38,7 @@ def _pids() -> Iterator[str]:
 
 
 def _is_local(address: str) -> bool:
-    """The kernel sends from an address to itself only if the node has it. This sends no packet."""
+    """Return whether this node has `address`: only then is it the source for itself. No packet is sent."""
     family = socket.AF_INET6 if ":" in address else socket.AF_INET
     with contextlib.suppress(OSError), socket.socket(family, socket.SOCK_DGRAM) as probe:
         probe.connect((address, 9))
@@ -47,7 +47,7 @@ def _is_local(address: str) -> bool:
 
 
 def _listening(local: Set[str], port: int) -> Set[str]:
-    """The sockets that accept connections to a port of these addresses, as /proc/PID/fd names them."""
+    """Return the TCP sockets that listen on `port` of the `local` addresses, named as in /proc/PID/fd."""
     found = set()
     for table, family in (("tcp", socket.AF_INET), ("tcp6", socket.AF_INET6)) if local else ():
         with contextlib.suppress(OSError), open(f"/proc/net/{table}", encoding="ascii") as stream:

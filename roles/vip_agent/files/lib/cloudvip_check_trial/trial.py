@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Try health checks for the playbook, and report what happens. The controller compares the nodes' reports."""
+"""Try health checks on this node and report the results, which the controller compares across the nodes."""
 
 import os
 import time
@@ -15,9 +15,9 @@ from cloudvip.core.service_check import CHECK_PAUSE
 
 from cloudvip_check_trial import script_rights, subject
 
-# A unit has this file from the moment that the cluster controls it.
+# A unit has this drop-in once the cluster manages it.
 _DROP_IN = "/etc/systemd/system/{}.service.d/50-cloudvip.conf"
-# Seconds: for systemctl to answer, for a service to stop or start, and for an engine to look at a running service.
+# Timeouts in seconds: for a systemctl query, for a service to stop or start, and for the engine's next check of it.
 _ANSWER, _CHANGE, _LOOK = 10.0, 3600.0, 45.0
 
 ERRORS = (ConfigError, ProcessError, OSError)
@@ -35,9 +35,10 @@ def _in_force(service: Mapping[str, Any]) -> Any:
 
 
 class Trial:
-    """The checks and services of the inventory, on this node. Its methods raise ERRORS.
+    """Tries the inventory's health checks and services on this node. The methods raise the exceptions in ERRORS.
 
-    user: who runs the checks of the cluster. services: `unit`, `group`, its `addresses`, and perhaps `check`.
+    user: the account that runs the cluster's health checks.
+    services: each has `unit`, `group`, the group's `addresses`, and optionally `check`.
     """
 
     def __init__(
@@ -57,7 +58,7 @@ class Trial:
         self._serves = self._state.claimed_groups()
 
     def before(self) -> Dict[str, Any]:
-        """Run the checks as things are. Changes nothing."""
+        """Run the checks against the node's current state, and report the results. Changes nothing."""
         of_root = {check.name: check.definition for check in self._checks if self._user == "root"}
         unsafe = _unsafe(of_root)
         unsafe_services = _unsafe({service["unit"]: service["check"] for service in self._checked})
@@ -90,14 +91,14 @@ class Trial:
         }
 
     def without_services(self) -> Dict[str, Any]:
-        """Stop the new services that are not to run here, and report which checks of the cluster fail by that."""
+        """Stop the newly managed services that must not run here, and report the health checks that then fail."""
         stop = [s["unit"] for s in self._new_services() if not self._may_serve(s) and self._runs(s)]
         if not stop:
             return {"stopped": [], "broken": {}}
         before = checks.failing_later(self._checks)
         for unit in reversed(stop):
             Unit(unit, _CHANGE, self._run).do("stop")
-        # A check that fails once by chance is not to refuse a run.
+        # Count a check as broken only if it fails twice, so that a chance failure does not abort the playbook.
         broken = [check for check in self._checks if check.name not in before]
         for _attempt in range(2):
             reasons = checks.failing_later(broken)
@@ -105,7 +106,7 @@ class Trial:
         return {"stopped": stop, "broken": reasons}
 
     def by_engine(self) -> Dict[str, Any]:
-        """Have the engine run the checks of the services that are here. Report why each fails; empty if it passes."""
+        """Have the engine try the service checks of this node's groups. Report why each fails, or "" if it passes."""
         here = [service for service in self._checked if service["group"] in self._serves]
         return {"tried": {s["unit"]: "" if _in_force(s) == s["check"] else self._offer(s) for s in here}}
 
@@ -113,7 +114,7 @@ class Trial:
         return [service for service in self._services if not os.path.exists(_DROP_IN.format(service["unit"]))]
 
     def _may_serve(self, service: Mapping[str, Any]) -> bool:
-        """Whether this node has claimed the service's group, or has one of its addresses and may adopt it."""
+        """Return whether this node has claimed the service's group, or has one of its addresses and may adopt it."""
         if service["group"] in self._serves:
             return True
         addresses = service.get("addresses", ())
@@ -126,7 +127,7 @@ class Trial:
         return self._unit(service).active_state() in RUNNING
 
     def _try(self, service: Mapping[str, Any]) -> str:
-        """Run the check of a running service, again and again while the service is within its start period."""
+        """Retry a running service's check until it passes or its start period ends. Return why it fails, or ""."""
         check = checks.parse(Reader(service["check"], "check"))
         end = self._unit(service).started() + service["check"]["start_period"]
         while True:
@@ -146,7 +147,10 @@ class Trial:
             self._state.remove(service_check.RESULT + name)
 
     def _await(self, service: Mapping[str, Any], file: str) -> str:
-        """Wait until the candidate passes, or fails after the start period, or the service does not come up."""
+        """Wait for the engine's result of a candidate check, and return the failure reason, or "" if it passes.
+
+        Failures count only after the service's start period. A service that does not start is also a failure.
+        """
         check = service["check"]
         patience = check["start_period"] + _LOOK
         end, latest, reason = time.monotonic() + patience, time.monotonic() + _CHANGE, ""
@@ -158,7 +162,7 @@ class Trial:
                 if not reason or time.monotonic() >= self._unit(service).started() + check["start_period"]:
                     return reason
             elif not reason and any(self._unit(other).active_state() == "activating" for other in self._services):
-                # This service, or one before it, is slow to start.
+                # Extend the wait while a managed service is still starting: this one may have to wait for it.
                 end = min(time.monotonic() + patience, latest)
             time.sleep(CHECK_PAUSE)
         state = self._unit(service).active_state()
