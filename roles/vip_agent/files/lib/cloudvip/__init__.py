@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The program on the nodes: it has the cloud deliver a group's addresses here, and puts them on the interfaces.
+"""The agent that runs on each node. It assigns VIPs to the node in the cloud, and adds them to interfaces.
 
 It needs only Python 3.6 or newer, `openssl` and iproute2. Each of its packages imports only those below it:
 
 cli      the command `cloudvip`
 report   status, doctor, metrics, history, notifications
-engines  what elects the holder of a group: Pacemaker, keepalived, or an external election
+engines  the adapters for the program that elects a group's holder: Pacemaker, keepalived, or an external election
 core     the mover, audits, health checks, fencing
 clouds   one driver for each cloud
 base     the model, files, interfaces, processes, HTTP
 
-A takeover waits for every import. So what it does not need is imported inside the function that does.
+Every import delays a takeover, so modules that a takeover does not need are imported inside the functions using them.
 """
 
 VERSION = "0.3.0"
