@@ -8,12 +8,12 @@ name: summary
 type: stdout
 author: The cloudvip authors (!UNKNOWN)
 version_added: "0.1.0"
-short_description: Ansible's usual output, with what a person has to read at its end
+short_description: Ansible's default output, followed by a summary of changes, messages and failures
 description:
-  - Prints the same as P(ansible.builtin.default#callback) while a playbook runs. After the recap follows what has
-    changed, then what C(debug) tasks said, and then why the run failed, each text once.
-  - If the run succeeds and the inventory asks for something new, the changes are in the words of the inventory.
-    Otherwise they are the tasks that changed something.
+  - Prints the same as P(ansible.builtin.default#callback) while a playbook runs. After the recap, it prints the
+    changes, the messages of C(debug) tasks and the reasons of failures, each text only once.
+  - If the run succeeds and the inventory has changed, the summary describes the changes in the inventory's terms.
+    Otherwise it lists the tasks that changed something.
   - With C(--diff), a change that is the same on several hosts is shown once.
   - With C(-v) failures are also shown in full where they happen.
 extends_documentation_fragment:

@@ -22,7 +22,7 @@ attributes:
     description: Can run in check mode. It changes nothing anyway.
     support: full
   diff_mode:
-    description: There is nothing that could differ.
+    description: Returns no diff, because the module changes nothing.
     support: none
 """
 
@@ -31,13 +31,15 @@ attributes:
 options:
   step:
     description:
-      - V(members) only refuses machines that are not the cluster's, and V(plan) all that is wrong.
-      - The others add what is missing, lead to the VIPs, and take away what is not wanted.
+      - V(members) only checks that the machines are the cluster's, V(examine) lists what is missing, and V(plan) runs
+        all checks without changing anything.
+      - V(steps) creates missing objects, V(references) creates the routes and public IPs that point to the VIPs, and
+        V(leftovers) deletes unwanted objects.
     type: str
     choices: [members, examine, plan, steps, references, leftovers]
     required: true
   cluster:
-    description: The cluster, as M(cloudvip.ha.cloud_objects) describes it.
+    description: The description of the cluster, which the role builds from the inventory and the nodes' facts.
     type: dict
     required: true
 """

@@ -24,12 +24,12 @@ options:
     description: The region. By default, that of the profile.
     type: str
   timeout:
-    description: For how many seconds to repeat a call while AWS is busy, and to wait until a read shows a change.
+    description: For how many seconds to retry a call while AWS is busy, and to wait until a read shows a change.
     type: int
     default: 60
 attributes:
   action_group:
-    description: C(module_defaults) of C(group/cloudvip.ha.aws) hold for all modules of the group.
+    description: C(module_defaults) of C(group/cloudvip.ha.aws) apply to all modules of the group.
     support: full
     membership: [cloudvip.ha.aws]
 requirements:
@@ -44,11 +44,12 @@ options:
     type: str
     required: true
   purge:
-    description: Whether to remove what is not wanted any more. Otherwise the module only adds, and lists the rest.
+    description: Whether to remove objects that are no longer wanted. Otherwise the module only lists them in
+      C(leftovers).
     type: bool
     default: true
   state:
-    description: V(absent) removes all that the module has made for the cluster.
+    description: V(absent) removes all objects that the module has created for the cluster.
     type: str
     choices: [present, absent]
     default: present

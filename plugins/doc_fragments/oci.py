@@ -53,13 +53,13 @@ options:
     type: path
   timeout:
     description:
-      - For how many seconds to repeat a call that the service cannot answer now.
+      - For how many seconds to retry a call that fails temporarily.
       - That is HTTP 429, 5xx, a conflict with a change in progress, or no answer at all.
     type: int
     default: 120
 attributes:
   action_group:
-    description: C(module_defaults) of C(group/cloudvip.ha.oci) hold for all modules of the group.
+    description: C(module_defaults) of C(group/cloudvip.ha.oci) apply to all modules of the group.
     support: full
     membership: [cloudvip.ha.oci]
 requirements:

@@ -24,14 +24,14 @@ options:
     type: str
   timeout:
     description:
-      - For how many seconds to repeat a call that the service cannot answer now.
+      - For how many seconds to retry a call that fails temporarily.
       - That is HTTP 429, 502, 503, 504, or no answer at all. A single call waits for C(api_timeout) of the cloud's
         entry, by default 30 seconds.
     type: int
     default: 60
 attributes:
   action_group:
-    description: C(module_defaults) of C(group/cloudvip.ha.openstack) hold for all modules of the group.
+    description: C(module_defaults) of C(group/cloudvip.ha.openstack) apply to all modules of the group.
     support: full
     membership: [cloudvip.ha.openstack]
 requirements:
@@ -50,7 +50,7 @@ options:
         description: The UUID of the server. If it is empty, the port is found by the address alone.
         type: str
       address:
-        description: An own address of the server in the network.
+        description: One of the server's own addresses in the network.
         type: str
         required: true
       mac_address:

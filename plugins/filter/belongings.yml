@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: belongings
   author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
-  short_description: Say what belongs to each cluster of an inventory
+  short_description: List the objects that belong to each cluster of an inventory
   description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, hostvars
   options:

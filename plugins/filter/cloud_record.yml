@@ -6,11 +6,11 @@ DOCUMENTATION:
   short_description: Look up the record of a cloud (internal)
   description:
     - Internal to the collection. It may change in any release.
-    - Playbooks and roles ask the record, so that none of them compares the name of a cloud.
+    - Playbooks and roles read a cloud's properties from its record, so that none of them compares the name of a cloud.
   positional: _input
   options:
     _input:
-      description: The value of C(cloudvip_cloud), as a person has written it. Empty for the default.
+      description: The value of C(cloudvip_cloud), as written in the inventory. Empty for the default.
       type: raw
       required: true
 EXAMPLES: |
@@ -19,5 +19,5 @@ EXAMPLES: |
       msg: "{{ (cloudvip_cloud | cloudvip.ha.cloud_record).role }}"
 RETURN:
   _value:
-    description: The C(name), and the texts, switches and lists of C(plugins/plugin_utils/_clouds/record.py).
+    description: The C(name), and the string, boolean and list fields of the cloud's record.
     type: dict

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: cluster_history
   author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
-  short_description: Show what has moved in all clusters, when and why
+  short_description: Show the history of VIP moves in all clusters, with times and reasons
   description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, hostvars, answers
   options:

@@ -19,7 +19,7 @@ DOCUMENTATION:
       type: str
       default: cloudvip
     sources:
-      description: The C(ansible_inventory_sources), beside which the files with variables are.
+      description: The C(ansible_inventory_sources), whose C(host_vars) and C(group_vars) the filter checks.
       type: list
       elements: str
       default: []

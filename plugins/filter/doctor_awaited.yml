@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: doctor_awaited
   author: The cloudvip authors (!UNKNOWN)
   version_added: "0.1.0"
-  short_description: Say which failures may disappear without anybody's help
+  short_description: List the failures of cloudvip doctor that may resolve themselves
   description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input
   options:

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: drill_result
   author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
-  short_description: Judge a drill, and draw it
+  short_description: Evaluate a failover drill, and draw its timeline
   description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
   positional: _input, hostvars, answers, journals, plan, measured, began
   options:

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: notify_hooks
   author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
-  short_description: Read the list of those whom a node tells of VIPs that have moved
+  short_description: Parse the notification hooks of a cluster
   description:
     - Turns C(cloudvip_notify) into the hooks of a node's C(/etc/cloudvip/notify.json).
     - The model does not have them, because the address of a web hook is often a secret.
@@ -14,7 +14,7 @@ DOCUMENTATION:
       type: raw
       required: true
 EXAMPLES: |
-  - name: Show whom the nodes tell
+  - name: Show the notification hooks
     ansible.builtin.debug:
       msg: "{{ cloudvip_notify | cloudvip.ha.notify_hooks }}"
 RETURN:

@@ -6,12 +6,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: aws_assumptions
-short_description: Try what cloudvip assumes about the API of EC2
+short_description: Test the assumptions that cloudvip makes about the EC2 API
 version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
-  - Creates a secondary address or a route for an address that nothing uses, moves it from one node to another, and
-    deletes it again. In check mode, it tries nothing.
+  - Creates a secondary address or a route for an unused address, moves it from one node to another, and deletes it
+    again. Does nothing in check mode.
 extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.attributes.info]
 options:
   address:
@@ -38,7 +38,7 @@ facts:
   returned: success
   type: dict
 move_ms:
-  description: How long the call took that moved the address.
+  description: The duration of the API call that moved the address, in milliseconds.
   returned: success
   type: int
 """

@@ -6,11 +6,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: aws_cluster
-short_description: Do a step of the role aws (internal)
+short_description: Run one step of the role aws for a cluster (internal)
 version_added: "0.3.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
-  - Internal to the collection. It may change in any release. M(cloudvip.ha.cloud_objects) calls it.
+  - Internal to the collection. It may change in any release.
 extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.attributes, cloudvip.ha.attributes.cluster]
 """
 
@@ -23,11 +23,11 @@ EXAMPLES = r"""
 
 RETURN = r"""
 objects:
-  description: What M(cloudvip.ha.aws_vip) returns as C(vips).
+  description: The same as C(vips) of M(cloudvip.ha.aws_vip).
   returned: except for V(members) and V(examine)
   type: dict
 statements:
-  description: The policy that the nodes need.
+  description: The statements of the IAM policy that the nodes need.
   returned: except for V(members) and V(examine)
   type: list
 """

@@ -11,8 +11,8 @@ version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
   - Puts an inline policy on the role of each instance. It never replaces an instance profile.
-  - Instances without a profile get one with a role, both named O(name). These stay if somebody has given the role
-    another policy.
+  - Instances without a profile get a new profile and role, both named O(name). The module does not delete these if the
+    role has been given another policy.
 extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.aws.changes, cloudvip.ha.attributes]
 options:
   name:
@@ -51,7 +51,7 @@ roles:
   returned: success
   type: list
 leftovers:
-  description: What O(purge=true) would remove.
+  description: The objects that O(purge=true) would remove.
   returned: success
   type: list
   elements: str

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: aws_instance_policy_info
-short_description: Read what the nodes of a cluster in AWS are permitted
+short_description: Read the instance profiles and IAM policy of a cluster's nodes in AWS
 version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
@@ -37,7 +37,7 @@ profiles:
   returned: success
   type: dict
 policies:
-  description: The policy of each role that has it.
+  description: The policy document, by the name of each role that has the policy.
   returned: success
   type: dict
 """

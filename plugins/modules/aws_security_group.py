@@ -6,13 +6,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: aws_security_group
-short_description: Let the nodes of a cluster in AWS talk to each other
+short_description: Manage the security group for traffic between a cluster's nodes in AWS
 version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
-  - Creates a security group, and adds it to the groups that the interfaces have. So it can only add to what these
-    allow.
-  - Removes the rules with which a new group lets everything out. Rules for networks that somebody has added stay.
+  - Creates a security group, and attaches it to the interfaces in addition to their other groups. So it can only allow
+    more traffic, never less.
+  - Removes the default allow-all egress rules of a new group. Keeps the rules for networks that users have added.
   - If a group has this name and not the tag C(cloudvip-cluster), the module fails and does not change it.
 extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.aws.changes, cloudvip.ha.attributes]
 options:
@@ -21,7 +21,7 @@ options:
     type: str
     required: true
   interfaces:
-    description: The IDs of the network interfaces in it.
+    description: The IDs of the network interfaces to attach the group to.
     type: list
     elements: str
     required: true
@@ -65,11 +65,11 @@ EXAMPLES = r"""
 
 RETURN = r"""
 security_group:
-  description: Its C(id), C(rules) and C(interfaces). V(null) when there is none.
+  description: The group's C(id), C(rules) and C(interfaces). V(null) if the group does not exist.
   returned: success
   type: dict
 leftovers:
-  description: What O(purge=true) would remove.
+  description: The objects that O(purge=true) would remove.
   returned: success
   type: list
   elements: str

@@ -18,7 +18,7 @@ options:
     type: str
     required: true
   interfaces:
-    description: The IDs of network interfaces in its VPC.
+    description: The IDs of network interfaces in the group's VPC.
     type: list
     elements: str
     required: true
@@ -33,7 +33,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 security_group:
-  description: Its C(id), C(rules) and C(interfaces). V(null) when there is none.
+  description: The group's C(id), C(rules) and C(interfaces). V(null) if the group does not exist.
   returned: success
   type: dict
 """

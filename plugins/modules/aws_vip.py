@@ -6,15 +6,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: aws_vip
-short_description: Create what leads to the virtual addresses of a cluster in AWS
+short_description: Manage the secondary addresses, routes and Elastic IPs of a cluster's VIPs in AWS
 version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
   - A VIP in the subnet of its interfaces is a secondary private address with a CIDR reservation. A VIP outside of the
     VPC's ranges is a route in each of O(route_tables).
-  - Creates what is missing, for the node that has the rest of the VIP's group. Never moves an address or a route.
-  - Switches the source/destination check off where routes lead, and on again when none does any more.
-  - Gives back the addresses, routes and Elastic IPs that it has not made, and leaves those that serve others alone.
+  - Creates missing objects on the node that has the rest of the VIP's group. Never moves an address or a route.
+  - Disables the source/destination check on interfaces that are route targets, and enables it again when they no longer
+    are.
+  - Does not delete addresses, routes and Elastic IPs that it did not create, and does not touch those that now serve
+    something else.
   - Reports every problem of every entry at once, before it changes anything.
 extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.aws.changes, cloudvip.ha.attributes]
 options:
@@ -24,16 +26,18 @@ options:
     elements: str
     required: true
   route_tables:
-    description: The tables with a route to a VIP outside of the VPC. By default those of the nodes and its routes.
+    description: The route tables that get a route to each VIP outside of the VPC. By default, the tables of the nodes
+      and of the VIP's routes.
     type: list
     elements: str
     default: []
   forwarding:
-    description: Whether the nodes are routers, also where no route of a VIP leads.
+    description: Whether the nodes are routers, whose interfaces forward packets even if no route of a VIP points to
+      them.
     type: bool
     default: false
   vips:
-    description: The VIPs. The objects of one that is left out stay.
+    description: The VIPs. If a VIP is omitted, its objects stay.
     type: list
     elements: dict
     default: []
@@ -43,28 +47,29 @@ options:
         type: str
         required: true
       interfaces:
-        description: Its interface on each node, if these are not O(interfaces).
+        description: The VIP's network interface on each node, if different from O(interfaces).
         type: list
         elements: str
         default: []
       group:
-        description: The VIPs of one group are on the same node.
+        description: The name of the VIP group. The VIPs of one group are on the same node.
         type: str
         default: default
       display_name:
-        description: The tag C(Name) of its objects. By default the address.
+        description: The tag C(Name) of the VIP's objects. By default the address.
         type: str
       tags:
-        description: Further tags of its reservation and its Elastic IP.
+        description: Further tags of the VIP's CIDR reservation and Elastic IP.
         type: dict
         default: {}
       public_ip:
         description:
-          - Whether it has an Elastic IP. Without this option, it keeps the one that it has.
-          - The module uses one that is on the address, or free and named O(vips[].display_name), and never releases it.
+          - Whether the VIP has an Elastic IP. Without this option, an existing one stays.
+          - The module reuses an Elastic IP that is associated with the address, or that is free and named
+            O(vips[].display_name). It never releases a reused one.
         type: bool
       routes:
-        description: The routes that follow it. One that exists must lead to one of its interfaces.
+        description: The routes that move with the VIP. An existing route must point to one of the VIP's interfaces.
         type: list
         elements: dict
         default: []
@@ -78,12 +83,12 @@ options:
             type: str
             required: true
       state:
-        description: Whether it must exist.
+        description: Whether the VIP must exist.
         type: str
         choices: [present, absent]
         default: present
       label:
-        description: What messages call it. By default the address.
+        description: The name of the VIP in messages. By default the address.
         type: str
 """
 
@@ -102,11 +107,11 @@ vips:
   returned: success
   type: dict
 existing:
-  description: What M(cloudvip.ha.aws_vip_info) returns.
+  description: The same as C(vips) of M(cloudvip.ha.aws_vip_info).
   returned: success
   type: dict
 ranges:
-  description: The ranges of the VPC.
+  description: The CIDR blocks of the VPC.
   returned: success
   type: list
 unlisted:
@@ -114,7 +119,7 @@ unlisted:
   returned: success
   type: list
 leftovers:
-  description: What O(purge=true) would remove.
+  description: The objects that O(purge=true) would remove.
   returned: success
   type: list
   elements: str

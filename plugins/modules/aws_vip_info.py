@@ -6,11 +6,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: aws_vip_info
-short_description: Read what leads to the virtual addresses of a cluster in AWS
+short_description: Read the secondary addresses, routes and Elastic IPs of a cluster's VIPs in AWS
 version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
-  - Returns the objects that M(cloudvip.ha.aws_vip) has made for a cluster, and where each leads now.
+  - Returns the objects that M(cloudvip.ha.aws_vip) has created for a cluster, and the interface that each points to.
 extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.attributes.info]
 options:
   cluster:

@@ -8,8 +8,8 @@ short_description: Read the identity and the network interfaces of a node in AWS
 version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
-  - Asks version 2 of the instance metadata service, and returns the fact that M(cloudvip.ha.vnic_facts) describes.
-  - There, C(tenancy_id) is the account, C(compartment_id) the VPC, and C(vnic_id) the ID of a network interface.
+  - Queries the instance metadata service (IMDSv2), and returns the fact that M(cloudvip.ha.vnic_facts) describes.
+  - In that fact, C(tenancy_id) is the account, C(compartment_id) the VPC, and C(vnic_id) the ID of a network interface.
   - Each interface also has C(address_files), the network files that configure each further address of its subnet.
 extends_documentation_fragment: cloudvip.ha.attributes.info
 attributes:

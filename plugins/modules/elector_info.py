@@ -14,7 +14,8 @@ description:
 extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
   host:
-    description: The host in the URL of C(cloudvip_elector). The rest may have a secret, which the node would log.
+    description: The host in the URL of C(cloudvip_elector). Not the whole URL, which may have a secret that gets
+      logged.
     type: str
     required: true
 """
@@ -27,7 +28,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 addresses:
-  description: The addresses at which the node asks the elector.
+  description: The IP addresses to which the host resolves on the node.
   returned: success
   type: list
   elements: str

@@ -4,14 +4,14 @@
 
 DOCUMENTATION = r"""
 module: fence_device_info
-short_description: Ask fence devices for the power of their nodes (internal)
+short_description: Query fence devices for the power state of their nodes (internal)
 version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
   - This module is internal to the collection, and may change in any release.
   - Runs each agent with the action C(status), and gives it the options on its standard input.
-  - Asks nothing if the node has these devices and their agents already. C(cloudvip doctor) watches those, and a device
-    that has broken since must not block every other change.
+  - Skips the query if these devices and their agents are already installed on the node. C(cloudvip doctor) monitors
+    those, and a device that has broken since must not block every other change.
 extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
   devices:
@@ -19,7 +19,7 @@ options:
     type: str
     required: true
   nodes:
-    description: The nodes whose devices to ask.
+    description: The nodes whose fence devices to query.
     type: list
     elements: str
     required: true
@@ -35,9 +35,9 @@ EXAMPLES = r"""
 RETURN = r"""
 answers:
   description:
-    - For each node, its C(power) is V(on), V(off), V(unknown), or empty if the device was not asked.
-    - C(missing) is the agent if the node lacks it. C(options) are those of the agent, and C(unknown) those of the
-      device that are not among them. C(said) is the agent's output without secrets.
+    - For each node, C(power) is V(on), V(off), V(unknown), or empty if the device was not queried.
+    - C(missing) is the agent's path if it is not installed. C(unknown) lists the device's options that the agent does
+      not support, and C(options) then lists the supported ones. C(said) is the agent's output without secrets.
   returned: success
   type: dict
 """

@@ -10,9 +10,9 @@ author: The cloudvip authors (!UNKNOWN)
 description:
   - Writes many files at once, which is faster than a task with M(ansible.builtin.copy) or M(ansible.builtin.template)
     for each of them.
-  - Replaces every file in one step. Creates missing directories with the mode 0755. The files belong to the user who
+  - Replaces every file atomically. Creates missing directories with the mode 0755. The files belong to the user who
     runs the module.
-  - Never shows the text of a file that not everybody may read, not even with C(--diff).
+  - Never shows the text of a file that is not world-readable, not even with C(--diff).
   - Can pack a Python program into a single file, so that no process ever runs a mixture of two versions.
 extends_documentation_fragment: cloudvip.ha.attributes
 options:
@@ -36,8 +36,8 @@ options:
         default: "0644"
       hidden_keys:
         description:
-          - The diff does not show a file that only some users may read. With this option, it shows such a JSON file
-            without these top-level keys.
+          - The diff normally hides a file that is not world-readable. With this option, it shows such a JSON file
+            without the values of these top-level keys.
         type: list
         elements: str
         version_added: "0.4.0"
@@ -62,8 +62,8 @@ options:
         required: true
       uncompiled:
         description:
-          - Patterns such as C(package/report_*.py) for sources that the module does not compile, because nobody waits
-            for them to load.
+          - Patterns such as C(package/report_*.py) for sources to store without bytecode, because their import time
+            does not matter.
           - So that Python finds them, the package must add its directory below C(src/) to its C(__path__).
         type: list
         elements: str
@@ -86,10 +86,10 @@ options:
     default: []
   record:
     description:
-      - For the roles of this collection only, which give their name. Leave it out, or the removal of the cluster
+      - The name of the calling role, for the roles of this collection only. Leave it out, or the removal of the cluster
         deletes your files.
-      - The module notes the files in the node's record, and saves what they replace. It deletes a file of O(absent)
-        only if the record shows that a role has written it, and puts back what was there before.
+      - The module lists the files in the node's record, and backs up the files that they replace. It deletes a file of
+        O(absent) only if the record shows that a role has written it, and then restores the backup.
     type: str
     version_added: "0.2.0"
 """

@@ -10,11 +10,11 @@ author: The cloudvip authors (!UNKNOWN)
 description:
   - Compares the rules that firewalld has loaded with the text of policies, and changes only the rules that differ. It
     does not write the policies' files.
-  - firewalld learns of a new policy only when it reloads. A reload closes ports that were opened temporarily, and may
+  - firewalld loads a new policy only when it reloads. A reload closes ports that were opened temporarily, and may
     remove rules of Docker or podman. So the module avoids it, and puts new rules for incoming packets into the policy
-    C(allow-host-ipv6) until somebody else reloads firewalld or the node boots.
-  - Until then, the zone of the interfaces lets forwarded packets through. If they are in no zone, the module reloads
-    firewalld. If the reload would close or remove anything, the module fails instead and says what.
+    C(allow-host-ipv6) until the next reload or boot.
+  - Until then, the module enables forwarding in the zone of the interfaces. If they share no zone, it reloads
+    firewalld. If the reload would close or remove anything, the module fails instead and lists those settings.
 extends_documentation_fragment: cloudvip.ha.attributes
 options:
   policies:
@@ -24,15 +24,16 @@ options:
   interfaces:
     description:
       - The interfaces between which a router forwards packets.
-      - The module puts each that is in no zone into the default zone, now and for the next boot. The default zone
+      - The module binds each interface without a zone to the default zone, at runtime and permanently. The default zone
         applies to it anyway, but firewalld 2 applies no policy to packets between two interfaces without a zone.
     type: list
     elements: str
     default: []
   unload:
     description:
-      - Whether firewalld is to forget the policies with an empty text, whose files must be gone.
-      - That takes a reload. If the reload would change anything else, the module leaves it out and says so in RV(left).
+      - Whether to unload the policies whose text is empty. Their files must already be deleted.
+      - Unloading needs a reload. If the reload would change anything else, the module skips it and reports that in
+        RV(left).
     type: bool
     default: false
     version_added: "0.2.0"

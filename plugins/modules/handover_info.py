@@ -12,7 +12,7 @@ description:
 extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
   has_cib:
-    description: Whether to read from the CIB what is starting or stopping, and not from systemd.
+    description: Whether to read the pending operations from Pacemaker's CIB instead of from systemd.
     type: bool
     default: false
 """
@@ -29,7 +29,8 @@ groups:
   returned: success
   type: dict
 busy:
-  description: What is starting or stopping on this node, and how long Pacemaker, or else systemd, gives it for that.
+  description: The groups, services and resources that are starting or stopping on this node, each with its timeout in
+    Pacemaker or systemd.
   returned: success
   type: list
   elements: dict

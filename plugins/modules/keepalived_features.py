@@ -8,7 +8,7 @@ short_description: Find out which keywords the installed keepalived knows
 version_added: "0.1.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
-  - Lets keepalived test a small configuration with the keywords, and reads which of them it reports as unknown.
+  - Runs keepalived's configuration test on a small file with the keywords, and reads which of them are unknown.
   - Touches neither a running keepalived nor its configuration.
 attributes:
   check_mode:
@@ -26,7 +26,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Ask whether the time after which a master is given up can be set
+- name: Check whether keepalived supports down_timer_adverts
   cloudvip.ha.keepalived_features:
     keywords: [down_timer_adverts]
   register: keepalived
@@ -39,7 +39,7 @@ version:
   type: str
   sample: 2.2.7
 keywords:
-  description: The keywords from O(keywords) that it knows, in the same order.
+  description: The keywords from O(keywords) that keepalived supports, in the same order.
   returned: success
   type: list
   elements: str

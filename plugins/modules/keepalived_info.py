@@ -4,7 +4,7 @@
 
 DOCUMENTATION = r"""
 module: keepalived_info
-short_description: Find out whether a node's keepalived is at work, and what it serves (internal)
+short_description: Find out whether a node's keepalived is active, and what it serves (internal)
 version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
@@ -17,7 +17,7 @@ options:
     type: path
     required: true
   consumer:
-    description: The file of the unit that the role P(cloudvip.ha.keepalived#role) installs beside keepalived.
+    description: The unit file of cloudvip's VRRP service, which the role P(cloudvip.ha.keepalived#role) installs.
     type: path
     required: true
 """
@@ -33,7 +33,7 @@ EXAMPLES = r"""
 RETURN = r"""
 work:
   description:
-    - V(runs), or V(starts at boot) if it is only enabled and configured. Otherwise empty.
+    - V(runs) if keepalived is running, or V(starts at boot) if it is only enabled and configured. Otherwise empty.
     - Also empty if the role has set keepalived up, and its configuration is lost.
   returned: success
   type: str

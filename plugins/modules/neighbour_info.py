@@ -8,9 +8,8 @@ short_description: Find out whether other devices in a network have an address
 version_added: "0.1.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
-  - Asks by ARP, and for IPv6 by neighbour solicitation, on each interface of the node whose subnet holds the address.
-  - The requests come from the interface's own address, never from one that can move. So they teach the neighbours
-    nothing new.
+  - Sends ARP requests, or neighbour solicitations for IPv6, on each interface whose subnet contains the address.
+  - The requests come from the interface's own address, never from a VIP, so they do not redirect any traffic.
   - Needs root.
 extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
@@ -20,7 +19,8 @@ options:
     elements: str
     required: true
   interfaces:
-    description: For each address that is in no subnet of the node, the name of the interface on which to ask.
+    description: For each address that is in no subnet of the node, the name of the interface on which to send the
+      requests.
     type: dict
     default: {}
     version_added: "0.2.0"

@@ -4,18 +4,18 @@
 
 DOCUMENTATION = r"""
 module: node_info
-short_description: Find out in one call what on a node needs no change
+short_description: Read the state of a node's packages, units, files and kernel settings in one call
 version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
   - Each module takes time to find that it has nothing to do, M(ansible.builtin.package) most of all. With this module's
-    answer, a role calls the others only where they may have work.
-  - Lists only what is certain. If a program of the node is missing or fails, its list is empty.
+    result, a role can skip the modules that would change nothing.
+  - Reports only what it could verify. If a program on the node is missing or fails, the corresponding list is empty.
 extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
   package_manager:
-    description: The fact C(pkg_mgr). With V(apt), the module asks dpkg, and otherwise rpm. Without it, neither.
-      With V(auto), it asks dpkg if the node has apt.
+    description: The fact C(pkg_mgr). With V(apt), the module queries dpkg, and with other values rpm. With V(auto), it
+      queries dpkg if the node has apt. Without this option, it lists no packages.
     type: str
   units:
     description: The units of systemd to look at, by their full names.
@@ -77,7 +77,7 @@ packages:
   type: list
   elements: str
 has_apt:
-  description: Whether the packages are those of apt.
+  description: Whether the node's package manager is apt.
   returned: success
   type: bool
 lists_age:
@@ -101,7 +101,7 @@ states:
   sample: {corosync.service: active, keepalived.service: inactive}
 files:
   description:
-    - For P(cloudvip.ha.is_written#filter), the text of each file by its path, or null if it does not exist.
+    - The text of each of O(files) by its path, or null if it does not exist.
     - Only regular files with the mode 0644, which hold no secrets.
   returned: success
   type: dict
@@ -114,7 +114,7 @@ checksums:
   returned: success
   type: dict
 leftovers:
-  description: Those of O(unwanted) that exist and are ours.
+  description: The files of O(unwanted) that exist and that a role has written.
   returned: success
   type: list
   elements: str
@@ -127,12 +127,12 @@ file_states:
   returned: success
   type: dict
 missing_users:
-  description: Those of O(users) that do not exist.
+  description: The names in O(users) that do not exist on the node.
   returned: success
   type: list
   elements: str
 converged:
-  description: For each of O(roles), the C(version) that has last run to its end on the node, and what it C(declared).
+  description: For each of O(roles), the C(version) and the C(declared) lists of its last complete run on the node.
   returned: success
   type: dict
 """

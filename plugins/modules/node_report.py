@@ -9,13 +9,14 @@ version_added: "0.4.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
-  - Runs commands and reads files. One that fails is a result, not a failure.
+  - Runs commands and reads files. If one of them fails, the module returns the error and does not fail itself.
   - Masks the secrets of the node's hooks, health checks, fence devices and resources before anything leaves the node.
     The inventory may no longer have them.
 extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
   sources:
-    description: By name, either C(path), a file to read, or C(argv) and C(timeout), a command and its seconds.
+    description: The sources by name. Each has either the C(path) of a file, or a command's C(argv) and C(timeout) in
+      seconds.
     type: dict
     required: true
   packages:

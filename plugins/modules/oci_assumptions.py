@@ -34,7 +34,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 facts:
-  description: What was tried, and whether it is so.
+  description: For each assumption, whether it holds.
   returned: when not in check mode
   type: dict
   sample: {one call moves an address to another VNIC: true}

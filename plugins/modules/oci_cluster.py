@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: oci_cluster
-short_description: Do a step of the role oci for a cluster (internal)
+short_description: Run one step of the role oci for a cluster (internal)
 version_added: "0.3.0"
 author: The cloudvip authors (!UNKNOWN)
 description:

@@ -131,9 +131,9 @@ network_security_group:
       type: str
     rules:
       description:
-        - Its rules, in the words of O(rules).
-        - Beside these, C(is_stateless), C(source_ports), and C(icmp) with the type and the code of ICMP. They can only
-          be other than V(false) and V(null) in rules that this module did not make.
+        - The group's rules, in the format of O(rules).
+        - Each also has C(is_stateless), C(source_ports), and C(icmp) with the ICMP type and code. These are V(false) or
+          V(null) in all rules that this module has created.
       type: list
       elements: dict
     vnic_ids:

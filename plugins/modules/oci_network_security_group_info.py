@@ -57,8 +57,8 @@ network_security_groups:
       type: str
     rules:
       description:
-        - Its rules, in the words of the option C(rules) of M(cloudvip.ha.oci_network_security_group).
-        - Beside these, C(is_stateless), C(source_ports), and C(icmp) with the type and the code of ICMP.
+        - The group's rules, in the format of the option C(rules) of M(cloudvip.ha.oci_network_security_group).
+        - Each also has C(is_stateless), C(source_ports), and C(icmp) with the ICMP type and code.
         - A C(peer) that is neither a network nor V(self) is the OCID of another group, or the name of a service.
       type: list
       elements: dict

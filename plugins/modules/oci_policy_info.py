@@ -11,8 +11,7 @@ version_added: "0.1.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
   - Returns the policies of a compartment, or one of them, in the form in which M(cloudvip.ha.oci_policy) does.
-  - Says which of O(needed_permissions) a dynamic group lacks. When IAM refuses an instance, it does not tell which
-    permission is missing.
+  - Reports which of O(needed_permissions) a dynamic group lacks. IAM's own error does not name the missing permission.
 extends_documentation_fragment: [cloudvip.ha.oci, cloudvip.ha.attributes.info]
 options:
   compartment_id:

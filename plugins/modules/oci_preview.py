@@ -9,7 +9,7 @@ short_description: Find out in one call what several modules would change in OCI
 version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
-  - Does what other modules of this collection do in check mode, one after the other, and changes nothing.
+  - Runs other modules of this collection in check mode, one after the other, and changes nothing.
   - Each module spends most of its time on loading Oracle's SDK. This one loads it once.
 extends_documentation_fragment: [cloudvip.ha.oci, cloudvip.ha.attributes]
 options:

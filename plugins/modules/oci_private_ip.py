@@ -24,7 +24,8 @@ options:
   cluster:
     description:
       - The name of the cluster that uses the addresses. New objects get it as the free-form tag C(cloudvip-cluster).
-      - Only objects with that tag are deleted. Others get the tag C(cloudvip-brought), and are given back.
+      - Only objects with that tag are deleted. Objects that existed before get the tag C(cloudvip-brought), and are
+        kept.
       - If an object has the tag of another cluster, the module fails and does not change it.
     type: str
   private_ips:

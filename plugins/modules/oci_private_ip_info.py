@@ -34,7 +34,7 @@ options:
     elements: str
   references:
     description:
-      - Whether to return the references because of which M(cloudvip.ha.oci_private_ip) would not delete an object.
+      - Whether to return the references that would keep M(cloudvip.ha.oci_private_ip) from deleting an object.
       - These are its public IP, and rules of the VCN's route tables in the subnet's compartment.
     type: bool
     default: false
@@ -84,7 +84,7 @@ private_ips:
       description: Its free-form tags.
       type: dict
     references:
-      description: What refers to it.
+      description: The route rules and the public IP that refer to the object.
       returned: when O(references=true)
       type: list
       elements: dict
@@ -96,7 +96,7 @@ private_ips:
           description: The destination of the rule, or the name of the public IP.
           type: str
         text:
-          description: Both in words.
+          description: A description of the reference, for messages.
           type: str
   sample:
     192.0.2.50:

@@ -72,7 +72,7 @@ EXAMPLES = r"""
       - display_name: web
         private_ip_id: ocid1.privateip.oc1.iad.ffff
 
-- name: Give a public IP back
+- name: Delete a public IP
   cloudvip.ha.oci_public_ip:
     compartment_id: ocid1.compartment.oc1..cccc
     public_ips:

@@ -54,7 +54,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Lead to a POD by way of a floating address
+- name: Route a POD's subnet through a floating address
   cloudvip.ha.oci_route_rule:
     route_table_id: ocid1.routetable.oc1.iad.tttt
     rules:
@@ -62,7 +62,7 @@ EXAMPLES = r"""
         private_ip_id: ocid1.privateip.oc1.iad.ffff
         description: POD 1
 
-- name: Remove a rule wherever it leads
+- name: Remove a rule, whatever its next hop is
   cloudvip.ha.oci_route_rule:
     route_table_id: ocid1.routetable.oc1.iad.tttt
     rules:

@@ -10,8 +10,8 @@ short_description: Set the source/destination check of VNICs in OCI
 version_added: "0.1.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
-  - By default, a VNIC drops packets that are neither from nor to one of its own addresses. The VNICs of a router must
-    not.
+  - By default, a VNIC drops packets that are neither from nor to one of its own addresses. A router's VNICs need this
+    check switched off.
 extends_documentation_fragment: [cloudvip.ha.oci, cloudvip.ha.attributes]
 options:
   vnic_ids:
@@ -44,7 +44,7 @@ vnics:
       description: The OCID of its subnet.
       type: str
     skip_source_dest_check:
-      description: Whether the VNIC does without the check.
+      description: Whether the check is switched off.
       type: bool
   sample:
     ocid1.vnic.oc1.iad.aaaa: {subnet_id: ocid1.subnet.oc1.iad.gggg, skip_source_dest_check: true}

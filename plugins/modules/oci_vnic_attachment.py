@@ -95,7 +95,7 @@ EXAMPLES = r"""
         skip_source_dest_check: true
         label: router2 pod1
 
-- name: Take a VNIC away
+- name: Detach a VNIC
   cloudvip.ha.oci_vnic_attachment:
     compartment_id: ocid1.compartment.oc1..cccc
     attachments:

@@ -14,7 +14,7 @@ description:
     is the exception for one more address.
   - Adds or removes a pair for each single address on the ports of the nodes, and leaves all other pairs as they are,
     also when others change the same port at the same moment.
-  - Treats every way to write an address alike. A port with all pairs that it needs is not written to.
+  - Compares addresses in their canonical form. Does not update a port that already has all the pairs that it needs.
   - A port without port security may use every address. It needs no pairs, and can have none.
   - Reports every problem of every entry at once, before it changes anything.
 extends_documentation_fragment: [cloudvip.ha.openstack, cloudvip.ha.attributes]
@@ -51,9 +51,8 @@ options:
 notes:
   - Only an administrator and members of the project that owns the network may change pairs. On an operator's network,
     the module fails before it changes anything, also in check mode, and shows the commands for the operator.
-  - To find that out, the module sends a change that Neutron cannot carry out, because it is for a revision that the
-    port never had. Where Neutron does not compare revisions, the module does not try, and only fails when it makes the
-    change.
+  - To test this permission, the module sends an update for a revision that the port never had, which Neutron cannot
+    apply. If Neutron does not support revision checks, the module skips the test and fails at the real change.
   - Neutron permits 10 pairs on a port, unless the operator has changed C(max_allowed_address_pair).
 seealso:
   - module: cloudvip.ha.openstack_address_pair_info
@@ -91,15 +90,16 @@ ports:
       description: Whether the port may use only its own addresses and those of its pairs.
       type: bool
     pairs:
-      description: The addresses and ranges of its pairs. A pair for another MAC address has that behind a space.
+      description: The addresses and ranges of the port's pairs. If a pair has another MAC address, that follows after a
+        space.
       type: list
       elements: str
     added:
-      description: The requested addresses for which it had no pair.
+      description: The requested addresses for which the port had no pair.
       type: list
       elements: str
     removed:
-      description: The absent addresses for which it had a pair.
+      description: The absent addresses for which the port had a pair.
       type: list
       elements: str
   sample:

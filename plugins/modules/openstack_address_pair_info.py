@@ -48,7 +48,8 @@ ports:
       description: Whether the port may use only its own addresses and those of its pairs.
       type: bool
     pairs:
-      description: The addresses and ranges of its pairs. A pair for another MAC address has that behind a space.
+      description: The addresses and ranges of the port's pairs. If a pair has another MAC address, that follows after a
+        space.
       type: list
       elements: str
   sample:

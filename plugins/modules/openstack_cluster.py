@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: openstack_cluster
-short_description: Do a step for all that a cluster has in OpenStack (internal)
+short_description: Run one step of the role openstack for a cluster (internal)
 version_added: "0.3.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
@@ -14,7 +14,8 @@ description:
 extends_documentation_fragment: [cloudvip.ha.openstack, cloudvip.ha.attributes, cloudvip.ha.attributes.cluster]
 options:
   diagnose:
-    description: Whether to return what the nodes' ports lack instead. The cluster may then have only some of its nodes.
+    description: Whether to skip the step, and only report what is missing on the nodes' ports. O(cluster) may then
+      contain only some of the nodes.
     type: bool
     default: false
 """

@@ -10,17 +10,18 @@ short_description: Read the credential with which nodes in OpenStack fence each 
 version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
-  - Returns what a node needs to use an application credential of C(clouds.yaml), with its secret. So set C(no_log) on
-    the task.
-  - Fails if it is no application credential, if no access rules limit it, or if it cannot read one of the servers.
+  - Returns an application credential from C(clouds.yaml) in the form that the nodes need. The result contains the
+    secret, so set C(no_log) on the task.
+  - Fails if the entry is not an application credential, if no access rules limit it, or if it cannot read one of the
+    servers.
 extends_documentation_fragment: [cloudvip.ha.openstack, cloudvip.ha.attributes.info]
 options:
   servers:
-    description: The IDs of the servers that the nodes are, by the names of the nodes.
+    description: The server ID of each node, by the node's name.
     type: dict
     required: true
   require_access_rules:
-    description: Whether to refuse a credential without access rules. Some clouds accept none that has any.
+    description: Whether to refuse a credential without access rules. Some clouds do not support access rules.
     type: bool
     default: true
 """
@@ -38,7 +39,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 credential:
-  description: What a node needs.
+  description: The application credential, with the URLs and certificates that a node needs to use it.
   returned: success
   type: dict
   contains:

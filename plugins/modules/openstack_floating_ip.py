@@ -15,8 +15,8 @@ description:
     with the tags C(cloudvip-cluster=) with O(cluster) and C(cloudvip-vip=) with O(floating_ips[].name), or creates one
     with these tags.
   - When a VIP gets another name, its floating IP stays and gets the new name as its tag.
-  - To give a VIP a floating IP that you already have, set these two tags on it. It is never deleted, and has its
-    old tags again in the end.
+  - To give a VIP a floating IP that you already have, set these two tags on it. The module never deletes such a
+    floating IP, and restores its original tags when the VIP no longer uses it.
   - Reports every problem of every entry at once, before it changes anything.
 extends_documentation_fragment: [cloudvip.ha.openstack, cloudvip.ha.openstack.ports, cloudvip.ha.attributes]
 options:
@@ -33,8 +33,8 @@ options:
   ports:
     description:
       - Ports of the cluster's nodes. The floating IPs are in their project.
-      - Without them, they are in the project for which the credentials are. An administrator's is another one than that
-        of the nodes.
+      - Without this option, they are in the project of the credentials, which for an administrator differs from the
+        nodes' project.
     default: []
   floating_ips:
     description: The floating IPs, at most one for each VIP.
@@ -89,7 +89,7 @@ EXAMPLES = r"""
         port_id: 9d3bb4bd-7e57-4b0d-8a3b-6a1e5c8c5c10
         subnet_id: 7b0f2f0a-95a1-4f0e-b5a4-52c1c5d1a930
 
-- name: Give the floating IP back
+- name: Delete the floating IP
   cloudvip.ha.openstack_floating_ip:
     cloud: production
     cluster: web

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: openstack_security_group
-short_description: Let the nodes of a cluster in OpenStack talk to each other
+short_description: Manage the security group for traffic between a cluster's nodes in OpenStack
 version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
@@ -80,7 +80,7 @@ options:
   ports:
     description:
       - The ports of all nodes in the group. The module takes all others out of it.
-      - The group is in the project of these ports. Without them, it is in the project for which the credentials are.
+      - The group is in the project of these ports. Without this option, it is in the project of the credentials.
       - The ports get the tag C(cloudvip-member-of=) with the ID of the group.
       - The ports stay in their other groups. A port without port security needs no group, and can have none.
       - Without this option, an existing group keeps its ports.
@@ -121,7 +121,7 @@ security_group:
       description: Its name.
       type: str
     rules:
-      description: Its rules, in the words of O(rules).
+      description: The group's rules, in the format of O(rules).
       type: list
       elements: dict
     port_ids:
@@ -136,7 +136,7 @@ security_group:
       - {direction: egress, protocol: udp, peer: self, ports: 5405-5412, description: Corosync}
     port_ids: [3f1c2b7e-6f0a-4f57-9d4a-2f4bb1f7a640, 3f1c2b7e-6f0a-4f57-9d4a-2f4bb1f7a641]
 joined:
-  description: Those of O(ports) that were not in the group, by their ID.
+  description: The members of O(ports) that were not in the group before, by their ID.
   returned: success
   type: dict
   contains:

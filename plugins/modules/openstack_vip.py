@@ -14,8 +14,8 @@ description:
   - The port does not deliver packets. M(cloudvip.ha.openstack_address_pair) permits the nodes to use the address, and
     the node that has it announces it.
   - The ports have the tag C(cloudvip-cluster=) with O(cluster), and C(cloudvip-vip=) with O(vips[].name).
-  - If a person has made a port for the address, the module uses it and adds the tags. The port must have no device ID
-    and no device owner. It is never deleted; O(vips[].state=absent) gives it its name and its tags back.
+  - If a user has created a port for the address, the module uses it and adds the tags. The port must have no device ID
+    and no device owner. It is never deleted; O(vips[].state=absent) restores its name and its tags.
   - Fails and changes nothing if an address is in use by something else or by another cluster, if it is the address of
     the subnet's gateway, or if it cannot be given to a port.
   - Reports every problem of every entry at once, before it changes anything.
@@ -37,7 +37,7 @@ options:
         required: true
       ports:
         description:
-          - The ports of the nodes that can have the address. They tell the network.
+          - The ports of the nodes that can have the address. They determine the network.
           - Required with O(vips[].state=present).
         type: list
         elements: dict
@@ -85,7 +85,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Reserve an address for two nodes, and give another one back
+- name: Reserve an address for two nodes, and release another one
   cloudvip.ha.openstack_vip:
     cloud: production
     cluster: web

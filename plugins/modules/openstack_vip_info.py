@@ -15,7 +15,7 @@ description:
 extends_documentation_fragment: [cloudvip.ha.openstack, cloudvip.ha.attributes.info]
 options:
   cluster:
-    description: The name of the cluster. It must be in the project for which the credentials are.
+    description: The name of the cluster, which must be in the project of the credentials.
     type: str
     required: true
 seealso:

@@ -204,7 +204,7 @@ options:
         type: path
         required: true
       events:
-        description: What the program is told of.
+        description: The kinds of event for which the cluster runs the program.
         type: list
         elements: str
         choices: [nodes, fencing, resources]
@@ -223,9 +223,9 @@ options:
     type: str
   protected_agent:
     description:
-      - An agent, as C(class:provider:type). The module simulates the change first. It refuses it if one of O(resources)
-        with this agent would stop, or if no node would take it over from a failed one although one would today.
-      - It does not ask for the takeover if O(properties) sets C(maintenance-mode).
+      - An agent, as C(class:provider:type). The module simulates the change first, and fails if a member of
+        O(resources) with this agent would stop, or could no longer fail over.
+      - The module does not simulate the failover if O(properties) sets C(maintenance-mode).
     type: str
     version_added: "0.2.0"
   nodes:
@@ -253,8 +253,8 @@ options:
     default: 120
   patience:
     description:
-      - After how many seconds the module returns even if the cluster is not ready. It then returns what the cluster
-        still waits for, and has changed nothing. A playbook can show this and run the module again.
+      - After how many seconds the module returns even if the cluster is not ready. It then returns the unmet conditions
+        in RV(awaited), and has changed nothing. A playbook can show them and run the module again.
     type: int
 """
 
@@ -277,24 +277,27 @@ EXAMPLES = r"""
 
 RETURN = r"""
 harmful:
-  description: Whether the module has failed because a resource of O(protected_agent) would stop, or lose its takeover.
+  description: Whether the module has failed because a resource of O(protected_agent) would stop, or could not fail
+    over.
   returned: failure
   type: bool
   version_added: "0.3.0"
 awaited:
-  description: What the cluster still waits for, such as nodes that are not online. Empty if the module has finished.
+  description: The conditions that the cluster does not meet yet, such as offline nodes. Empty if the module has
+    finished.
   returned: success
   type: list
   elements: str
   sample: ["node 'vr3' is not online in the cluster"]
 departed:
-  description: The nodes that it has deleted, because they have left the cluster. The others may still remember them.
+  description: The former nodes that the module has deleted from the CIB. Other nodes may still have them in their
+    caches.
   returned: success
   type: list
   elements: str
   version_added: "0.2.0"
 interrupted:
-  description: What the change stops, restarts or moves, besides what it removes. Check mode predicts it.
+  description: The resources that the change stops, restarts or moves, except those that it removes. Also in check mode.
   returned: success
   type: list
   elements: str

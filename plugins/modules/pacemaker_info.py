@@ -4,11 +4,12 @@
 
 DOCUMENTATION = r"""
 module: pacemaker_info
-short_description: Read what a node knows about its Pacemaker cluster
+short_description: Read a node's Corosync and Pacemaker configuration and state
 version_added: "0.1.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
-  - Reads the node's files, and asks a running corosync for its settings. Also works if nothing is installed or running.
+  - Reads the node's files, and queries a running corosync for its settings. Also works if nothing is installed or
+    running.
   - Returns no secrets, only a hash of the cluster's key. Leaves keys in C(corosync.conf) out.
   - Needs root.
 extends_documentation_fragment: cloudvip.ha.attributes.info
@@ -80,7 +81,7 @@ references:
       description: Its id.
       type: str
     resources:
-      description: The ids that it names.
+      description: The ids of the resources that the element refers to.
       type: list
       elements: str
 """

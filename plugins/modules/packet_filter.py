@@ -10,7 +10,7 @@ author: The cloudvip authors (!UNKNOWN)
 description:
   - Adds rules for a cluster's peers to the loaded rules and to the files that are loaded at boot. All other rules
     keep their text and place. The module recognises its own rules by their comment, C(cloudvip).
-  - Replaces the loaded rules in one step.
+  - Replaces the loaded rules atomically.
   - With iptables, its rules are in C(INPUT) above the first rule that refuses anything, and in C(FORWARD) above the
     first rule that refuses everything. Files such as C(/etc/iptables/rules.v4) get the same rules. The module reads
     and writes only the table C(filter), and only for versions of IP that have such a file.
@@ -22,7 +22,7 @@ extends_documentation_fragment: cloudvip.ha.attributes
 options:
   provider:
     description:
-      - The program that loads the node's rules. With V(auto), the module finds out from the services.
+      - The program that loads the node's rules. With V(auto), the module detects it from the systemd services.
       - If C(firewalld.service) is active, V(auto) changes nothing. It chooses V(iptables) if
         C(netfilter-persistent.service), C(iptables.service) or C(ip6tables.service) is active and has rules in
         C(/etc/iptables) or C(/etc/sysconfig). Otherwise it chooses V(nftables) if C(nftables.service) is enabled, or

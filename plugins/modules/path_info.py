@@ -9,7 +9,7 @@ version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
-  - Only looks at IPv4. It asks the name servers for O(api_hosts), and sends nothing else.
+  - Covers only IPv4. Resolves O(api_hosts) through DNS, and sends no other packets.
 extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
   api_hosts:
@@ -27,7 +27,8 @@ EXAMPLES = r"""
 
 RETURN = r"""
 paths:
-  description: Each C(address), C(what) it is, and the C(interface) and the router (C(via)) that lead there.
+  description: For each destination, its C(address), a description (C(what)), and the C(interface) and gateway (C(via))
+    of its route.
   returned: success
   type: list
   elements: dict

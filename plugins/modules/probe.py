@@ -8,11 +8,12 @@ short_description: Measure for how long addresses do not answer
 version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
-  - First sends at most eight pings to each address, within a minute, until somebody has written C(seen) into O(file).
-    Write that only if the machine that is meant has seen them, which O(listen) finds out there.
-  - Then pings each address every 10 ms until the file is gone, and returns when there was no answer. Run it with
-    C(async), do what may interrupt the addresses, and delete the file.
-  - Meanwhile, the file says C(well) if everything has answered for a second, and otherwise C(lost).
+  - First sends at most eight pings to each address, within a minute, and waits until the caller writes C(seen) into
+    O(file). Write that only after O(listen) on the intended machine has confirmed that the pings arrive there.
+  - Then pings each address every 10 ms until the file is deleted, and returns the outages. Run the module with
+    C(async), cause the fault, and delete the file.
+  - During the measurement, the file contains C(well) if all addresses have answered for a second, and otherwise
+    C(lost).
   - For a user who may open neither a ping socket nor a raw one, it runs the program C(ping), every 20 ms or as often as
     that permits.
 extends_documentation_fragment: cloudvip.ha.attributes.info
@@ -61,7 +62,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 seen:
-  description: The addresses to which pings go by way of this machine.
+  description: The addresses whose pings reach this machine.
   returned: with O(listen)
   type: list
   elements: str

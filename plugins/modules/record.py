@@ -4,14 +4,14 @@
 
 DOCUMENTATION = r"""
 module: record
-short_description: Note what a role is about to change on a node, or undo it (internal)
+short_description: Record the changes that a role is about to make on a node, or undo them (internal)
 version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
   - This module is internal to the collection, and may change in any release.
-  - Keeps a record in C(/var/lib/cloudvip-record) of what was on a node before a role changed it. Only the first note of
-    a thing counts. A note is not reported as a change. M(cloudvip.ha.files) notes its files by itself.
-  - Adds what an earlier release has written, if it has a known path and bears a mark.
+  - Keeps a record in C(/var/lib/cloudvip-record) of the node's state before a role changed it. Only the first entry for
+    an item counts. Recording is not reported as a change. M(cloudvip.ha.files) records its own files.
+  - Also records the files of earlier releases, which it recognises by their path and a characteristic text.
 extends_documentation_fragment: cloudvip.ha.attributes
 options:
   role:
@@ -20,39 +20,42 @@ options:
     required: true
   state:
     description:
-      - V(present) notes what the other options list.
+      - V(present) records the items that the other options list.
       - V(stopped) stops and disables the units whose files the role has written.
-      - V(absent) undoes all changes of the role, and returns what stays.
+      - V(absent) undoes all changes of the role, and returns those that remain in RV(left).
     type: str
     choices: [present, stopped, absent]
     default: present
   files:
-    description: Files and links that the role is about to write. The module saves what is there.
+    description: Files and links that the role is about to write. The module backs up existing ones.
     type: list
     elements: path
     default: []
   written:
-    description: Noted files that the role has just written, and that have no mark. They are ours until they change.
+    description: Recorded files that the role has just written. Their checksum proves later that they are still the
+      role's.
     type: list
     elements: path
     default: []
   trees:
-    description: Directories that belong to the role, with all that is ever in them.
+    description: Directories that a removal deletes with all their contents.
     type: list
     elements: path
     default: []
   contents:
-    description: Directories of a package in which a daemon keeps the cluster's state. The module saves what is there.
+    description: Directories of a package in which a daemon keeps the cluster's state. The module backs up their
+      contents.
     type: list
     elements: path
     default: []
   units:
-    description: Units of others that the role is about to start, stop, enable or disable. A removal puts them back.
+    description: Third-party units that the role is about to start, stop, enable or disable. A removal restores their
+      state.
     type: list
     elements: str
     default: []
   lasting_units:
-    description: The same for units that a removal only reports, because it would do harm to start or stop them.
+    description: Like O(units), but a removal only reports their state, because starting or stopping them could do harm.
     type: list
     elements: str
     default: []
@@ -67,29 +70,31 @@ options:
     elements: str
     default: []
   watched:
-    description: Paths that another program changes for the role, each with the words in which a removal reports it.
+    description: Paths that another program changes for the role, each with the text with which a removal reports a
+      change.
     type: dict
     default: {}
   converged:
-    description: The version of the role, from M(cloudvip.ha.role_plan), whose tasks have just run to their end.
+    description: The version of the role's tasks that have just completed.
     type: str
   declared:
-    description: The C(files), C(units) and C(users) of the role. C(cloudvip doctor) looks for them.
+    description: The C(files), C(units) and C(users) of the role. C(cloudvip doctor) checks that they exist.
     type: dict
   writing:
-    description: Files that the role is about to change, and whose handlers are due until it notes O(declared).
+    description: Files that the role is about to change. Their handlers count as pending until the role records
+      O(declared).
     type: list
     elements: str
 """
 
 EXAMPLES = r"""
-- name: Note the configuration and the service
+- name: Record the configuration file and the service
   cloudvip.ha.record:
     role: keepalived
     files: [/etc/keepalived/keepalived.conf]
     units: [keepalived.service]
 
-- name: Put back what was there
+- name: Undo the changes of the role
   cloudvip.ha.record:
     role: keepalived
     state: absent
@@ -97,12 +102,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 missing_users:
-  description: Those of O(users) that do not exist.
+  description: The names in O(users) that do not exist on the node.
   returned: success
   type: list
   elements: str
 left:
-  description: With O(state=absent), what is still not as it was before, one line for each thing.
+  description: With O(state=absent), one line for each change that was not undone.
   returned: success
   type: list
   elements: str

@@ -10,9 +10,9 @@ author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the collection. It may change in any release.
   - Run it with C(async) on two hosts, first as the server. Each writes C(open) into its O(file) when it is ready, or
-    C(failed). Deleting the client's file makes it count; deleting the server's ends that.
-  - Only the server speaks, once a second on each connection. A client that speaks would let a router that has lost a
-    connection pick it up again.
+    C(failed). Delete the client's file to count the surviving connections, and the server's file to stop the server.
+  - Only the server sends data, once a second on each connection. A packet from the client would let a router recreate a
+    lost connection-tracking entry, and hide the loss.
 extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
   address:
@@ -20,11 +20,11 @@ options:
     type: str
     required: true
   port:
-    description: Its port.
+    description: The server's TCP port.
     type: int
     required: true
   count:
-    description: How many connections to open. Without it, this is the server.
+    description: How many connections to open. Without this option, the module runs as the server.
     type: int
   file:
     description: An empty file. The module never creates it.
@@ -49,7 +49,7 @@ opened:
   returned: with O(count)
   type: int
 survived:
-  description: On how many of them the server was still heard in the end.
+  description: How many of the connections still delivered data at the end.
   returned: with O(count)
   type: int
 """

@@ -8,10 +8,10 @@ short_description: Read a node's identity and network interfaces
 version_added: "0.1.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
-  - In Oracle Cloud, asks version 2 of the instance metadata service for the node's identity and VNICs.
+  - In Oracle Cloud, queries version 2 of the instance metadata service for the node's identity and VNICs.
   - In OpenStack, reads the server's identity from the metadata service, the config drive or the firmware.
   - Finds the Linux interface of each VNIC by its MAC address, never by an index or a name.
-  - Says whether the interface of each VNIC has its address now, and whether the role P(cloudvip.ha.vip_agent#role)
+  - Reports whether the interface of each VNIC has its address now, and whether the role P(cloudvip.ha.vip_agent#role)
     configures it.
   - Needs Python, iproute2 and systemd on the node, and root once the role has written its configuration there.
 extends_documentation_fragment: cloudvip.ha.attributes.info
@@ -128,8 +128,9 @@ ansible_facts:
               description: The IPv6 network of the subnet, null where it has none.
               type: str
             answers_for_others:
-              description: Neighbours may ask this interface for an address that is on another one, such as C(lo).
-              returned: in a plain network, if that is so
+              description: Whether neighbours may send ARP requests to this interface for an address on another one,
+                such as C(lo).
+              returned: in a plain network, if true
               type: bool
               version_added: "0.2.0"
             other_addresses:
@@ -151,12 +152,13 @@ ansible_facts:
             addressed:
               description:
                 - Whether the primary private address is on the interface now.
-                - One that NetworkManager has fetched by a profile of its own making does not count, unless the
-                  interface carries a VIP already, or the default route.
+                - An address from an auto-generated profile of NetworkManager does not count, unless the interface
+                  already carries a VIP or the default route.
               type: bool
             needs_ocid:
-              description: Oracle's C(ocid) seems to have addressed the interface, which does not count either.
-              returned: if that is so
+              description: Whether Oracle's C(ocid) seems to have configured the address. Such an address does not count
+                for C(addressed) either.
+              returned: if true
               type: bool
               version_added: "0.3.0"
             network_file:
@@ -173,12 +175,12 @@ ansible_facts:
               type: bool
             table:
               description:
-                - The routing table for the answers of the VIPs on the interface, or null.
+                - The routing table for the replies of the VIPs on the interface, or null.
                 - If cloudvip configures the interface, its primary private address uses this table too.
               type: int
               sample: 7000
             way_out:
-              description: Whether the node reaches other networks through the interface, or through none.
+              description: Whether the interface has the default route, or the node has no default route.
               type: bool
 """
 

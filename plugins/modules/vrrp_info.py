@@ -8,10 +8,10 @@ short_description: Find out on which other hosts a VRRP daemon runs
 version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
-  - Sends an empty packet of VRRP to each host. A host without a VRRP daemon, such as keepalived, says that it does not
-    know the protocol. A daemon ignores the packet.
-  - A host that is up is one that answers on the TCP port of SSH.
-  - Where a firewall drops the packet or the answer to it, each host that is up counts as one with a daemon.
+  - Sends an empty VRRP packet to each host. A host without a VRRP daemon, such as keepalived, replies with the ICMP
+    error "protocol unreachable". A daemon ignores the packet.
+  - A host counts as up if it accepts or refuses a connection to TCP port 22.
+  - If a firewall drops the packet or the ICMP error, a host that is up counts as running a daemon.
   - Needs root.
 extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
