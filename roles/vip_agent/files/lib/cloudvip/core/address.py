@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Detect that this node no longer has the address at which the other nodes know it.
+"""Detect that this node has lost the IP address at which the other nodes reach it.
 
-Such a node hears no peer, so its engine concludes that all peers are dead. The engine's decisions cannot be trusted
-until the address is back or the playbook has configured the new one.
+Such a node receives no heartbeats, so its engine concludes that all peers are dead. The engine's decisions cannot be
+trusted until the address is back or the playbook has configured the new one.
 """
 
 import contextlib
@@ -15,23 +15,23 @@ from cloudvip.base.netdev import Interface
 from cloudvip.base.state import State
 from cloudvip.clouds.driver import Driver
 
-# The kind of the doctor's finding.
+# The `kind` of the finding that `cloudvip doctor` reports for a lost node address.
 ADDRESS = "address"
 _LINK_LOCAL = "169.254."
-# An address with a longer prefix is somebody's virtual address, unless the node's own address had such a prefix too.
+# An address with a longer prefix is taken for a virtual IP, unless the node's own address had such a prefix too.
 _LONGEST_PREFIX = 30
-# One lost ARP packet must not make a holder look dead.
+# Probe more than once, so that one lost ARP packet does not make a holder look dead.
 _PROBES = 2
 _SECONDS = 10.0
-# The state file with the time of the last claim that found the address missing.
+# State file with the time of the last claim that found the node's own address missing.
 _LAST_MISSED = "missed-address"
-# Seconds after such a claim until corosync has found its peers again, with the slowest profile. Pacemaker retries a
-# start every few seconds, also between the return of the address and that of the membership.
+# Seconds that corosync needs to find its peers after the node's address is back, with the slowest profile. Pacemaker
+# retries a start every few seconds, also before the node has rejoined the cluster.
 _REJOIN = 30.0
 
 
 class LostAddress(NamedTuple):
-    """The node's configured address, which no interface has.
+    """The node's configured IP address (`old`), which is no longer on any interface.
 
     new: the address that has replaced it. Empty while there is none, as during a restart of the network manager.
     """
@@ -47,7 +47,10 @@ class LostAddress(NamedTuple):
 
 
 def lost_address(config: Config, interfaces: Sequence[Interface]) -> Optional[LostAddress]:
-    """Return None if the node has its address, or if an external elector decides, which does not depend on it."""
+    """Return the node's configured address and its replacement, if the address is no longer on any interface.
+
+    Return None if the node has its address, or if an external elector decides, which does not depend on the address.
+    """
     site = config.site
     old = (site.get("addresses") or {}).get(config.node)
     if not old or config.elector is not None or any(old in each.addresses for each in interfaces):
@@ -60,7 +63,7 @@ def lost_address(config: Config, interfaces: Sequence[Interface]) -> Optional[Lo
     for vnic in vnics:
         known.update(each.partition("/")[0] for each in (vnic["private_ip"], *vnic.get("other_addresses", ())))
     longest = max(_LONGEST_PREFIX, int(own["subnet_cidr"].partition("/")[2]))
-    # A VLAN has the MAC address of its parent, so the name decides if an interface still has it.
+    # A VLAN has the MAC address of its parent, so match by interface name first.
     named = [each for each in interfaces if each.name == own["interface"]]
     for interface in named or [each for each in interfaces if each.mac == own["mac"].lower()]:
         for address, prefixes in interface.addresses.items():
@@ -71,7 +74,10 @@ def lost_address(config: Config, interfaces: Sequence[Interface]) -> Optional[Lo
 
 
 def isolation_reason(config: Config, interfaces: Sequence[Interface], state: State, clock: Clock) -> str:
-    """Return why the engine's order to claim a group may rest on not hearing the holder. Empty if it does not."""
+    """Return why this node may be cut off from its peers: its own address is missing or only just back. Else "".
+
+    The engine of such a node may order a claim although the holder is alive.
+    """
     lost = lost_address(config, interfaces)
     if lost:
         with contextlib.suppress(OSError):
@@ -84,9 +90,9 @@ def isolation_reason(config: Config, interfaces: Sequence[Interface], state: Sta
 
 
 def is_abandoned(driver: Driver, vips: Sequence[Vip], clock: Clock) -> bool:
-    """Return whether a node without its address may serve these VIPs, because nobody else answers for them.
+    """Return whether no other machine answers for the VIPs, so that a node without its own address may serve them.
 
-    Only a plain network can prove that. A cloud filters the requests of an address that it has not assigned.
+    Only a plain network can prove this. A cloud drops probes from an address that it has not assigned.
     """
     if not all(vip.primary for vip in vips):
         return False
@@ -95,6 +101,6 @@ def is_abandoned(driver: Driver, vips: Sequence[Vip], clock: Clock) -> bool:
 
 
 def is_taken_over(driver: Driver, vips: Sequence[Vip], clock: Clock) -> bool:
-    """Return whether another node answers for one of these VIPs, whether or not this node does too."""
+    """Return whether another node answers for any of the VIPs, even if this node answers too."""
     places = driver.locate(vips, Deadline(clock, _SECONDS)).values()
     return any(place.presence is Presence.ELSEWHERE or place.contested for place in places)

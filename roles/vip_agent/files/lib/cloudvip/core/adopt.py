@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Adopt the VIPs that a node serves before its cluster exists: write their claim, and move nothing."""
+"""Adopt the VIPs that a node already serves before its cluster exists: record a claim, and move nothing."""
 
 from typing import Iterator
 
@@ -12,17 +12,17 @@ from cloudvip.base.systemd import Unit, systemctl
 from cloudvip.core.mover import Mover, observations
 from cloudvip.core.services import configured
 
-# Seconds for a service to stop. Its unit has a limit of its own.
+# Timeout for stopping a service, in seconds. It is long because the unit has its own stop timeout.
 _STOP = 3600.0
 
 
 def adopt(mover: Mover, name: str, seconds: float) -> bool:
-    """Claim a group that this node serves already without a claim, as before a cluster was there. Moves nothing.
+    """Record a claim for a group that this node already serves, and return whether a new claim was written.
 
-    Only if every address is on its interface and the cloud delivers here all that exist: a cluster that finds the claim
-    takes the group for running and leaves it where it is. Without such a group the cloud is not asked.
-    seconds: how long it may take. Returns whether there is a claim now that was not. Raises ConfigError, OSError,
-    NetdevError, and CloudError if the cloud does not say: then the cluster must not be started for the group.
+    The cluster then finds the group running and leaves it here. Every VIP must be on its interface, and the cloud must
+    deliver all existing VIPs to this node. The cloud is queried, for up to `seconds`, only if the interfaces match.
+    Raises ConfigError, OSError and NetdevError. Raises CloudError if a VIP's location is unknown; the cluster must then
+    not be started for the group.
     """
     config = mover.config()
     group = config.group(name)
@@ -38,7 +38,7 @@ def adopt(mover: Mover, name: str, seconds: float) -> bool:
         unknown = sorted({place.detail for place in located.values() if place.presence is Presence.UNKNOWN})
         if unknown:
             raise CloudError(ErrorKind.RETRYABLE, f"group {name} is served here, but {'; '.join(unknown)}")
-        # Whatever has served it may have let go while the cloud was asked.
+        # The program that served the group until now may have removed the addresses during the cloud query.
         presences = {place.presence for place in located.values() if not place.gone}
         if presences != {Presence.HERE} or not _is_served(mover, group):
             return False
@@ -54,7 +54,7 @@ def adopt(mover: Mover, name: str, seconds: float) -> bool:
 
 
 def settle_services(mover: Mover, name: str) -> Iterator[str]:
-    """Let the services of a new group go on if this node has the group, and stop them if not. Says what it does.
+    """Keep a new group's services running if this node holds the group, or else stop them and yield a line for each.
 
     Raises ConfigError, OSError and ProcessError.
     """
@@ -73,5 +73,5 @@ def settle_services(mover: Mover, name: str) -> Iterator[str]:
 
 
 def _is_served(mover: Mover, group: Group) -> bool:
-    """Whether all addresses of a group are on their interfaces. Raises NetdevError."""
+    """Return whether all VIPs of a group are on their interfaces. Raises NetdevError."""
     return all(s.local is Presence.HERE for s in observations(group, None, mover.netdev.read()))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the cloud answers to an audit, and what that shows of each VIP."""
+"""Query the cloud for the location of each claimed VIP, and classify the response for the audit."""
 
 from typing import Dict, List, NamedTuple, Optional, Set
 
@@ -12,30 +12,30 @@ from cloudvip.core.mover import Mover
 
 
 class Answer(NamedTuple):
-    """What the cloud says of each claimed VIP, by address. config: None if it could not even be asked."""
+    """The cloud's location of each claimed VIP, by address. config: None if the cloud could not be queried at all."""
 
     config: Optional[Config]
     places: Dict[str, Location]
 
     @property
     def exclusive(self) -> bool:
-        """Whether the cloud delivers an address to one node only."""
+        """True if the cloud delivers an address to one node only."""
         return self.config is None or self.config.exclusive
 
     def unknown(self) -> List[str]:
-        """Why it is not known where VIPs are."""
+        """Return the distinct reasons why the locations of VIPs are unknown."""
         return sorted({place.detail for place in self.places.values() if place.presence is Presence.UNKNOWN})
 
     def rivals(self) -> List[str]:
-        """Who else answers for VIPs, in words."""
+        """Return a message for each VIP for which another machine also answers."""
         return [f"{address}: {place.rival}" for address, place in self.places.items() if place.rival]
 
     def existing(self) -> Dict[str, Location]:
-        """The places of the VIPs of which a node could get something."""
+        """Return the locations of the VIPs that still exist in the cloud, at least in part."""
         return {address: place for address, place in self.places.items() if not place.gone}
 
     def recreated(self, claim: Claim) -> Set[str]:
-        """The VIPs of which something exists again that was missing. Whoever has made it has put it anywhere."""
+        """Return the pending VIPs whose missing cloud objects were created again, and so may be assigned anywhere."""
         return {
             address
             for address, place in self.existing().items()
@@ -43,23 +43,23 @@ class Answer(NamedTuple):
         }
 
     def free(self, claim: Claim) -> Set[str]:
-        """The VIPs that no other node has claimed, wherever they are."""
+        """Return the addresses of the VIPs that no other node has claimed: the unassigned and the recreated ones."""
         return {address for address, place in self.places.items() if place.free} | self.recreated(claim)
 
     def of_other_groups(self, name: str) -> Set[str]:
-        """The addresses that the configuration has in any group but this one."""
+        """Return the VIP addresses of all configured groups except the group `name`."""
         groups = self.config.groups.values() if self.config else ()
         return {vip.address for group in groups if group.name != name for vip in group.vips}
 
     def is_with_peer(self, place: Location) -> bool:
-        """Whether another node of the cluster may have a VIP."""
+        """Return whether the VIP at this location may be held by another node of the cluster."""
         if place.presence is not Presence.ELSEWHERE or place.free or self.config is None:
             return False
-        # A configuration written by an earlier version names no nodes.
+        # The configuration of an earlier version does not list the nodes.
         return not self.exclusive or not self.config.nodes or place.owner in self.config.nodes
 
     def foreign(self) -> Set[str]:
-        """The VIPs that the cloud delivers to a machine outside of the cluster."""
+        """Return the addresses of the VIPs that the cloud delivers to a machine outside of the cluster."""
         return {
             address
             for address, place in self.existing().items()
@@ -67,14 +67,14 @@ class Answer(NamedTuple):
         }
 
     def is_doubtful_takeover(self, claim: Claim) -> bool:
-        """Whether reads that may be out of date say that another node has all of the group."""
+        """Return whether the cloud shows the whole group on another node, in reads that may be stale."""
         places = self.existing()
         is_whole = all(self.is_with_peer(place) and not place.partly for place in places.values())
         return is_whole and any(place.doubtful for place in places.values()) and not places.keys() <= self.free(claim)
 
 
 def ask(mover: Mover, claim: Claim, deadline: Deadline) -> Answer:
-    """Where the cloud has what is claimed. All is unknown if it cannot be asked."""
+    """Query the cloud for the location of each claimed VIP. If the query fails, all locations are UNKNOWN."""
     try:
         config = mover.config()
         return Answer(config, mover.cloud(config).locate(claim.vips, deadline))

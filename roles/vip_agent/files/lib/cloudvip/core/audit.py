@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether the cloud agrees with what this node has claimed, and what follows if it does not."""
+"""The audit: compare this node's claim with the cloud, and then take VIPs back or give the group up."""
 
 import contextlib
 from typing import Any, Callable, Dict, List, Optional, Sequence, Set, Tuple
@@ -26,14 +26,14 @@ from cloudvip.core import events
 from cloudvip.core.answer import Answer, ask
 from cloudvip.core.mover import APPLY_LATER, AUDITED, HAS_FENCED, LET_GO, Mover, Result, Unmoved, observations
 
-# Seconds: how old an audit may be and still answer, how long one may wait before its first call and how long it works.
+# Seconds: the minimum interval between audits, the maximum random delay before an audit, and an audit's timeout.
 _FRESH = 30.0
 _JITTER = 3.0
 _LONGEST = 10.0
-# For how many seconds an audit that has found another node with the addresses repeats that this one has them: until
-# the next audit, of either node.
+# Seconds for which the VIPs are announced again after an audit has found a second holder. This lasts until the next
+# audit of either node.
 _CONTEST = 75.0
-# In what an audit stores: since when reads that may be out of date have said that another node has the group.
+# Key in the audit's state file: the time since which possibly stale reads have shown the group on another node.
 _DOUBTED = "doubted"
 # Key in the audit's state file: a message that names the VIPs which have reached the limit of reclaims.
 _GIVEN_UP = "given_up"
@@ -44,11 +44,12 @@ _Split = Callable[[], Dict[str, int]]
 def audit(
     mover: Mover, name: str, seconds: float, repair: bool, split: _Split = dict, may_be_split: bool = False
 ) -> Result:
-    """Mover.monitor(), and whether the cloud agrees. A cloud that does not answer is unknown, and that is no failure.
+    """Run Mover.monitor(), and then compare the claim with the cloud. An unreachable cloud is not a failure.
 
-    seconds: how long it may take. repair: the cluster asks, again and again: take back what was moved away in part,
-    let go of what was moved away as a whole, try again what an apply() had to leave, and spare the cloud.
-    split: see Mover.claim(). may_be_split: the engine cannot tell, and has to look at is_in_doubt() afterwards.
+    seconds: the timeout. split: see Mover.claim().
+    repair: this is the engine's recurring audit, which is rate-limited. It takes back single VIPs that were moved away,
+    gives the group up if all were, and finishes an incomplete Mover.apply().
+    may_be_split: the engine cannot detect a split brain, so the caller has to check is_in_doubt() afterwards.
     """
     local = mover.monitor(name, repair)
     if local.outcome is not Outcome.SUCCESS:
@@ -64,8 +65,8 @@ def audit(
     if last:
         if 0 <= mover.clock.now() - last.get("at", 0.0) < _FRESH:
             return local
-        # The jitter keeps clusters that were started together from asking at once. The first audit does not wait: it
-        # follows a claim, and a busy cluster starts nothing else until it has ended.
+        # The jitter keeps clusters that were started together from calling the API at once. The first audit after a
+        # claim is not delayed, because the cluster starts nothing else until that audit has ended.
         mover.clock.sleep(mover.clock.uniform(0.0, min(_JITTER, seconds / 4)))
     try:
         lock = mover.state.lock(name)
@@ -82,12 +83,12 @@ def audit(
         except (NetdevError, OSError) as error:
             return Result(Outcome.FAILED, str(error))
         except Exception as error:
-            # The monitor has found the addresses in place, and the next node would run into the same bug.
+            # Do not fail over for an internal error: the addresses are in place, and the next node has the same bug.
             return mover.unless_released(name, lock, Result(Outcome.SUCCESS, crash.report(error)))
 
 
 def _decide(mover: Mover, claim: Claim, answer: Answer, not_again: Optional[Set[str]]) -> Decision:
-    """not_again: the addresses that are not to be taken back now; None if nothing is to be changed at all."""
+    """Decide what the audit does. not_again: the addresses not to take back now; None for a read-only audit."""
     free, foreign = answer.free(claim), answer.foreign()
     seen = [
         s._replace(
@@ -105,28 +106,28 @@ def _decide(mover: Mover, claim: Claim, answer: Answer, not_again: Optional[Set[
 
 
 class _Repair:
-    """What audit() does with the cloud, and with what that says. The caller has the group's lock."""
+    """One audit that may repair: query the cloud, and act on the response. The caller holds the group's lock."""
 
     def __init__(self, mover: Mover, claim: Claim, seconds: float, split: _Split, may_be_split: bool) -> None:
         self._mover, self._claim, self._name = mover, claim, claim.group
         self._split, self._may_be_split = split, may_be_split
         self._began, self._now = mover.clock.monotonic(), mover.clock.now()
-        # The cluster runs one operation of a group at a time: a stop has to wait for an audit.
+        # Keep the audit short: the cluster runs one operation of a group at a time, so a stop has to wait for it.
         self._deadline = Deadline(mover.clock, min(seconds, _LONGEST))
         self._before = mover.state.read(AUDITED + claim.group) or {}
-        # How often each address was taken back, and when most recently.
+        # By address: how often the VIP was taken back, and the time of the last attempt.
         self._counts: Dict[str, Any] = self._before.get("reclaims", {})
         self._fields: Dict[str, Any] = {}
         self._is_new = False
         self._given_up = ""
 
     def run(self, may_send: Callable[[], str]) -> Result:
-        """Raises NetdevError and OSError."""
+        """Audit the group, repair what can be repaired, and store the findings. Raises NetdevError and OSError."""
         mover, claim, name = self._mover, self._claim, self._name
         answer = ask(mover, claim, self._deadline)
         config = answer.config
-        # A read that is out of date and a node that has taken over look the same. To claim again does no harm in the
-        # first case, but would make the two halves of a split cluster take the group in turns. To wait suits both.
+        # A stale read looks the same as a takeover by another node. Claiming again is harmless after a stale read, but
+        # in a split brain the two halves would take the group in turns. Waiting is safe in both cases.
         is_waiting = answer.is_doubtful_takeover(claim) and (self._may_be_split or bool(self._unreachable()))
         not_again = self._not_again(answer)
         decision = _decide(mover, claim, answer, set(answer.places) if is_waiting else not_again)
@@ -138,12 +139,12 @@ class _Repair:
         if config and decision.assign:
             unmoved = mover.move(decision._replace(add=()), [], config, self._deadline, may_send, self._fields)
             if answer.existing().keys() <= (answer.free(claim) | answer.foreign()) & unmoved.failed.keys():
-                # Nobody serves anything, and another node may do better.
+                # No node serves any VIP of the group and this node cannot claim one, so let another node try.
                 return self._let_go(answer, "; ".join(unmoved.failed.values()))
         places = self._after(answer, decision.assign, unmoved)
         self._is_new = self._keep_pending(places)
         problems = [*answer.unknown(), *unmoved.failed.values(), *(place.missing for place in places.values())]
-        # Only as long as the cloud delivers something here: otherwise two holders would take it in turns.
+        # Retry pending changes only while the cloud delivers a VIP here, or two holders would take the group in turns.
         presences = {place.presence for place in places.values() if not place.gone}
         if config and (Presence.HERE in presences or not presences) and _has_pending_work(mover, claim, config):
             try:
@@ -151,31 +152,31 @@ class _Repair:
             except NetdevError as error:
                 problems.append(str(error))
         if not answer.exclusive and not may_send():
-            # Another node that has them too has to hear this one in its next audit, and so have the neighbours.
+            # Announce the VIPs again, for the neighbours' caches and so that a second holder's audit detects this node.
             mover.announce(name, _CONTEST if any(place.contested for place in places.values()) else 0.0)
         return self._finish(decision, places, problems, answer.rivals(), is_waiting)
 
     def _unreachable(self) -> Dict[str, int]:
-        """The nodes that may hold the group too, unseen. One that this node has switched off does not."""
+        """Return the unreachable nodes, which may hold the group too. Empty if this node has recently fenced a node."""
         fenced = (self._mover.state.read(HAS_FENCED) or {}).get("at", 0.0)
         return {} if 0 <= self._now - fenced < HOLD_DOWN else self._split()
 
     def _not_again(self, answer: Answer) -> Set[str]:
-        """The addresses that are not to be taken back now."""
+        """Return the addresses not to take back now: they are in back-off, at the retry limit, or in another group."""
         found = {address for address, (n, last) in self._counts.items() if not may_take_back(n, last, self._now)}
-        # To claim what is here already does no harm, and nothing else would bring back what a peer has kept. But a
-        # route that leads out of the cluster is somebody's decision.
+        # No retry limit applies after a stale read, where a claim is harmless, or to the part of a VIP that a peer has
+        # kept, which nothing else would bring back. A route that leads out of the cluster is deliberate.
         found -= {
             address
             for address, place in answer.places.items()
             if place.doubtful or (place.partly and answer.is_with_peer(place))
         }
         found -= answer.free(self._claim)
-        # A VIP that changes groups is the other one's, whose holder may hear of it before this node does.
+        # A VIP that is moving to another group belongs to that group, whose holder may apply the change first.
         return found | answer.of_other_groups(self._name)
 
     def _describe_given_up(self, answer: Answer, not_again: Set[str]) -> str:
-        """Name the VIPs that are elsewhere and have reached the limit of attempts; empty if there are none."""
+        """Return a message that names the VIPs that are elsewhere and have reached the retry limit; empty if none."""
         addresses = [
             address
             for address, (count, _last) in sorted(self._counts.items())
@@ -184,7 +185,7 @@ class _Repair:
         return f"gave up taking back {', '.join(addresses)} after {RECLAIMS} attempts" if addresses else ""
 
     def _taken(self, answer: Answer) -> Dict[str, str]:
-        """Who has the VIPs that somebody has moved away, in words, by address."""
+        """Return, by address, a message that names the new owner of each VIP that was moved away from this node."""
         config = answer.config
         if config is None or not config.exclusive:
             return {}
@@ -193,7 +194,7 @@ class _Repair:
             address: f"the cloud delivers {address} to {config.holder(place.owner)}"
             for address, place in answer.existing().items()
             if place.presence is Presence.ELSEWHERE and address not in explained
-            # A read that lags shows the holder before this one. Right after a claim, it may show anybody.
+            # A stale read shows the previous holder. In the first audit after a claim, it may show any owner.
             if not place.unseen or (self._before and not answer.is_with_peer(place))
         }
 
@@ -206,10 +207,10 @@ class _Repair:
         return mover.finish(Operation.AUDIT, name, Result(Outcome.NOT_RUNNING, reason), self._began, self._fields)
 
     def _after(self, answer: Answer, asked: Sequence[Vip], unmoved: Unmoved) -> Dict[str, Location]:
-        """Count the attempts to take VIPs back, and return where all are now."""
+        """Count the attempts to take VIPs back, and return the location of every VIP after these attempts."""
         places, free = dict(answer.places), answer.free(self._claim)
         for address in (vip.address for vip in asked):
-            # The count ends a fight, and there is none about what nobody has.
+            # The retry limit ends a fight with another owner, so it does not apply to unassigned addresses.
             if address not in free:
                 self._counts[address] = [self._counts.get(address, [0])[0] + 1, self._now]
             if address not in unmoved.failed:
@@ -217,9 +218,9 @@ class _Repair:
         return places
 
     def _keep_pending(self, places: Dict[str, Location]) -> bool:
-        """Write into the claim what the cloud lacks now, and tell the history. Returns whether that has changed."""
+        """Record the missing cloud objects in the claim and the history. Return whether the pending VIPs changed."""
         mover, claim = self._mover, self._claim
-        # Right after a move, a read may still lack what the move has found.
+        # Right after a claim, a stale read may report an object as missing although the claim has found it.
         missing = {
             a: place.missing for a, place in places.items() if place.missing and (self._before or not place.unseen)
         }
@@ -235,7 +236,7 @@ class _Repair:
     def _finish(
         self, decision: Decision, places: Dict[str, Location], problems: List[str], rivals: List[str], is_waiting: bool
     ) -> Result:
-        """Log what is new, and store what was seen."""
+        """Log the audit if it has acted or its findings have changed, and write the findings to the state file."""
         mover, name, before = self._mover, self._name, self._before
         result = Result(decision.outcome, decision.reason)
         cloud = {address: place.presence.value for address, place in places.items()}
@@ -260,25 +261,25 @@ class _Repair:
 
 
 def is_in_doubt(mover: Mover, name: str) -> bool:
-    """Whether the last audit has read that another node has the group, and has neither believed it nor claimed."""
+    """Return whether the last audit saw a possibly stale takeover of the group, and has chosen to wait."""
     return _DOUBTED in (mover.state.read(AUDITED + name) or {})
 
 
 def given_up(mover: Mover, name: str) -> str:
-    """Which VIPs of a held group the audit no longer takes back, in words; empty if there are none."""
+    """Return a message that names the VIPs which the audit has stopped taking back; empty if there are none."""
     return str((mover.state.read(AUDITED + name) or {}).get(_GIVEN_UP, ""))
 
 
 def _has_pending_work(mover: Mover, claim: Claim, config: Config) -> bool:
-    """Whether an apply() could not look, or could not claim an address that is still to be claimed."""
+    """Return whether Mover.apply() has work left: it did not finish, or it could not claim a new VIP."""
     if mover.state.read(APPLY_LATER + claim.group) is not None:
         return True
     group = config.groups.get(claim.group)
-    # What is claimed and missing in the cloud costs no call until a read shows it again.
+    # A claimed VIP whose cloud object is missing is not retried until a read shows the object again.
     is_left_out = bool(claim.pending.keys() - {vip.address for vip in claim.vips})
     return is_left_out and group is not None and group.revision == claim.revision
 
 
 def _log_key(cloud: Dict[str, str], rivals: Sequence[str]) -> Tuple[bool, List[str], Sequence[str]]:
-    """An audit is logged when this changes. An outage is logged once, however its error or extent varies."""
+    """Return the summary whose change makes an audit log a line. An API outage is so logged only once."""
     return "unknown" in cloud.values(), sorted(a for a, presence in cloud.items() if presence == "elsewhere"), rivals

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The budget of voluntary moves: how often a group may leave a live holder without a person asking for it.
+"""Rate limit and back-off for voluntary moves, in which a live but unhealthy holder hands a group to another node.
 
 Each node stores the cluster's latest moves on disk, and the health service exchanges them with the peers. A move has an
 age instead of a timestamp, so no wall clock is involved. Delayed messages and reboots can only make an age too small,
@@ -12,22 +12,25 @@ from typing import Any, Dict, Iterable, List, NamedTuple, Tuple
 from cloudvip.base.clock import duration
 from cloudvip.core.mover import Mover
 
-# At most so many moves in so many seconds: an hour, and a minute for the time between spend() and the move.
+# At most LIMIT moves in _WINDOW seconds: an hour, plus a minute for the delay between spend() and the move.
 LIMIT, _WINDOW = 3, 3660
-# Seconds to wait after the latest move, by the number of moves since the back-off was reset.
+# Back-off after the latest move, in seconds, indexed by the number of moves since the back-off was reset.
 _PAUSES = (0, 30, 60, _WINDOW, 7200, 14400)
 # Seconds for which a holder has to be healthy to reset the back-off.
 LONG_HEALTH = 7200
-# Moves are dropped by number and never by age, or a node that was switched off would bring them back as recent ones.
+# Moves stored per group. They never expire by age, or a node that was switched off would bring them back as recent.
 _KEPT = 10
-# Seconds: how much of a move's age a reboot may lose, and the precision of the ages that the peers get.
+# Seconds: the interval at which the moves' ages are saved to disk, and the precision of the ages sent to the peers.
 _SAVE_INTERVAL, _PRECISION = 300, 60
 TOO_OFTEN = "the group has moved or tried to move too often"
 _FILE, _LOCK = "moves", "moves."
 
 
 class VoluntaryMove(NamedTuple):
-    """One move. serial: its number within the group. age: in seconds. forgiven: long health has followed it."""
+    """One automatic move of a group away from the unhealthy holder `node`.
+
+    serial: the move's number within the group. age: in seconds. forgiven: the move no longer counts for the back-off.
+    """
 
     group: str
     serial: int
@@ -37,7 +40,7 @@ class VoluntaryMove(NamedTuple):
 
     @property
     def key(self) -> Tuple[str, int, str]:
-        """The identity of the move on all nodes."""
+        """The key that identifies this move on all nodes."""
         return self.group, self.serial, self.node
 
 
@@ -50,13 +53,13 @@ def parse_moves(data: Any) -> Tuple[VoluntaryMove, ...]:
 
 
 class Budget:
-    """This node's copy of the budget. Several processes may use it at once. Methods that change it raise OSError."""
+    """This node's copy of the recent voluntary moves. Safe for concurrent processes. Writing methods raise OSError."""
 
     def __init__(self, mover: Mover) -> None:
         self._state, self._disk, self._clock = mover.state, mover.durable, mover.clock
 
     def wait(self, group: str) -> float:
-        """Seconds until the group may make its next voluntary move; 0 if it may now."""
+        """Return the seconds until the group may make its next voluntary move; 0 if it may move now."""
         moves = [move for move in self._load()[0] if move.group == group]
         ages = sorted(move.age for move in moves)
         if not ages:
@@ -65,16 +68,16 @@ class Budget:
         return max(0, pause - ages[0], _WINDOW - ages[LIMIT - 1] if len(ages) >= LIMIT else 0)
 
     def is_exhausted(self, group: str) -> bool:
-        """Whether the group has to wait for longer than the short pauses between its first moves."""
+        """Return whether the group's remaining back-off is longer than the short pauses between its first moves."""
         return self.wait(group) > _PAUSES[LIMIT - 1]
 
     def refusal(self, group: str) -> str:
-        """Why the group may not make a voluntary move now; empty if it may."""
+        """Return why the group may not make a voluntary move now; empty if it may."""
         seconds = self.wait(group)
         return f"{TOO_OFTEN}, and the next automatic move is allowed in {duration(seconds)}" if seconds else ""
 
     def spend(self, group: str, node: str) -> VoluntaryMove:
-        """Record a move away from a node, before it begins. An attempt that fails counts too."""
+        """Record a voluntary move away from `node` before the move begins, so that a failed attempt counts too."""
         with self._state.lock(_LOCK, wait=True):
             moves = self._load()[0]
             new = VoluntaryMove(group, max((m.serial for m in moves if m.group == group), default=0) + 1, node)
@@ -82,11 +85,11 @@ class Budget:
         return new
 
     def reset(self, group: str) -> None:
-        """Reset the back-off after LONG_HEALTH. The limit for an hour is not affected."""
+        """Reset the group's back-off by forgiving moves older than LONG_HEALTH. The hourly limit still applies."""
         self.merge(m._replace(forgiven=True) for m in self._load()[0] if m.group == group and m.age >= LONG_HEALTH)
 
     def merge(self, others: Iterable[VoluntaryMove]) -> None:
-        """Add the moves that the peers know. Call it regularly, because it also saves the ages for a reboot."""
+        """Add the moves that the peers have reported. Call this regularly: it also saves the moves' ages to disk."""
         with self._state.lock(_LOCK, wait=True):
             known, is_due = self._load()
             merged = _merged([*known, *others])
@@ -94,17 +97,17 @@ class Budget:
                 self._save(merged)
 
     def moves(self) -> Tuple[VoluntaryMove, ...]:
-        """The moves for the peers. The ages are rounded down, so that the message seldom changes."""
+        """Return the moves to send to the peers. The ages are rounded down, so that the message seldom changes."""
         return tuple(move._replace(age=int(move.age // _PRECISION * _PRECISION)) for move in self._load()[0])
 
     def _load(self) -> Tuple[List[VoluntaryMove], bool]:
-        """Return the moves with their present ages, and whether these are due to be saved."""
+        """Return the stored moves with their current ages, and whether the ages are due to be saved again."""
         stored, now = self._state.read(_FILE) or self._disk.read(_FILE) or {}, self._clock.monotonic()
         try:
             saved_at, moves = float(stored["at"]), parse_moves(stored["moves"])
         except (KeyError, TypeError, ValueError, OverflowError):
             return [], False
-        # The monotonic clock starts again at a boot. In both cases, at least this much time has passed.
+        # The monotonic clock restarts at a boot. With or without a reboot, `elapsed` is a lower bound.
         elapsed = now - saved_at if now >= saved_at else now
         is_due = (now < saved_at or elapsed >= _SAVE_INTERVAL) and any(move.age < _PAUSES[-1] for move in moves)
         return [move._replace(age=min(move.age + elapsed, _PAUSES[-1])) for move in moves], is_due
@@ -112,7 +115,7 @@ class Budget:
     def _save(self, moves: List[VoluntaryMove]) -> None:
         stored = {"at": self._clock.monotonic(), "moves": moves}
         self._state.write(_FILE, stored)
-        # With a full or broken disk, the budget still holds until the next boot, and the peers restore it then.
+        # If the disk is full or broken, the copy in /run lasts until the next boot, and the peers restore it then.
         with contextlib.suppress(OSError):
             self._disk.write(_FILE, stored)
 

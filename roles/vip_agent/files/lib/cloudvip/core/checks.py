@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Health checks: whether what the VIPs are for works on this node. A node on which one fails holds no group.
+"""Health checks, which test the application behind the VIPs. A node on which a check fails holds no group.
 
-keepalived starts a process for each check every few seconds. So what only one type needs is imported where it runs.
+keepalived starts a process for each check every few seconds, so each type of check imports its modules lazily.
 """
 
 import importlib
@@ -18,31 +18,32 @@ from cloudvip.base.clock import Clock, Deadline
 from cloudvip.base.config import Reader, is_group_name, read
 
 PROGRAM = "/usr/sbin/cloudvip"
-# A check fails with a reason that begins so if its user may not even start the program.
+# Prefix of the failure reason when the checks' user is not permitted to start the cloudvip program.
 LOCKED_OUT = "the program that runs the checks does not start"
 _ROOT = "root"
-# Stands in for a user that does not exist yet, and has as few rights.
+# The unprivileged account that runs the checks while their configured user does not exist yet.
 _NOBODY = "nobody"
-# Called with the seconds that it may take; returns why the check fails, empty if it passes.
+# A function that runs one check with a timeout in seconds, and returns why it failed; empty if it passed.
 _Run = Callable[[float], str]
 
-# Seconds after its time for a check to say how far it got, and to end its script.
+# Extra seconds after a check's timeout, in which the check can report its own error and kill its script.
 _GRACE = 0.5
-# Seconds for the program to start on a busy node.
+# Seconds allowed for the cloudvip program to start on a busy node.
 _START = 10.0
 _PROC = "/proc"
-# The kernel keeps this many characters of a program's name.
+# The kernel truncates a process's name in /proc/PID/comm to this many characters.
 _COMM = 15
-# A reason has at most this many characters of a script's output.
+# Maximum number of characters of a script's output in a failure reason.
 _LONGEST = 300
 _URL = re.compile(r"http://((\[[^\]]+\]|[^/?#:@\[\]]+)(?::([0-9]*))?)([/?][^#]*)?(?:#.*)?\Z", re.IGNORECASE)
 _STATUS = re.compile(rb"HTTP/1\.[0-9] ([0-9]{3})\b")
 
 
 class Check(NamedTuple):
-    """timeout: seconds. fall: after how many failures in a row it counts. run: see _Run. user: who runs it later.
+    """One health check.
 
-    definition: the check as the playbook has written it.
+    timeout: in seconds. fall: the number of consecutive failures after which the check counts as failed.
+    user: the account under which the engine runs it. definition: the check's JSON object, as the playbook wrote it.
     """
 
     name: str
@@ -54,7 +55,7 @@ class Check(NamedTuple):
 
 
 def _why(error: Exception) -> str:
-    # A timeout has no strerror.
+    # A socket timeout has no `strerror`.
     return getattr(error, "strerror", None) or str(error)
 
 
@@ -75,7 +76,7 @@ def _tcp(reader: Reader) -> _Run:
 
 
 def _split(url: str) -> Tuple[str, str, int, str]:
-    """The host with its port as the URL has it, the host, the port, and the rest. Raises ValueError."""
+    """Split an HTTP URL into authority (host and port as written), host, port and path. Raises ValueError."""
     found = _URL.match(url)
     if not found or re.search("[^!-~]", url) or not 0 < int(found.group(3) or 80) < 65536:
         raise ValueError(url)
@@ -84,7 +85,7 @@ def _split(url: str) -> Tuple[str, str, int, str]:
 
 
 def target(check: Check) -> Optional[Tuple[str, int]]:
-    """The host and the port to which a check connects, if it does."""
+    """Return the host and port to which a TCP or HTTP check connects; None for other types."""
     definition = check.definition
     if definition["type"] == "http":
         return _split(definition["url"])[1:3]
@@ -103,12 +104,12 @@ def _http(reader: Reader) -> _Run:
     url = reader.text("url", _is_url, "a URL such as http://127.0.0.1:8080/health")
     expected = reader.number("status", 100, 599)
     authority, host, port, path = _split(url)
-    # The reason of a failure goes to the journal and to the hooks, and the query may have a secret.
+    # Omit the query string, which may contain a secret: failure reasons go to the journal and the hooks.
     shown = url.partition("?")[0]
     request = f"GET {path} HTTP/1.1\r\nHost: {authority}\r\nUser-Agent: cloudvip\r\nConnection: close\r\n\r\n"
 
     def run(seconds: float) -> str:
-        # Python's own HTTP takes as long to load as all the rest, and only the first line is of interest.
+        # Use a plain socket: importing http.client would double the start-up time, and only the status line matters.
         import socket
 
         try:
@@ -127,7 +128,7 @@ def _http(reader: Reader) -> _Run:
 
 
 def is_called(pid: str, name: str) -> bool:
-    """Whether a process is that program. One that has ended and was not waited for has no command line any more."""
+    """Return whether the process `pid` runs the program `name`. A zombie has no command line, and never matches."""
     try:
         with open(f"{_PROC}/{pid}/cmdline", "rb") as stream:
             program = stream.read().split(b"\0")[0]
@@ -175,7 +176,7 @@ _TYPES: Dict[str, Callable[[Reader], _Run]] = {"tcp": _tcp, "http": _http, "proc
 
 
 def parse(reader: Reader, user: str = _ROOT) -> Check:
-    """One check. Raises ConfigError."""
+    """Parse the definition of one health check. Raises ConfigError."""
     kind = reader.text("type", lambda value: value in _TYPES, "one of: " + ", ".join(_TYPES))
     return Check(
         reader.text("name", is_group_name, "letters, digits, '.', '_' or '-'"),
@@ -188,19 +189,19 @@ def parse(reader: Reader, user: str = _ROOT) -> Check:
 
 
 def load(path: str) -> List[Check]:
-    """The checks of this node; without the file there are none. Raises ConfigError."""
+    """Load this node's health checks from a file; none if the file does not exist. Raises ConfigError."""
     if not os.path.exists(path):
         return []
     top = Reader(read(path), path)
-    # A file that was written by an earlier version names no user.
+    # The file of an earlier version has no `user` key.
     user = top.optional_text("user") or _ROOT
     return [parse(reader, user) for reader in top.objects("checks")]
 
 
 def failing(checks: Iterable[Check], seconds: float = math.inf) -> Dict[str, str]:
-    """Run checks, all at the same time. Returns by its name why each one fails that does.
+    """Run the checks in parallel, and return the reason of each failed check by its name.
 
-    seconds: how long each may take, if that is less than its own time.
+    seconds: an upper limit for each check's own timeout.
     """
     clock = Clock()
     results: Dict[str, str] = {}
@@ -215,7 +216,7 @@ def failing(checks: Iterable[Check], seconds: float = math.inf) -> Dict[str, str
         running.append((check.name, limit, thread, Deadline(clock, limit + _GRACE)))
     reasons = {}
     for name, limit, thread, deadline in running:
-        # Nothing else limits how long a name takes to resolve, and an answer that comes byte by byte.
+        # Socket timeouts cover neither DNS lookups nor a response that trickles in, so the join enforces the timeout.
         thread.join(max(0.0, deadline.remaining()))
         reason = results.get(name, f"no result within {limit:g} s")
         if reason:
@@ -224,10 +225,10 @@ def failing(checks: Iterable[Check], seconds: float = math.inf) -> Dict[str, str
 
 
 def failing_later(checks: Sequence[Check], seconds: float = math.inf) -> Dict[str, str]:
-    """failing() as the node's engine will see it: root starts the program with the rights of the checks' user.
+    """Run the checks as the engine will, as their unprivileged user, and return the failure reasons by name.
 
-    Root would not notice what is hidden from that user: a process in /proc, a file, a socket.
-    And fapolicyd lets root start a program that it forbids to all others.
+    Run as root, a check would see processes, files and sockets that are hidden from that user. fapolicyd also lets root
+    start programs that it denies to other users.
     """
     name = checks[0].user if checks else _ROOT
     if os.geteuid() != 0 or name == _ROOT:
@@ -246,7 +247,7 @@ def failing_later(checks: Sequence[Check], seconds: float = math.inf) -> Dict[st
     if not child:
         try:
             os.close(reader)
-            # As keepalived does it: none of the groups that the user may be in besides.
+            # Drop the user's supplementary groups, as keepalived does.
             os.setgroups([account.pw_gid])
             os.setgid(account.pw_gid)
             os.setuid(account.pw_uid)
@@ -269,7 +270,7 @@ def failing_later(checks: Sequence[Check], seconds: float = math.inf) -> Dict[st
 
 
 def _failing_in_program(checks: Sequence[Check], seconds: float, user: str) -> Dict[str, str]:
-    """failing(), by the installed program. This process does it on a node that has no program yet."""
+    """Run the checks through the installed `cloudvip check`, or in this process if cloudvip is not installed yet."""
     import subprocess
 
     if not os.path.lexists(PROGRAM):
@@ -288,7 +289,7 @@ def _failing_in_program(checks: Sequence[Check], seconds: float, user: str) -> D
         why = _why(error)
     else:
         if b"unrecognized arguments" in errors:
-            # The program of the first release starts, but cannot try checks.
+            # The first release of cloudvip has no options for testing checks, so run the checks in this process.
             return failing(checks, seconds)
         try:
             reasons: Dict[str, str] = json.loads(output.decode("utf-8"))["failing"]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read and check the node's configuration, /etc/cloudvip/config.json."""
+"""Read and validate the node's configuration, /etc/cloudvip/config.json."""
 
 from typing import Any
 
@@ -12,8 +12,8 @@ _ADDRESS = "an IPv4 or IPv6 address"
 
 
 def _address(reader: Reader) -> str:
-    """The address in the form that the kernel gives it, so that equal addresses are equal texts."""
-    # Imported here: the monitor of a group that is held does not read the configuration, and runs every few seconds.
+    """Return the `address` field in the kernel's canonical notation, so that addresses can be compared as strings."""
+    # Lazy import: the monitor of a held group runs every few seconds, and does not read the configuration.
     import socket
 
     value = reader.text("address", bool, _ADDRESS)
@@ -48,10 +48,10 @@ def parse(data: Any, where: str) -> Config:
         group = groups.object(name)
         revision = group.text("revision", bool, "a text")
         parsed[name] = Group(name, revision, tuple(_vip(vip, CLOUDS[cloud].by_mac) for vip in group.objects("vips")))
-    # A configuration written by an earlier version has none.
+    # The configuration of an earlier version has no `vrrp` key.
     routers = top.object("vrrp") if "vrrp" in top.names() else Reader({}, where)
     vrrp = {name: routers.number(name, 1, 255) for name in routers.names()}
-    # A configuration written by an earlier version does not tell.
+    # The configuration of an earlier version has no `router` key, and counts as a router's.
     router = data.get("router") is not False
     owners = top.object("nodes") if "nodes" in top.names() else Reader({}, where)
     nodes = {owner: owners.text(owner, bool, "the name of a node") for owner in owners.names()}
@@ -60,5 +60,5 @@ def parse(data: Any, where: str) -> Config:
 
 
 def load(path: str = CONFIG_FILE) -> Config:
-    """Read the configuration. Raises ConfigError, also when there is none."""
+    """Load the configuration file. Raises ConfigError, also if the file does not exist."""
     return parse(read(path), path)

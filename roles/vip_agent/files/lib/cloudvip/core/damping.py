@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Flap damping: limit an automatic reaction to a failure that keeps coming back.
 
-Each node counts for itself. So a node's first failures always fail over at once, whatever happened on the other nodes.
+Each node has its own counters, so a node's first failures always fail over at once, whatever happened on other nodes.
 """
 
 import contextlib
@@ -14,41 +14,41 @@ from cloudvip.core.mover import Mover
 
 # The first FREE occurrences within MEMORY seconds are not limited. Each further one waits PAUSE seconds after the last.
 FREE, MEMORY, PAUSE = 3, 86400.0, 3600.0
-# The pause of a holder beside a standby that has not used up its own FREE failures, and so may well do better.
+# Seconds that a flapping holder waits instead of PAUSE, if a standby has had fewer than FREE failures itself.
 SHORT_PAUSE = 300.0
-# The causes for which a node gives a group up.
+# The kinds of failure that make a node give a group up. Each kind has its own counter.
 CHECK, SERVICE, CLAIM = CAUSES = ("check", "service", "claim")
 _FAILURES = {CHECK: "a health check", SERVICE: "an essential service", CLAIM: "the claim"}
-# The prefix of the counters' state files, and the file with the groups that have such a standby.
+# Prefix of the counters' state files, and the state file that lists the groups with a healthy, non-flapping standby.
 _COUNTER, _HAS_STANDBY = "damping-", "stable-standbys"
 
 
 class Damping:
-    """The recent occurrences of one reaction, in one state file."""
+    """Rate limit for one automatic reaction, such as a failover. A state file stores when the reaction occurred."""
 
     def __init__(self, mover: Mover, state: State, name: str) -> None:
         self._mover, self._state, self._name = mover, state, name
 
     def times(self) -> List[float]:
-        """When the reaction occurred within MEMORY. Times from before a clock was set back are ignored."""
+        """Return the reaction's timestamps within the last MEMORY seconds, except those far in the future."""
         stored, now = (self._state.read(self._name) or {}).get("times"), self._mover.clock.now()
         times = stored if isinstance(stored, list) else []
         return [at for at in times if isinstance(at, (int, float)) and -PAUSE < now - at < MEMORY]
 
     def until(self, pause: float = PAUSE) -> float:
-        """The time of day until which the reaction is suppressed; 0 if it is allowed now."""
+        """Return the Unix time until which the reaction is suppressed; 0 if it is allowed now."""
         times = self.times()
         end = times[-1] + pause if len(times) >= FREE else 0.0
         return end if end > self._mover.clock.now() else 0.0
 
     def record(self) -> None:
-        """Count one occurrence. A file that cannot be written must not prevent a failover."""
+        """Record that the reaction occurs now. Write errors are ignored, because they must not prevent a failover."""
         with contextlib.suppress(OSError):
             self._state.write(self._name, {"times": [*self.times(), self._mover.clock.now()]})
 
 
 class GroupDamping(Damping):
-    """How often a group has failed on this node for one cause, since the node booted."""
+    """Flap damping of one group's failures on this node for one cause. A reboot resets the count."""
 
     def __init__(self, mover: Mover, group: str, cause: str) -> None:
         super().__init__(mover, mover.state, f"{_COUNTER}{cause}-{group}")
@@ -61,12 +61,12 @@ class GroupDamping(Damping):
             self._mover.log.decision("damping", self._group, "started", problem=self.reason())
 
     def keeps_group(self) -> bool:
-        """Whether this node, as the holder, has to keep the group in spite of a failure."""
+        """Return whether flap damping makes this holder keep the group in spite of a failure."""
         has_standby = self._group in (self._state.read(_HAS_STANDBY) or {}).get("groups", ())
         return bool(self.until(SHORT_PAUSE if has_standby else PAUSE))
 
     def reason(self) -> str:
-        """The failures and their consequence, for the journal and the verdict."""
+        """Return a message on the failures and the effect of the damping, for the journal and the verdict."""
         consequence = "is the last choice for the group"
         if self._cause != CLAIM:
             consequence += ", and gives it up only for a standby that has failed less often"
@@ -76,23 +76,23 @@ class GroupDamping(Damping):
 
 
 def damped_groups(mover: Mover, config: Config) -> List[str]:
-    """The groups that have failed too often on this node, for any cause."""
+    """Return the groups for which flap damping is active on this node, for any cause."""
     return [group for group in config.groups if any(GroupDamping(mover, group, cause).until() for cause in CAUSES)]
 
 
 def flapping_groups(mover: Mover, config: Config) -> List[str]:
-    """The groups whose FREE failures this node has used up, also if its latest pause is over."""
+    """Return the groups that have failed at least FREE times on this node, even if their damping pause is over."""
     return [g for g in config.groups if any(len(GroupDamping(mover, g, cause).times()) >= FREE for cause in CAUSES)]
 
 
 def note_stable_standbys(mover: Mover, groups: Sequence[str]) -> None:
-    """Store for which groups some standby is able to serve and is not flapping. Raises OSError."""
+    """Store the groups that have a standby which can serve them and is not flapping. Raises OSError."""
     if (mover.state.read(_HAS_STANDBY) or {}).get("groups", []) != list(groups):
         mover.state.write(_HAS_STANDBY, {"groups": list(groups)})
 
 
 def forget_failures(state: State) -> None:
-    """Delete the counters of all groups. Raises OSError."""
+    """Reset flap damping by deleting the failure counters of all groups. Raises OSError."""
     for name in state.names():
         if name.startswith(_COUNTER):
             state.remove(name)

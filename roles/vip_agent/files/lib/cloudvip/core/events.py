@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Record the events of a group on this node, after the work is done.
+"""Queue the events of this node and its groups for the history and the notification hooks.
 
-The file goes to /run, where no broken disk can hold up a takeover or a release. A service that a path unit starts takes
-it from there: see history.py.
+Each event is a file in /run, so that a broken disk cannot delay a takeover or a release. A systemd path unit starts the
+service that collects the files: see report/history.py.
 """
 
 import contextlib
@@ -11,18 +11,18 @@ from typing import Any, Dict, Iterable, Mapping, Optional, Sequence
 from cloudvip.base.clock import Clock
 from cloudvip.base.state import LOSSES, TROUBLE, State
 
-# The directory of State that the service empties.
+# The subdirectory of /run/cloudvip in which events wait for the history service.
 BOX = "events"
 
 MOVED, RELEASED, LET_GO = "moved", "released", "let_go"
-# The holder cannot serve all of a group and another node could, but it does not give way.
+# Event: the holder keeps a group that it cannot fully serve, although another node could.
 STAYED = "stayed"
-# Of some VIPs of a held group: somebody has moved them away, the cloud lacks something of them, they are served again.
+# Events of single VIPs in a held group: moved to another machine, missing in the cloud, and served again.
 TAKEN, MISSING, RESTORED = "taken", "missing", "restored"
-# What Pacemaker reports of other nodes, and what a person sends to try the hooks.
+# Events that Pacemaker reports about other nodes, and the event of `cloudvip notify --test`.
 LOST, LEFT, FENCED, RETURNED = "lost", "left", "fenced", "returned"
 TEST = "test"
-# Of this node itself.
+# Events of this node entering and leaving maintenance.
 MAINTENANCE_ON, MAINTENANCE_OFF = "maintenance_on", "maintenance_off"
 
 
@@ -37,15 +37,15 @@ def note(
     linger: int = 0,
     addresses: Sequence[str] = (),
 ) -> None:
-    """Write one event down. What cannot be written fails nothing.
+    """Queue one event of a group for the history. Write errors are ignored.
 
-    seconds: how long the claim took. Clients have also waited until the failure was noticed and services had started.
-    linger: for how many seconds a released group lingers. addresses: the VIPs, if it is not about all of them.
+    seconds: the duration of the claim, without the time to detect the failure and to start services.
+    linger: the seconds for which a released group lingers. addresses: the affected VIPs, if not the whole group.
     """
     now = clock.now()
     event: Dict[str, Any] = {"event": kind, "at": round(now, 3), "group": group, "vips": vips, "reason": reason}
     if seconds is not None:
-        # Hooks that people have written read the second name.
+        # `outage_seconds` is an alias that users' existing hooks read.
         event["claim_seconds"] = event["outage_seconds"] = round(seconds, 3)
     if linger:
         event["linger_seconds"] = linger
@@ -56,14 +56,14 @@ def note(
 
 
 def note_node(state: State, clock: Clock, kind: str, reason: str) -> None:
-    """Record an event of this node, which concerns no single group."""
+    """Queue an event that concerns this node as a whole, not one group."""
     now = clock.now()
     with contextlib.suppress(OSError):
         state.put(BOX, f"{now * 1000:.0f}-{kind}", {"event": kind, "at": round(now, 3), "reason": reason})
 
 
 def note_loss(state: State, clock: Clock, kind: str, group: str, reasons: Mapping[str, str]) -> None:
-    """Write down that VIPs are taken or missing, each with its reason by address. Once, however long it lasts."""
+    """Queue a TAKEN or MISSING event for the VIPs in `reasons`, except for those already reported as such."""
     known = state.read(LOSSES + group) or {}
     new = {address: reason for address, reason in reasons.items() if known.get(address) != kind}
     if new:
@@ -73,7 +73,7 @@ def note_loss(state: State, clock: Clock, kind: str, group: str, reasons: Mappin
 
 
 def note_served(state: State, clock: Clock, group: str, addresses: Iterable[str]) -> None:
-    """Write down which of these VIPs are served again after a loss."""
+    """Queue a RESTORED event for the given VIPs that were reported as taken or missing before."""
     known = state.read(LOSSES + group) or {}
     back = [address for address in addresses if address in known]
     if back:
@@ -84,6 +84,6 @@ def note_served(state: State, clock: Clock, group: str, addresses: Iterable[str]
 
 
 def record_failure(state: State, group: str, reason: str) -> None:
-    """Store why a held group has failed, for the history: the cluster stops it without giving a reason."""
+    """Store why a held group has failed, for the release event: the engine's stop request carries no reason."""
     with contextlib.suppress(OSError):
         state.write(TROUBLE + group, {"reason": reason})

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the fence agent does, whichever the cloud."""
+"""The cloud-independent logic of the fence agent: power nodes off and on."""
 
 import contextlib
 from typing import Callable, Dict, List, Optional
@@ -16,20 +16,20 @@ from cloudvip.core.address import lost_address
 from cloudvip.core.mover import HAS_FENCED, LET_GO, Mover
 from cloudvip.core.power_on import PowerOn
 
-# Seconds for one action. Less than the timeout in the cluster's configuration, so that the reason is reported.
+# Timeout of one power action, in seconds. It is below Pacemaker's timeout, so that the agent can report the cause.
 _POWER_SECONDS = 150.0
 _END_SECONDS = 3.0
 _CLAIM_SECONDS = 10.0
-# For how long a node is watched after its start. A read of EC2 may be five minutes old.
+# Seconds for which a restarted instance is polled until it runs. A read from EC2 may be five minutes stale.
 _BOOT_SECONDS = 360.0
-# Seconds for which the neighbours are told where the VIPs are, once the node is off that has told them otherwise.
+# Seconds for which the VIPs are announced to the neighbours after a node that announced them too has been fenced.
 _ANNOUNCED = 5.0
 
 
 class Fencing:
-    """Switches instances off and on through a cloud's driver. Its methods raise CloudError.
+    """Powers instances off and on through a fence driver. The methods raise CloudError.
 
-    config: None on an instance that has only the fence agent.
+    config: None on an instance that has only the fence agent installed.
     """
 
     def __init__(self, mover: Mover, config: Optional[Config], driver: FenceDriver) -> None:
@@ -39,23 +39,23 @@ class Fencing:
         self._power = driver.power
 
     def instances(self) -> Dict[str, str]:
-        """What the cloud calls the instances that can be fenced, by name."""
+        """Return the IDs of the instances that can be fenced, by node name."""
         return self._driver.instances()
 
     def examine(self) -> None:
-        """Find out whether fencing is ready."""
+        """Check that fencing would work, by querying every node's power state. Raises CloudError if it would not."""
         self._driver.prepare()
         self._driver.monitor(self.within(ANSWER_SECONDS))
 
     def is_off(self, instance_id: str) -> bool:
-        """Whether the instance is known to be off. Any state in which it may still run counts as on."""
+        """Return whether the instance is known to be off. Any state in which it may still run counts as on."""
         power = self._power
         return power.known(power.state(instance_id, self.within(ANSWER_SECONDS))) in power.off.done
 
     def refuse_without_address(self) -> None:
-        """Refuse to fence if this node has lost its peers by losing its own address.
+        """Raise CloudError if this node must not fence, because it lost its peers by losing its own IP address.
 
-        A holder whose address is only missing may fence, as in any split: the address is usually back within seconds.
+        A holder whose address is missing but not replaced may still fence: the address is usually back within seconds.
         """
         try:
             lost = lost_address(self._config, self.mover.netdev.read()) if self._config else None
@@ -65,16 +65,16 @@ class Fencing:
             raise CloudError(ErrorKind.FATAL, f"{lost}, so it switches off no other node")
 
     def switch_on(self, instance_id: str) -> None:
-        """Start an instance, and return when it runs."""
+        """Start an instance, and wait until it runs."""
         self._power.reach(instance_id, self._power.on, self.within(_POWER_SECONDS))
 
     def switch_off(
         self, instance_id: str, name: str, start: bool, may_start: Callable[[], bool] = lambda: True
     ) -> None:
-        """Switch an instance off, and return when the cloud says that it is.
+        """Power an instance off, and wait until the cloud confirms that it is off.
 
-        name: of the node in the cluster. start: start it again; if that fails, it is off. may_start: asked only
-        when the instance is off, so that the fencing does not wait for it.
+        name: the node's name in the cluster. start: restart the instance afterwards; if that fails, it stays off.
+        may_start: can veto the restart. It is called once the instance is off, so that it does not delay the fencing.
         """
         power, log, deadline = self._power, self.mover.log, self.within(_POWER_SECONDS)
         turn = self._driver.tie_breaker()
@@ -98,14 +98,14 @@ class Fencing:
         if turn:
             turn.end(self.within(_END_SECONDS))
         if is_booting:
-            # The cluster waits for this process before it starts what ran on the node.
+            # Watch the boot in the background: the cluster recovers the node's resources only after this process exits.
             with contextlib.suppress(OSError):
                 detach(lambda: self._watch_boot(instance_id, name))
 
     def allow_restart(self, name: str, in_maintenance: bool) -> bool:
         """Decide whether the cluster restarts a node that it has fenced. Count the restart, or log the refusal."""
         if self._config is None:
-            # Somebody else's cluster expects a reboot to end with a start, as with every fence agent.
+            # A cluster that cloudvip does not manage expects `reboot` to restart the node, as other fence agents do.
             return True
         power_on = PowerOn(self.mover, name)
         refusal = "it is in maintenance" if in_maintenance else power_on.refusal()
@@ -116,7 +116,7 @@ class Fencing:
         return not refusal
 
     def _start(self, instance_id: str, name: str) -> bool:
-        """Start an instance that is off. Returns whether that was accepted, and is not known to be done."""
+        """Request the start of an instance. Return True if the request was accepted and the instance still boots."""
         power = self._power
         states: List[str] = []
         try:
@@ -127,23 +127,23 @@ class Fencing:
         return states[-1] not in power.on.done
 
     def _watch_boot(self, instance_id: str, name: str) -> None:
-        """Say so if the instance does not come to run: a cloud may accept a start, and then give it up."""
+        """Log a warning if the instance never reaches the running state: a cloud may accept a start and abort it."""
         problem = self._power.failed_start(instance_id, self.within(_BOOT_SECONDS))
         if problem:
             self.mover.log.warning(f"fencing {name}: it was started and does not run, start it yourself: {problem}")
 
     def _take_back(self, instance_id: str, state: str) -> None:
-        """Take back the VIPs that a node has taken from this one. It is being switched off, and is in this state.
+        """Take back the VIPs that the node being fenced has taken from this node. state: that node's power state.
 
-        VIPs do not wait for the fencing. So in a split brain the loser takes them right before it goes, and only the
-        next audit would notice.
+        A claim does not wait for fencing. In a split brain, the loser may therefore take the VIPs just before it is
+        powered off, and only the next audit would notice.
         """
         config, mover = self._config, self.mover
-        # Where both can answer, the other node goes on announcing the VIPs until it is off.
+        # In a network where two nodes can answer for a VIP, the other node keeps announcing it until it is off.
         if config is None or not (config.exclusive or state in self._power.off.done):
             return
         for name in config.groups:
-            # If an audit has let the group go, that was for the sake of the other node.
+            # End the hold-down of a group that an audit has given up in favour of the node being fenced.
             mover.state.remove(LET_GO + name)
             if not config.exclusive:
                 mover.announce(name, _ANNOUNCED)
@@ -151,7 +151,7 @@ class Fencing:
                 mover.claim(name, _CLAIM_SECONDS)
 
     def _has_taken(self, config: Config, instance_id: str, group: str) -> bool:
-        """Whether the cloud delivers to an instance any VIP of a group that this node has claimed."""
+        """Return whether the cloud delivers any VIP of this node's claim on `group` to the given instance."""
         claim = self.mover.state.claim(group)
         if claim is None or not claim.complete:
             return False
@@ -160,9 +160,10 @@ class Fencing:
         return any(place.owner in theirs for place in places.values())
 
     def _must_not_fence(self, turn: Optional[TieBreaker], deadline: Deadline) -> str:
-        """Why this node must switch off no other one, if so. Raises CloudError if that is not known yet.
+        """Return why this node must not fence: it is being powered off itself. Empty if it may fence.
 
-        In a split brain, the node whose request the cloud accepts first stays.
+        In a split brain, the node whose request the cloud accepts first survives. Raises CloudError if the other node
+        has won the tie-breaker, or if the API gives no answer.
         """
         if turn:
             turn.take(deadline)
@@ -173,12 +174,12 @@ class Fencing:
         return f"this node is {state} itself, so it switches off no other" if is_leaving else ""
 
     def within(self, seconds: float) -> Deadline:
-        """The end of so much time."""
+        """Return a deadline `seconds` from now."""
         return Deadline(self.mover.clock, seconds)
 
 
 def configured(mover: Mover) -> Optional[Config]:
-    """The node's configuration; None on an instance that has none."""
+    """Return the node's configuration; None if the file does not exist."""
     try:
         return mover.config()
     except ConfigError as error:
@@ -188,7 +189,7 @@ def configured(mover: Mover) -> Optional[Config]:
 
 
 def connect() -> Fencing:
-    """The fencing of this node's devices or of its cloud, or else of the cloud that needs no configuration for it.
+    """Return a Fencing for this node's fence devices, else for its cloud, else for a cloud that needs no configuration.
 
     Raises ConfigError and CloudError.
     """

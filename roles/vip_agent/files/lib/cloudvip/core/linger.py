@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""After a planned stop, the old holder goes on answering until the packets arrive at the new one.
+"""Lingering: after a planned stop, the old holder keeps answering on the VIPs until traffic reaches the new holder.
 
-The addresses are on the loopback interface meanwhile, with a lifetime that the kernel ends. So no process has to.
+The addresses move to the loopback interface with a limited lifetime, so the kernel removes them without our help.
 """
 
 from typing import List, NamedTuple, Optional, Sequence, Tuple
@@ -16,14 +16,14 @@ _FILE = "lingering-"
 
 
 class Linger(NamedTuple):
-    """The addresses of a group that linger, and for how many more seconds."""
+    """The VIPs of a released group that stay on the loopback interface, and their remaining time in seconds."""
 
     vips: Tuple[Vip, ...]
     seconds: float
 
 
 class Lingering:
-    """What lingers on this node. Its methods raise OSError, except for those that only read."""
+    """Tracks the released VIPs that linger on this node's loopback interface. Writing methods raise OSError."""
 
     def __init__(self, state: State, clock: Clock, netdev: Netdev) -> None:
         self._state = state
@@ -31,7 +31,7 @@ class Lingering:
         self._netdev = netdev
 
     def of(self, group: str, since: Optional[float] = None) -> Optional[Linger]:
-        """What lingers of a group; None if nothing does. since: as it was then, on the monotonic clock."""
+        """Return a group's lingering VIPs and remaining time, or None. since: a monotonic time to use as "now"."""
         data = self._state.read(_FILE + group)
         if data is None:
             return None
@@ -42,16 +42,16 @@ class Lingering:
             return None
 
     def was_noted(self, group: str) -> bool:
-        """Whether a group lingers, or has since it was last claimed or released."""
+        """Return whether a group has a linger record, even an expired one. A claim or unplanned release deletes it."""
         return self._state.read(_FILE + group) is not None
 
     def groups(self) -> List[str]:
-        """The groups that linger, whatever the configuration says."""
+        """Return the names of the groups that linger now, including groups that are no longer configured."""
         names = (name[len(_FILE) :] for name in self._state.names() if name.startswith(_FILE))
         return [name for name in names if self.of(name)]
 
     def note(self, group: str, linger: Optional[Linger]) -> None:
-        """Write down what is to linger when the group's addresses are taken off their interfaces."""
+        """Store which VIPs are to linger when the group is taken off its interfaces. None deletes the record."""
         if linger is None:
             self._state.remove(_FILE + group)
             return
@@ -59,7 +59,7 @@ class Lingering:
         self._state.write(_FILE + group, {"until": self._clock.monotonic() + linger.seconds, "vips": vips})
 
     def end(self, group: str, keep: Sequence[Vip] = ()) -> int:
-        """Take off what lingers of a group, except for some VIPs. Returns how many addresses that were."""
+        """Remove a group's lingering VIPs from the loopback interface, except `keep`. Return how many were removed."""
         before = self.of(group)
         self.note(group, before._replace(vips=tuple(keep)) if before and keep else None)
         gone = [vip for vip in before.vips if vip not in keep] if before else []
@@ -68,7 +68,7 @@ class Lingering:
         return len(gone)
 
     def prolong(self, group: str) -> None:
-        """Give what lingers its whole time again. The caller has the group's lock. Raises NetdevError."""
+        """Reset a lingering group's lifetime to LINGER. The caller holds the group's lock. Raises NetdevError."""
         before = self.of(group)
         if before:
             self.note(group, before._replace(seconds=LINGER))
@@ -76,7 +76,7 @@ class Lingering:
 
 
 def permitted(config: Config, group: str, vips: Sequence[Vip]) -> Tuple[Vip, ...]:
-    """Those of the VIPs that the configuration lets linger. One that it no longer has in the group does not."""
+    """Return the VIPs that may linger: the group has lingering enabled, and the VIP is still configured in it."""
     if group not in config.lingering or group not in config.groups:
         return ()
     addresses = {vip.address for vip in config.groups[group].vips}
@@ -84,7 +84,7 @@ def permitted(config: Config, group: str, vips: Sequence[Vip]) -> Tuple[Vip, ...
 
 
 def of_claim(config: Config, claim: Claim, interfaces: Sequence[Interface]) -> Optional[Linger]:
-    """What may linger of a group that this node stops serving."""
+    """Return the VIPs that may linger when this node releases a claim; None if any of them is not being served."""
     vips = permitted(config, claim.group, claim.vips)
     if any(observe(interfaces, vip) != (Presence.HERE, Link.UP) for vip in vips):
         return None
@@ -93,11 +93,11 @@ def of_claim(config: Config, claim: Claim, interfaces: Sequence[Interface]) -> O
 
 
 def would_answer_arp(config: Config, vip: Vip, interfaces: Sequence[Interface]) -> bool:
-    """Whether a lingering address would draw the neighbours back, by answers to ARP or by the node's own requests."""
+    """Return whether this node would still use a lingering VIP in ARP, and so draw traffic from the new holder."""
     interface = None if config.exclusive or vip.ipv6 else find(interfaces, vip)
     if interface is None:
         return False
-    # The kernel takes the higher one.
+    # The kernel uses the higher of the `all` value and the interface's value.
     ignore, announce = (
         max(sysctl(f"conf/{scope}/{name}") for scope in ("all", interface.name))
         for name in ("arp_ignore", "arp_announce")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether this node is in maintenance: a file that outlasts a reboot, and that only `cloudvip maintenance` changes."""
+"""This node's maintenance state: a file that survives reboots, and that only `cloudvip maintenance` changes."""
 
 import contextlib
 import os
@@ -9,12 +9,12 @@ from typing import Dict, Iterator, NamedTuple, Optional
 from cloudvip.base.state import State
 
 LEAVE = "cloudvip maintenance off"
-# keepalived's unit and the roles look for both files too.
+# keepalived's systemd unit and the Ansible roles also check for these two files.
 _FILE, _PROOF = "maintenance", "maintenance-proof"
 
 
 class Period(NamedTuple):
-    """reason: the user's text, which may be empty. since: seconds since the epoch."""
+    """One period of maintenance. reason: the user's text, which may be empty. since: its start, as Unix time."""
 
     reason: str
     since: int
@@ -31,7 +31,7 @@ class Maintenance:
         self._runtime, self._stored = runtime, durable
 
     def read(self) -> Optional[Period]:
-        """The current period of maintenance, or None. A damaged file still counts."""
+        """Return the current period of maintenance, or None. A corrupt state file still counts as maintenance."""
         try:
             modified = int(os.stat(self._stored.path(_FILE)).st_mtime)
         except OSError:
@@ -41,22 +41,21 @@ class Maintenance:
         return Period(str(stored.get("reason", "")), since if isinstance(since, int) else modified)
 
     def in_force(self) -> Optional[Period]:
-        """Like read(), but None while `cloudvip maintenance off` tries the node in service."""
+        """Return the current period of maintenance, or None, also while `cloudvip maintenance off` tests the node."""
         period = self.read()
         proof = period and self._runtime.read(_PROOF)
         return None if proof and proof == _process(proof.get("pid")) else period
 
     def enter(self, period: Period) -> None:
-        """Store the state, so that it also survives a power cut."""
+        """Record on disk that this node is in maintenance."""
         self._stored.write(_FILE, period._asdict())
 
     def leave(self) -> None:
-        """Delete the state."""
         self._stored.remove(_FILE)
 
     @contextlib.contextmanager
     def suspended(self) -> Iterator[None]:
-        """Let the node act as if it were in service. If this process dies, the maintenance is in force again."""
+        """Suspend maintenance inside the `with` block. If this process dies, maintenance is in force again."""
         self._runtime.write(_PROOF, _process(os.getpid()))
         try:
             yield
@@ -65,7 +64,7 @@ class Maintenance:
 
 
 def _process(pid: object) -> Dict[str, object]:
-    """Identify a process by its id and start time, because the kernel reuses ids. Empty if the process has ended."""
+    """Return a process's PID and start time, which identify it even if PIDs are reused. Empty if it has exited."""
     try:
         with open(f"/proc/{pid}/stat", "rb") as stream:
             return {"pid": pid, "started": int(stream.read().rpartition(b")")[2].split()[19])}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Claim, release, monitor and apply. All engines, the playbooks and people move VIPs through these."""
+"""The mover: claim, release, monitor and apply. Engines, playbooks and the command line all move VIPs through it."""
 
 import contextlib
 from functools import partial
@@ -32,39 +32,44 @@ from cloudvip.core.events import MISSING, MOVED, RELEASED, note, note_loss, note
 from cloudvip.core.maintenance import LEAVE, Maintenance
 from cloudvip.core.withheld import Withheld
 
-# The state file that says when this node has last switched another one off.
+# State file with the time at which this node last fenced another node.
 HAS_FENCED = "has-fenced"
-# The state files of what an audit saw, of its having let a group go, and of an apply() that has not been done yet.
+# Prefixes of a group's state files: the last audit's findings, the claim statistics, the record that an audit has given
+# the group up, and the marker of an unfinished apply().
 AUDITED = "audit-"
 CLAIMS = "claims-"
 LET_GO = "yielded-"
 APPLY_LATER = "due-"
-# That of the MAC addresses which the neighbours were last told.
+# Prefix of the state files that store the last announced MAC addresses.
 _MACS = "macs-"
-# The lock that `cloudvip move` has.
+# Prefix of the lock that is held during a planned move of a group.
 MOVING = "move."
-# The state file that says why, if the node moves a group because it cannot serve it.
+# Prefix of the state file with the reason why this node hands over a group that it cannot serve.
 GIVING_WAY = "giving-way-"
-# Seconds: for how long a claim tells the neighbours where the addresses are now, and how long those may take to answer.
+# Seconds: how long a claim keeps announcing the VIPs to the neighbours, and the timeout of a probe for other holders.
 _ANNOUNCED = 5.0
 _ANSWER = 10.0
 
 
 class Result(NamedTuple):
-    """How an operation ended. reason: for a person; empty if there is nothing to say."""
+    """The outcome of an operation. reason: a human-readable explanation, which may be empty."""
 
     outcome: Outcome
     reason: str = ""
 
 
 class Unmoved(NamedTuple):
-    """Why VIPs were not moved, by address. failed: another node may do better. missing: none could."""
+    """The reasons why VIPs were not claimed, by address.
+
+    failed: errors that another node might not have. missing: cloud objects that do not exist, so no node can get them.
+    """
 
     failed: Dict[str, str]
     missing: Dict[str, str]
 
 
-# What is done under the group's lock: with its name, the deadline, may_send of Driver.assign() and the fields to log.
+# An operation that runs under the group's lock. Its arguments are the group's name, the deadline, `may_send` (see
+# Driver.assign) and the fields of the log line.
 _Work = Callable[[str, Deadline, Callable[[], str], Dict[str, Any]], Result]
 
 
@@ -75,7 +80,7 @@ def _nothing() -> str:
 class Mover:
     """Moves VIP groups to and from this node.
 
-    connect: makes the driver of the cloud; only called when the cloud is needed.
+    connect: creates the cloud's driver. It is called only when an operation needs the cloud.
     """
 
     def __init__(
@@ -99,17 +104,17 @@ class Mover:
         self.maintenance = Maintenance(self.state, self.durable)
         self.withheld = Withheld(self.state, self.clock)
         self._connect = connect
-        # Seconds for which this node may freeze and still go on: see StallGuard.
+        # Seconds for which this node may freeze before an operation stops sending requests: see StallGuard.
         self.stall_limit = 1.0
-        # Why groups are claimed and released, where that is not for the cluster to say.
+        # The reason that the history records for claims and releases, if the caller knows one.
         self.reason = ""
 
     def config(self) -> Config:
-        """The configuration as it is now. Raises ConfigError."""
+        """Read the configuration file, without caching. Raises ConfigError."""
         return load(self.config_file)
 
     def cloud(self, config: Config) -> Driver:
-        """The driver of the configuration's cloud. Raises ConfigError."""
+        """Create the driver for the configured cloud. Raises ConfigError."""
         return self._connect(config, self.state, self.clock)
 
     def claim(
@@ -120,16 +125,17 @@ class Mover:
         superseded: Callable[[], str] = _nothing,
         is_told: IsTold = always_told,
     ) -> Result:
-        """Make the cloud deliver the group's addresses here and put them on the interfaces.
+        """Assign the group's VIPs to this node in the cloud, and add them to the interfaces, within `seconds`.
 
-        It fails as a whole if another node might do better. What no node could get stays pending.
-        seconds: how long it may take. split: says which nodes of the cluster are unreachable, if any, and how often
-        each had joined; as long as that is the same, a group that an audit has let go is not claimed again for a while.
-        superseded: says why nothing more is to be sent, if so. is_told: see Config.startable().
+        An error that another node might not have fails the whole claim. A VIP that is missing in the cloud stays
+        pending.
+        split: returns the unreachable nodes and their join counts. While these are unchanged, a group that an audit has
+        given up is not claimed again for HOLD_DOWN seconds.
+        superseded: returns a reason to cancel the claim, or an empty string. is_told: see Config.startable().
         """
         began = self.clock.monotonic()
         period = self.maintenance.in_force()
-        # A node that is still handing the group over keeps it, and takes it back if the move fails.
+        # In maintenance, a node that is still handing the group over may claim it, in case the move fails.
         if period and not (self.state.has_claim(name) or self.state.is_locked(MOVING + name)):
             refusal = f"this node is {period}, and takes no group before: {LEAVE}"
             return self.finish(Operation.CLAIM, name, Result(Outcome.FAILED, refusal), began, {})
@@ -150,13 +156,13 @@ class Mover:
         return result
 
     def _note_moved(self, name: str, vips: Sequence[Vip], unmoved: Unmoved) -> None:
-        """Tell the history which of the VIPs that the cloud was asked for are missing, and which are back."""
+        """Record in the history which of the requested VIPs are missing in the cloud, and which are served again."""
         note_loss(self.state, self.clock, MISSING, name, unmoved.missing)
         left = {*unmoved.failed, *unmoved.missing}
         note_served(self.state, self.clock, name, [vip.address for vip in vips if vip.address not in left])
 
     def _hold_down(self, name: str, split: Callable[[], Dict[str, int]]) -> str:
-        """Why not to reclaim a group during a split brain, in which both nodes have quorum. Empty if it may be."""
+        """Return why this node must not reclaim a group that it gave up in an ongoing split brain; empty if it may."""
         let_go = self.state.read(LET_GO + name) or {}
         left = let_go.get("at", 0.0) + HOLD_DOWN - self.clock.now()
         if not 0 < left <= HOLD_DOWN:
@@ -165,17 +171,17 @@ class Mover:
         if not missing or missing != let_go.get("split"):
             return ""
         if not self.exclusive() and not self.taken_by(name):
-            # The other node has died, or has let go as well.
+            # No other node answers for the VIPs: the winner has died, or has given the group up too.
             return ""
         names = ", ".join(sorted(missing))
         return f"another node took the group over while this one did not see {names}; not taken back for {left:.0f} s"
 
     def exclusive(self) -> bool:
-        """Whether the cloud delivers an address to one node only; yes if no configuration says so."""
+        """Return whether the cloud delivers an address to one node only. True if the configuration is unreadable."""
         return self._non_exclusive_config() is None
 
     def _non_exclusive_config(self) -> Optional[Config]:
-        """The configuration, if it is one for a network where two nodes can both answer for an address."""
+        """Return the configuration if two nodes can both answer for an address in this network; otherwise None."""
         try:
             config = self.config()
         except ConfigError:
@@ -183,9 +189,9 @@ class Mover:
         return None if config.exclusive else config
 
     def taken_by(self, name: str) -> str:
-        """The other nodes that answer for a group's addresses, and would go on if this one did too.
+        """Probe the network, and return the comma-separated names of the other nodes that answer for a group's VIPs.
 
-        Empty where the cloud is exclusive: there the last claim wins.
+        Empty in a cloud that delivers an address to one node only, because there the last claim wins.
         """
         config = self._non_exclusive_config()
         if config is None or name not in config.groups:
@@ -194,9 +200,9 @@ class Mover:
         return ", ".join(sorted({config.holder(p.owner) for p in located.values() if p.presence is Presence.ELSEWHERE}))
 
     def announce(self, name: str, seconds: float = 0.0) -> None:
-        """Tell the neighbours that this node has what it has claimed of a group, where the cloud does not tell them.
+        """Announce a claimed group's VIPs to the neighbours (gratuitous ARP), unless the cloud routes them itself.
 
-        seconds: for how long to repeat it, without the caller waiting.
+        seconds: how long to repeat the announcement in the background.
         """
         config, claim = self._non_exclusive_config(), self.state.claim(name)
         if config is None or claim is None or not claim.complete:
@@ -212,11 +218,11 @@ class Mover:
             self.log.warning(f"{name} is served, but its neighbours cannot be told: {error}")
 
     def release(self, name: str, planned: bool = False) -> Result:
-        """Take the group's addresses off this node's interfaces. Needs neither network nor configuration.
+        """Remove the group's VIPs from this node's interfaces. This needs neither the network nor the configuration.
 
-        It waits for nobody: a claim that is under way finds the mark and takes off what it has put on since. The second
-        mark is for one that began in between.
-        planned: another node is to take over from this one, so the addresses may linger. Otherwise that ends too.
+        A release never waits for the group's lock. It marks the lock file instead, and a running claim that sees the
+        mark removes the addresses that it has added. The second mark is for a claim that began during the release.
+        planned: another node is about to take over, so the VIPs may linger. An unplanned release also ends lingering.
         """
         began = self.clock.monotonic()
         fields: Dict[str, Any] = {}
@@ -239,25 +245,25 @@ class Mover:
         return result
 
     def _decide_linger(self, name: str, claim: Optional[Claim], may: bool) -> None:
-        """Write down what is to linger of a group that is being released. Nothing here keeps a release from working."""
+        """Record which VIPs linger after this release, or end the lingering unless `may`. Errors are ignored."""
         with contextlib.suppress(ConfigError, NetdevError, OSError):
             if not may:
                 self.lingering.end(name)
             elif claim and claim.complete:
-                # Without a claim, as after a failed one, what lingers goes on as it is.
+                # Without a complete claim, as after a failed one, VIPs that already linger are left alone.
                 self.lingering.note(name, linger.of_claim(self.config(), claim, self.netdev.read()))
 
     def _moved_by_command(self, name: str) -> str:
-        """The reason of a release for the history, if that is a planned move."""
+        """Return the reason to record for a release during a planned move; empty if no move is running."""
         with contextlib.suppress(OSError):
             if self.state.is_locked(MOVING + name):
                 return str((self.state.read(GIVING_WAY + name) or {}).get("reason", "a planned move"))
         return ""
 
     def monitor(self, name: str, repair: bool) -> Result:
-        """Whether this node's interfaces carry what it has claimed. Looks at nothing else.
+        """Check that the claimed VIPs are on this node's interfaces. The cloud's API is not called.
 
-        repair: put an address back that is missing although its interface is well.
+        repair: add a missing address again if its interface is up.
         """
         began = self.clock.monotonic()
         claim, interfaces = self.state.claim(name), self.interfaces()
@@ -273,7 +279,7 @@ class Mover:
         if decision.add:
             try:
                 with self.state.lock(name) as lock:
-                    # Whoever had the lock may have changed everything.
+                    # Decide again under the lock: its previous owner may have changed the claim or the interfaces.
                     decision = self._decide_monitor(name, self.state.claim(name), self.interfaces(), repair, ask=True)
                     self.netdev.change(self.interfaces() or [], decision.add)
                     result = self.unless_released(name, lock, Result(decision.outcome, decision.reason))
@@ -290,14 +296,13 @@ class Mover:
         return result
 
     def apply(self, name: str, seconds: float) -> Result:
-        """Apply a changed configuration: claim what it adds, release what it drops, leave the rest alone.
+        """Apply a changed configuration to a held group: claim added VIPs, release removed ones, and keep the rest.
 
-        What cannot be done now fails nothing, because what was claimed before is in use: an address that cannot be
-        claimed stays pending, and a change that could not even be looked at is left to the audit.
-        seconds: how long it may take.
+        Problems do not fail the operation, because the group is in use. A VIP that cannot be claimed stays pending, and
+        the audit retries a change that could not be started. seconds: the timeout.
         """
-        # Remembered, because the audit must not go by the configuration alone: that is written minutes before the
-        # cluster is told, and a VIP that changes groups would be dropped by the one before the other one serves it.
+        # Mark the change as due, because the audit must not act on the configuration alone. The file is written minutes
+        # before the engine reloads, so a VIP that changes groups would be dropped before its new group serves it.
         with contextlib.suppress(OSError):
             self.state.write(APPLY_LATER + name, {})
         return self._with_lock(Operation.APPLY, name, seconds, self.apply_changes)
@@ -305,7 +310,7 @@ class Mover:
     def _with_lock(
         self, operation: Operation, name: str, seconds: float, work: _Work, superseded: Callable[[], str] = _nothing
     ) -> Result:
-        """Do something to a group while no other process on this node does, and log how it ended."""
+        """Run `work` under the group's lock and a StallGuard, and log the result."""
         began = self.clock.monotonic()
         deadline = Deadline(self.clock, seconds)
         fields: Dict[str, Any] = {}
@@ -315,7 +320,7 @@ class Mover:
                 result = work(name, deadline, lambda: guard.stalled() or lock.released() or superseded(), fields)
                 result = self.unless_released(name, lock, result)
                 if result.outcome is Outcome.SUCCESS:
-                    # The cluster or a person has decided anew, so the audits start from scratch.
+                    # A successful claim or apply is a new decision, so reset the audit's retry counts and hold-down.
                     self.state.remove(AUDITED + name)
                     self.state.remove(LET_GO + name)
         except (BusyError, ConfigError, NetdevError, OSError) as error:
@@ -333,21 +338,21 @@ class Mover:
             self.clock.sleep(0.1)
 
     def unless_released(self, name: str, lock: Lock, result: Result) -> Result:
-        """The result, unless the group was released meanwhile: then nothing may be left of what was done since."""
+        """Return `result`, or, if the group was released during the work, remove its VIPs and return NOT_RUNNING."""
         if not lock.released():
             return result
         self.remove_addresses(name)
         return Result(Outcome.NOT_RUNNING, lock.released())
 
     def _mark(self, name: str) -> None:
-        # Without it only a claim under way would not notice, and nothing may keep a release from going on.
+        # A release must never fail on this mark, which only notifies a claim that is running.
         with contextlib.suppress(OSError):
             self.state.mark_released(name)
 
     def remove_addresses(self, name: str) -> int:
-        """Take every address of a group off and forget its claim; how many there were. Raises NetdevError, OSError.
+        """Remove a group's VIPs from the interfaces, delete its claim, and return how many VIPs were present.
 
-        Those that are to linger go to the loopback interface.
+        VIPs that are to linger move to the loopback interface. Raises NetdevError and OSError.
         """
         vips = self._own(
             name, decide(Operation.RELEASE, observations(self._group(name), self.state.claim(name), None)).remove
@@ -359,7 +364,8 @@ class Mover:
         except NetdevError:
             if self.state.has_claim(name):
                 raise
-            # Nothing was claimed since the boot: a node without a working `ip` cannot start the group, but can stop it.
+            # Without a claim there is nothing to remove, so a node whose `ip` command is broken can still stop the
+            # group.
             return 0
         lingering = self.lingering.of(name)
         staying = {vip.address for vip in lingering.vips} if lingering else set()
@@ -370,10 +376,9 @@ class Mover:
         return sum(any(vip.address in i.addresses for i in interfaces) for vip in vips)
 
     def _own(self, name: str, vips: Sequence[Vip]) -> Sequence[Vip]:
-        """Those of the VIPs that are still this group's to take off.
+        """Return the VIPs that group `name` may remove: all except those now configured in another group held here.
 
-        What changes groups belongs to the one that has it in the configuration, as soon as that is claimed here too:
-        the cluster tells both groups at the same moment, and the address is not to go off in between.
+        The engine reloads both groups at the same time, and a VIP that moves between them must stay on its interface.
         """
         others = [group for group in self.state.claimed_groups() if group != name]
         if not others:
@@ -402,14 +407,14 @@ class Mover:
         if deaf and not is_abandoned(self.cloud(config), group.vips, self.clock):
             return Result(Outcome.FAILED, f"{deaf}, so it may not hear a node that serves the group")
         if held is None:
-            # Written first: whatever happens from here on, a release knows what to take off. A claim that stands stays
-            # as it is, because a monitor may look at it, and a release finds what is new in the configuration.
+            # Write an incomplete claim first, so that a release knows which addresses to remove if this process dies.
+            # Keep an existing complete claim: a monitor may read it, and a release finds new VIPs in the configuration.
             self.state.write_claim(Claim(name, group.revision, False, _union(group, before), {}, {}))
         try:
             unmoved = self.move(decision, interfaces, config, deadline, may_send, fields)
             problems = list(unmoved.failed.values())
             if not config.exclusive and may_send():
-                # A plain network has no request that could be held back, so fail the claim here.
+                # A plain network has no API request that a cancellation could suppress, so fail the claim here.
                 problems.append(may_send())
             if not problems:
                 if decision.remove:
@@ -426,11 +431,11 @@ class Mover:
             problems = [str(error)]
         try:
             if held is None:
-                # What lingered gets back the time that it had: the cloud may still deliver it here.
+                # Restore the remaining time of lingering VIPs, because the cloud may still deliver them here.
                 self.lingering.note(name, self.lingering.of(name, began))
                 self.remove_addresses(name)
             else:
-                # What was held before stays: it is in use.
+                # Remove only the new VIPs. The VIPs of the earlier claim are in use.
                 kept = {vip.address for vip in held.vips}
                 self.netdev.change(self.netdev.read(), remove=[vip for vip in group.vips if vip.address not in kept])
         except (NetdevError, OSError) as error:
@@ -450,15 +455,15 @@ class Mover:
         except (ConfigError, NetdevError) as error:
             return Result(Outcome.SUCCESS, f"nothing is changed: {error}")
         decision = decide(Operation.APPLY, observations(group, claim, interfaces))
-        # What the cloud has lacked is asked for again, and stays on its interface whatever comes of that.
+        # Retry the VIPs that were missing in the cloud. They stay on their interfaces even if the retry fails.
         again = tuple(vip for vip in claim.vips if vip.address in claim.pending and any(map(vip.is_same, group.vips)))
         asked = decision.assign + again
         unmoved = self.move(decision._replace(assign=asked), interfaces, config, deadline, may_send, fields)
         gone = [vip for vip in decision.assign if vip.address in unmoved.failed]
         left_out = {vip.address for vip in gone} | {vip.address for vip, _reason in decision.refused}
         pending = {**{vip.address: reason for vip, reason in decision.refused}, **unmoved.failed, **unmoved.missing}
-        # What is not claimed goes off again. Only when all is as it should be the new claim is written: until then the
-        # old one and the configuration together name every address that a release has to look for.
+        # Remove the failed and dropped VIPs before writing the new claim. Until then, the old claim and the
+        # configuration together list every address that a release has to remove.
         dropped = self._own(name, decision.remove)
         self.netdev.change(self.netdev.read(), remove=[*gone, *dropped])
         self._write_applied_claim(group, claim, [vip for vip in group.vips if vip.address not in left_out], pending)
@@ -472,7 +477,7 @@ class Mover:
         return Result(Outcome.SUCCESS)
 
     def _write_applied_claim(self, group: Group, before: Claim, held: Sequence[Vip], pending: Dict[str, str]) -> None:
-        """Write the claim down as it is after an apply()."""
+        """Store the claim that results from apply(). Unchanged VIPs keep their timestamps."""
         now = self.clock.now()
         known = {vip.address: vip for vip in before.vips}
         since = {v.address: before.since.get(v.address, now) if v.is_same(known.get(v.address)) else now for v in held}
@@ -489,9 +494,9 @@ class Mover:
         may_send: Callable[[], str],
         fields: Dict[str, Any],
     ) -> Unmoved:
-        """Assign and add what was decided, in the cloud and on the interfaces at the same time.
+        """Assign the decided VIPs in the cloud and add them to the interfaces, in parallel. Return the failures.
 
-        fields: gets what the log should know.
+        fields: receives timings, retries and request IDs for the log line.
         """
         began = self.clock.monotonic()
         results: Dict[str, Assigned] = {}
@@ -512,14 +517,15 @@ class Mover:
         try:
             self.netdev.change(interfaces, decision.add)
         except NetdevError as error:
-            # Not sent any more: an address that this node cannot carry is better off where it is.
+            # This cancels the cloud requests not yet sent: a VIP that this node cannot configure should stay where it
+            # is.
             broken.append(str(error))
         fields["interfaces_ms"] = self._ms(began)
         if calls:
             calls.join()
         moved = [results[vip.address] for vip in decision.assign if vip.address in results]
         fields["retries"] = sum(max(0, result.attempts - 1) for result in moved) or ""
-        # One example is enough: fifty throttled calls would fill the line with the same error.
+        # Log only one retried error: fifty rate-limited calls would fill the line with the same text.
         fields["retried"] = next((result.retried for result in moved if result.retried), "")
         fields["requests"] = ",".join(result.request_id for result in moved if result.request_id)
         fields["note"] = "; ".join(result.note for result in moved if result.note)
@@ -536,9 +542,9 @@ class Mover:
         )
 
     def _why_to_yield(self, claim: Claim, interfaces: Sequence[Interface]) -> str:
-        """Return a reason if this node's address has changed in a plain network, and another node has taken over.
+        """Return a reason to release if this node's address has changed in a plain network and a peer has taken over.
 
-        The engine cannot end this split brain, and an audit would decide it by the nodes' names.
+        The engine cannot end this split brain, and an audit would pick the winner by the nodes' names.
         """
         own = {address for interface in interfaces for address in interface.addresses}
         config = self._non_exclusive_config() if any(v.primary and v.primary not in own for v in claim.vips) else None
@@ -548,7 +554,7 @@ class Mover:
         return ""
 
     def _announce_new_macs(self, claim: Claim, interfaces: Sequence[Interface]) -> None:
-        """Tell the neighbours when a bond or a bridge has another MAC address. They would use the old one for long."""
+        """Announce the VIPs again if a bond or bridge has changed its MAC address, to update stale ARP caches."""
         vips = [vip for vip in claim.vips if vip.primary]
         macs = sorted({link.mac for link in (find(interfaces, vip) for vip in vips) if link})
         told = (self.state.read(_MACS + claim.group) if vips else None) or {"macs": sorted({vip.mac for vip in vips})}
@@ -560,8 +566,8 @@ class Mover:
     def _decide_monitor(
         self, name: str, claim: Optional[Claim], interfaces: Optional[List[Interface]], repair: bool, ask: bool = False
     ) -> Decision:
-        """What a monitor has to do. ask: before an address is put back, ask whether another node has it by now."""
-        # A claim that stands says all there is to compare: the configuration may be a step ahead of it.
+        """Decide what the monitor does. ask: before restoring a missing VIP, probe whether another node has it."""
+        # Compare with a complete claim only: the configuration may contain changes that are not applied yet.
         group = None if claim and claim.complete else self._group(name)
         seen = observations(group, claim, interfaces)
         interrupted = claim is not None and not claim.complete
@@ -581,7 +587,7 @@ class Mover:
             return None
 
     def _group(self, name: str) -> Optional[Group]:
-        """The configured group; None if there is none or if the configuration cannot be read."""
+        """Return the configured group; None if it does not exist or the configuration cannot be read."""
         try:
             return self.config().group(name)
         except ConfigError:
@@ -591,7 +597,7 @@ class Mover:
         return round((self.clock.monotonic() - began) * 1000)
 
     def finish(self, operation: Operation, name: str, result: Result, began: float, fields: Dict[str, Any]) -> Result:
-        """Log how an operation ended."""
+        """Log an operation's result, update the claim statistics, and return the result."""
         fields = dict({"vips": "", "total_ms": self._ms(began), "problem": result.reason}, **fields)
         self.log.decision(operation.value, name, result.outcome.name.lower(), **fields)
         if operation is Operation.CLAIM:
@@ -599,7 +605,7 @@ class Mover:
         return result
 
     def _count(self, name: str, outcome: str, seconds: float) -> None:
-        """Add a claim to those since the node booted: for each outcome their number and how long they took in all."""
+        """Update the group's claim statistics since boot: the count and the total duration for each outcome."""
         counted = self.state.read(CLAIMS + name) or {}
         number, total = counted.get(outcome, (0, 0.0))
         with contextlib.suppress(OSError):
@@ -609,7 +615,7 @@ class Mover:
 def observations(
     group: Optional[Group], claim: Optional[Claim], interfaces: Optional[Sequence[Interface]]
 ) -> Tuple[Observation, ...]:
-    """Every VIP that is configured or claimed, as the interfaces show it. The cloud is not looked at."""
+    """Return the interface state of every configured or claimed VIP. The cloud location is left UNKNOWN."""
     wanted = {vip.address: vip for vip in group.vips} if group else {}
     claimed = {vip.address: vip for vip in claim.vips} if claim and claim.complete else {}
     seen = []
@@ -621,7 +627,7 @@ def observations(
 
 
 def _union(group: Optional[Group], claim: Optional[Claim]) -> Tuple[Vip, ...]:
-    """The configured VIPs, and the claimed ones whose address the configuration no longer has."""
+    """Return the configured VIPs, plus the claimed VIPs that are no longer configured."""
     wanted = group.vips if group else ()
     addresses = {vip.address for vip in wanted}
     return wanted + tuple(vip for vip in (claim.vips if claim else ()) if vip.address not in addresses)
@@ -632,6 +638,6 @@ def _pending(reasons: Dict[str, str]) -> str:
 
 
 def _explain(result: Assigned) -> str:
-    # A call that is still under way at the deadline has not told its attempts.
+    # `attempts` is 0 for a call that was still running at the deadline.
     effort = f" after {result.attempts} attempts in {result.seconds:.1f} s" if result.attempts else ""
     return f"{result.vip.address} not claimed{effort}: {result.error}"

@@ -7,19 +7,19 @@ from cloudvip.base.clock import duration
 from cloudvip.core.damping import Damping
 from cloudvip.core.mover import Mover
 
-# Prefix of a node's file. It is on disk, because the nodes of a pair may fence each other in turns.
+# Prefix of the state file with a node's restarts. It is on disk, because two nodes may fence each other in turns.
 _RESTARTS = "restarts-"
 
 
 class PowerOn(Damping):
-    """How often this node has restarted one other node."""
+    """Rate limit for restarting one peer after this node has fenced it."""
 
     def __init__(self, mover: Mover, node: str) -> None:
         super().__init__(mover, mover.durable, _RESTARTS + node)
         self.node = node
 
     def refusal(self) -> str:
-        """Why a fencing has to leave the node off; empty if it is to be started."""
+        """Return why the fenced node must stay off; empty if it may be restarted."""
         until = self.until()
         if not until:
             return ""
@@ -27,10 +27,10 @@ class PowerOn(Damping):
         return f"it was fenced and restarted {count} times within a day; for {left}, a fencing leaves it off"
 
     def forget(self) -> None:
-        """Forget the restarts. Raises OSError."""
+        """Reset the count of restarts. Raises OSError."""
         self._state.remove(self._name)
 
 
 def restarted_nodes(mover: Mover) -> List[PowerOn]:
-    """The nodes that this one has ever restarted."""
+    """Return the restart counter of each peer that this node has ever fenced and restarted."""
     return [PowerOn(mover, name[len(_RESTARTS) :]) for name in mover.durable.names() if name.startswith(_RESTARTS)]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a playbook is at work on this node, according to the lease that its controller renews."""
+"""Detect a running playbook by the lease file that its controller renews on this node."""
 
 from cloudvip.base.clock import Clock
 
@@ -8,7 +8,7 @@ FILE = "/run/cloudvip-run.lock"
 
 
 def is_in_run(clock: Clock) -> bool:
-    """Whether the lease exists and has not expired."""
+    """Return whether a playbook is running on this node: its lease exists and has not expired."""
     try:
         with open(FILE, "rb") as stream:
             return int(stream.readlines()[1]) > clock.uptime()

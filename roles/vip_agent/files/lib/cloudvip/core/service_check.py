@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The check of a service. It counts only where the service runs, and every engine judges it here.
+"""The health check of a service, for all engines. It runs only on the node where the service runs.
 
-The playbook first gives a new check to the engine as a candidate. The engine runs it as it would run a check in force,
-with the same rights and in the same sandbox, but only notes the result.
+The playbook first installs a new check as a candidate. The engine runs a candidate with the same privileges and in the
+same sandbox as the active check, but only records the result.
 """
 
 import contextlib
@@ -15,14 +15,14 @@ from cloudvip.base.clock import Clock
 from cloudvip.base.state import State
 
 IN_FORCE = "/etc/cloudvip/check-{}.json"
-# State files, by the unit: a check on trial, what it gave, and how the check in force has fared since the start.
+# Prefixes of a unit's state files: the candidate check, the candidate's result, and the active check's recent results.
 CANDIDATE, RESULT, HEALTH = "candidate-", "candidate-result-", "health-"
-# Seconds between two runs of the check of a service that is starting.
+# Seconds between two runs of a service's health check while the service is starting.
 CHECK_PAUSE = 0.5
 
 
 class Health(enum.Enum):
-    """STARTING: the check has not passed since the service started, and still has time."""
+    """A service's health. STARTING: its check has not passed since the start, and the start period is not over."""
 
     HEALTHY = "well"
     STARTING = "starting"
@@ -30,9 +30,9 @@ class Health(enum.Enum):
 
 
 class ServiceHealth:
-    """Judges one running service by its check.
+    """Runs the health check of one running service, and tracks the results.
 
-    unit: with `.service`. started: returns when systemd last started it. reason: why the last check failed.
+    unit: the name with `.service`. started: returns the unit's last start time. reason: why the last check failed.
     """
 
     def __init__(
@@ -45,20 +45,20 @@ class ServiceHealth:
         self.reason = ""
 
     def forget(self) -> None:
-        """The cluster starts or stops the service, so the check gets its time anew."""
+        """Delete the recorded results when the cluster starts or stops the service, so a new start period begins."""
         with contextlib.suppress(OSError):
             self._state.remove(HEALTH + self._unit)
 
     def check(self, seconds: float = math.inf) -> Health:
-        """Run the check once, for at most so long. Raises what `started` raises.
+        """Run the health check once, for up to `seconds`. Exceptions from `started` propagate.
 
-        A service is healthy unless it is known not to be.
+        A service counts as healthy if it has no check, or if the check cannot be loaded.
         """
         path = IN_FORCE.format(self._unit)
         candidate = self._state.read(CANDIDATE + self._unit)
         if not candidate and not os.path.exists(path):
             return Health.HEALTHY
-        # Imported here: a service without a check is not to wait for it.
+        # Lazy import, so that the monitor of a service without a check stays fast.
         from cloudvip.base.config import ConfigError, Reader, read
         from cloudvip.base.log import Log
         from cloudvip.core.checks import failing, parse
@@ -83,7 +83,7 @@ class ServiceHealth:
     def _judge(self, fall: int, start_period: int) -> Health:
         now, started = self._clock.monotonic(), self._started()
         before = self._state.read(HEALTH + self._unit)
-        # systemd may start it again by itself. One that keeps crashing before it ever passes gets no more time by that.
+        # A restart by systemd begins a new start period only if the check had passed, so a crash loop still times out.
         fresh = not before or (before["passed"] and before["started"] != started)
         seen: Dict[str, Any] = dict(before) if before and not fresh else {"since": now, "passed": False, "failures": 0}
         seen.update(
@@ -100,6 +100,6 @@ class ServiceHealth:
 
 
 def last_failure(state: State, unit: str) -> str:
-    """Why the check of a running service failed when the engine last ran it; empty if it passed, or there is none."""
+    """Return why a running service's health check failed in its last run; empty if it passed or does not exist."""
     seen = state.read(f"{HEALTH}{unit}.service") if os.path.exists(IN_FORCE.format(unit + ".service")) else None
     return str((seen or {}).get("reason", ""))

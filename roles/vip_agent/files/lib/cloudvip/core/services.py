@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The services that follow a VIP group, and their state on this node."""
+"""The systemd services that run on the holder of a VIP group, and their state on this node."""
 
 from typing import Dict, List, NamedTuple
 
@@ -9,19 +9,19 @@ from cloudvip.base.state import State
 from cloudvip.base.systemd import RUNNING, Systemctl, systemctl
 from cloudvip.core.service_check import last_failure
 
-# Seconds for systemctl to answer.
+# Timeout of a systemctl call, in seconds.
 _ANSWER = 10.0
 
 
 class Service(NamedTuple):
-    """A unit that follows a group. essential: the group moves if it fails."""
+    """A systemd unit that runs on a group's holder. essential: the group fails over if the unit fails."""
 
     unit: str
     essential: bool
 
 
 def configured(file: Reader, group: str) -> List[Service]:
-    """The services of a group in their order. Raises ConfigError."""
+    """Return a group's configured services in start order. Raises ConfigError."""
     if "services" not in file.names():
         return []
     found = file.object("services")
@@ -34,7 +34,7 @@ def configured(file: Reader, group: str) -> List[Service]:
 
 
 def states(file: Reader, group: str, run: Systemctl = systemctl) -> Dict[str, str]:
-    """What systemd says of each unit of a group: `active`, `inactive` and so on, or why it is of no use."""
+    """Return the state of each of a group's units: its ActiveState, or a load error, plus any failing health check."""
     found = {}
     for service in configured(file, group):
         try:

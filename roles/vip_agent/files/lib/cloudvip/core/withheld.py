@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The VIPs that an out-of-date node must not claim, because an up-to-date node serves or has dropped them.
+"""The VIPs that a node with an outdated configuration must not claim, because a peer serves or has dropped them.
 
-The health service writes the list. It expires, so that the node serves all that it knows once it is alone.
+The health service writes the list. It expires, so that a node that is left alone serves all VIPs that it knows.
 """
 
 from typing import Dict, List
@@ -12,32 +12,32 @@ from cloudvip.base.model import Group
 from cloudvip.base.state import State
 
 _FILE = "withheld"
-# Seconds. That outlasts a restart of the health service on either node.
+# Seconds until the list expires. This is longer than a restart of the health service on either node.
 _LIFETIME = 10.0
 
 Addresses = Dict[str, List[str]]
 
 
 class Withheld:
-    """The list on one node."""
+    """The expiring list of VIPs that this node must not claim while its configuration is outdated."""
 
     def __init__(self, state: State, clock: Clock) -> None:
         self._state, self._clock = state, clock
 
     def read(self) -> Addresses:
-        """The addresses that are withheld now, by group."""
+        """Return the addresses that this node must not claim now, by group."""
         stored = self._state.read(_FILE)
         return stored["groups"] if stored and self._clock.uptime() < stored["until"] else {}
 
     def renew(self, addresses: Addresses) -> None:
-        """Replace the list. Raises OSError."""
+        """Replace the list of withheld addresses, and restart its lifetime. Raises OSError."""
         if any(addresses.values()):
             self._state.write(_FILE, {"until": self._clock.uptime() + _LIFETIME, "groups": addresses})
         else:
             self._state.remove(_FILE)
 
     def rest_of(self, group: Group) -> Group:
-        """The group without its withheld VIPs. Raises ConfigError if no VIP is left."""
+        """Return the group without its withheld VIPs. Raises ConfigError if no VIP is left."""
         addresses = self.read().get(group.name, ())
         vips = tuple(vip for vip in group.vips if vip.address not in addresses)
         if addresses and not vips:

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a router does besides holding VIPs: routes to customers, SNAT, isolation, and connections that survive."""
+"""The router features: routes to customer networks, SNAT, isolation, and connection tracking that survives failover."""

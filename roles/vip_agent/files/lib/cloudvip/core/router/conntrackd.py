@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One conntrackd, which exchanges connections with one other node. It keeps those of that node in a cache."""
+"""Control the conntrackd instance that synchronizes tracked connections with one peer, and caches the peer's."""
 
 import re
 from typing import NamedTuple
@@ -7,12 +7,15 @@ from typing import NamedTuple
 from cloudvip.base import process
 
 _CONFIGURATION = "/etc/cloudvip/conntrackd/{}.conf"
-# A commit of as many connections as the kernel tracks takes some seconds.
+# Timeout of a conntrackd command, in seconds. Committing a full connection table takes several seconds.
 _SECONDS = 30.0
 
 
 class Counts(NamedTuple):
-    """How many connections the daemon knows of this node and of the other one. changes: grows with each of those."""
+    """conntrackd's statistics.
+
+    own: this node's connections. cached: the peer's connections. changes: the cache entries ever created or updated.
+    """
 
     own: int
     cached: int
@@ -20,7 +23,7 @@ class Counts(NamedTuple):
 
 
 class Conntrackd:
-    """All of its methods raise ProcessError."""
+    """Client of the conntrackd instance for one peer. All methods raise ProcessError."""
 
     def __init__(self, peer: str) -> None:
         self._configuration = _CONFIGURATION.format(peer)
@@ -31,7 +34,7 @@ class Conntrackd:
         )
 
     def counts(self) -> Counts:
-        """What it knows."""
+        """Return the daemon's connection counts, parsed from `conntrackd -s`."""
         found = re.findall(r"(?:current active connections|connections (?:created|updated)):\s+(\d+)", self._run("-s"))
         if len(found) != 6:
             raise process.ProcessError("the statistics of conntrackd are not understood")
@@ -39,18 +42,18 @@ class Conntrackd:
         return Counts(own, cached, created + updated)
 
     def commit(self) -> None:
-        """Put the other node's connections into the kernel."""
+        """Commit the peer's cached connections to the kernel's connection tracking table."""
         self._run("-c")
 
     def forget(self) -> None:
-        """Forget the other node's connections."""
+        """Flush the cache of the peer's connections."""
         self._run("-f", "external")
 
     def send_all(self) -> None:
-        """Send all connections of this node. By itself, the daemon does not pass on what it has committed."""
+        """Send all of the kernel's connections to the peer. conntrackd does not pass on committed ones by itself."""
         self._run("-R")
         self._run("-B")
 
     def ask_for_all(self) -> None:
-        """Have the other node send all of its connections."""
+        """Request a full resynchronization of connections from the peer."""
         self._run("-n")

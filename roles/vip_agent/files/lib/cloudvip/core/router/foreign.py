@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read the routes and routing rules that somebody else has set for particular networks."""
+"""Read the routes and routing rules for specific networks that cloudvip has not created."""
 
 from ipaddress import IPv4Network
 from typing import Any, Dict, Iterator, List, NamedTuple, Set
@@ -11,9 +11,9 @@ MAIN = "main"
 
 
 class Entry(NamedTuple):
-    """A route or rule, and the network that it names.
+    """A route or routing rule that cloudvip has not created, and the network that it matches.
 
-    kind: "route" or "rule". words: what follows `ip KIND delete`. table, via, interface, metric: only of a route.
+    kind: "route" or "rule". words: the arguments for `ip KIND delete`. table, via, interface, metric: only for a route.
     """
 
     kind: str
@@ -26,7 +26,7 @@ class Entry(NamedTuple):
 
 
 def read(ip: Ip) -> List[Entry]:
-    """All entries that name a network, without default routes and unused tables. Raises NetdevError."""
+    """Return the foreign routes and rules, except default routes and routes in unused tables. Raises NetdevError."""
     rules = routes.ask(ip, "rule", "show")
     tables = {str(rule.get("table")) for rule in rules} - {"local"}
     try:

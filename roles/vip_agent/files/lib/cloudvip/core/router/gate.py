@@ -14,7 +14,7 @@ from typing import Collection, List, NamedTuple, Set
 
 from cloudvip.base.netdev import Ip, NetdevError
 
-# The table sets this mark only on packets that have no other one, and hides it from the node's filter chains.
+# The packet mark that passes the gate. Our table sets it only on unmarked packets, and hides it from filter chains.
 MARK = "0x10000000"
 _ANY, _UNMARKED = "0.0.0.0/0", "mark 0 mask 0xffffffff"
 # Together with the match on the mark, these priorities identify our policies. The lower number wins.
@@ -45,9 +45,9 @@ class Policy(NamedTuple):
 
 
 def policies(translated: Collection[str]) -> Set[Policy]:
-    """The policies of a closed gate, given the addresses that are used for SNAT.
+    """Return the XFRM policies that block unmarked packets, given the SNAT addresses in `translated`.
 
-    Without the table, the replies to translated connections would be delivered to this node, which would reset them.
+    Without our nftables table, replies to translated connections would reach this node itself, which would reset them.
     """
     found = {Policy("block", "fwd")}
     for address in translated:
@@ -57,16 +57,16 @@ def policies(translated: Collection[str]) -> Set[Policy]:
 
 
 def listing(ip: Ip) -> str:
-    """All IPv4 policies, one a line. Raises NetdevError, also if the kernel lacks the module xfrm_user."""
+    """Return all IPv4 XFRM policies, one per line. Raises NetdevError, also if the module xfrm_user is missing."""
     return ip.ask("-oneline", "-4", "xfrm", "policy", "list")
 
 
 def read(ip: Ip) -> Set[Policy]:
-    """Our policies in the kernel. Raises NetdevError."""
+    """Return cloudvip's XFRM policies that are in the kernel. Raises NetdevError."""
     try:
         listed = listing(ip)
     except NetdevError as error:
-        # A router without SNAT and isolation does not need the module.
+        # The kernel module xfrm_user is missing. A router without SNAT and isolation does not need it.
         if "Protocol not supported" in str(error):
             return set()
         raise
@@ -77,9 +77,9 @@ def read(ip: Ip) -> Set[Policy]:
 
 
 def put(ip: Ip, wanted: Set[Policy]) -> List[str]:
-    """Set these policies and delete our other ones. Returns what was done. Raises NetdevError and OSError."""
+    """Set the wanted XFRM policies, delete our others, and return the commands. Raises NetdevError and OSError."""
     present = read(ip)
-    # An exception is added before the policy that blocks, and deleted after it.
+    # The sort order adds an `allow` policy before the `block` policy that it overrides, and deletes it afterwards.
     lines = [
         f"xfrm policy update {each} action {each.action} priority {_PRIORITIES[each.action]}"
         for each in sorted(wanted - present)

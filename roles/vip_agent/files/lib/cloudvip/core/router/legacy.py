@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Take over from version 0.3.0, which guards the table with an owned copy of it, or else with routing rules."""
+"""Upgrade from version 0.3.0, which protects the nftables table with a process-owned copy or with routing rules."""
 
 from typing import List
 
@@ -11,12 +11,12 @@ _TABLE = "6999"
 
 
 def is_service_running(state: State) -> bool:
-    """Whether the service of that version still holds its copy. It would remove the gate's marks. Raises OSError."""
+    """Return whether version 0.3.0 still holds its table copy, which would clear the gate's marks. Raises OSError."""
     return state.is_locked("router-copy.")
 
 
 def remove_rules(ip: Ip) -> List[str]:
-    """Delete that version's routing rules and their table, and return what was done. Raises NetdevError."""
+    """Delete the routing rules and routing table of version 0.3.0, and return the commands. Raises NetdevError."""
     lines = [
         f"rule delete iif {rule['iif']} fwmark 0/0xffffffff lookup {_TABLE} priority 1"
         for rule in routes.ask(ip, "rule", "show")

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Delete connections from the kernel: those that a former holder has routed, and those that lack their SNAT.
+"""Delete conntrack entries: connections that this node routed as a former holder, and connections without SNAT.
 
-conntrackd's own purge would also delete those of containers and VPNs. The numbers are those of the kernel's
+conntrackd's own purge would also delete the connections of containers and VPNs. The constants are from the kernel's
 nfnetlink_conntrack.h.
 """
 
@@ -18,7 +18,7 @@ _HEADER = struct.Struct("=IHHII")
 _ATTRIBUTE = struct.Struct("=HH")
 _GET, _DELETE = 0x101, 0x102
 _REQUEST, _DUMP = 0x1, 0x300
-# Messages of lower types end a dump, or report an error.
+# Netlink messages with a lower type are control messages, which end a dump or report an error.
 _FIRST_TYPE = 0x10
 _IPV4 = struct.pack("=BBH", socket.AF_INET, 0, 0)
 _ORIGINAL, _REPLY, _STATUS, _ID, _ZONE = 1, 2, 3, 12, 18
@@ -27,14 +27,15 @@ _ADDRESSES, _SOURCE = 1, 1
 
 
 def purge(kept: Sequence[IPv4Network], must_stop: Callable[[], bool]) -> int:
-    """Delete the IPv4 connections of which neither end is in these networks. Returns their number. Raises OSError."""
+    """Delete the tracked IPv4 connections with neither end in `kept`, and return their number. Raises OSError."""
     return _delete(itertools.takewhile(lambda _: not must_stop(), _routed(kept)))
 
 
 def purge_untranslated(kept: Sequence[IPv4Network], translated: Collection[str]) -> int:
-    """The same for those only that leave by these interfaces without SNAT. Also raises ProcessError.
+    """Delete the routed connections that leave by a `translated` interface without SNAT, and return their number.
 
-    Their next packet begins a new connection, which the kernel translates.
+    Their next packet starts a new connection, which the kernel translates. Connections with an end in `kept` stay.
+    Raises OSError and ProcessError.
     """
     entries = [entry for entry in _routed(kept) if not int.from_bytes(entry[_STATUS][4:], "big") & _HAS_SNAT]
     ways = ways_out({str(_sender(entry, _REPLY)) for entry in entries})
@@ -59,7 +60,7 @@ def _delete(entries: Iterable[Dict[int, bytes]]) -> int:
     count = 0
     with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER) as writer:
         for entry in entries:
-            # The kernel only answers if the connection has gone meanwhile.
+            # No reply is read: the kernel sends one only if the connection is already gone.
             _send(writer, _DELETE, 0, b"".join(entry.get(kind, b"") for kind in (_ORIGINAL, _ID, _ZONE)))
             count += 1
     return count
@@ -82,7 +83,7 @@ def _entries(channel: socket.socket) -> Iterator[Dict[int, bytes]]:
 
 
 def _attributes(data: bytes) -> Dict[int, bytes]:
-    """Each attribute with its header and padding, by its type."""
+    """Split netlink data into attributes by type. Each value includes the attribute's header and padding."""
     found = {}
     while data:
         length, kind = _ATTRIBUTE.unpack_from(data)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The routes to the networks behind the VIPs' subnets."""
+"""The static routes to the networks that are reached through the VIPs' subnets."""
 
 import json
 import re
@@ -9,7 +9,7 @@ from cloudvip.base import process
 from cloudvip.base.netdev import Interface, Ip, NetdevError, find
 from cloudvip.core.router.settings import Routing
 
-# Together they mark a route as ours. systemd-networkd leaves alone what it believes to be the kernel's.
+# This protocol and metric together identify cloudvip's routes. systemd-networkd never deletes `proto kernel` routes.
 _PROTOCOL, METRIC = "kernel", 7000
 
 
@@ -25,7 +25,7 @@ class Route(NamedTuple):
 
 
 def wanted(routing: Routing, interfaces: Sequence[Interface]) -> Set[Route]:
-    """Our routes, through the interfaces that are there."""
+    """Return the configured routes, except those whose interface does not exist."""
     return {
         Route(network.destination, network.via, interface.name)
         for subnet in routing.subnets
@@ -35,7 +35,7 @@ def wanted(routing: Routing, interfaces: Sequence[Interface]) -> Set[Route]:
 
 
 def ask(ip: Ip, *arguments: str) -> List[Dict[str, Any]]:
-    """The IPv4 routes or rules that ip lists with these arguments. Raises NetdevError."""
+    """Run `ip -json -4` with the arguments, and return the listed routes or rules. Raises NetdevError."""
     try:
         return [dict(entry) for entry in json.loads(ip.ask("-json", "-4", *arguments))]
     except (ValueError, TypeError) as error:
@@ -43,14 +43,14 @@ def ask(ip: Ip, *arguments: str) -> List[Dict[str, Any]]:
 
 
 def is_ours(route: Dict[str, Any]) -> bool:
-    """Whether a listed route is ours."""
+    """Return whether cloudvip has created this route from `ip -json route`, judging by its protocol and metric."""
     marks = route.get("protocol"), route.get("metric"), route.get("table")
     return marks == (_PROTOCOL, METRIC, None) and {"dst", "gateway", "dev"} <= set(route) and route["dst"] != "default"
 
 
 def read(ip: Ip) -> Set[Route]:
-    """Our routes in the kernel. Raises NetdevError."""
-    # The main table of a router with BGP may have a million. ip omits the field by which it filters.
+    """Return cloudvip's routes that are in the kernel. Raises NetdevError."""
+    # Let ip filter by protocol, because a BGP router may have a million routes. ip then omits that field.
     return {
         Route(route["dst"] + ("/32" if "/" not in route["dst"] else ""), route["gateway"], route["dev"])
         for route in ask(ip, "route", "show", "protocol", _PROTOCOL)
@@ -59,19 +59,18 @@ def read(ip: Ip) -> Set[Route]:
 
 
 def commands(verb: str, routes: Iterable[Route]) -> List[str]:
-    """The lines for `ip -batch`."""
+    """Return the `ip -batch` lines that apply `verb`, such as append or delete, to the routes."""
     return [f"route {verb} {route} protocol {_PROTOCOL} metric {METRIC}" for route in sorted(routes)]
 
 
 def ways_out(questions: Iterable[str]) -> Dict[Tuple[str, str], str]:
-    """Ask the kernel by which interface it would send packets, each given as for `ip route get`.
+    """Look up outgoing interfaces with `ip route get`. Each question holds the arguments of one lookup.
 
-    Returns the interface by the destination and the source, and nothing for a packet that the kernel refuses.
-    Raises ProcessError.
+    Return the interface by destination and source. Unroutable packets are left out. Raises ProcessError.
     """
     lines = "".join(f"route get {question}\n" for question in questions)
     status, said = process.attempt(["ip", "-force", "-batch", "-"], lines.encode("utf-8"), 10.0) if lines else (0, "")
-    # ip names each line that the kernel has refused. Any other failure is no answer.
+    # ip prints "Command failed" for each unroutable packet. Any other failure means that the result is unknown.
     if status < 0 or (status and "Command failed" not in said) or "Cannot allocate memory" in said:
         raise process.ProcessError(f"ip route get failed with status {status}: {said.strip()[-200:]}")
     found = re.findall(r"^([\d.]+)(?: from (\S+))? .*?\bdev (\S+)", said, re.MULTILINE)

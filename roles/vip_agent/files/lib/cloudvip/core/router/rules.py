@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Our table of nftables. It only drops and translates: the node's firewall decides about all other packets."""
+"""Generate the router's nftables table. It only drops and translates; the node's firewall filters all other packets."""
 
 import hashlib
 from ipaddress import IPv4Address
@@ -12,9 +12,10 @@ from cloudvip.core.router.gate import MARK
 from cloudvip.core.router.settings import Alias, Cluster, Routing, Sync
 
 TABLE = OWN_TABLE
-# It also works if there is no such table. nft does all of one input in one step.
+# Declaring the table first lets the deletion succeed if it does not exist. nft applies one input atomically.
 DELETE = f"table {TABLE}\ndelete table {TABLE}\n"
-# Before the usual priorities: firewalld would answer a packet that we drop, and masquerade one that we translate.
+# Each chain's hook and priority. Filtering and SNAT run before the standard priorities, or firewalld would reject
+# packets that we drop, and masquerade packets that we translate.
 _HOOKS = {
     "arriving": ("filter hook prerouting", -300),
     "marking": ("filter hook prerouting", 1000),
@@ -28,20 +29,21 @@ _HOOKS = {
     "leaving": ("filter hook postrouting", 300),
 }
 Chains = Dict[str, List[str]]
-# The bit at which an ICMP error has the source address of the packet that it quotes.
+# Bit offset, within an ICMP error, of the source address of the quoted packet.
 _QUOTED_SOURCE = 160
-# A TCP packet of a connection that the kernel does not know.
+# Matches for a mid-stream TCP packet whose connection the kernel does not track.
 _UNKNOWN = ("ct state new tcp flags & (syn | ack) != syn", "meta l4proto tcp ct state invalid")
 
 
 def chains_of(routing: Routing, interfaces: Sequence[Interface], isolated: Sequence[Vip], is_waiting: bool) -> Chains:
-    """The rules of each chain that has any.
+    """Return the nftables rules by chain, without empty chains.
 
-    isolated: the VIPs whose interfaces are. is_waiting: the connections of the last holder may be yet to come.
+    isolated: the VIPs whose interfaces must not forward to each other.
+    is_waiting: the previous holder's tracked connections may not all be committed yet.
     """
     chains: Chains = {name: [] for name in _HOOKS}
     if isolated:
-        # By interface, so that no forged source address gets through, and none that the inventory does not list.
+        # Match by interface, not by address, to catch spoofed sources and networks that the inventory does not list.
         names = _set(_name(interfaces, vip) for vip in isolated)
         chains["forward"].append(f"iifname {names} oifname {names} counter drop")
     if routing.translated:
@@ -56,7 +58,7 @@ def chains_of(routing: Routing, interfaces: Sequence[Interface], isolated: Seque
 
 
 def gate_chains(snat_addresses: Sequence[str]) -> Chains:
-    """The chains that mark packets for the gate. The node's own filter chains do not see the mark."""
+    """Return the chains that mark packets so that they pass the gate. The node's filter chains do not see the mark."""
     mark, unmark = f"meta mark 0 meta mark set {MARK}", f"meta mark {MARK} meta mark set 0"
     chains = {"marking": [f"meta nfproto ipv4 {mark}"], "unmarking": [unmark], "unmarking_input": [unmark]}
     if snat_addresses:
@@ -66,14 +68,14 @@ def gate_chains(snat_addresses: Sequence[str]) -> Chains:
 
 
 def signature(chains: Chains) -> str:
-    """The name of an empty chain that tells the table with these chains from one that somebody has saved earlier."""
+    """Return a chain name with a hash of the rules. This empty chain distinguishes our table from a stale copy."""
     return "rules_" + hashlib.sha256(repr(sorted(chains.items())).encode("utf-8")).hexdigest()[:12]
 
 
 def table(chains: Chains) -> str:
-    """The table as nft reads it; empty if no rule is needed."""
+    """Return the table in nft's syntax; empty if there are no rules."""
     lines = []
-    # A flush disables the chains one by one, in this order. No packet may get its mark once another chain is gone.
+    # A flush disables the chains one by one in this order. `marking` goes first, so that the router fails closed.
     for name, rules in sorted(chains.items(), key=lambda chain: chain[0] != "marking"):
         hook, priority = _HOOKS[name]
         lines += [f"chain {name} {{", f"type {hook} priority {priority};", *rules, "}"]
@@ -89,16 +91,16 @@ def _translate(chains: Chains, routing: Routing, interfaces: Sequence[Interface]
     if others:
         spared.append(f"ip saddr {_set(map(str, others))} return")
     if routing.own:
-        # The address is not local while NetworkManager brings its interface up. One advert translated in that moment
-        # would have the kernel translate all later ones, and both nodes would stay master.
+        # Never translate the node's own address. It is briefly not local while NetworkManager activates its interface;
+        # one VRRP advert translated then would make conntrack translate all later ones, and leave two masters.
         spared += [f"ip {field} {routing.own} return" for field in ("saddr", "daddr")]
-    # Random ports keep a new connection from taking the port of one that is yet to come.
+    # Random ports keep a new connection from taking the port of a connection that is not synchronized yet.
     ports = " fully-random" if routing.sync else ""
     chains["postrouting"] += spared
     chains["postrouting"] += [
         f"oifname {_name(interfaces, vip)} counter snat ip to {vip.address}{ports}" for vip in routing.translated
     ]
-    # The kernel translates neither an invalid packet, nor a flow that began before its route or this table.
+    # Drop packets that would leave without SNAT: invalid ones, and flows that began before their route or this table.
     chains["untranslated"] += [
         *("meta nfproto ipv6 return", f"oifname != {names} return"),
         *("ct status snat return", "ct direction reply return"),
@@ -106,21 +108,22 @@ def _translate(chains: Chains, routing: Routing, interfaces: Sequence[Interface]
         *("ct state invalid drop", "ct direction original counter drop"),
     ]
     if routing.sync and is_waiting:
-        # It would be answered with a reset. If it is dropped, its sender tries again.
+        # Drop packets of connections that are not committed yet. The sender then retransmits instead of getting a
+        # reset.
         addresses = _set(vip.address for vip in routing.translated)
         chains["forward"] += [f"meta nfproto ipv4 oifname {names} {match} counter drop" for match in _UNKNOWN]
         chains["input"] += [f"ip daddr {addresses} {match} counter drop" for match in _UNKNOWN]
 
 
 def _rename(chains: Chains, alias: Alias, interface: str) -> None:
-    """Swap the VIP and its alias where the kernel tracks no connections, so that these are the same on all nodes."""
+    """Add stateless NAT between a VIP and its alias, so that the conntrack entries are the same on all nodes."""
     vip, leaving = alias.vip.address, f"oifname {interface} ip daddr != {_set(alias.inside)}"
     for chain, match, field, bit, old, new in (
         ("arriving", f"iifname {interface}", "daddr", _QUOTED_SOURCE, alias.address, vip),
         ("leaving", leaving, "saddr", _QUOTED_SOURCE + 32, vip, alias.address),
     ):
-        # An ICMP error, such as "fragmentation needed", quotes the packet that has caused it. nft does not correct its
-        # checksum, so an unused field makes up for the difference.
+        # Also rewrite the address in the packet that an ICMP error, such as "fragmentation needed", quotes. nft does
+        # not update the ICMP checksum, so an unused field compensates for the difference.
         before, after = int(IPv4Address(old)), int(IPv4Address(new))
         error = f"icmp type {{ destination-unreachable, time-exceeded }} @th,32,16 0 @th,{bit},32 {before}"
         quote = f"@th,{bit},32 set {after} @th,32,16 set {(before - after) % 0xFFFF}"
@@ -128,9 +131,9 @@ def _rename(chains: Chains, alias: Alias, interface: str) -> None:
 
 
 def _protect(chains: Chains, sync: Sync, interfaces: Sequence[Interface]) -> None:
-    """conntrackd believes whoever reaches its port, and a customer can forge the address of a node."""
+    """Let only the peers reach conntrackd, which has no authentication. A customer could spoof a node's address."""
     ports, peers = f"udp dport {sync.port}-{sync.last_port}", _set(address for _peer, address in sync.peers)
-    # Without a rule about connections, the kernel would track none.
+    # The `ct state` match also enables connection tracking, which is off until some rule needs it.
     chains["input"] += [
         f'iifname "{interface.name}" ip saddr {peers} {ports} ct state != invalid accept'
         for interface in interfaces
@@ -141,7 +144,7 @@ def _protect(chains: Chains, sync: Sync, interfaces: Sequence[Interface]) -> Non
 
 
 def _protect_cluster(chains: Chains, routing: Routing, cluster: Cluster, interfaces: Sequence[Interface]) -> None:
-    """Keep customers and the internet from the engine's ports. Firewalls trust a node's address on any interface."""
+    """Block the engine's ports for customers and the internet. Firewalls trust a node's address on any interface."""
     nodes = _set(cluster.addresses)
     customers = [_name(interfaces, each.vip) for each in routing.subnets if each.vip.interface != cluster.interface]
     for protocol, ports in cluster.traffic:
@@ -149,7 +152,7 @@ def _protect_cluster(chains: Chains, routing: Routing, cluster: Cluster, interfa
         chains["forward"].append(f"ip saddr {nodes} ip daddr {nodes} {match} counter drop")
         if customers:
             chains["input"].append(f"iifname {_set(customers)} ip saddr {nodes} {match} counter drop")
-            # Whatever its source: a firewall that masquerades would pass it on in this node's name.
+            # Drop any source address: a masquerading firewall would forward the packet with this node's address.
             chains["forward"].append(f"iifname {_set(customers)} ip daddr {nodes} {match} counter drop")
         for alias in routing.aliases:
             internet = f"iifname {_name(interfaces, alias.vip)} ip saddr != {_set(alias.inside)}"

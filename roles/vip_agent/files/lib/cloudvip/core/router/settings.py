@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The part `routing` of the node's configuration."""
+"""Parse the `routing` section of the node's configuration."""
 
 import ipaddress
 from typing import Callable, List, NamedTuple, Optional, Sequence, Tuple
@@ -10,7 +10,7 @@ from cloudvip.base.netdev import LOOPBACK, Interface, find, name_of
 
 
 class Network(NamedTuple):
-    """A network behind the subnet of a VIP. via: the router in that subnet."""
+    """A network that is reached through a VIP's subnet. via: the next hop in that subnet."""
 
     name: str
     destination: str
@@ -18,7 +18,7 @@ class Network(NamedTuple):
 
 
 class Subnet(NamedTuple):
-    """What the inventory says of the subnet of a VIP."""
+    """The routing settings of one VIP's subnet: SNAT, isolation, and the networks behind it."""
 
     vip: Vip
     snat: bool
@@ -27,10 +27,10 @@ class Subnet(NamedTuple):
 
 
 class Sync(NamedTuple):
-    """With whom the node shares its connections.
+    """The settings for synchronizing tracked connections with the other nodes.
 
-    group: the VIP group that they follow. address: the node's own. peers: the name and the address of each other node.
-    port: that at which the nodes hear who the holder is. last_port: conntrackd has those after it, up to this one.
+    group: the VIP group whose holder routes the connections. address: this node's. peers: each peer's name and address.
+    port: the UDP port of the holder's heartbeat. last_port: conntrackd uses the ports from `port` + 1 to this one.
     """
 
     group: str
@@ -41,7 +41,7 @@ class Sync(NamedTuple):
 
 
 class Alias(NamedTuple):
-    """The address that a VIP has towards the internet on this node. inside: the networks that are not the internet."""
+    """The node-specific address that replaces a VIP in internet traffic. inside: the networks that keep the VIP."""
 
     vip: Vip
     address: str
@@ -49,7 +49,7 @@ class Alias(NamedTuple):
 
 
 class Cluster(NamedTuple):
-    """How the nodes talk to each other. traffic: each protocol, with its ports if it has any."""
+    """The engine's traffic between the nodes. traffic: pairs of a protocol and its ports, if it has ports."""
 
     interface: str
     addresses: Tuple[str, ...]
@@ -57,7 +57,7 @@ class Cluster(NamedTuple):
 
 
 class Routing(NamedTuple):
-    """All of it. vips: those of all groups. own: the address at which the other nodes reach this one."""
+    """The router's whole configuration. vips: the VIPs of all groups. own: this node's address in the cluster."""
 
     subnets: Tuple[Subnet, ...] = ()
     sync: Optional[Sync] = None
@@ -78,7 +78,7 @@ class Routing(NamedTuple):
 
     @property
     def is_gated(self) -> bool:
-        """Whether the router has to stop forwarding while its table is missing."""
+        """True if the router uses SNAT or isolation, and so must not forward while its nftables table is missing."""
         return bool(self.translated or self.isolated)
 
     @property
@@ -88,18 +88,18 @@ class Routing(NamedTuple):
         return [vip.address for vip in self.translated] + aliases
 
     def names(self, interfaces: Sequence[Interface]) -> List[str]:
-        """The interfaces of the VIPs. Routers forward only IPv4."""
+        """Return the names of the interfaces that have IPv4 VIPs. Routers forward only IPv4."""
         return sorted({name_of(interfaces, vip) for vip in self.vips if not vip.ipv6})
 
     def local_networks(self, interfaces: Sequence[Interface]) -> List[ipaddress.IPv4Network]:
-        """The node's own addresses and other_networks(). Their connections are not the cluster's."""
+        """Return loopback, the node's addresses and other_networks(), whose connections do not fail over."""
         own = [
             ipaddress.IPv4Network(address) for each in interfaces for address in each.addresses if ":" not in address
         ]
         return [ipaddress.IPv4Network("127.0.0.0/8"), *self.other_networks(interfaces), *own]
 
     def other_networks(self, interfaces: Sequence[Interface]) -> List[ipaddress.IPv4Network]:
-        """The networks of the interfaces that have no VIPs, such as those of containers. They stay with this node."""
+        """Return the IPv4 networks of the interfaces without VIPs, such as container bridges. They do not fail over."""
         ours = {interface.name for interface in (find(interfaces, vip) for vip in self.vips) if interface}
         networks = (
             ipaddress.IPv4Network((address, prefix), strict=False)
@@ -150,7 +150,7 @@ def _cluster(reader: Reader) -> Cluster:
 
 
 def routing_of(config: Config) -> Routing:
-    """What the configuration says; nothing if it has no such part. Raises ConfigError."""
+    """Parse the configuration's `routing` section; an empty Routing if there is none. Raises ConfigError."""
     if "routing" not in config.file.names():
         return Routing()
     top = config.file.object("routing")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The service that puts back the routes which a network manager removes, and the table which `flush ruleset` does."""
+"""The service that restores routes removed by a network manager, and the nftables table after `nft flush ruleset`."""
 
 import contextlib
 import os
@@ -17,14 +17,15 @@ from cloudvip.core.router import kernel, rules
 from cloudvip.core.router.purge import purge_untranslated
 from cloudvip.core.router.settings import routing_of
 
-# Seconds. Changes come in bursts, and never end on a node with a routing daemon. It also looks without any news.
+# Seconds: the minimum and maximum interval between repairs. Netlink events come in bursts, and never stop on a node
+# with a routing daemon.
 _PAUSE, _LONGEST = 0.5, 5.0
 PROGRAM = "/usr/lib/cloudvip/cloudvip.zip"
 _ERRORS = (ConfigError, NetdevError, process.ProcessError, OSError)
 
 
 def repair(mover: Mover, only_table: bool = False) -> str:
-    """Change what differs, and log it. Returns what went wrong."""
+    """Correct any drift of the router's kernel state, and log the changes. Return the error; empty on success."""
     try:
         done = kernel.apply(mover, only_table)
     except _ERRORS as error:
@@ -35,13 +36,14 @@ def repair(mover: Mover, only_table: bool = False) -> str:
 
 
 def watch(mover: Mover) -> NoReturn:
-    """Run the service."""
+    """Run the service that keeps the router's routes and nftables table in place, until SIGTERM."""
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     installed = _installed_at()
     try:
         _keep_repairing(mover)
     finally:
-        # The unit runs `router apply` next. An older program would drop the table's marks, and leave the gate closed.
+        # Open the gate if the program was replaced. The unit runs `router apply` next, and an older version would load
+        # a table that marks no packets, so the gate would block everything.
         if _installed_at() != installed:
             kernel.open_gate(mover)
 
@@ -53,7 +55,7 @@ def _installed_at() -> int:
 
 
 def _keep_repairing(mover: Mover) -> NoReturn:
-    """Repair whenever the kernel reports a change."""
+    """Repair the router's state whenever the kernel reports a change, and at least every few seconds."""
     changes = Changes()
     problem = repair(mover)
     systemd.notify("READY=1")
@@ -68,14 +70,15 @@ def _keep_repairing(mover: Mover) -> NoReturn:
         told = problem
         mover.clock.sleep(_PAUSE)
         changes.wait(_LONGEST)
-        # In maintenance, a person's changes stay. Only the table is put back, because it keeps customers apart.
+        # In maintenance, leave manual changes alone. Restore only the nftables table, because it isolates the
+        # customers.
         problem = repair(mover, only_table=bool(mover.maintenance.in_force()))
 
 
 def _restart_untranslated(mover: Mover, before: int) -> int:
-    """Have the kernel forget the flows that lack their SNAT, if the table has dropped more of their packets.
+    """Delete the conntrack entries without SNAT if the `untranslated` chain has dropped packets since the last call.
 
-    Returns how many it has dropped by now.
+    Return the chain's drop counter, which the next call gets as `before`.
     """
     routing = routing_of(mover.config())
     if not routing.translated:
