@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What elects the holder of a group. Each engine is a package, and a row in registry.py."""
+"""The engines, which elect the holder of a VIP group. Each engine is a package with an entry in registry.py."""

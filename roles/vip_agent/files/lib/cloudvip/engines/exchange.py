@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the nodes tell each other of their health. Each engine carries it on the way that is open for it anyway."""
+"""The health messages that the nodes exchange. Each engine sends them over its own channel, so no extra port opens."""
 
 import json
 from typing import Any, Collection, Dict, List, NamedTuple, Optional, Sequence, Set
@@ -12,15 +12,16 @@ from cloudvip.engines.reply import VerdictChannel
 
 
 class Health(NamedTuple):
-    """One node's message to its peers. Earlier versions do not send the fields after `ineligible`.
+    """One node's health message to its peers. Earlier versions do not send the fields after `ineligible`.
 
-    revision: equal on nodes that have the same VIPs, routing and program. unserved: by group, one VIP of each interface
-    that the node cannot serve. why: the first reason. connections: why it lacks the holder's; empty if it has them.
-    ineligible: the groups for which the engine would not choose it, where only the node itself knows that.
-    unknown: a probe gave no answer, so `unserved` may be incomplete. in_run: a playbook is at work on the node.
-    moves: its copy of the budget of voluntary moves. generation: of its configuration. groups: the addresses of each
-    group in that configuration; None if left out. held: the groups that it has claimed.
-    flapping: the groups that have often failed on it lately.
+    revision: a fingerprint that is equal on nodes with the same VIPs, routing and program version.
+    unserved: by group, one VIP of each interface that the node cannot serve. why: the first reason for that.
+    connections: why the node lacks the holder's tracked connections; empty if it has them.
+    ineligible: the groups for which the engine would not elect the node, if the peers cannot see that themselves.
+    unknown: a probe gave no result, so `unserved` may be incomplete. in_run: a playbook is running on the node.
+    moves: the recent voluntary moves that the node knows. generation: the version of its configuration.
+    groups: the addresses of each group in that configuration; None if omitted. held: the groups that it has claimed.
+    flapping: the groups that have recently failed often on the node.
     """
 
     revision: str
@@ -37,28 +38,28 @@ class Health(NamedTuple):
     flapping: Sequence[str] = ()
 
     def serves(self, group: str) -> bool:
-        """Whether the node is known to be able to serve all of a group."""
+        """Return whether the node is known to be able to serve every VIP of a group."""
         return not self.unknown and group not in self.unserved
 
     def is_stable(self, group: str) -> bool:
-        """Whether the node could take a group over, and the group has not kept failing there."""
+        """Return whether the node could take a group over, and the group is not flapping there."""
         return self.serves(group) and group not in (*self.ineligible, *self.flapping)
 
     def lacks(self, group: str) -> Set[str]:
-        """What the node cannot serve of a group."""
+        """Return the group's VIPs that the node cannot serve, one for each affected interface."""
         return set(self.unserved.get(group, ()))
 
     def encode(self) -> bytes:
-        """For the other nodes."""
+        """Serialize the message as JSON for the peers."""
         fields = dict(self._asdict(), generation=self.generation._asdict())
         return json.dumps(fields, sort_keys=True).encode("ascii")
 
 
 def decode(message: bytes) -> Optional[Health]:
-    """What Health.encode() has made; None for anything else."""
+    """Parse a peer's health message, as written by Health.encode(); None if it is malformed."""
     try:
         said = json.loads(message.decode("ascii"))
-        # The revision of a version without generations is the fingerprint of its groups.
+        # Earlier versions send no generation. Their `revision` is the fingerprint of their groups, so use that.
         generation = said.get("generation") or Generation(vips=said["revision"])._asdict()
         return Health(
             str(said["revision"]),
@@ -83,30 +84,30 @@ def _by_group(addresses: Any) -> Dict[str, List[str]]:
 
 
 class Exchange:
-    """One node's part in it. By itself, it tells nobody. The methods raise ProcessError and OSError."""
+    """Transport for the nodes' health messages. This base class is a no-op. Methods raise ProcessError and OSError."""
 
     def __init__(self, mover: Mover, config: Config) -> None:
         self._mover, self._config = mover, config
 
     def tell(self, health: Health, last_choice: Collection[str], seconds: float) -> None:
-        """Let the others know, and return after so many seconds.
+        """Publish this node's health to its peers, and return after `seconds`.
 
-        last_choice: the groups that the engine is to give to this node only if there is no other one.
+        last_choice: the groups that the engine should give to this node only if no other node is available.
         """
         del health, last_choice
         self._mover.clock.sleep(seconds)
 
     def ask(self) -> Dict[str, Health]:
-        """The health of the other nodes, as far as they tell it."""
+        """Query the peers, and return the health of each one that reports it, by node name."""
         return {}
 
     def heard(self) -> Dict[str, Health]:
-        """Like ask(), for a caller that calls tell() in a loop: it waits for no peer, and may be some seconds old."""
+        """Return the peers' health without waiting, possibly some seconds old. For callers that loop over tell()."""
         return self.ask()
 
     def verdict_channel(self) -> VerdictChannel:
-        """How the nodes ask for each other's verdict before a planned move. The caller closes it."""
+        """Return the channel for requesting the peers' verdicts before a planned move. The caller closes it."""
         return VerdictChannel()
 
     def close(self) -> None:
-        """Stop telling."""
+        """Stop publishing this node's health."""

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The other nodes of the cluster, and what to do if a firewall keeps their traffic from this one."""
+"""The cluster's other nodes, and the advice for a firewall that blocks their traffic."""
 
 from typing import Dict
 
@@ -9,13 +9,13 @@ _UFW = "/etc/ufw/ufw.conf"
 
 
 def peers(config: Config) -> Dict[str, str]:
-    """The names of the cluster's other nodes, by their addresses."""
+    """Return the names of the cluster's other nodes, by address."""
     addresses = config.site.get("addresses") or {}
     return {address: name for name, address in addresses.items() if name != config.node}
 
 
 def firewall_remedy(config: Config, traffic: str) -> str:
-    """What to do so that this node hears the others. traffic: what the engine sends."""
+    """Return advice on opening the firewall for the peers. traffic: a description of the engine's protocol."""
     if has_ufw():
         commands = "; ".join(f"ufw allow from {address}" for address in peers(config))
         return f"ufw is active on this node and has to let {traffic} in: {commands or 'ufw status'}"
@@ -23,7 +23,7 @@ def firewall_remedy(config: Config, traffic: str) -> str:
 
 
 def has_ufw() -> bool:
-    """Whether ufw filters on this node. It may have been enabled or reset after the playbook ran."""
+    """Return whether ufw is enabled on this node. It may have been enabled or reset after the playbook ran."""
     try:
         with open(_UFW, encoding="utf-8", errors="replace") as stream:
             return "ENABLED=yes" in stream.read().split()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The engines, and which of them decides on this node."""
+"""The registry of engines, and the lookup of the engine that is active on this node."""
 
 from typing import Dict, List
 
@@ -12,7 +12,7 @@ from cloudvip.engines.keepalived.engine import Keepalived
 from cloudvip.engines.pacemaker.engine import Pacemaker
 from cloudvip.engines.steering import MoveError
 
-# A node that changes its engine has two for a while. The later one in this list decides then.
+# While a node changes its engine, two engines are set up. The later one in this list is then the active one.
 ENGINES: Dict[str, Engine] = {engine.name: engine for engine in (Pacemaker(), Keepalived(), External())}
 
 
@@ -21,7 +21,7 @@ def _set_up(config: Config) -> List[Engine]:
 
 
 def deciding(config: Config) -> Engine:
-    """The engine of this node. Raises MoveError without one."""
+    """Return the engine that is active on this node. Raises MoveError if none is set up."""
     found = _set_up(config)
     if not found:
         raise MoveError("this node has no engine yet; the playbook sets it up")
@@ -29,7 +29,7 @@ def deciding(config: Config) -> Engine:
 
 
 def engine_status(mover: Mover, config: Config) -> EngineStatus:
-    """What the engine of this node says."""
+    """Return the status of this node's active engine. A failed query is reported in the field `unknown`."""
     found = _set_up(config)
     if not found:
         return EngineStatus("")
@@ -40,10 +40,10 @@ def engine_status(mover: Mover, config: Config) -> EngineStatus:
 
 
 def quorum(config: Config) -> Votes:
-    """The votes of the cluster, if its engine counts any."""
+    """Return the cluster's quorum status; an empty Votes if the engine has no quorum."""
     return next((votes for votes in (engine.votes(config) for engine in ENGINES.values()) if votes.text), Votes())
 
 
 def manual_move_warning(group: str, consequence: str) -> str:
-    """What the engine that manages a group tells a person who moves it by hand; empty if none does."""
+    """Return the managing engine's warning for a manual claim or release of a group; empty if no engine manages it."""
     return next(filter(None, (engine.manual_move_warning(group, consequence) for engine in ENGINES.values())), "")

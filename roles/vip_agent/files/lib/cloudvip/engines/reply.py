@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A node's verdict on itself, in the form in which it travels to a peer that is about to move a group."""
+"""The request and reply by which a node gets a peer's verdict (could it take over?) before a planned move."""
 
 import json
 import re
 from typing import Any, Collection, Dict, NamedTuple, Optional, Set, Tuple
 
-# The random identifier of a request.
+# Pattern of a token, the random identifier of a request for a verdict.
 TOKEN = re.compile("[0-9a-f]{16}")
 
 
 class Reason(NamedTuple):
-    """Why a node would not take over. groups: those that are concerned; empty for all."""
+    """A reason why a node would not take over. groups: the affected VIP groups; empty for all."""
 
     text: str
     remedy: str = ""
@@ -19,17 +19,17 @@ class Reason(NamedTuple):
     groups: Tuple[str, ...] = ()
 
     def concerns(self, group: str) -> bool:
-        """Whether the reason counts for a group."""
+        """Return whether the reason applies to a group."""
         return not self.groups or group in self.groups
 
     def __str__(self) -> str:
-        """The cause and the remedy in one line."""
         return f"{self.text} ({'; '.join(self.remedy.splitlines())})" if self.remedy else self.text
 
 
 class Reply(NamedTuple):
-    """answered: the tokens of the requests for which `reasons` is the verdict. pending: those of the requests that
-    the node is still working on.
+    """A node's reply to requests for its verdict.
+
+    answered: the tokens of the requests that `reasons` answers. pending: the tokens of the requests still in progress.
     """
 
     answered: Tuple[str, ...] = ()
@@ -38,29 +38,29 @@ class Reply(NamedTuple):
 
 
 class VerdictChannel:
-    """How an engine carries requests and replies; this base class carries none.
+    """Transport for verdict requests and replies between nodes. This base class is a no-op.
 
-    No method waits for a peer. They raise ProcessError and OSError.
+    No method waits for a peer. The methods raise ProcessError and OSError.
     """
 
     def ask(self, token: str, nodes: Collection[str]) -> Dict[str, Reply]:
-        """Send a request to these peers, and return the replies that have arrived. The caller polls."""
+        """Request the verdict of `nodes`, and return the replies that have arrived so far. The caller polls."""
         del token, nodes
         return {}
 
     def requests(self) -> Set[str]:
-        """The tokens of the peers' current requests."""
+        """Return the tokens of the peers' open requests for this node's verdict."""
         return set()
 
     def publish(self, reply: Reply) -> None:
-        """Make this node's reply available to the peers that ask."""
+        """Make this node's reply available to the peers that have requested its verdict."""
 
     def close(self) -> None:
-        """Stop asking and replying."""
+        """Stop sending requests and replies, and free the channel's resources."""
 
 
 def parse_reply(data: Any) -> Optional[Reply]:
-    """Rebuild a Reply from decoded JSON; None if that is damaged. Fields of later versions are ignored."""
+    """Build a Reply from decoded JSON; None if the data is malformed. Fields of later versions are ignored."""
     try:
         answered, reasons, pending, *_newer_fields = data
         return Reply(
@@ -76,7 +76,7 @@ def parse_reply(data: Any) -> Optional[Reply]:
 
 
 def decode_reply(message: bytes) -> Optional[Reply]:
-    """parse_reply() for a peer's message."""
+    """Parse a peer's JSON message into a Reply; None if it is malformed."""
     try:
         return parse_reply(json.loads(message.decode("ascii")))
     except (ValueError, RecursionError):

@@ -7,19 +7,19 @@ from typing import Dict, Optional, Tuple
 
 from cloudvip.base.model import HOLD_DOWN
 
-# Seconds. The interfaces are looked at as often as Pacemaker's monitor does it, the cloud less often.
+# Seconds between monitors, which check the interfaces as often as Pacemaker does, and between audits of the cloud.
 MONITOR_EVERY = 5.0
 AUDIT_EVERY = 30.0
-# After a takeover or a flap the other node's last request may still be on its way, for as long as a call may take.
+# Seconds after a takeover or flap at which the cloud is checked: the other node's last request may still be in flight.
 _SETTLE = (0.0, 1.0, 3.0, 9.0)
-# While the other node goes on advertising, which it does several times a second, checks are at least so far apart. It
-# may do so for hours, so they become rarer after a while.
+# Minimum seconds between cloud checks while a second master keeps advertising: _PAUSE, and _LONG_PAUSE once that has
+# lasted _LONG seconds. Its adverts come several times a second, and may go on for hours.
 _PAUSE, _LONG_PAUSE, _LONG = 1.0, 5.0, 15.0
 _LONGEST_RETRY = 5.0
 
 
 class Task(enum.Enum):
-    """Something to do, the most urgent first. RELEASE is due when one has failed, or while the engines are switched."""
+    """The tasks of a group, most urgent first. RELEASE is scheduled only to retry or to defer a release."""
 
     RELEASE = "release"
     CLAIM = "claim"
@@ -29,9 +29,9 @@ class Task(enum.Enum):
 
 
 class Schedule:
-    """One group. All times are seconds on a clock that is never set.
+    """The due times of one group's tasks, in seconds on a monotonic clock.
 
-    generation: changes with every promotion and demotion, which cancel the work under way.
+    generation: increases with every promotion and demotion, which cancel the task that is running.
     """
 
     def __init__(self) -> None:
@@ -44,7 +44,7 @@ class Schedule:
         self._contested = self._episode = self._checked = -HOLD_DOWN
 
     def promote(self, now: float, claimed: bool = False) -> None:
-        """This node is master. claimed: it has been for a while, and serves the group already."""
+        """Schedule a claim, because this node is master. claimed: it already has the group, so only check the cloud."""
         self.generation += 1
         self.master = True
         self._failures = 0
@@ -54,14 +54,17 @@ class Schedule:
         self._planned[Task.CHECK if claimed else Task.CLAIM] = now
 
     def demote(self, now: float, spare: float = 0.0) -> bool:
-        """This node is not master. Whether to release now; else after `spare` seconds, which may be infinite."""
+        """Cancel all tasks, because this node is no longer master. Return whether the caller must release now.
+
+        spare: the seconds by which to defer the release, which may be infinite.
+        """
         self.generation += 1
         self.master = False
         self._planned = {Task.RELEASE: now + spare} if 0 < spare < math.inf else {}
         return spare <= 0
 
     def contest(self, now: float) -> None:
-        """Another node was master as well, and has just stepped down. It may have moved the group to itself."""
+        """Schedule a cloud check, because a second master has just stepped down and may have claimed the group."""
         if not self.master:
             return
         if now - self._contested > _SETTLE[-1]:
@@ -74,26 +77,26 @@ class Schedule:
         elif now - self._episode < _LONG:
             self._planned[Task.CHECK] = at
         else:
-            # Each further advert defers the check, up to a limit; it follows soon after the last one.
+            # Debounce: each further advert defers the check, by up to _LONG_PAUSE since the previous check.
             self._planned[Task.CHECK] = max(at, min(self._checked + _LONG_PAUSE, now + _PAUSE))
 
     def next(self) -> Optional[Tuple[float, Task]]:
-        """What is to be done next, and when; None if nothing is."""
+        """Return the due time and the task that comes next; None if nothing is scheduled."""
         if not self._planned:
             return None
         return min(((at, task) for task, at in self._planned.items()), key=lambda p: (p[0], list(Task).index(p[1])))
 
     def begin(self, task: Task) -> None:
-        """It is being done, and not due any more."""
+        """Remove a task from the schedule, because it is being run."""
         self._planned.pop(task, None)
 
     def released(self, now: float, success: bool) -> None:
-        """A release has ended. Addresses that could not be taken off are tried again for as long as they have to go."""
+        """Record the result of a release, and schedule a retry if it has failed."""
         if not success:
             self._planned[Task.RELEASE] = now + _PAUSE
 
     def claimed(self, now: float, success: bool) -> None:
-        """A claim has ended."""
+        """Record the result of a claim. Schedule the follow-up checks, or after a failure a retry with back-off."""
         if success:
             self._failures = 0
             self._planned[Task.MONITOR] = now + MONITOR_EVERY
@@ -105,20 +108,20 @@ class Schedule:
             self._planned[Task.CLAIM] = now + min(_LONGEST_RETRY, 2.0 ** (self._failures - 1))
 
     def checked(self, now: float, elsewhere: bool) -> None:
-        """The cloud was asked where the group is. elsewhere: a part of it at least; not knowing is no reason to act."""
+        """Record a cloud check, and schedule a claim if any VIP is known to be `elsewhere`."""
         if elsewhere:
             self._take_back(now)
         else:
             self._look_again(now)
 
     def monitored(self, now: float, held: bool) -> None:
-        """The interfaces were looked at. held: whether the group is still claimed; a person may have released it."""
+        """Schedule the next monitor, and a claim if the group is no longer `held`, as after a manual release."""
         self._planned[Task.MONITOR] = now + MONITOR_EVERY
         if not held:
             self._planned.setdefault(Task.CLAIM, now)
 
     def audited(self, now: float, held: bool) -> None:
-        """The cloud was compared with the claim. held: it still stands, and no other node seems to have the group."""
+        """Schedule the next audit, and a claim unless `held`: the claim exists, and no peer seems to have the group."""
         self._planned[Task.AUDIT] = now + AUDIT_EVERY
         if not held:
             self._take_back(now)

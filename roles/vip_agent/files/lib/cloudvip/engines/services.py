@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run the services of a group where the group is, for an engine that does not do so itself as Pacemaker does.
+"""Run a group's services on its holder, for the engines that do not manage services as Pacemaker does.
 
-The election waits for no service. So the addresses come first, and a service starts and stops in a thread of its own.
+The election does not wait for services. So the VIPs move first, and the services start and stop in a separate thread.
 """
 
 import threading
@@ -16,19 +16,19 @@ from cloudvip.core.mover import Mover
 from cloudvip.core.service_check import CHECK_PAUSE, Health, ServiceHealth
 from cloudvip.core.services import Service, configured
 
-# Seconds: how long systemctl may take to answer, and between two looks at a unit that is about to change.
+# Seconds: the timeout of a systemctl call, and the polling interval while a unit is starting or stopping.
 _ANSWER = 10.0
 _PAUSE = 0.2
-# Until what did not work is tried again.
+# Seconds before a start or stop that did not complete is retried.
 _RETRY = 5.0
-# For so long a node keeps a group although one of its services has failed again: else a service that is broken on all
-# nodes would keep the group moving. The state file says when the node last gave it away.
+# Minimum seconds between two failovers from this node for a failed service. Without it, a service that is broken on all
+# nodes would keep the group moving. The state file stores the time of the last such failover.
 _HOLD_DOWN = 600.0
 _FAILED_OVER = "gave-away-"
 
 
 class ServiceRunner:
-    """Keeps the services of one group as they are wanted, from a thread of its own."""
+    """Starts and stops the services of one group in a background thread."""
 
     def __init__(self, mover: Mover, group: str, run: Systemctl = systemctl) -> None:
         self._mover = mover
@@ -37,12 +37,12 @@ class ServiceRunner:
         self._changed = threading.Condition()
         self._wanted: Optional[bool] = None
         self._thread: Optional[threading.Thread] = None
-        # What this process has started and not stopped: it may not be configured any more.
+        # The units that this process has started and not stopped, in order. Some may no longer be configured.
         self._started: Dict[str, None] = {}
         self._failed = self._to_restart = ""
 
     def want(self, wanted: bool) -> None:
-        """Have the services run here, or not. Returns at once."""
+        """Request that the group's services run on this node, or that they stop. This does not block."""
         with self._changed:
             self._wanted = wanted
             if not wanted:
@@ -52,9 +52,9 @@ class ServiceRunner:
             self._changed.notify()
 
     def failed(self) -> str:
-        """The failed essential service that calls for a failover, if any. Raises OSError.
+        """Return the name of a failed essential service if the group should fail over; else empty. Raises OSError.
 
-        Where the group stays nevertheless, what has failed is started again.
+        If the group stays on this node all the same, the failed service is restarted.
         """
         with self._changed:
             failed, self._failed = self._failed, ""
@@ -96,9 +96,9 @@ class ServiceRunner:
                         self._wanted = wanted
 
     def settle(self, wanted: bool) -> bool:
-        """Start what is missing in its order, or stop all in the reverse; until something else is wanted.
+        """Start the services in order if `wanted`, or else stop them in reverse order.
 
-        Returns whether it is done, as far as it can be.
+        Return False if the attempt has to be repeated, as when systemd did not respond or the opposite was requested.
         """
         with self._changed:
             self._started.pop(self._to_restart, None)
@@ -115,12 +115,12 @@ class ServiceRunner:
             known = service.unit in self._started
             reached = self._reach(service.unit, True)
             if reached:
-                # An essential service first has to be reported as failed, so that the group fails over.
+                # Do not restart an essential service yet: it is first reported as failed, so that the group fails over.
                 reached = self._check(service, restart=not (known and service.essential))
             if reached is None or (not reached and self._wanted is False):
                 return False
             if not reached and service.essential:
-                # Those after it may need it.
+                # Do not start the later services, which may depend on this one.
                 failed = service.unit
                 break
         with self._changed:
@@ -128,9 +128,10 @@ class ServiceRunner:
         return True
 
     def _check(self, service: Service, restart: bool) -> Optional[bool]:
-        """Whether a running service passes its health check; None if that is not known.
+        """Return whether a running service passes its health check; None if unknown.
 
-        Waits for an essential one that is starting, because those after it may need it. restart: if it fails.
+        Waits for an essential service that is starting, because later services may depend on it.
+        restart: restart the service once if the check fails.
         """
         name = service.unit
         watch = self._watch(name)
@@ -151,7 +152,7 @@ class ServiceRunner:
             return False
         if not self._reach(name, False):
             return None
-        # A stop may leave it as failed, which is no reason not to start it.
+        # A stop may leave the unit in the state `failed`, which must not keep _reach() from starting it.
         self._started.pop(name, None)
         return self._reach(name, True) and self._check(service, restart=False)
 
@@ -162,16 +163,16 @@ class ServiceRunner:
         return ServiceHealth(name + ".service", started, self._mover.state, self._mover.clock)
 
     def _reach(self, name: str, running: bool) -> Optional[bool]:
-        """Start or stop a unit, and return whether it is so; None if systemd does not tell, which is no failure.
+        """Start or stop a unit, and return whether it has reached that state; None if systemd cannot be queried.
 
-        Gives up as soon as the opposite is wanted.
+        Returns False as soon as the opposite state is requested.
         """
         opposite = not running
         try:
             unit = Unit(name, _ANSWER, self._run)
             state = unit.active_state()
             if state == "failed" and running and name in self._started:
-                # systemd has tried as often as the unit wants it to.
+                # The unit has failed since we started it, and systemd has used up the unit's own restart policy.
                 return False
             if running:
                 unit.permit()
@@ -183,7 +184,7 @@ class ServiceRunner:
                 self._watch(name).forget()
                 unit.do("start" if running else "stop")
             while self._wanted is not opposite:
-                # systemctl may have given up on a slow service, not systemd.
+                # Keep polling: the systemctl call may have timed out while systemd is still working on a slow service.
                 state = Unit(name, _ANSWER, self._run).active_state()
                 if state in RUNNING or state in ("inactive", "failed"):
                     return (state in RUNNING) is running

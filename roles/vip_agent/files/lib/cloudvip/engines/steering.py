@@ -1,19 +1,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a planned move asks of an engine."""
+"""The interface through which a planned move controls an engine."""
 
 import abc
 from typing import NamedTuple
 
 
 class MoveError(Exception):
-    """A planned move is refused. The text says why, and what to do."""
+    """A planned move is refused. The message gives the reason and the remedy."""
 
 
 class Progress(NamedTuple):
-    """How far the engine has come.
+    """The progress of a planned move, as the engine reports it.
 
-    holder: the node on which it has finished starting the group; empty while there is none. failure: why the group
-    does not get to the target. busy: something starts or stops, within a time limit of its own.
+    holder: the node on which the group has finished starting; empty while there is none. failure: why the group cannot
+    reach the target. busy: a resource is starting or stopping, under its own timeout.
     """
 
     holder: str = ""
@@ -22,21 +22,21 @@ class Progress(NamedTuple):
 
 
 class Steering(abc.ABC):
-    """One planned move of one group. The methods raise ProcessError and OSError.
+    """Controls the engine during one planned move of one group. The methods raise ProcessError and OSError.
 
-    source: the node that holds the group. target: the one that is to hold it; empty if the engine chooses.
+    source: the node that holds the group. target: the node that is to hold it; empty if the engine chooses.
     """
 
     source = target = ""
 
     @abc.abstractmethod
     def begin(self) -> None:
-        """Tell the engine to move the group."""
+        """Instruct the engine to move the group."""
 
     @abc.abstractmethod
     def progress(self) -> Progress:
-        """Look how far it has come. Returns within a second or so."""
+        """Return the current progress of the move, within about a second."""
 
     @abc.abstractmethod
     def end(self) -> None:
-        """Take back what begin() has told the engine. It may be called again, and without begin()."""
+        """Undo the instruction that begin() gave the engine. This is idempotent, and safe without begin()."""

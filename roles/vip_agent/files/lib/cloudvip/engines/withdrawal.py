@@ -1,26 +1,31 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What `cloudvip maintenance` needs from an engine: to take this node out of service, and to put it back."""
+"""The interface through which `cloudvip maintenance` has an engine take this node out of service and put it back."""
 
 import abc
 from typing import List, NamedTuple, Sequence
 
 from cloudvip.base.systemd import RUNNING, systemctl
 
-# Seconds. A starting corosync waits for the network, and a stopping engine for its groups.
+# Timeout for starting or stopping an engine's units, in seconds. corosync waits for the network when it starts, and an
+# engine waits for its groups when it stops.
 UNIT_SECONDS = 180.0
 
 
 class Remaining(NamedTuple):
-    """text: why the hand-over is not complete, or empty. busy: something starts or stops within its own time limit."""
+    """Why a node's hand-over for maintenance is not complete.
+
+    text: the reason; empty if it is complete. busy: a resource is starting or stopping, under its own timeout.
+    """
 
     text: str = ""
     busy: bool = False
 
 
 class Withdrawal(abc.ABC):
-    """The methods raise ProcessError, OSError and MoveError, and may be called repeatedly.
+    """Takes this node out of service for maintenance, and puts it back.
 
-    units: those that run and are enabled on a node in service. advice: what the user has to know during the work.
+    The methods are idempotent, and raise ProcessError, OSError and MoveError.
+    units: the systemd units that are enabled and running on a node in service. advice: a hint for the administrator.
     """
 
     units: Sequence[str] = ()
@@ -28,37 +33,37 @@ class Withdrawal(abc.ABC):
 
     @abc.abstractmethod
     def is_running(self) -> bool:
-        """Whether the engine runs on this node."""
+        """Return whether the engine runs on this node."""
 
     @abc.abstractmethod
     def is_withdrawn(self) -> bool:
-        """Whether the engine gives this node no group: it is stopped, or has the node in standby."""
+        """Return whether the engine gives this node no group, because it is stopped or has the node in standby."""
 
     @abc.abstractmethod
     def electable(self, group: str, nodes: Sequence[str]) -> List[str]:
-        """Those of the fit nodes that the engine could give the group. Raises MoveError if there is none.
+        """Return those of `nodes` that the engine could elect for the group. Raises MoveError if there is none.
 
-        A node that reports no verdict passes for fit, although it may be down.
+        The caller has accepted these nodes by their verdicts, but a node that reports no verdict may be down.
         """
 
     def quorum_problem(self) -> str:
-        """Why the cluster would stop if this node were switched off; empty if it would go on."""
+        """Return why the cluster would lose its quorum if this node were switched off; empty if it would keep it."""
         return ""
 
     def announce(self, is_entering: bool) -> None:
-        """Publish whether this node enters maintenance, if the other nodes do not learn that from its health."""
+        """Publish that this node enters or leaves maintenance, if the health messages do not carry that."""
         del is_entering
 
     @abc.abstractmethod
     def withdraw(self) -> None:
-        """Have the engine give this node no group, also after a reboot."""
+        """Stop the engine from giving this node any group, also after a reboot."""
 
     @abc.abstractmethod
     def remaining(self) -> Remaining:
-        """What still runs here after withdraw(), or does not yet run elsewhere."""
+        """Return what still runs on this node after withdraw(), or does not run on another node yet."""
 
     def is_restored(self) -> bool:
-        """Whether resume() has nothing left to do on a node that is not withdrawn."""
+        """Return whether resume() has nothing left to do: the engine's units are all enabled and running."""
         shown = systemctl(["show", "--property=ActiveState,UnitFileState", "--value", *self.units], UNIT_SECONDS)
         return set(shown.decode("ascii", "replace").split()) <= {*RUNNING, "enabled", "static"}
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keep one VIP group where an election says, for an engine that only elects and does not call the mover itself."""
+"""Claim and release one VIP group according to an election, for engines that do not call the mover themselves."""
 
 import threading
 from typing import Set
@@ -29,7 +29,7 @@ _ENDED = {
 
 
 class GroupWorker:
-    """Follows the schedule of one group in a thread of its own. Only a release is done at once, by the caller."""
+    """Runs one group's scheduled tasks in a background thread. Only an immediate release runs in the caller's."""
 
     def __init__(self, mover: Mover, name: str) -> None:
         self._mover = mover
@@ -37,16 +37,20 @@ class GroupWorker:
         self.schedule = Schedule()
         self._changed = threading.Condition()
         self.services = ServiceRunner(mover, name)
-        # When an audit has let the group go to another master, on a network where both would answer.
+        # The time at which an audit gave the group up to another master, in a network where both nodes can answer.
         self._let_go = -HOLD_DOWN
         self._alone = False
 
     def start(self) -> None:
-        """Start the thread. An unexpected error ends the process, which systemd starts again."""
+        """Start the worker's thread. An unexpected error exits the process, which systemd then restarts."""
         crash.start_thread(self._run, lambda _: leave(1))
 
     def promote(self, resumed: bool = False, alone: bool = False) -> None:
-        """This node is master. resumed: it was before this process was there. alone: it has heard no other one yet."""
+        """Start serving the group, because this node has been elected master.
+
+        resumed: the node may have been master before this process started.
+        alone: the node was elected right after the engine's start, without having seen another master.
+        """
         with self._changed:
             self._let_go = -HOLD_DOWN
             self._alone = alone
@@ -54,7 +58,7 @@ class GroupWorker:
             self._changed.notify()
 
     def contest(self) -> None:
-        """Another node was master as well, and has stepped down."""
+        """Schedule a check of the group, because a second master has just stepped down."""
         with self._changed:
             self._let_go = -HOLD_DOWN
             self._alone = False
@@ -62,7 +66,7 @@ class GroupWorker:
             self._changed.notify()
 
     def demote(self, spare: float = 0.0, planned: bool = False) -> None:
-        """This node is not master: release, unless somebody else takes over within `spare` seconds.
+        """Release the group now or after `spare` seconds, because this node is no longer master.
 
         planned: see Mover.release().
         """
@@ -78,7 +82,7 @@ class GroupWorker:
                     self.schedule.released(self._now(), success)
                     self._changed.notify()
         if at_once:
-            # Services stop last: another master has the addresses already, and a release waits for nothing.
+            # Stop the services last: another master already has the VIPs, and a release must not wait.
             self.services.want(False)
 
     def _now(self) -> float:
@@ -93,7 +97,7 @@ class GroupWorker:
             self.step()
 
     def step(self) -> None:
-        """Wait for what is to be done next and do it, or until an election changes the schedule."""
+        """Run the next task if it is due. Otherwise wait until it is due, or until an election changes the schedule."""
         with self._changed:
             planned = self.schedule.next()
             now = self._now()
@@ -105,7 +109,7 @@ class GroupWorker:
         answer = self._do(task, generation)
         with self._changed:
             held = self._held()
-            # While the release of a demoted node is deferred, its services go on too.
+            # While the release on a demoted node is deferred, its services keep running too.
             if self.schedule.master or task is Task.RELEASE or not held:
                 self.services.want(self.schedule.master and held)
             if self.schedule.generation == generation:
@@ -117,7 +121,7 @@ class GroupWorker:
             return mover.release(name).outcome is Outcome.SUCCESS
         if task is Task.CLAIM:
             if self._now() < self._let_go + HOLD_DOWN and mover.taken_by(name):
-                # Not logged, because this is tried again every few seconds.
+                # Another node still answers for the VIPs. This is not logged, because it is retried every few seconds.
                 return False
             self._let_go = -HOLD_DOWN
             if self._alone and self._defer_to_holder():
@@ -131,13 +135,15 @@ class GroupWorker:
             if success or superseded():
                 return success
             if self._held():
-                # The audits retry a pending VIP. Claiming all VIPs again and again would use up the rate limit.
+                # Leave pending VIPs to the audits. Claiming all VIPs again and again would exhaust the API's rate
+                # limit.
                 return self._presences() == {Presence.HERE}
             self._step_down_for_claim()
             return False
         if task is Task.CHECK:
             if not mover.exclusive():
-                # The neighbours may have believed a second master that has just stepped down.
+                # Announce the VIPs again: the neighbours' caches may point to a second master that has just stepped
+                # down.
                 mover.announce(name)
                 return not self._held()
             return not self._held() or Presence.ELSEWHERE in self._presences()
@@ -151,15 +157,15 @@ class GroupWorker:
             audit(mover, name, _AUDIT_SECONDS, repair=True, may_be_split=True)
             if not self._held() and not mover.exclusive() and self.schedule.generation == generation:
                 self._let_go = self._now()
-                # The next monitor finds it gone and has it claimed again, as soon as nobody else answers.
+                # Schedule no claim here. The next monitor does, and the claim then waits until no other node answers.
                 return True
             if is_in_doubt(mover, name):
-                # The schedule claims it again, and so rarely that two masters do not take it in turns.
+                # False schedules a new claim, with a hold-down that keeps two masters from taking the group in turns.
                 return False
         return self._held()
 
     def _presences(self) -> Set[Presence]:
-        """The different places where the cloud has the addresses that are claimed, or are to be."""
+        """Query the cloud, and return the distinct locations of the group's VIPs; an empty set on a local error."""
         claim = self._mover.state.claim(self._name)
         try:
             config = self._mover.config()
@@ -168,22 +174,22 @@ class GroupWorker:
             located = self._mover.cloud(config).locate(vips, Deadline(self._mover.clock, _CHECK_SECONDS))
         except (ConfigError, OSError):
             return set()
-        # What is gone is no better off on any other node.
+        # Count a VIP that is deleted in the cloud as HERE, because no other node could serve it either.
         return {Presence.HERE if place.gone else place.presence for place in located.values()}
 
     def _is_told(self, _old: Group, _new: Group) -> bool:
-        """Whether some node is elected for the new group of VIPs that have left this one."""
+        """Return whether the engine already elects a holder for `_new`, to which VIPs of `_old` have moved."""
         return True
 
     def _defer_to_holder(self) -> bool:
-        """Whether to leave the group to other nodes that still serve it, although this one was elected."""
+        """Return whether this node, although elected, must leave the group to another node that still serves it."""
         return False
 
     def _step_down(self) -> None:
-        """Have another node elected, because this one cannot serve the group. By default, this one tries again."""
+        """Trigger the election of another node, because this node cannot serve the group. The default does nothing."""
 
     def _step_down_for_claim(self) -> None:
-        """Have another node elected, because the claim has failed."""
+        """Trigger the election of another node, because the claim has failed. The default does nothing."""
 
     def _step_down_for_service(self) -> None:
-        """The same, because an essential service has failed."""
+        """Trigger the election of another node, because an essential service has failed. The default does nothing."""

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An external election, such as Patroni's: the service that follows it, and what it says of this node."""
+"""The engine `external`, which follows another program's leader election, such as Patroni's."""

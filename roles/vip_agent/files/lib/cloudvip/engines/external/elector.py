@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""With `cloudvip_engine: external`: keep the VIP groups where an external election says, such as Patroni's.
+"""The service for `cloudvip_engine: external`: keep the VIP groups on the leader of an election such as Patroni's.
 
-The elector is asked whether it has chosen this node, and waits for nothing that is done here. While it is silent, it
-may have chosen another node. So this one lets go as soon as another one has the VIPs, and after a while in any case,
-unless the election was paused.
+The service polls the elector, which never waits for cloudvip. An elector that does not respond may have chosen another
+node. So this node then releases the VIPs as soon as another node has them, and after a timeout in any case, unless the
+election was paused.
 """
 
 import math
@@ -19,26 +19,26 @@ from cloudvip.engines.external.engine import ELECTOR
 from cloudvip.engines.external.question import Answer, ask
 from cloudvip.engines.worker import GroupWorker
 
-# Seconds between two steps, and for how long a step waits for the answer.
+# Seconds: the polling interval, and how long one step waits for the elector's response.
 _EVERY = _WAIT = 0.5
-# Seconds until this node releases while the elector is silent. Patroni's leader loses its lock after 30 s by default.
+# Seconds without a response from the elector until this node releases. Patroni's leader lock expires after 30 s.
 _SILENCE_LIMIT = 30.0
-# A Patroni that starts says no until it has the lock again. That takes one cycle, of 10 s by default.
+# Seconds to ignore "not the leader" from a restarted Patroni, which needs one cycle (10 s) to regain its lock.
 _STARTING = 15.0
-# Seconds between two questions to a cloud whether another node has the VIPs, and for its answer. It limits the rate of
-# calls, and there is no hurry: it delivers to one node only.
+# Seconds: the interval and the timeout of the cloud query for VIPs that another node has taken. The API is
+# rate-limited, and there is no hurry, because the cloud delivers a VIP to one node only.
 _CLOUD_EVERY, _CLOUD_ANSWER = 10.0, 3.0
 
 
 class _Asker:
-    """Asks one question at a time in a thread, so that a slow elector does not hold up the service."""
+    """Sends one request at a time to the elector in a thread, so that a slow elector does not block the service."""
 
     def __init__(self) -> None:
         self._thread: Optional[threading.Thread] = None
         self._answer = Answer(SILENT)
 
     def poll(self, config: Config) -> Optional[Answer]:
-        """The next answer; None while it has not come."""
+        """Start a request unless one is running, and return the answer; None if it has not arrived within _WAIT."""
         if self._thread is None:
             self._answer = Answer(SILENT)
             self._thread = crash.start_thread(lambda: self._ask(config))
@@ -53,7 +53,7 @@ class _Asker:
 
 
 class ElectorService:
-    """Asks the elector, and promotes or demotes the worker of each group."""
+    """Polls the elector, and promotes or demotes the worker of each group."""
 
     def __init__(self, mover: Mover, make_worker: Callable[[Mover, str], GroupWorker] = GroupWorker) -> None:
         self._mover = mover
@@ -62,21 +62,22 @@ class ElectorService:
         self._workers: Dict[str, GroupWorker] = {}
         self._result = self._refusal = ""
         before = mover.state.read(ELECTOR) or {}
-        # Until the elector has said anything since the boot, it cannot have chosen another node.
+        # True once the elector has responded since the boot. Until then, its silence does not start the release
+        # timeout.
         self._heard = bool(before.get("heard"))
         self._paused = bool(before.get("paused"))
-        # Since when an elector that was paused and silent has said no.
+        # The time at which an elector that was paused and unreachable began to answer "not this node".
         self._started: Optional[float] = None
         self._next_probe = -math.inf
 
     def run(self) -> None:
-        """Go on until the configuration names no elector. Raises ConfigError and OSError."""
+        """Poll the elector until it is removed from the configuration. Raises ConfigError and OSError."""
         while self.step():
             self._mover.clock.sleep(_EVERY)
         self._mover.state.remove(ELECTOR)
 
     def step(self) -> bool:
-        """Take in the elector's next answer, and have the groups follow. Returns whether there is an elector."""
+        """Poll the elector once, and promote or demote the groups. Return False if no elector is configured."""
         mover = self._mover
         config = mover.config()
         if not config.elector:
@@ -94,7 +95,7 @@ class ElectorService:
         return True
 
     def _is_starting(self, answer: Answer) -> bool:
-        """Whether a no may only mean that the elector, stopped during a pause, has only just started again."""
+        """Return whether to ignore a "not this node", because the elector may just have restarted during a pause."""
         if not (answer.result == NOT_CHOSEN and self._paused and self._result != CHOSEN):
             self._started = None
             return False
@@ -105,12 +106,12 @@ class ElectorService:
 
     def _record(self, url: str, answer: Answer) -> None:
         paused = self._paused if answer.result == SILENT else answer.paused
-        # A server that refuses a client's certificate sometimes only closes the connection. So the last reason stays.
+        # Keep the last TLS error: a server that rejects a client certificate sometimes just closes the connection.
         refusal = (answer.refusal or self._refusal) if answer.result == SILENT else ""
         if (answer.result, paused, refusal) == (self._result, self._paused, self._refusal):
             return
         if not (refusal and self._refusal):
-            # The query may have a secret.
+            # Log the URL without its query string, which may contain a secret.
             self._mover.log.decision(
                 "elector", url.partition("?")[0], answer.result, note=refusal or ("paused" if paused else "")
             )
@@ -123,7 +124,7 @@ class ElectorService:
         worker = self._worker(name)
         if self._result == SILENT:
             if changed:
-                # The node keeps what it has, but takes nothing back: another one may lead.
+                # Keep the held VIPs for now, but stop taking VIPs back, because another node may be the leader.
                 worker.demote(_SILENCE_LIMIT if self._heard and not self._paused else math.inf)
         elif self._result == CHOSEN and configured:
             if not worker.schedule.master:
@@ -132,7 +133,7 @@ class ElectorService:
             worker.demote()
 
     def _release_taken_groups(self, config: Config) -> None:
-        """Release the groups that another node has by now."""
+        """Release the held groups that another node has taken over while the elector does not respond."""
         mover = self._mover
         claims = [claim for claim in map(mover.state.claim, mover.state.claimed_groups()) if claim and claim.vips]
         if not claims or mover.clock.monotonic() < self._next_probe:
@@ -143,9 +144,9 @@ class ElectorService:
         try:
             owners = mover.cloud(config).others(vips, Deadline(mover.clock, _CLOUD_ANSWER))
         except (ConfigError, OSError):
-            # Unknown never causes a failover.
+            # An unknown location never causes a failover.
             return
-        # In a cloud, a part that is elsewhere was moved by mistake, and this node still serves the rest.
+        # In an exclusive cloud, release only if all VIPs are elsewhere. If only some are, this node serves the rest.
         enough = all if config.exclusive else any
         for claim in claims:
             names = {config.holder(owners[vip.address]) for vip in claim.vips if owners.get(vip.address)}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an external election says of this node."""
+"""The Engine for an external elector: this node's status, and the checks of `cloudvip doctor` and `trial`."""
 
 from typing import Iterator
 
@@ -19,16 +19,15 @@ _MANAGED = "cloudvip: an external election decides where group {0} is, and undoe
 
 
 class External(Engine):
-    """An elector that a service of ours asks, or that calls `cloudvip claim` itself."""
+    """The engine for an external elector, which our service polls or which runs `cloudvip claim` itself."""
 
     name = "external"
 
     def is_set_up(self, config: Config) -> bool:
-        """By the configuration."""
         return config.elector is not None
 
     def engine_status(self, mover: Mover, config: Config) -> EngineStatus:
-        """By the service and the elector's last answer. Nothing is known of an elector that calls the program."""
+        """Return the status from the polling service and the elector's last answer; empty if no elector is polled."""
         if not config.elector:
             return EngineStatus(self.name)
         stopped = stopped_units(_UNIT)
@@ -39,20 +38,19 @@ class External(Engine):
         if refusal:
             return EngineStatus(self.name, (Obstacle(f"TLS with the elector fails: {refusal}", _TLS),))
         if answer == SILENT:
-            # The query may have a secret.
+            # Show the URL without its query string, which may contain a secret.
             text = f"the elector does not answer at {config.elector.partition('?')[0]}"
             return EngineStatus(self.name, (Obstacle(text, "does it run, and is that its address?", SILENT),))
         return EngineStatus(self.name, master_of=tuple(config.groups) if answer == CHOSEN else ())
 
     def manual_move_warning(self, group: str, consequence: str) -> str:
-        """If the service runs."""
         del consequence
         return _MANAGED.format(group) if is_active(_UNIT) else ""
 
     def examine(self, node: NodeView) -> Iterator[Finding]:
-        """Warn that nobody leads, if the elector says no here and no other node has a VIP.
+        """Warn that there is no leader, if the elector has not chosen this node and no other node has a VIP.
 
-        It is no failure, because this node would take over as soon as it is elected.
+        This is not a failure, because this node would take over as soon as it is elected.
         """
         refused = node.config.elector and _last_answer(node.state) == NOT_CHOSEN
         if refused and node.held and all(_no_other_node_has(place) for place in node.held.values()):
@@ -63,12 +61,12 @@ class External(Engine):
             yield warning("elector", text, remedy)
 
     def examine_change(self, node: NodeView, before: Config) -> Iterator[Finding]:
-        """Ask the elector in the old way and in the new one: the holder would let go if the answers differ."""
+        """Query the elector with the old and new settings, and yield a failure if the change would move the VIPs."""
         keys = ("elector", "elector_tls")
         is_same = all(before.file.values().get(key) == node.config.file.values().get(key) for key in keys)
         if is_same or not node.config.elector:
             return
-        # Imported here: `cloudvip claim` loads this module, and needs no TLS in a plain network.
+        # Lazy import: `cloudvip claim` loads this module, and needs no TLS in a plain network.
         from cloudvip.engines.external.question import ask
 
         old, new = ask(before).result if before.elector else SILENT, ask(node.config)
@@ -88,5 +86,5 @@ def _last_answer(state: State) -> str:
 
 
 def _no_other_node_has(place: Location) -> bool:
-    # A cloud goes on delivering a released VIP to its last holder, so there only that node can tell.
+    # A cloud keeps delivering a released VIP to its last holder, so only that node can detect a missing leader.
     return place.presence is Presence.HERE or (place.presence is Presence.ELSEWHERE and not place.owner)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ask the elector once whether it has chosen this node."""
+"""Send one HTTP request to the external elector, to learn whether it has chosen this node."""
 
 import contextlib
 import ssl
@@ -10,14 +10,14 @@ from cloudvip.base.errors import CloudError, ErrorKind
 from cloudvip.base.transport import Client, Endpoint
 from cloudvip.engines.engine import CHOSEN, NOT_CHOSEN, SILENT
 
-# Seconds until a question counts as unanswered. Patroni first asks PostgreSQL, and gives an overloaded one 5 s.
+# Timeout of a request to the elector, in seconds. Patroni first queries PostgreSQL, for up to 5 s under load.
 _ANSWER = 8.0
 
 
 class Answer(NamedTuple):
-    """result: CHOSEN, NOT_CHOSEN or SILENT. paused: this node is chosen, and no other one will be without a person.
+    """The elector's answer. result: CHOSEN, NOT_CHOSEN or SILENT (no response).
 
-    refusal: why TLS has failed with an elector that runs.
+    paused: this node is chosen, and automatic failover is paused. refusal: the error, if TLS with the elector failed.
     """
 
     result: str
@@ -26,7 +26,7 @@ class Answer(NamedTuple):
 
 
 def ask(config: Config) -> Answer:
-    """What the elector says. The certificates are read each time, so that renewed ones count at once."""
+    """Query the elector; status 200 means CHOSEN. Certificates are read on each call, so renewals apply at once."""
     url, tls = config.elector or "", config.file.values().get("elector_tls") or {}
     endpoint = Endpoint(url, tls.get("cafile"), client=Client(*map(tls.get, Client._fields)))
     target = url.split(endpoint.netloc, 1)[1] or "/"
@@ -37,7 +37,7 @@ def ask(config: Config) -> Answer:
     if response.status != 200:
         return Answer(NOT_CHOSEN)
     body = None
-    # Only Patroni is known to answer with JSON.
+    # Only Patroni is known to respond with JSON, so a body in another format is not an error.
     with contextlib.suppress(CloudError):
         body = response.json()
     return Answer(CHOSEN, isinstance(body, dict) and body.get("pause") is True)

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""keepalived: the service that follows its VRRP instances, and what it says of this node."""
+"""The engine `keepalived`: the service that follows the VRRP instances, and status, moves and maintenance."""

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keep a backup in FAULT while the node lacks its own address.
+"""Keep a VRRP backup in FAULT while the node lacks its own IP address.
 
-keepalived would hear no adverts, become master and send adverts from the old address, to which a healthy master with a
-lower priority yields. keepalived's own `track_src_ip` would also stop a master at every renewal of a DHCP lease.
+keepalived would receive no adverts, become master and advertise from the old address, and a healthy master with a lower
+priority would yield. keepalived's own `track_src_ip` would also stop a master at every renewal of a DHCP lease.
 """
 
 from typing import Dict, NoReturn
@@ -14,16 +14,17 @@ from cloudvip.core.address import is_abandoned, lost_address
 from cloudvip.core.mover import Mover
 from cloudvip.engines.keepalived.worker import FAULT, NEUTRAL
 
-# Prefix of the track files, which keepalived.conf names too.
+# Prefix of the track files, which keepalived.conf also refers to.
 _TRACKED = "address-"
-# Seconds between two rounds without a netlink event: while there is a problem, and otherwise.
+# Seconds between two rounds if no netlink event arrives: while there is a problem, and otherwise.
 _PAUSE, _LONG_PAUSE = 1.0, 30.0
-# Rounds in which nobody has to answer for a group before this node may serve it. A healthy backup takes over sooner.
+# Consecutive rounds in which no node answers for a group before this node may leave FAULT and serve it. A healthy
+# backup takes over sooner.
 _SILENT_ROUNDS = 3
 
 
 class AddressGuard:
-    """Writes the track file of each VRRP instance."""
+    """Puts the backup VRRP instances into FAULT, through their track files, while the node lacks its own address."""
 
     def __init__(self, mover: Mover) -> None:
         self._mover = mover
@@ -32,7 +33,7 @@ class AddressGuard:
         self._problem = ""
 
     def run(self) -> NoReturn:
-        """React to every change of an address before keepalived's timer for missing adverts expires."""
+        """Run step() on every address change, so that it acts before keepalived's master-down timer expires."""
         changes = Changes(ADDRESSES)
         while True:
             try:
@@ -47,7 +48,7 @@ class AddressGuard:
             self._problem = problem
 
     def step(self) -> None:
-        """Do one round. Raises ConfigError, NetdevError and OSError."""
+        """Check the node's own address, and update the track files. Raises ConfigError, NetdevError and OSError."""
         mover, config = self._mover, self._mover.config()
         lost = lost_address(config, mover.netdev.read())
         standby = [name for name in config.vrrp if lost and not mover.state.has_claim(name)]
@@ -57,7 +58,7 @@ class AddressGuard:
                 mover.state.write(_TRACKED + name, weight)
                 self._weights[name] = weight
         self._report(str(lost) if lost else "")
-        # Last, because the probes take time.
+        # Probe for other holders after writing the track files, because the probes are slow.
         self._silent = {
             name: self._silent.get(name, 0) + 1
             for name in standby

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether the adverts of keepalived on other nodes reach this one, and where they get lost. Only listens.
+"""Listen for the peers' VRRP adverts, to find out whether they reach keepalived or the local firewall drops them.
 
-A packet socket sees an advert before the node's firewall does, a raw socket after it, as keepalived does.
+A packet socket receives an advert before the node's firewall. A raw socket, like keepalived's, receives it afterwards.
 """
 
 import array
@@ -13,21 +13,21 @@ from typing import Collection, Dict, NamedTuple
 
 VRRP, _IPV4 = 112, 0x0800
 _SO_ATTACH_FILTER = 26
-# A socket filter: load the byte with the protocol, and keep 128 bytes of VRRP and nothing of the rest.
+# A BPF program that loads the IP protocol byte, accepts the first 128 bytes of VRRP packets, and drops other packets.
 _ONLY_VRRP = ((0x30, 0, 0, 9), (0x15, 0, 1, VRRP), (0x06, 0, 0, 128), (0x06, 0, 0, 0))
-# Seconds that the firewall gets to pass on what has arrived.
+# Extra seconds to wait for an advert that was seen on the wire to pass the firewall.
 _GRACE = 0.1
 
 
 class Adverts(NamedTuple):
-    """For each virtual router id, the address of a node whose adverts arrive, and of one whose adverts get through."""
+    """Senders' addresses by virtual router ID. arrived: adverts on the wire. heard: those that pass the firewall."""
 
     arrived: Dict[int, str]
     heard: Dict[int, str]
 
 
 def listen(routers: Collection[int], seconds: float) -> Adverts:
-    """Listen until an advert of each virtual router has got through, at most for so long. Raises OSError."""
+    """Listen for up to `seconds`, until an advert of each virtual router has passed the firewall. Raises OSError."""
     found = Adverts({}, {})
     with socket.socket(socket.AF_INET, socket.SOCK_RAW, VRRP) as inner, wire() as outer:
         for channels, limit in (([inner, outer], seconds), ([inner], _GRACE)):
@@ -41,12 +41,12 @@ def listen(routers: Collection[int], seconds: float) -> Adverts:
 
 
 def has_socket(table: str = "/proc/net/raw") -> bool:
-    """Whether keepalived could send or hear an advert. It may lose its socket for good when an interface is made anew.
+    """Return whether keepalived has a raw VRRP socket open. Raises OSError.
 
-    Raises OSError.
+    keepalived may lose its socket permanently when an interface is recreated.
     """
     with open(table, encoding="ascii") as stream:
-        # The kernel lists the protocol in the place of a port. Unlike ours, keepalived's sockets are not connected.
+        # The kernel lists the IP protocol in the port column. Unlike cloudvip's sockets, keepalived's are unconnected.
         return any(f":{VRRP:04X} 00000000:" in line for line in stream)
 
 
@@ -75,6 +75,6 @@ def wire() -> socket.socket:
 def note_advert(packet: bytes, senders: Dict[int, str]) -> None:
     """Add the sender of a unicast advert under its virtual router id. Other packets are ignored."""
     header = (packet[0] & 0x0F) * 4 if packet else 0
-    # Ours are unicast. A multicast one is of somebody else's cluster.
+    # Our adverts are unicast. A multicast advert belongs to another cluster.
     if len(packet) > max(20, header + 1) and packet[9] == VRRP and packet[16] < 224:
         senders[packet[header + 1]] = socket.inet_ntoa(packet[12:16])

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the consumer reads in keepalived's configuration, and the names of interfaces that it adds."""
+"""Read settings from keepalived.conf, and write the include file with the interfaces' current names."""
 
 import contextlib
 import re
@@ -9,19 +9,19 @@ from cloudvip.core.mover import Mover
 
 KEEPALIVED = "/etc/keepalived/keepalived.conf"
 INTERFACES = "/run/cloudvip/interfaces.conf"
-# The settings that say how long keepalived waits for adverts before it becomes master.
+# Patterns of the settings that determine how long keepalived waits for adverts before it becomes master.
 _DELAY = re.compile(r"vrrp_startup_delay (\d*\.?\d+)")
 _INTERVAL = re.compile(r"advert_int (\d*\.?\d+)(?:\s+down_timer_adverts (\d+))?")
-# Seconds that it may be late.
+# Seconds added to the computed election time, in case keepalived is late.
 _LATE = 1.0
-# How keepalived's configuration names an interface: by its address or MAC address, for what it was called.
+# Matches an interface variable in keepalived.conf: `$address_IP=NAME` or `$mac_MAC=NAME`.
 _DEFINITION = re.compile(r"^\$(address|mac)_(\w+)=(.+)$", re.MULTILINE)
 
 
 def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = INTERFACES) -> bool:
-    """Tell keepalived what the kernel calls its interfaces now, where that is not what its configuration says.
+    """Write keepalived's include file with the current names of the interfaces that were renamed.
 
-    Returns whether that is news. Raises OSError, NetdevError and ConfigError.
+    Return whether the file has changed. Raises OSError, NetdevError and ConfigError.
     """
     with open(keepalived, encoding="utf-8", errors="replace") as stream:
         definitions = _DEFINITION.findall(stream.read())
@@ -30,7 +30,7 @@ def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = IN
     lines = []
     for kind, value, before in definitions:
         if kind == "mac":
-            # A VLAN has the MAC address of its parent, so the configured name decides between their VIPs.
+            # A VLAN has the MAC address of its parent, so prefer the VIPs with the configured interface name.
             alike = [vip for vip in vips if vip.mac.replace(":", "") == value]
             meant = [vip for vip in alike if vip.interface == before] or alike
             found = find(interfaces, meant[0]) if meant else None
@@ -48,15 +48,15 @@ def name_interfaces(mover: Mover, keepalived: str = KEEPALIVED, target: str = IN
 
 
 def preempts() -> bool:
-    """Whether keepalived takes a group back from a master of lower priority. Raises OSError."""
+    """Return whether keepalived is configured to preempt a master of lower priority. Raises OSError."""
     with open(KEEPALIVED, encoding="utf-8", errors="replace") as stream:
         return "preempt_delay " in stream.read()
 
 
 def election_seconds(path: str = KEEPALIVED) -> float:
-    """Within how many seconds after its start keepalived is master if it hears nobody. Raises OSError."""
+    """Return the seconds that a starting keepalived needs to become master if it receives no advert. Raises OSError."""
     with open(path, encoding="utf-8", errors="replace") as stream:
         text = stream.read()
-    # Without a number of adverts, it is three.
+    # `down_timer_adverts` defaults to 3.
     silence = max((float(each) * int(count or 3) for each, count in _INTERVAL.findall(text)), default=0.0)
     return sum(map(float, _DELAY.findall(text))) + silence + _LATE

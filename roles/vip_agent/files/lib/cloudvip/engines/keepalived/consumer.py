@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The notify consumer: keeps each VIP group where keepalived says its VRRP instance is master.
+"""The notify consumer: the service that claims each VIP group while keepalived is master of its VRRP instance.
 
-keepalived writes a line into a FIFO whenever an instance changes its state. It does not start a reader again that has
-died, and ends its own before it says that it stops; so this is a service of its own, and starts without any state. What
-it then goes by is a marker, the one address that keepalived itself has for an instance: it is on the loopback interface
-exactly while the instance is master.
+keepalived writes a line into a FIFO whenever an instance changes its state. It does not restart a reader that has died,
+and kills its own reader before it reports STOP, so the consumer is a separate service. At its start, the consumer
+recovers the state from the markers. A marker is the only address that keepalived itself manages for an instance; it is
+on the loopback interface exactly while the instance is master.
 """
 
 import contextlib
@@ -32,9 +32,10 @@ _LINE = re.compile(rb'INSTANCE "([^"]+)" ([A-Z_]+) -?\d+\Z')
 _MASTER, _CONTESTED = "MASTER", "MASTER_RX_LOWER_PRI"
 _FAULT = "FAULT"
 _NOT_MASTER = ("BACKUP", _FAULT, "STOP", "DELETED")
-# Seconds. A reload closes the FIFO for milliseconds; whoever takes over from a dead keepalived needs half a second.
+# Seconds that the FIFO may be without a writer before keepalived counts as dead. A reload closes the FIFO for
+# milliseconds, and a peer needs half a second to take over.
 _GRACE = 0.3
-# A keepalived that was killed leaves its markers behind; a new one has removed them when it has been there so long.
+# Seconds after keepalived's start until its marker addresses can be trusted. A killed keepalived leaves stale ones.
 _FRESH = 3.0
 _WATCHDOG_EVERY = 1.0
 _REPAIR_EVERY = 5.0
@@ -43,7 +44,7 @@ _ABSENT_PAUSE = 0.1
 
 
 class Event(NamedTuple):
-    """What has become of an instance: the last state of those that came together, and whether it was contested."""
+    """A VRRP instance's latest state from the FIFO. contested: a second master with a lower priority was seen."""
 
     instance: str
     vrrp_state: str
@@ -51,7 +52,7 @@ class Event(NamedTuple):
 
 
 def latest_events(lines: List[bytes]) -> List[Event]:
-    """The events in some lines of the FIFO. Of those of one instance only the last one counts."""
+    """Parse lines from keepalived's FIFO, and return the latest event of each VRRP instance."""
     events: Dict[str, Event] = {}
     for line in lines:
         found = _LINE.match(line)
@@ -85,24 +86,24 @@ class Consumer:
         self._descriptor = -1
         self._rest = b""
         self._present = False
-        # Since when nobody has had the FIFO open for writing, and from when on the markers can be trusted again.
+        # _vanished: when the FIFO lost its last writer. _fresh: when the marker addresses can be trusted again.
         self._vanished: Optional[float] = None
         self._fresh: Optional[float] = None
-        # When keepalived has started; unknown if it was there first.
+        # The time at which keepalived started; far in the past if it was running before this process.
         self._began = -HOLD_DOWN
         self._next_repair = 0.0
 
     def run(self) -> NoReturn:
-        """Go on until the process ends. Raises OSError, NetdevError and ConfigError."""
+        """Run the consumer's main loop until the process ends. Raises OSError, NetdevError and ConfigError."""
         self.open()
         crash.start_thread(AddressGuard(self._mover).run, lambda _: leave(1))
-        # A new version of the program takes over in mid-work: what was begun is begun again.
+        # On SIGHUP, execute the newly installed version of the program, which redoes any interrupted work.
         signal.signal(signal.SIGHUP, lambda *_: os.execv(PROGRAM, [PROGRAM, "vrrp"]))
         systemd.notify("READY=1")
         poll = select.poll()
         poll.register(self._descriptor, select.POLLIN)
         while True:
-            # Without a writer it would return at once, for ever.
+            # Poll only while keepalived has the FIFO open. Without a writer, poll() returns at once and the loop spins.
             if self._present:
                 poll.poll(_WATCHDOG_EVERY * 1000)
             else:
@@ -120,7 +121,7 @@ class Consumer:
                 repair(self._mover)
 
     def open(self) -> None:
-        """Open the FIFO and look who is master. What was written before says less than the markers, and is dropped."""
+        """Open the FIFO, discard its old lines, and recover the instances' states from the marker addresses."""
         try:
             os.mkfifo(self._fifo, 0o600)
         except FileExistsError:
@@ -128,7 +129,7 @@ class Consumer:
                 raise
         self._descriptor = os.open(self._fifo, os.O_RDONLY | os.O_NONBLOCK)
         self._present = bool(self._read()[1])
-        # One that ended in the midst of a step down has left the fault behind.
+        # Reset the weights: a consumer that died while stepping down has left its instance in FAULT.
         for name in self._mover.config().vrrp:
             with contextlib.suppress(OSError):
                 self._mover.state.write(WEIGHT + name, NEUTRAL)
@@ -141,7 +142,7 @@ class Consumer:
             self._handle(event)
         now = self._mover.clock.monotonic()
         if present:
-            # A reload too: an instance that has got another name under the same id is not announced.
+            # Recheck the markers after a reload too: keepalived reports no event for an instance that was only renamed.
             if not self._present or self._vanished is not None:
                 self._fresh = now + _FRESH
             if not self._present:
@@ -161,7 +162,7 @@ class Consumer:
             self._resume()
 
     def _read(self) -> Tuple[List[bytes], bool]:
-        """The lines that have come, and whether anybody has the FIFO open for writing."""
+        """Return the FIFO's new complete lines, and whether keepalived has the FIFO open for writing."""
         data = b""
         present = True
         while True:
@@ -184,10 +185,10 @@ class Consumer:
                 alone=self._mover.clock.monotonic() < self._began + self._election_seconds()
             )
         elif event.vrrp_state:
-            # Any other FAULT means that a health check fails or an interface is down.
+            # A FAULT that cloudvip did not cause means a failed health check or interface, so the release is unplanned.
             self._demote(event.instance, event.vrrp_state != _FAULT or has_stepped_down(self._mover, event.instance))
         if event.vrrp_state:
-            # For `cloudvip status`: whether keepalived would have this node take over.
+            # Store the state, from which `cloudvip status` derives whether this node would take over.
             with contextlib.suppress(OSError):
                 self._mover.state.write("vrrp-" + event.instance, {"word": event.vrrp_state})
         if event.contested:
@@ -200,16 +201,16 @@ class Consumer:
             return 0.0
 
     def _resume(self) -> None:
-        """Follow the markers: at the start, and when keepalived is back without having reported a state."""
+        """Promote or demote the groups by keepalived's marker addresses, when the FIFO has reported no state."""
         interfaces = self._mover.netdev.read()
         own = {address for i in interfaces if i.name == LOOPBACK for address in i.addresses}
         config = self._mover.config()
-        # A VIP that lingers may look like a marker.
+        # A VIP that lingers on the loopback interface must not be mistaken for a marker address.
         own -= {vip.address for group in config.groups.values() for vip in group.vips}
         routers = config.vrrp
         known = {_MARKER.format(number) for number in routers.values()}
-        # keepalived has a master that the configuration does not know: it is yet to be told of the new one. What it
-        # calls the groups is not known until then, and nothing is let go.
+        # An unknown marker means that keepalived has not yet reloaded the new configuration. Until then its instances
+        # cannot be mapped to groups, so nothing is released.
         ahead = self._present and any(a.startswith(_MARKER.format("")) and a not in known for a in own)
         for name in {*routers, *self._mover.state.claimed_groups()}:
             master = name in self._workers and self._workers[name].schedule.master
@@ -217,7 +218,7 @@ class Consumer:
                 if not master:
                     self._mover.log.decision("vrrp", name, "master", note="found")
                     self.worker(name).promote(resumed=True)
-            # A master whose marker somebody has taken away stays master; keepalived says when it is not any more.
+            # Do not demote a master whose marker address was deleted. keepalived reports a real demotion in the FIFO.
             elif self._mover.state.has_claim(name) and not ahead and not (master and name in routers):
                 self._demote(name, is_well=False)
 
@@ -225,7 +226,7 @@ class Consumer:
         self.worker(name).demote(held_until(self._mover) - self._mover.clock.uptime(), planned=is_well)
 
     def worker(self, name: str) -> VrrpWorker:
-        """The worker of a group."""
+        """Return the worker of a group, and start it on first use."""
         if name not in self._workers:
             self._workers[name] = self._make_worker(self._mover, name)
             self._workers[name].start()

@@ -13,7 +13,7 @@ from cloudvip.engines.keepalived.config import preempts
 
 
 def count_fault(mover: Mover, claim: Claim) -> None:
-    """Count a master's FAULT as a failed health check, unless an interface explains it."""
+    """Count a master's FAULT as a failed health check for flap damping, unless an interface is down."""
     if os.path.exists(mover.checks_file):
         interfaces = mover.interfaces()
         if all(observe(interfaces, vip)[1] is Link.UP for vip in claim.vips):
@@ -21,7 +21,7 @@ def count_fault(mover: Mover, claim: Claim) -> None:
 
 
 def count_failed_claim(mover: Mover, group: str) -> None:
-    """Count a failed claim if this node would preempt the next master, only to fail again."""
+    """Count a failed claim for flap damping if preemption is on: this node would take the group back and fail again."""
     with contextlib.suppress(OSError):
         if preempts():
             GroupDamping(mover, group, CLAIM).record()

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The nodes' health with keepalived, whose backups are silent: each node sends it in every round, and when asked.
+"""Health messages with keepalived, whose backups send no adverts. Each node sends its own each round and on request.
 
-The messages are VRRP packets for the virtual router 0, which cannot exist. So they pass wherever adverts do, and
-keepalived ignores them.
+The messages are VRRP packets for the virtual router 0, which cannot exist. So they pass every firewall that adverts
+pass, and keepalived ignores them.
 """
 
 import contextlib
@@ -22,13 +22,14 @@ from cloudvip.engines.peers import peers
 from cloudvip.engines.reply import VerdictChannel
 
 _QUESTION, _ANSWER = b"\x30\x00cloudvip?", b"\x30\x00cloudvip!"
-# keepalived adds the number in this file to the priority of a group's instance. The playbook's are from 40 to 240.
+# Prefix of the track file whose number keepalived adds to an instance's priority, and the weight that makes this node
+# the last choice. The playbook assigns priorities from 40 to 240.
 _WEIGHT, _LAST_CHOICE = "unhealthy-", -201
-# Seconds. A node may be busy examining itself.
+# Seconds to wait for the peers' replies. A peer may be busy with its own health probes.
 _PATIENCE = 2.0
-# Seconds after which a peer that has sent nothing is unknown.
+# Seconds after which a peer's last health message expires.
 _SILENCE = 7.0
-# Bytes. A longer message may be fragmented, and then does not fit into the buffer of the peer's keepalived.
+# Size limit of a periodic message, in bytes. A longer one may be fragmented, and overflow keepalived's receive buffer.
 _ONE_PACKET = 1200
 
 
@@ -40,7 +41,7 @@ def _send(channels: Iterable[socket.socket], message: bytes) -> None:
 
 
 class Messages(Exchange):
-    """See Exchange."""
+    """Exchanges the nodes' health in VRRP packets that keepalived ignores."""
 
     def __init__(self, mover: Mover, config: Config) -> None:
         super().__init__(mover, config)
@@ -49,7 +50,7 @@ class Messages(Exchange):
         self._heard: Dict[str, Tuple[float, Health]] = {}
 
     def tell(self, health: Health, last_choice: Collection[str], seconds: float) -> None:
-        """Send the health and answer questions, as long as keepalived runs."""
+        """Set the last-choice weights. If keepalived runs, send this node's health and reply for `seconds`."""
         state = self._mover.state
         if self._last_choice != set(last_choice):
             for group in self._config.vrrp:
@@ -62,7 +63,7 @@ class Messages(Exchange):
         faults = [group for group in self._config.vrrp if last_state(state, group) == "FAULT"]
         health = health._replace(ineligible=[*health.ineligible, *faults])
         answer = _ANSWER + health.encode()
-        # Only a peer that has missed a change reads the addresses of the groups.
+        # A long message may omit the groups' addresses, unless a peer has missed a configuration change and needs them.
         is_needed = any(peer.generation.lacks(health.generation) for peer in self.heard().values())
         is_whole = is_needed or len(answer) <= _ONE_PACKET
         _send(self._channels, answer if is_whole else _ANSWER + health._replace(groups=None).encode())
@@ -72,14 +73,14 @@ class Messages(Exchange):
             self._store(channel, message)
 
     def ask(self) -> Dict[str, Health]:
-        """Ask all at once."""
+        """Request the health of all peers at once, and wait up to _PATIENCE seconds for the replies."""
         self._open()
         self._heard.clear()
         _send(self._channels, _QUESTION)
         awaited = set(self._channels)
         for channel, message in self._receive(_PATIENCE):
             health = self._store(channel, message) if channel in awaited else None
-            # A periodic message without the groups may arrive before the answer. Earlier versions never send them.
+            # Keep waiting if this is a periodic message without the groups, unless the peer's version never sends them.
             if not message or (health and (health.groups is not None or not health.generation.number)):
                 awaited.discard(channel)
             if not awaited:
@@ -87,12 +88,11 @@ class Messages(Exchange):
         return self.heard()
 
     def heard(self) -> Dict[str, Health]:
-        """The latest message of each peer that has not fallen silent."""
+        """Return the latest health message of each peer, except for messages older than _SILENCE seconds."""
         now = self._mover.clock.monotonic()
         return {name: health for name, (at, health) in self._heard.items() if now - at < _SILENCE}
 
     def verdict_channel(self) -> VerdictChannel:
-        """In messages of their own."""
         return VerdictMessages(self._config)
 
     def _store(self, channel: socket.socket, message: bytes) -> Optional[Health]:
@@ -102,14 +102,14 @@ class Messages(Exchange):
         return health
 
     def close(self) -> None:
-        """Close the sockets. By them, the other nodes would think that keepalived still runs."""
+        """Close the VRRP sockets. While they are open, the peers would conclude that keepalived still runs here."""
         while self._channels:
             self._channels.popitem()[0].close()
 
     def _open(self) -> None:
         for address, name in peers(self._config).items():
             if name not in self._channels.values():
-                # This node may not have its address yet.
+                # Binding fails while this node lacks its own address. The next call tries again.
                 with contextlib.suppress(OSError):
                     self._channels[connect(self._config.site["addresses"][self._config.node], address)] = name
 
@@ -120,7 +120,8 @@ class Messages(Exchange):
                 try:
                     packet = channel.recv(65535, socket.MSG_DONTWAIT)
                 except OSError as error:
-                    # A node without keepalived answers with this error, which is yielded as an empty message.
+                    # A peer without keepalived replies with ICMP "protocol unreachable". Yield that as an empty
+                    # message.
                     if error.errno == errno.ENOPROTOOPT:
                         yield channel, b""
                 else:

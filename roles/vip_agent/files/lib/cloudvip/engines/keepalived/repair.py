@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Have keepalived look for its interfaces again when they were replaced under it.
+"""Reload keepalived when its interfaces were recreated or renamed while it was running.
 
-A restart of the network makes VLANs and bonds anew, and a hypervisor moves the node's address to a bridge. keepalived
-then stays in FAULT, or calls itself a backup although it hears nothing and would never take over.
+A network restart recreates VLANs and bonds, and a hypervisor moves the node's address to a bridge. keepalived then
+stays in FAULT, or reports BACKUP although it receives no adverts and would never take over.
 """
 
 from cloudvip.base.config import ConfigError
@@ -14,12 +14,12 @@ from cloudvip.engines.keepalived.adverts import has_socket
 from cloudvip.engines.keepalived.config import name_interfaces
 from cloudvip.engines.keepalived.worker import last_state
 
-# Seconds for systemd to answer. The consumer's watchdog allows ten.
+# Timeout of the systemctl call, in seconds. It must stay below the consumer's watchdog timeout of 10 s.
 _ANSWER = 3.0
 
 
 def repair(mover: Mover, run: Systemctl = systemctl) -> None:
-    """Reload keepalived if that helps. A reload moves no group that is served."""
+    """Reload keepalived if it has lost its VRRP socket or an interface was renamed. A reload moves no served group."""
     try:
         states = {last_state(mover.state, group) for group in mover.config().vrrp}
         is_deaf = not states.isdisjoint(("BACKUP", "MASTER")) and not has_socket()

@@ -11,17 +11,21 @@ from cloudvip.engines.keepalived.worker import FAULT, NEUTRAL, WEIGHT, last_stat
 from cloudvip.engines.peers import peers
 from cloudvip.engines.steering import MoveError, Progress, Steering
 
-# Seconds. A master that gives way says so, and the next one waits for less than an advert's interval then.
+# Seconds to wait for a new master. A resigning master notifies the backups, so one takes over within an advert
+# interval.
 _ELECTION = 4.0
-# One look. With every profile, a master sends an advert within that time.
+# Seconds to listen for adverts in one poll. With every profile, a master sends an advert within this time.
 _LISTEN = 1.1
-# For so long at most a node stands aside.
+# Maximum seconds for which stand_aside() keeps a backup in FAULT.
 _ASIDE = 60.0
 _PLAYBOOK = "playbooks/move.yml"
 
 
 class VrrpSteering(Steering):
-    """Works on the holder only, which cannot know whether a backup is there: those are silent. Raises MoveError."""
+    """Moves a group by putting the holder's VRRP instance into FAULT. The constructor raises MoveError on other nodes.
+
+    The holder cannot know beforehand whether a backup exists, because backups send no adverts.
+    """
 
     def __init__(self, mover: Mover, config: Config, group: str, target: str) -> None:
         self._mover, self._group, self._router = mover, group, config.vrrp[group]
@@ -41,16 +45,16 @@ class VrrpSteering(Steering):
         self._elected = ""
 
     def begin(self) -> None:
-        """Put the instance into FAULT."""
+        """Put the group's VRRP instance into FAULT, so that a backup becomes master."""
         self._began = self._mover.clock.monotonic()
         self._mover.state.write(WEIGHT + self._group, FAULT)
 
     def progress(self) -> Progress:
-        """By the adverts. Whether the new master has claimed the group, only the cloud or the network can tell."""
+        """Return the move's progress from the VRRP adverts, which show the new master but not its claim's result."""
         state, group = self._mover.state, self._group
         master, claim = self._master(), state.claim(group)
         if not self._elected:
-            # The consumer has to see the weight when it hears of the FAULT, or the group would not linger.
+            # Keep the FAULT weight until the claim is gone: without it, the consumer would release without lingering.
             if master and claim is None:
                 self._elected = master
                 # Leave FAULT, so that this node takes the group back if the new master cannot claim it.
@@ -68,16 +72,16 @@ class VrrpSteering(Steering):
         return Progress(self.source if claim and claim.complete else master, failure)
 
     def end(self) -> None:
-        """Let the instance leave FAULT."""
+        """Reset the weight, so that the group's VRRP instance leaves FAULT."""
         self._mover.state.write(WEIGHT + self._group, NEUTRAL)
 
     def _master(self) -> str:
-        """The other node whose adverts this one hears."""
+        """Return the name of the peer that advertises as the group's master; empty if no advert arrives."""
         return self._peers.get(listen([self._router], _LISTEN).heard.get(self._router, ""), "")
 
 
 def stand_aside(mover: Mover, config: Config, group: str, ready: Callable[[], None]) -> None:
-    """Keep a backup in FAULT until the group has another master. ready: called when it is. Raises MoveError."""
+    """Keep this backup in FAULT until the group's master changes. ready: called once in FAULT. Raises MoveError."""
     router = config.vrrp[group]
     master = listen([router], _LISTEN).heard.get(router)
     if master is None:
@@ -88,7 +92,7 @@ def stand_aside(mover: Mover, config: Config, group: str, ready: Callable[[], No
         while last_state(mover.state, group) != "FAULT" and deadline.remaining() > _ASIDE - _ELECTION:
             mover.clock.sleep(0.05)
         ready()
-        # Not for longer than the master is heard: this node may be needed.
+        # Leave FAULT as soon as the old master stops advertising, because this node may be needed to take over.
         while deadline.remaining() > 0 and listen([router], _LISTEN + 1.0).heard.get(router) == master:
             mover.clock.sleep(0.1)
     finally:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Requests for verdicts and their replies with keepalived, in the same kind of VRRP packets as the nodes' health."""
+"""Send verdict requests and replies with keepalived, in the same kind of VRRP packets as the health messages."""
 
 import contextlib
 import json
@@ -12,15 +12,15 @@ from cloudvip.engines.peers import peers
 from cloudvip.engines.reply import TOKEN, Reply, VerdictChannel, decode_reply
 
 _REQUEST, _REPLY = b"\x30\x00cloudvip>", b"\x30\x00cloudvip<"
-# Upper limit of the packets that one call reads from a socket. The adverts of all groups arrive there too.
+# Maximum number of packets that one call reads from a socket. The adverts of all groups arrive there too.
 _BACKLOG = 2000
 
 
 class VerdictMessages(VerdictChannel):
-    """A node whose keepalived is stopped, as in maintenance, replies too.
+    """The verdict channel over VRRP packets. A node replies even while its keepalived is stopped, as in maintenance.
 
-    Its peers recognize that state by the ICMP error for VRRP, so it then receives on a packet socket, and opens a VRRP
-    socket only for the moment of a reply.
+    Peers detect a stopped keepalived by the ICMP error that the kernel sends while no VRRP socket is open. So such a
+    node receives on a packet socket, and opens a VRRP socket only to send a reply.
     """
 
     def __init__(self, config: Config) -> None:
@@ -30,7 +30,7 @@ class VerdictMessages(VerdictChannel):
         self._requesters: Set[str] = set()
 
     def ask(self, token: str, nodes: Collection[str]) -> Dict[str, Reply]:
-        """Repeat the request, because a packet may be lost."""
+        """Send the request on every call, because a packet may be lost, and return the replies that have arrived."""
         self._open()
         self._send(nodes, _REQUEST + token.encode("ascii"))
         replies = ((node, decode_reply(payload)) for node, payload in self._receive(_REPLY))
@@ -49,7 +49,7 @@ class VerdictMessages(VerdictChannel):
         return {token for _node, token in found if TOKEN.fullmatch(token)}
 
     def publish(self, reply: Reply) -> None:
-        """Send it to the nodes whose requests were read last."""
+        """Send the reply to the nodes whose requests the last call of requests() has read."""
         if self._requesters:
             self._open()
             self._send(self._requesters, _REPLY + json.dumps(reply).encode("ascii"))
@@ -57,7 +57,6 @@ class VerdictMessages(VerdictChannel):
                 self._close_sockets()
 
     def close(self) -> None:
-        """Close all sockets."""
         self._close_sockets()
         if self._wire:
             self._wire.close()
@@ -70,7 +69,7 @@ class VerdictMessages(VerdictChannel):
     def _open(self) -> None:
         for address, node in self._peers.items():
             if node not in self._sockets:
-                # This node may not have its address yet.
+                # Binding fails while this node lacks its own address. The next call tries again.
                 with contextlib.suppress(OSError):
                     self._sockets[node] = connect(self._config.site["addresses"][self._config.node], address)
 
@@ -80,7 +79,7 @@ class VerdictMessages(VerdictChannel):
                 self._sockets[node].send(message, socket.MSG_DONTWAIT)
 
     def _receive(self, prefix: bytes) -> Iterator[Tuple[str, bytes]]:
-        """The sender and the rest of each queued message that has the prefix."""
+        """Yield the sender's name and the payload of each queued message that starts with `prefix`."""
         for channel in [self._wire] if self._wire else self._sockets.values():
             for _number in range(_BACKLOG):
                 try:
@@ -88,7 +87,7 @@ class VerdictMessages(VerdictChannel):
                 except BlockingIOError:
                     break
                 except OSError:
-                    # An ICMP error for an earlier message.
+                    # Skip the ICMP error that an earlier message has caused.
                     continue
                 node = self._peers.get(".".join(map(str, packet[12:16])))
                 payload = packet[(packet[0] & 0x0F) * 4 :]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Maintenance with keepalived, which has no standby: it is stopped and disabled."""
+"""Maintenance with keepalived, which has no standby mode and is therefore stopped and disabled."""
 
 from typing import List, Sequence
 
@@ -17,7 +17,7 @@ _UNIT = "keepalived.service"
 
 
 class VrrpWithdrawal(Withdrawal):
-    """The consumer keeps running: it stops the services of the groups that have left."""
+    """Stops keepalived for maintenance. The consumer keeps running, to stop the services of the groups that left."""
 
     units = ("cloudvip-vrrp.service", _UNIT)
     advice = "keepalived is stopped, and does not start before then."
@@ -26,26 +26,27 @@ class VrrpWithdrawal(Withdrawal):
         self._mover, self._config = mover, config
 
     def is_running(self) -> bool:
-        """Whether keepalived runs, or systemd is restarting it."""
+        """Return whether keepalived is running, or systemd is restarting it."""
         return unit_property("ActiveState", _UNIT) not in (["inactive"], ["failed"])
 
     def is_withdrawn(self) -> bool:
-        """Whether keepalived is stopped."""
         return not self.is_running()
 
     def electable(self, group: str, nodes: Sequence[str]) -> List[str]:
-        """A backup needs a master. A master learns from its move whether a backup is there."""
+        """Return all `nodes`, but raise MoveError on a backup that receives no master's adverts.
+
+        A master cannot see its backups. It learns only from the move itself whether one exists.
+        """
         router = self._config.vrrp[group]
         if not (self._mover.state.has_claim(group) or router in listen([router], election_seconds()).heard):
             raise MoveError("this node hears no master")
         return list(nodes)
 
     def withdraw(self) -> None:
-        """Stop and disable keepalived."""
         systemctl(["disable", "--now", _UNIT], UNIT_SECONDS)
 
     def remaining(self) -> Remaining:
-        """Name a group or a service that is still on this node."""
+        """Return the first group or service that is still active on this node."""
         for group in self._config.groups:
             if self._mover.state.has_claim(group):
                 return Remaining(f"group {group} is still on this node")

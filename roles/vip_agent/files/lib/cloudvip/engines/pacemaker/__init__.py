@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Pacemaker: its resource agents, its fence agent, and what it says of the cluster."""
+"""The engine `pacemaker`: the resource agents, the fence agent, and the cluster's status, moves and maintenance."""

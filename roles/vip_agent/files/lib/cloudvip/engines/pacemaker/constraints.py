@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The agent's own location constraints. Each expires, because its node may die before it deletes it."""
+"""Create and delete the agent's location constraints. Each one expires, in case its node dies before deleting it."""
 
 import time
 from xml.etree import ElementTree
@@ -15,7 +15,7 @@ def cibadmin(*arguments: str) -> bytes:
 
 
 def put(name: str, resource: str, node: str, score: str, until: float) -> None:
-    """Give a resource a score on a node, until a time in seconds since the epoch. Raises ProcessError."""
+    """Create or update a location constraint that expires at the Unix time `until`. Raises ProcessError."""
     end = time.strftime("%Y-%m-%d %H:%M:%SZ", time.gmtime(until))
     location = ElementTree.Element("rsc_location", id=name, rsc=resource)
     rule = ElementTree.SubElement(location, "rule", id=name + ".rule", score=score)

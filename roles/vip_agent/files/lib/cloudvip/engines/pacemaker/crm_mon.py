@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What crm_mon says of the cluster: obstacles to a takeover, services, and fencing."""
+"""Parse crm_mon's XML for obstacles to a takeover, the state of services, and pending fencing."""
 
 from typing import Dict, Iterator, List, Optional
 from xml.etree import ElementTree
@@ -21,12 +21,12 @@ _SECONDS = 5.0
 
 
 def ask() -> ElementTree.Element:
-    """The state of the cluster. Raises ProcessError."""
+    """Run crm_mon, and return the cluster's status as parsed XML. Raises ProcessError."""
     return parse(process.run(["crm_mon", "--one-shot", "--include=all", "--output-as=xml"], timeout=_SECONDS))
 
 
 def parse(shown: bytes) -> ElementTree.Element:
-    """The XML that one of Pacemaker's tools has printed. Raises ProcessError."""
+    """Parse the XML output of a Pacemaker tool. Raises ProcessError."""
     try:
         return ElementTree.fromstring(shown)
     except ElementTree.ParseError as error:
@@ -34,7 +34,7 @@ def parse(shown: bytes) -> ElementTree.Element:
 
 
 def read(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
-    """What stands in the way of the node `me` in the output of crm_mon."""
+    """Yield the obstacles to a takeover by the node `me` that crm_mon's output `seen` shows."""
     options = _attributes(seen, "summary/cluster_options")
     maintenance = options.get("maintenance-mode") == "true"
     if maintenance:
@@ -62,7 +62,7 @@ def read(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
     history = _named(seen.findall("node_history/node"), me)
     failed = {e.get("id") for e in history if _has_failed(e)} if history is not None else set()
     bans = {b.get("resource", ""): b.get("id", "") for b in seen.findall("bans/ban") if b.get("node") == me}
-    # The essential services of a VIP group are a group of resources, which takes the VIPs along.
+    # A VIP group's essential services form a resource group, so a failed or banned service keeps the VIPs away too.
     for name in [resource.get("id", "") for resource in seen.findall("resources/group/resource")]:
         if name.startswith(SERVICE) and name in failed:
             text = f"service {name[len(SERVICE) :]} has failed on this node"
@@ -84,7 +84,7 @@ def read(seen: ElementTree.Element, me: str) -> Iterator[Obstacle]:
 
 
 def is_in_maintenance(seen: ElementTree.Element, node: str) -> bool:
-    """Whether `cloudvip maintenance on` has marked a node. Pacemaker's own maintenance mode is something else."""
+    """Return whether `cloudvip maintenance on` has marked a node. This is not Pacemaker's own maintenance mode."""
     return seen.find(f"node_attributes/node[@name='{node}']/attribute[@name='{MAINTENANCE_ATTRIBUTE}']") is not None
 
 
@@ -96,22 +96,22 @@ def _ban(resource: str, constraint: str) -> Obstacle:
 
 
 def deletion(constraint: str) -> str:
-    """The command that deletes a constraint. crm_mon knows one with a rule by the id of that rule."""
+    """Return the shell command that deletes a constraint by its ID, or by its rule's ID, which crm_mon reports."""
     return f"cibadmin --delete --xpath \"//constraints/*[.//@id='{constraint}']\""
 
 
 def _agent_of(resource: ElementTree.Element) -> str:
-    # Pacemaker 2.0 writes two colons after the standard.
+    # Pacemaker 2.0 writes `ocf::provider:type`, with two colons.
     return resource.get("resource_agent", "").replace("::", ":")
 
 
 def vip_resources(seen: ElementTree.Element) -> List[ElementTree.Element]:
-    """The resources of the VIP groups."""
+    """Return the resources of the VIP groups from crm_mon's output."""
     return [resource for resource in seen.iter("resource") if _agent_of(resource) == _AGENT]
 
 
 def agents(seen: ElementTree.Element) -> Iterator[Agent]:
-    """The services that run by a resource agent of their own."""
+    """Yield the services that use their own resource agent instead of ocf:cloudvip:unit."""
     for resource in seen.iter("resource"):
         name = resource.get("id", "")
         if name.startswith(SERVICE) and _agent_of(resource) != _UNIT_AGENT:
@@ -120,15 +120,15 @@ def agents(seen: ElementTree.Element) -> Iterator[Agent]:
 
 
 def service_failures(seen: ElementTree.Element, group: str, node: str) -> List[str]:
-    """The essential services of a VIP group that Pacemaker no longer starts on a node, each with its last failure."""
+    """Return the ID and last failure time of each essential service of a group that is at its fail limit on a node."""
     members = {member.get("id") for member in seen.findall(f"resources/group[@id='{SERVICES}{group}']/resource")}
     history = seen.findall(f"node_history/node[@name='{node}']/resource_history")
     return [f"{e.get('id')} {e.get('last-failure')}" for e in history if e.get("id") in members and _has_failed(e)]
 
 
 def _has_failed(entry: ElementTree.Element) -> bool:
-    """Whether a resource has failed so often that the cluster does not start it on the node."""
-    # As Pacemaker writes an endless number.
+    """Return whether a resource's fail count on a node has reached its migration-threshold."""
+    # Pacemaker's INFINITY is 1,000,000.
     failures, limit = (
         1_000_000 if text == "INFINITY" else int(text) if text.isdecimal() else 0
         for text in (entry.get(key, "0").lstrip("+") for key in ("fail-count", "migration-threshold"))
@@ -146,7 +146,7 @@ def _named(elements: List[ElementTree.Element], name: str) -> Optional[ElementTr
 
 
 def fencing_findings(seen: ElementTree.Element) -> Iterator[Finding]:
-    """The nodes that the cluster still waits to see off."""
+    """Yield a warning for each unclean node, which the cluster has not yet confirmed as fenced."""
     for node in seen.findall("nodes/node[@unclean='true']"):
         name = node.get("name", "")
         failed = seen.find(f"fence_history/fence_event[@target='{name}'][@status='failed']")

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Flap damping of essential services with Pacemaker.
 
-Pacemaker forgets a service's failures after its failure-timeout. If the service fails on all nodes, each expiry moves
-the group to the node whose turn it is. So a standby on which the service keeps failing bans the services from itself.
-The ban does not keep the VIPs away if no other node is left, and a holder lifts its own ban.
+Pacemaker clears a service's failures after its failure-timeout. If the service fails on all nodes, each expiry moves
+the group to the next node. So a standby on which the service keeps failing bans the services from itself. The ban does
+not keep the VIPs away if no other node is left, and a holder lifts its own ban.
 """
 
 from typing import Any, Dict
@@ -14,9 +14,9 @@ from cloudvip.core.damping import SERVICE, GroupDamping
 from cloudvip.core.mover import Mover
 from cloudvip.engines.pacemaker import constraints, crm_mon
 
-# Seconds between two queries. Pacemaker shows a failure for ten minutes.
+# Seconds between two crm_mon queries. Pacemaker shows a failure for ten minutes, so none is missed.
 _EVERY = 30.0
-# Prefix of the state files with the result of the last query.
+# Prefix of the state files with each group's service failures and ban at the last crm_mon query.
 _SEEN = "service-failures-"
 
 
@@ -39,16 +39,16 @@ def damp_services(mover: Mover, config: Config) -> None:
 
 
 def _update(mover: Mover, node: str, group: str, seen: Dict[str, Any]) -> None:
-    """Act on Pacemaker's current state, and update `seen`. Raises ProcessError."""
+    """Count new service failures from crm_mon, set or lift this node's ban, and update `seen`. Raises ProcessError."""
     status, damping = crm_mon.ask(), GroupDamping(mover, group, SERVICE)
     failures = crm_mon.service_failures(status, group, node)
     if set(failures) - set(seen.get("failures", ())):
         damping.record()
     seen["failures"] = failures
-    # A run of the playbook deletes unknown constraints that begin with "cloudvip.", which would move the group.
+    # Avoid the prefix "cloudvip.": the playbook deletes unknown constraints that have it, which would move the group.
     name = f"cloudvip-damping.{group}.{node}"
     until = 0.0 if seen["held"] else damping.until()
-    # A ban is set only once, so that a person can delete it.
+    # Set each ban only once, so that an administrator can delete it.
     if until and until != seen.get("banned_until"):
         constraints.put(name, crm_mon.SERVICES + group, node, "-INFINITY", until)
     elif not until and (seen.get("banned_until") or status.find(f"bans/ban[@id='{name}.rule']") is not None):

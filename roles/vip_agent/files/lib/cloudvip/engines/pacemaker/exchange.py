@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The nodes' health as their attributes in Pacemaker."""
+"""Exchange the nodes' health messages through Pacemaker's transient node attributes."""
 
 import contextlib
 import re
@@ -13,33 +13,34 @@ from cloudvip.engines.pacemaker.attrd import attribute
 from cloudvip.engines.pacemaker.verdicts import VerdictAttributes
 from cloudvip.engines.reply import VerdictChannel
 
-# It is private, so a change of it does not start the scheduler.
+# The attribute with the health message. It is private, so that changing it does not run Pacemaker's scheduler.
 _HEALTH = "cloudvip-health"
-# A constraint of each group prefers the nodes without it.
+# Prefix of the attribute that makes a node the last choice for a group, through a location constraint.
 _UNHEALTHY = "cloudvip-unhealthy-"
-# Seconds. Pacemaker forgets a node's attributes when it leaves, and keeps them when only our service has ended.
+# Seconds: the interval at which the health attribute is renewed, and the age at which a peer's attribute is stale.
+# Pacemaker drops the attributes of a node that leaves, but keeps them if only the health service has stopped.
 _AGAIN, _OLDEST = 10.0, 60.0
-# Seconds between two queries while all nodes are healthy. Each query starts a process.
+# Seconds between two queries of the peers' health while all nodes are healthy. Each query starts a process.
 _IDLE = 4.0
 _TOLD = re.compile(r'host="([^"]+)" value="(\d+)-((?:[0-9a-f]{2})+)"')
 
 
 class Attributes(Exchange):
-    """See Exchange."""
+    """Exchanges the nodes' health through Pacemaker's node attributes."""
 
     def __init__(self, mover: Mover, config: Config) -> None:
         super().__init__(mover, config)
         self._told: Optional[Tuple[Health, Set[str]]] = None
         self._due = self._query_due = 0.0
         self._heard: Dict[str, Health] = {}
-        # By node: its latest timestamp, and until when its health counts on this node's monotonic clock.
+        # By node: the timestamp of its latest health message, and when that expires on this node's monotonic clock.
         self._stamps: Dict[str, Tuple[int, float]] = {}
 
     def tell(self, health: Health, last_choice: Collection[str], seconds: float) -> None:
-        """Set the attributes when they change, and now and then."""
+        """Update this node's attributes if they have changed or are due for renewal, and then sleep for `seconds`."""
         clock = self._mover.clock
         if self._told != (health, set(last_choice)) or clock.monotonic() >= self._due:
-            # Pacemaker may be stopped.
+            # attrd_updater fails while Pacemaker is stopped. The next round tries again.
             with contextlib.suppress(process.ProcessError):
                 for group in {*last_choice, *(self._told[1] if self._told else self._config.groups)}:
                     attribute(_UNHEALTHY + group, "--update=1" if group in last_choice else "--delete")
@@ -48,7 +49,7 @@ class Attributes(Exchange):
         clock.sleep(seconds)
 
     def ask(self) -> Dict[str, Health]:
-        """Read the attributes."""
+        """Return the peers' health from their node attributes, without stale entries."""
         found = {}
         # The command fails if no node has the attribute.
         with contextlib.suppress(process.ProcessError):
@@ -59,7 +60,7 @@ class Attributes(Exchange):
         return found
 
     def heard(self) -> Dict[str, Health]:
-        """Read the attributes now and then, and in every round while a node is sick."""
+        """Return the peers' health, cached for _IDLE seconds unless some node cannot serve a group."""
         now = self._mover.clock.monotonic()
         known = [*self._heard.values(), *(self._told[:1] if self._told else ())]
         if now >= self._query_due or any(health.unserved for health in known):
@@ -67,11 +68,10 @@ class Attributes(Exchange):
         return self._heard
 
     def verdict_channel(self) -> VerdictChannel:
-        """In two further attributes."""
         return VerdictAttributes(self._config.node)
 
     def _is_fresh(self, node: str, stamp: int) -> bool:
-        """Whether a peer still renews its attribute. Its clock may differ, so only a first look compares the clocks."""
+        """Return whether a peer still renews its health attribute. Clocks may differ, so compare them only at first."""
         clock = self._mover.clock
         if node not in self._stamps:
             self._stamps[node] = stamp, clock.monotonic() + _OLDEST - abs(clock.now() - stamp)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The fence agent fence_cloudvip. The only place where what is known of a node's power becomes an exit status.
+"""The fence agent fence_cloudvip: parse the request, run the action, and map the result to an exit status.
 
-Pacemaker writes the parameters to its input, a `name=value` in each line. People may write them as options instead.
+Pacemaker writes the parameters to standard input, one `name=value` per line. Users may pass options instead.
 """
 
 import os
@@ -16,13 +16,13 @@ if TYPE_CHECKING:
 
 DONE = 0
 FAILED = 1
-# What `status` returns for an instance that is off.
+# Exit status of the action `status` for an instance that is off.
 IS_OFF = 2
 
 _OPTIONS = {"-o": "action", "--action": "action", "-n": "plug", "--plug": "plug"}
 _POWER = ("on", "off", "reboot", "status")
 _CRM_SECONDS = 5.0
-# What Pacemaker takes for true, in any case. pcs writes `on`.
+# The values that Pacemaker accepts as true, case-insensitively. pcs writes `on`.
 _TRUE = (b"true", b"on", b"yes", b"y", b"1")
 _USAGE = """usage: fence_cloudvip -o ACTION [-n ID]
   on, off, reboot, status  the power of an instance; status returns 0 for on, 2 for off, and 1 if it is not known
@@ -41,10 +41,10 @@ def _connect() -> "Fencing":
 def main(
     argv: Sequence[str], data: TextIO, output: TextIO, errors: TextIO, connect: Callable[[], "Fencing"] = _connect
 ) -> int:
-    """Run one action and return its exit status.
+    """Run one fence action, and return its exit status.
 
-    argv: the program's name and options. data: the parameters, if there are no options. connect: makes what needs root
-    and the network.
+    argv: the program's name and options. data: the stream with the parameters, which is read if there are no options.
+    connect: creates the Fencing object, which needs root and the network.
     """
     try:
         return _act(_options(argv[1:]) if len(argv) > 1 else _parameters(data), output, errors, connect)
@@ -55,7 +55,7 @@ def main(
 
 def _act(options: Dict[str, str], output: TextIO, errors: TextIO, connect: Callable[[], "Fencing"]) -> int:
     action, plug = options.get("action", "reboot"), options.get("plug", "")
-    # The cluster's controller asks for this as a user who can read nothing else.
+    # Handle `metadata` first: Pacemaker's controller requests it as an unprivileged user who cannot read our files.
     if action == "metadata":
         from cloudvip.engines.pacemaker.metadata import FENCE
 
@@ -67,7 +67,7 @@ def _act(options: Dict[str, str], output: TextIO, errors: TextIO, connect: Calla
     if os.geteuid() != 0:
         errors.write("fence_cloudvip: this needs root\n")
         return FAILED
-    # Imported here: it is not needed for the metadata.
+    # Lazy import: the action `metadata` does not need this module.
     from cloudvip.base.config import ConfigError
 
     name = options.get("nodename", plug)
@@ -102,7 +102,7 @@ def _run(fencing: "Fencing", action: str, plug: str, name: str, output: TextIO, 
 
 
 def _is_marked(name: str) -> bool:
-    """Whether `cloudvip maintenance on` has marked a node. crm_mon omits the attributes of a node that is offline."""
+    """Return whether `cloudvip maintenance on` has marked a node. crm_mon would omit an offline node's attributes."""
     from cloudvip.engines.pacemaker.crm_mon import MAINTENANCE_ATTRIBUTE
 
     try:
@@ -113,15 +113,18 @@ def _is_marked(name: str) -> bool:
 
 
 def _in_maintenance(name: str = "") -> bool:
-    """Whether a node is in maintenance, by default this one. Pacemaker would fence it all the same."""
+    """Return whether a node, by default this one, is in Pacemaker's maintenance mode.
+
+    Pacemaker itself would still fence such a node.
+    """
     node = ["--node", name] if name else []
-    # An attribute that lasts until the next reboot overrides a permanent one.
+    # A transient attribute (lifetime `reboot`) overrides a permanent one, so query it first.
     for lifetime in ("reboot", "forever"):
         query = ["crm_attribute", *node, "--lifetime", lifetime, "--name", "maintenance", "--query", "--quiet"]
         try:
             value = run(query, timeout=_CRM_SECONDS).strip().lower()
         except ProcessError:
-            # The attribute is not set, or a person has named an instance and no node.
+            # The attribute is not set, or `name` is an instance ID that a user has passed instead of a node name.
             continue
         if value:
             return value in _TRUE
@@ -129,10 +132,10 @@ def _in_maintenance(name: str = "") -> bool:
 
 
 def _refuse_in_maintenance(name: str, by_cluster: bool) -> None:
-    """Raise CloudError if maintenance forbids switching an instance off. name: that of its node."""
+    """Raise CloudError if the target is in maintenance, or if the cluster fences from a node in maintenance."""
     if _in_maintenance(name):
         raise CloudError(ErrorKind.FATAL, "it is in maintenance, so the cluster is to leave it alone")
-    # It would switch off the node that serves, and then serve nothing. A person may do it.
+    # A node in maintenance would fence the holder and then serve nothing itself. Only manual fencing is allowed.
     if by_cluster and _in_maintenance():
         raise CloudError(ErrorKind.FATAL, "this node is in maintenance, so it switches off no other")
 
@@ -143,7 +146,7 @@ def _parameters(data: TextIO) -> Dict[str, str]:
 
 
 def _options(words: Sequence[str]) -> Dict[str, str]:
-    """The options as parameters; no action for what is none."""
+    """Convert command-line options to fence parameters. An invalid option gives an empty action."""
     found: Dict[str, str] = {}
     rest = list(words)
     while rest:

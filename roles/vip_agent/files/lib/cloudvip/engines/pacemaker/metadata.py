@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The metadata of the agents. Pacemaker seldom asks for it, so no takeover loads this."""
+"""The XML metadata of the resource agents and the fence agent. It is a separate module, so no takeover loads it."""
 
-# The DTD that ocf-tester holds against it is older than OCF 1.1, which the internal subset makes up for.
+# ocf-tester validates against a DTD older than OCF 1.1, so the DOCTYPE declares the newer attributes itself.
 VIPS = """<?xml version="1.0"?>
 <!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd" [
   <!ATTLIST parameter unique-group CDATA #IMPLIED reloadable (0|1) #IMPLIED>

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the loss of one more node would mean, by the votes that corosync counts."""
+"""Determine from corosync's votes whether the cluster would keep its quorum after losing one more node."""
 
 import re
 
@@ -11,9 +11,9 @@ _SECONDS = 5.0
 
 
 def quorum(config: Config) -> Votes:
-    """What corosync says of the votes."""
+    """Return the quorum status from corosync-quorumtool; empty if that fails or the engine is not Pacemaker."""
     site = config.file.object("site").values() if "site" in config.file.names() else {}
-    # Beside another engine, a corosync is somebody else's, as on a Proxmox host.
+    # With another engine, a running corosync belongs to other software, as on a Proxmox host.
     if site.get("engine", "pacemaker") != "pacemaker":
         return Votes()
     try:
@@ -24,15 +24,16 @@ def quorum(config: Config) -> Votes:
 
 
 def read(shown: str, device: str) -> Votes:
-    """The same, from the output of corosync-quorumtool and the name of the quorum device, which may be empty."""
+    """Parse the output of `corosync-quorumtool -s`. device: the name of the quorum device, which may be empty."""
     votes = re.search(r"^Total votes:\s+(\d+)$.*^Quorum:\s+(\d+)", shown, re.MULTILINE | re.DOTALL)
     if not votes:
         return Votes()
-    # Of two nodes without a device, one goes on with half of the votes. Corosync learns of a device after this node.
+    # In two-node mode, one node keeps the quorum alone. That mode can outlast the configuration of a quorum device,
+    # because corosync learns of the device later than this program.
     pair = votes.group(1) == "2" and re.search(r"^Flags:.*\b2Node\b", shown, re.MULTILINE)
     spare = pair or int(votes.group(1)) > int(votes.group(2))
     text = "one more node can be lost" if spare else NO_SPARE
-    # With a device, there is a column such as A,V,NMW: alive, votes, no master that wins alone.
+    # With a quorum device, each node has flags such as A,V,NMW: the device is alive, votes, and has no master_wins.
     answers = bool(re.search(r"^.*\bA,V,\w+ .*\(local\)$", shown, re.MULTILINE)) if device and not pair else None
     if answers is False:
         remedy = f"systemctl status corosync-qdevice; on {device}: systemctl status corosync-qnetd; is TCP 5403 open?"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A planned move with Pacemaker: a constraint of our own, for as long as the move takes."""
+"""A planned move with Pacemaker, by a temporary location constraint."""
 
 import time
 from typing import Dict, List, Set, Tuple
@@ -9,13 +9,13 @@ from cloudvip.base.process import ProcessError
 from cloudvip.engines.pacemaker import constraints, crm_mon
 from cloudvip.engines.steering import MoveError, Progress, Steering
 
-# Seconds after which Pacemaker ignores the constraint, in case this node dies in the middle.
+# Seconds after which the move's constraint expires, in case this node dies before deleting it.
 _LIFETIME = 600
 _ALWAYS = ("INFINITY", "+INFINITY", "1000000")
 
 
 class PacemakerSteering(Steering):
-    """Works on any node of the cluster. Raises MoveError."""
+    """Moves a group with a temporary location constraint, from any node. The constructor raises MoveError to refuse."""
 
     def __init__(self, group: str, target: str) -> None:
         self._resource = "cloudvip-" + group
@@ -30,7 +30,7 @@ class PacemakerSteering(Steering):
         self.target = target if target == self.source else self._choose(seen, target)
 
     def _choose(self, seen: ElementTree.Element, wanted: str) -> str:
-        """The node that is wanted, or else the best one. Raises MoveError unless the cluster would start it there."""
+        """Return the target: `wanted`, or else the best other node. Raises MoveError if it cannot take over."""
         section = ElementTree.fromstring(constraints.cibadmin("--query"))
         locations = section.findall(f"rsc_location[@rsc='{self._resource}']")
         preferred = {c.get("node") for c in locations if c.get("id") == self._resource + "-prefers"}
@@ -51,11 +51,11 @@ class PacemakerSteering(Steering):
         raise MoveError(f"{wanted or 'no other node'} would {'not ' if wanted else ''}take over: " + _listed(reasons))
 
     def begin(self) -> None:
-        """Unlike `crm_resource --move` and `--clear`, this touches no constraint that a person has made."""
+        """Pin the group to the target. Unlike `crm_resource --move`, this leaves the users' own constraints alone."""
         constraints.put(self._constraint, self._resource, self.target, "INFINITY", time.time() + _LIFETIME)
 
     def progress(self) -> Progress:
-        """By crm_mon."""
+        """Return the move's progress from crm_mon: where the resources run, and new failures on the target."""
         try:
             seen = crm_mon.ask()
         except ProcessError:
@@ -71,7 +71,7 @@ class PacemakerSteering(Steering):
         return Progress(places.pop() if len(places) == 1 else "", _listed(failures), busy)
 
     def end(self) -> None:
-        """The stickiness keeps the group where it is then."""
+        """Delete the move's constraint. Resource stickiness then keeps the group where it is."""
         constraints.delete(self._constraint)
 
 
@@ -80,7 +80,7 @@ def _listed(texts: List[str]) -> str:
 
 
 def _node_of(seen: ElementTree.Element, name: str) -> str:
-    """The one node on which a resource runs and is neither starting nor stopping; empty if there is none."""
+    """Return the node on which a resource is fully started; empty if it is failed, stopped or on several nodes."""
     resource = seen.find(f"resources//resource[@id='{name}']")
     if resource is None or resource.get("role") != "Started" or resource.get("failed") == "true":
         return ""
@@ -89,5 +89,5 @@ def _node_of(seen: ElementTree.Element, name: str) -> str:
 
 
 def _failures(seen: ElementTree.Element) -> Dict[Tuple[str, str, str], ElementTree.Element]:
-    """The failed operations, by their node, their name and their number."""
+    """Return the failed operations in crm_mon's output, keyed by node, operation key and call ID."""
     return {(f.get("node", ""), f.get("op_key", ""), f.get("call", "")): f for f in seen.findall("failures/failure")}

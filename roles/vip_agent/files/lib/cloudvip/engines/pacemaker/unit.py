@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The OCF resource agent ocf:cloudvip:unit, which runs a systemd service where a VIP group is.
+"""The OCF resource agent ocf:cloudvip:unit, which runs a systemd service on the holder of a VIP group.
 
-Pacemaker has a class of its own for units, but up to version 3.0.0 it looks every two seconds whether a start or a stop
-has ended, and a takeover would wait for that.
+Pacemaker has its own `systemd` resource class, but up to version 3.0.0 that polls only every two seconds for the end of
+a start or stop, which would delay a takeover.
 """
 
 import re
@@ -20,7 +20,7 @@ OCF_ERR_ARGS = 2
 OCF_ERR_UNIMPLEMENTED = 3
 OCF_NOT_RUNNING = 7
 
-# Seconds that are left for reporting, and the least that a health check gets.
+# Seconds of the operation's timeout that are reserved for reporting, and the minimum timeout of a health check.
 _MARGIN = 2.0
 _PAUSE = 0.1
 _UNIT = re.compile(r"[A-Za-z0-9][A-Za-z0-9:_.@\\-]*\Z")
@@ -33,10 +33,10 @@ def main(
     errors: TextIO,
     run: Systemctl = systemctl,
 ) -> int:
-    """Run one action and return its OCF code.
+    """Run one action of the resource agent, and return its OCF code.
 
     argv: the program's name and the action. environment: OCF_RESKEY_unit and OCF_RESKEY_CRM_meta_timeout in
-    milliseconds. errors: where a reason for a failure goes in the form that the cluster shows to people.
+    milliseconds. errors: the stream for the `ocf-exit-reason` line, which Pacemaker shows in its status.
     """
     try:
         return _run(argv, environment, output, errors, run)
@@ -57,7 +57,7 @@ def _run(argv: Sequence[str], environment: Mapping[str, str], output: TextIO, er
         return OCF_ERR_UNIMPLEMENTED
     name, resource = (environment.get(key, "") for key in ("OCF_RESKEY_unit", "OCF_RESOURCE_INSTANCE"))
     if action == "stop" and not name:
-        # Pacemaker knows no parameters of a deleted resource that it had found running and not started itself.
+        # Pacemaker passes no parameters when it stops a deleted resource that it found running but never started.
         name = known_as(resource)
         if not name:
             return OCF_SUCCESS
@@ -80,7 +80,7 @@ def _run(argv: Sequence[str], environment: Mapping[str, str], output: TextIO, er
 
 
 def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:
-    """Do it, and return the OCF code and the reason. once: a probe, which the cluster does not repeat."""
+    """Run an action on the unit, and return the OCF code and the reason. once: a probe, not a recurring monitor."""
     watch = ServiceHealth(unit.name, unit.started)
     if action == "start":
         unit.permit(resource)
@@ -97,11 +97,11 @@ def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:
         problem = _wait_for_check(unit, watch) if running else problem or trouble
         return (OCF_ERR_GENERIC, problem) if problem else (OCF_SUCCESS, "")
     if action == "stop":
-        # A unit that systemd does not know is not running either.
+        # systemd also reports a unit that does not exist as inactive, so stopping it succeeds.
         return (OCF_SUCCESS, "") if state in ("inactive", "failed") else (OCF_ERR_GENERIC, problem or trouble)
     if running:
         if not once:
-            # The cluster has taken over a service that ran already.
+            # Permit the unit here too: Pacemaker never calls `start` for a service that it found already running.
             unit.permit(resource)
             if watch.check(max(_PAUSE, unit.left() - _MARGIN)) is Health.FAILED:
                 return OCF_ERR_GENERIC, watch.reason
@@ -112,7 +112,7 @@ def _act(action: str, unit: Unit, resource: str, once: bool) -> Tuple[int, str]:
 
 
 def _wait_for_check(unit: Unit, watch: ServiceHealth) -> str:
-    """Wait until the check of a service that has just started passes: the next one may need it. Return why not."""
+    """Wait until a started service passes its health check, as later ones may need it. Return the failure, or ""."""
     while True:
         health = watch.check(max(_PAUSE, unit.left() - _MARGIN))
         if health is Health.HEALTHY:

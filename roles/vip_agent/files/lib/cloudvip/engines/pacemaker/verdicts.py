@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Requests for verdicts and their replies as private node attributes in Pacemaker."""
+"""Send verdict requests and replies through private node attributes in Pacemaker."""
 
 import contextlib
 import json
@@ -22,7 +22,7 @@ def _read(name: str) -> Dict[str, bytes]:
 
 
 class VerdictAttributes(VerdictChannel):
-    """A request is the token and the names of the nodes that are asked."""
+    """The verdict channel over node attributes. A request consists of the token and the names of the queried nodes."""
 
     def __init__(self, node: str) -> None:
         self._node = node
@@ -30,7 +30,7 @@ class VerdictAttributes(VerdictChannel):
         self._has_asked = False
 
     def ask(self, token: str, nodes: Collection[str]) -> Dict[str, Reply]:
-        """Repeat the request, because another command on this node may have replaced it."""
+        """Set the request on every call, because another local command may overwrite it, and return the replies."""
         self._has_asked = True
         attribute(_REQUEST, "--private", "--update=" + " ".join([token, *nodes]).encode("utf-8").hex())
         replies = ((node, decode_reply(value)) for node, value in _read(_REPLY).items())
@@ -42,14 +42,14 @@ class VerdictAttributes(VerdictChannel):
         return {token for token, *nodes in asked if self._node in nodes and TOKEN.fullmatch(token)}
 
     def publish(self, reply: Reply) -> None:
-        """Set the attribute if the reply has changed."""
+        """Store the reply in this node's attribute, if it has changed."""
         if reply != self._published:
             with contextlib.suppress(ProcessError):
                 attribute(_REPLY, "--private", "--update=" + json.dumps(reply).encode("ascii").hex())
                 self._published = reply
 
     def close(self) -> None:
-        """Withdraw the request."""
+        """Delete this node's request attribute."""
         if self._has_asked:
             with contextlib.suppress(ProcessError):
                 attribute(_REQUEST, "--private", "--delete")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Maintenance with Pacemaker: the node is in standby, and keeps its vote. A node attribute tells the others why."""
+"""Maintenance with Pacemaker: the node goes into standby and keeps its vote. A node attribute marks the maintenance."""
 
 from typing import List, Sequence
 
@@ -15,12 +15,12 @@ from cloudvip.engines.steering import MoveError
 from cloudvip.engines.withdrawal import UNIT_SECONDS, Remaining, Withdrawal
 
 _UNIT = "pacemaker.service"
-# Seconds: for one command, for the node to join its cluster, and between two looks.
+# Seconds: the timeout of one command, the timeout for the node to join its cluster, and the polling interval.
 _SECONDS, _JOINING, _PAUSE = 10.0, 120.0, 0.5
 
 
 class PacemakerWithdrawal(Withdrawal):
-    """Both attributes are permanent ones in the CIB, so a node that boots is in standby from the start."""
+    """Puts the node into standby. The standby and maintenance attributes are permanent, so they survive a reboot."""
 
     advice = (
         "Pacemaker has it in standby. Before work that can stall the node, run systemctl stop pacemaker corosync: "
@@ -33,15 +33,14 @@ class PacemakerWithdrawal(Withdrawal):
         self.units = ("corosync.service", *device, _UNIT)
 
     def is_running(self) -> bool:
-        """Whether Pacemaker's unit is active."""
         return is_active(_UNIT)
 
     def is_withdrawn(self) -> bool:
-        """Whether Pacemaker is stopped, or has this node in standby."""
+        """Return whether Pacemaker is stopped, or has this node in standby."""
         return not self.is_running() or any(o.kind == STANDBY for o in crm_mon.read(crm_mon.ask(), self._node))
 
     def electable(self, group: str, nodes: Sequence[str]) -> List[str]:
-        """Return the nodes against which crm_mon shows no obstacle."""
+        """Return the nodes for which crm_mon shows no obstacle to a takeover. Raises MoveError if there is none."""
         del group
         seen = crm_mon.ask()
         found = {node: "; ".join(o.text.replace("this node", node) for o in crm_mon.read(seen, node)) for node in nodes}
@@ -50,7 +49,10 @@ class PacemakerWithdrawal(Withdrawal):
         return [node for node in nodes if not found[node]]
 
     def quorum_problem(self) -> str:
-        """Nodes in maintenance count as switched off, because their users may reboot them at any time."""
+        """Return why the cluster would lose its quorum without this node; empty if it would keep it.
+
+        Other nodes in maintenance count as switched off, because they may be rebooted at any time.
+        """
         seen, votes = crm_mon.ask(), quorum(self._config)
         if seen.find("summary/cluster_options[@no-quorum-policy='ignore']") is not None:
             return ""
@@ -66,19 +68,22 @@ class PacemakerWithdrawal(Withdrawal):
         return ""
 
     def announce(self, is_entering: bool) -> None:
-        """The CIB orders all changes, so of two nodes that enter at once, at least one sees the other."""
+        """Set or clear this node's maintenance attribute.
+
+        The CIB serializes all changes, so if two nodes enter maintenance at once, at least one of them sees the other.
+        """
         if self.is_running() and crm_mon.is_in_maintenance(crm_mon.ask(), self._node) != is_entering:
             self._set(crm_mon.MAINTENANCE_ATTRIBUTE, is_entering)
 
     def withdraw(self) -> None:
-        """A stopped Pacemaker cannot store the standby, so it is disabled instead."""
+        """Put the node into standby. If Pacemaker is stopped and so cannot store that, disable its units instead."""
         if not self.is_running():
             systemctl(["disable", *self.units], UNIT_SECONDS)
         elif not self.is_withdrawn():
             self._set("standby", True)
 
     def remaining(self) -> Remaining:
-        """Name a resource that has not finished moving. The user's own resources count too."""
+        """Return the first resource that has not finished moving off this node. The user's own resources count too."""
         if not self.is_running():
             return Remaining()
         seen = crm_mon.ask()
@@ -92,11 +97,14 @@ class PacemakerWithdrawal(Withdrawal):
         return Remaining(f"no other node runs {idle[0]}" if idle else "")
 
     def is_restored(self) -> bool:
-        """The attribute outlasts a machine that is replaced."""
+        """Return whether the units run and the maintenance attribute, which outlives a replaced machine, is gone."""
         return super().is_restored() and not crm_mon.is_in_maintenance(crm_mon.ask(), self._node)
 
     def resume(self) -> None:
-        """Before a node has joined, it changes only its own copy of the CIB, which the cluster's then replaces."""
+        """Start Pacemaker, wait until the node has joined the cluster, and then end its standby.
+
+        Before it has joined, a node would change only its own copy of the CIB, which the cluster's copy then replaces.
+        """
         super().resume()
         deadline = Deadline(self._mover.clock, _JOINING)
         while True:
@@ -109,7 +117,7 @@ class PacemakerWithdrawal(Withdrawal):
         self.announce(False)
         self._set("standby", False)
         if self.is_withdrawn():
-            # crm_standby --lifetime reboot
+            # The node is also in a transient standby, as set by `crm_standby --lifetime reboot`.
             self._set("standby", False, "reboot")
 
     def _not_joined(self) -> str:
