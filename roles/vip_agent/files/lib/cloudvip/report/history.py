@@ -206,7 +206,7 @@ def sentence(event: Dict[str, Any]) -> str:
 def table(events: Sequence[Dict[str, Any]]) -> str:
     """Format the events as the output of `cloudvip history`, with times in this node's time zone."""
     lines = [f"{time.strftime('%Y-%m-%d %H:%M:%S', time.localtime(_time(e)))}  {sentence(e)}\n" for e in events]
-    return "".join(lines) or "nothing has moved since this node keeps a history\n"
+    return "".join(lines) or "nothing has moved since this node's history began\n"
 
 
 def history(directory: str = DURABLE_DIRECTORY) -> List[Dict[str, Any]]:

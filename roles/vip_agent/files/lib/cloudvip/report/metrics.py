@@ -87,7 +87,7 @@ def collect(mover: Mover, config: Config) -> Iterator[Family]:
     yield Family("cloudvip_build_info", "gauge", "The version, the cloud and the engine.", [Sample(1, labels)])
     text = "Whether this node is known to be able to take VIPs over."
     yield Family("cloudvip_takeover_ready", "gauge", text, [Sample(int(ready))])
-    text = "How many things on this node are not well, although they do not prevent a takeover."
+    text = "How many defects this node has. A defect does not prevent a takeover."
     yield Family("cloudvip_defects", "gauge", text, [Sample(len(verdict.defects))])
     text = "Whether this node has missed a change of the configuration."
     yield Family("cloudvip_out_of_date", "gauge", text, [Sample(int(bool(missed_change(mover, config))))])
@@ -104,7 +104,7 @@ def _maintenance(mover: Mover, config: Config) -> Iterator[Family]:
     period = mover.maintenance.read()
     yield Family("cloudvip_maintenance", "gauge", "Whether this node is in maintenance.", [Sample(int(bool(period)))])
     since = [Sample(period.since, {"reason": period.reason})] if period else []
-    yield Family("cloudvip_maintenance_since_timestamp_seconds", "gauge", "When its maintenance began, and why.", since)
+    yield Family("cloudvip_maintenance_since_timestamp_seconds", "gauge", "When this node entered maintenance.", since)
     yield Family("cloudvip_cluster_nodes", "gauge", "How many nodes the cluster has.", [Sample(1 + len(peers(config)))])
 
 
@@ -128,7 +128,7 @@ def _groups(mover: Mover, config: Config) -> Iterator[Family]:
     interfaces = mover.interfaces()
     text = "Whether this node holds the VIP group."
     yield Family("cloudvip_group_held", "gauge", text, [Sample(int(n in held), {"group": n}) for n in names])
-    text = "Whether this node has handed the VIP group over, and still answers what arrives here."
+    text = "Whether this node has handed the VIP group over, and still answers packets for it."
     lingering = [Sample(int(bool(mover.lingering.of(n))), {"group": n}) for n in names]
     yield Family("cloudvip_group_lingering", "gauge", text, lingering)
     text = "Whether the VIP group stays on this node, although this node cannot serve it and another one could."
@@ -164,10 +164,10 @@ def _groups(mover: Mover, config: Config) -> Iterator[Family]:
 def _audits(mover: Mover, held: Mapping[str, Claim]) -> Iterator[Family]:
     audits = {name: mover.state.read(AUDITED + name) or {} for name in held}
     audits = {name: audit for name, audit in audits.items() if isinstance(audit.get("at"), (int, float))}
-    text = "When the cloud was last compared with what this node holds."
+    text = "When the last audit compared this node's claim of the group with the cloud."
     times = [Sample(audit["at"], {"group": name}) for name, audit in audits.items()]
     yield Family("cloudvip_audit_timestamp_seconds", "gauge", text, times)
-    text = "Whether all was as it should be then."
+    text = "Whether the last audit of the group found no problem."
     results = [Sample(int(not audit.get("problem")), {"group": name}) for name, audit in audits.items()]
     yield Family("cloudvip_audit_success", "gauge", text, results)
 
@@ -184,7 +184,7 @@ def _durations(mover: Mover, group: str) -> Iterator[Sample]:
 
 def _connections(mover: Mover, config: Config) -> Iterator[Family]:
     usage = table_usage()
-    text = "How full the kernel's table of connections is, from 0 to 1."
+    text = "How full the kernel's conntrack table is, from 0 to 1."
     yield Family("cloudvip_connection_table_usage_ratio", "gauge", text, [] if usage is None else [Sample(usage)])
     found = connections(mover, config)
     if found is None:
@@ -205,7 +205,7 @@ def _token(mover: Mover, config: Config) -> Iterator[Family]:
     # Without a token both timestamps are 0, so that the alerts on an old or expiring token fire.
     for name, text, distance in (
         ("issued", "When this node got the token with which it moves VIPs; 0 without one.", "token_age_seconds"),
-        ("expiry", "When that token expires; 0 without one.", "token_seconds_left"),
+        ("expiry", "When this node's cloud token expires; 0 without one.", "token_seconds_left"),
     ):
         seconds: Optional[float] = facts[distance]
         at = 0 if seconds is None else round(now - seconds if name == "issued" else now + seconds)

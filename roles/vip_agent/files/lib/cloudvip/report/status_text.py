@@ -74,7 +74,7 @@ def table(data: Dict[str, Any], verdict: Verdict) -> str:
             lines.append(f"audit of {name}: none since it was claimed")
         if group["lingering"]:
             left = duration(group["lingering"]["seconds_left"])
-            lines.append(f"{name} lingers for another {left}: this node answers what still arrives here")
+            lines.append(f"{name} lingers for another {left}: this node answers the packets that still arrive")
         # On a standby the services should be inactive, so list only the ones that are not.
         shown = [(unit, state) for unit, state in group["services"].items() if group["claimed"] or state != "inactive"]
         lines += [f"service {unit} of {name}: {state}" for unit, state in shown]

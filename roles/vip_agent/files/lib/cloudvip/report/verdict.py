@@ -59,7 +59,7 @@ class Verdict(NamedTuple):
             return "this node would not take over"
         if self.failures:
             return "whether this node would take over is unknown"
-        return "a claim would work on this node, but it has no engine yet that would have it take over"
+        return "a claim would work on this node, but no engine is set up yet to start a takeover"
 
     def objections(self) -> List[Reason]:
         """Return the failures as Reasons, whose texts need no separate subject."""

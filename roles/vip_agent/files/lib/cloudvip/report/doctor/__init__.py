@@ -125,7 +125,7 @@ def _engine(node: Node) -> Iterator[Finding]:
         # The engine's obstacles follow from the new address, and their remedies would not help.
         return
     if not found.name:
-        text = "there is none yet that would have this node take over"
+        text = "no engine is set up yet, so this node would not take over automatically"
         yield Finding(Level.WARNING, ENGINE, text, PLAYBOOK, kind=NO_ENGINE)
     elif found.unknown:
         text = f"whether {found.name} would have this node take over is unknown: {found.unknown}"
@@ -303,7 +303,7 @@ def _stale(node: Node) -> Iterator[Finding]:
                 yield warning("stale " + address, text, remedy if group else remedy + interface.name)
                 found = True
     if interfaces and not found:
-        yield ok("addresses", "none on the interfaces that is not claimed")
+        yield ok("addresses", "the interfaces have no unclaimed VIP")
 
 
 # The steps that detect VIPs which the node could claim but not serve. They query only the local kernel.

@@ -31,7 +31,7 @@ def examine(node: Node) -> Iterator[Finding]:
         found = list(_differences(node, read(RECORD)))
     except (ConfigError, ProcessError, OSError) as error:
         found = [defect(_SUBJECT, f"cannot be examined: {error}", PLAYBOOK)]
-    yield from found or [ok(_SUBJECT, "has all that the roles declare")]
+    yield from found or [ok(_SUBJECT, "has all files, units and users that the roles declare")]
 
 
 def _differences(node: Node, record: Dict[str, Any]) -> Iterator[Finding]:

@@ -34,4 +34,6 @@ def examine(node: Node, file: str = FILE) -> Iterator[Finding]:
         if state == ON:
             yield ok(subject, f"{node.config.fence_agents[name]} says that it is on")
         else:
-            yield warning(subject, "its device says that it is off", "start it; if it runs, the device is another's")
+            yield warning(
+                subject, "its device says that it is off", "start it; if it runs, the device is another host's"
+            )

@@ -35,7 +35,7 @@ def examine(node: Node) -> Iterator[Finding]:
             found.append(warning(_SUBJECT, f"the firewall is not examined: {error}", "nft list ruleset; iptables-save"))
         except (NetdevError, process.ProcessError) as error:
             found.append(unanswered(_SUBJECT, error))
-    yield from found or [ok(_SUBJECT, f"no rule drops what goes between {', '.join(partners)}")]
+    yield from found or [ok(_SUBJECT, f"no rule drops the traffic between {', '.join(partners)}")]
 
 
 def _partners(node: Node, routing: Routing) -> _Partners:
@@ -80,10 +80,10 @@ def _firewall(node: Node, routing: Routing, partners: _Partners) -> Iterator[Fin
     apart = [packet for packet in sorted(dropped) if packet[0] < packet[1] and Packet(packet[1], packet[0]) in dropped]
     if cut_off:
         chain = dropped[ways[cut_off[0]][0]]
-        text = f"all that is routed through {' and '.join(cut_off)} is dropped by {chain}"
+        text = f"all traffic routed through {' and '.join(cut_off)} is dropped by {chain}"
         yield _cut_off(node, cut_off, text, remedy(chain, names))
     for packet in () if cut_off else apart:
-        text = f"all that goes between {packet.incoming} and {packet.outgoing} is dropped by {dropped[packet]}"
+        text = f"all traffic between {packet.incoming} and {packet.outgoing} is dropped by {dropped[packet]}"
         yield warning(_SUBJECT, text, remedy(dropped[packet], packet[:2]))
     yield from _quarantines(ruleset, paths.places(node, routing), partners)
 

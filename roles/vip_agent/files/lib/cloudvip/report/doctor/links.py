@@ -52,7 +52,7 @@ def _interface(node: Node, vip: Vip) -> Iterator[Finding]:
         yield warning(name, f"was called {vip.interface} when it was configured", PLAYBOOK)
     # The kernel uses the higher of the global and the interface's rp_filter value; 1 is strict.
     if max(sysctl(f"conf/{scope}/rp_filter") for scope in ("all", name)) == "1":
-        text = "strict reverse-path check: what arrives here and is answered through another is dropped"
+        text = "strict reverse-path check: a packet is dropped if the route to its sender uses another interface"
         key = f"net.ipv4.conf.{name.replace('.', '/')}.rp_filter"
         yield warning(name, text, f"sysctl -w {key}=2, and the same in /etc/sysctl.d")
 

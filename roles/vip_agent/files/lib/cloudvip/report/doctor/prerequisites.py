@@ -59,7 +59,7 @@ def _lock(node: Node, group: str) -> Iterator[Finding]:
         # Skip a claimed group: a legitimate operation of the holder may keep its lock for a minute.
         while not state.has_claim(group) and state.is_locked(group):
             if deadline.remaining() <= 0:
-                text = "another cloudvip process holds it, so a claim would wait in vain"
+                text = "another cloudvip process holds it, so a claim would time out"
                 yield failure("lock of " + group, text, "lslocks names the process; does it hang?", temporary=True)
                 return
             clock.sleep(0.1)

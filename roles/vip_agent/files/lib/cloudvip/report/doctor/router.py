@@ -72,10 +72,10 @@ def _table(node: Node, routing: Routing) -> Iterator[Finding]:
         yield node.cannot_serve(node.routed, failure(_TABLE, text, _REPAIR, temporary=True))
         return
     for vip in routing.translated:
-        yield ok("SNAT", f"what is routed into {vip.interface} comes from {vip.address}")
+        yield ok("SNAT", f"traffic routed into {vip.interface} gets the source address {vip.address}")
     if routing.isolated:
         names = ", ".join(sorted({vip.interface for vip in routing.isolated}))
-        yield ok("isolation", f"nothing from {names} is routed to any of these")
+        yield ok("isolation", f"nothing is routed from one of {names} to another")
     if routing.is_gated:
         yield from _gate(node, routing)
 
@@ -98,7 +98,7 @@ def _routes(node: Node, routing: Routing) -> Iterator[Finding]:
     if is_missing and wanted - present:
         first, *more = sorted(wanted - present)
         text = f"{names[first.destination]} has no route {first}" + (
-            f", and {len(more)} more lack theirs" if more else ""
+            f", and {len(more)} more routes are missing" if more else ""
         )
         vips = (vip for name in {route.interface for route in wanted - present} for vip in node.on(name, node.routed))
         yield node.cannot_serve(vips, failure("routes", text, _REPAIR, temporary=True))
