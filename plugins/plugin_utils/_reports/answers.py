@@ -17,12 +17,12 @@ Status = Mapping[str, Any]
 
 @dataclass
 class Cluster:
-    """What the nodes of a cluster have answered.
+    """The results of ``cloudvip status --json`` on the nodes of one cluster.
 
-    :param absent: the nodes that a person has listed as absent
-    :param silent: node -> why it has no status
-    :param broken: the silent nodes that are up, and on which the command has failed
-    :param lacks: what the controller has found wrong in the cloud
+    :param absent: the nodes in ``cloudvip_absent_nodes``
+    :param silent: node -> the reason why it returned no status
+    :param broken: the silent nodes that are reachable, but on which the command failed
+    :param lacks: the problems that the controller has found in the cloud
     :param unexamined: why the controller could not examine the cloud
     """
 
@@ -37,14 +37,14 @@ class Cluster:
 
     @classmethod
     def of(cls, answers: Mapping[str, Mapping[str, Any]], name: str = "") -> Cluster:
-        """Build a cluster from each node's result of the command."""
+        """Build a cluster from each node's task result of ``cloudvip status --json``."""
         cluster = cls(name, list(answers))
         for node, answer in answers.items():
             cluster.take(node, answer)
         return cluster
 
     def take(self, node: str, answer: Mapping[str, Any]) -> None:
-        """Store the result of the command on a node."""
+        """Parse a node's task result of ``cloudvip status --json``, and store its status or why it has none."""
         if answer.get("rc") != 0:
             self.silent[node] = why_silent(answer)
             if "rc" in answer and not answer.get("unreachable"):
@@ -61,5 +61,5 @@ class Cluster:
         return [name for name, group in groups.items() if group.get("claimed")]
 
     def holders(self, group: str = "") -> list[str]:
-        """Return the nodes that have claimed a group or, without one, any group."""
+        """Return the nodes that have claimed `group`, or any group if `group` is empty."""
         return [node for node in self.statuses if any(group in ("", name) for name in self.held_by(node))]

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Find the nodes that have missed a change, by what ``cloudvip status --json`` says on all nodes.
+"""Find the nodes that have missed a configuration change, by comparing the generations in all nodes' statuses.
 
-A node usually learns this from its peers. It cannot while its engine is stopped, or if its program is too old.
-The rule is the same as `Generation.lacks` in the nodes' program.
+A node usually detects this itself, from its peers, but not while its engine is stopped or if its agent is too old. The
+rule is the same as `Generation.lacks` in the agent.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ def _lacks(own: Status, other: Status) -> bool:
     (number, digest), (other_number, other_digest) = _generation(own), _generation(other)
     if number:
         return other_number >= number and other_digest != digest
-    # An upgrade gives an unchanged cluster the number 1. Among nodes without numbers, either may be the newer one.
+    # Upgrading an unchanged cluster gives it generation 1. If nodes without a generation differ, either may be newer.
     return other_number > 1 or _revisions(own) != _revisions(other)
 
 

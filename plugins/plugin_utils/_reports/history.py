@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Merge what ``cloudvip history --json`` says on each node into one table."""
+"""Merge the output of ``cloudvip history --json`` from all nodes into one table."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from typing import Any
 from .._inventory.clusters import why_silent
 
 SHOWN = 100
-# Seconds within which a release belongs to the move that follows it, or just went before it: with keepalived, the next
-# node may be quicker than the one that lets go, and clocks differ a little.
+# Seconds within which events on different nodes count as one incident. A release may be logged after the move that it
+# belongs to: with keepalived the new holder may be faster than the old one, and clocks differ.
 TOGETHER = 10.0
 WORDS = {"moved": "moved to", "released": "released by", "let_go": "let go by", "stayed": "stays on"}
 OF_VIPS = {"taken": "taken by somebody from", "missing": "cannot be served in full by", "restored": "is back on"}
@@ -23,7 +23,7 @@ CLAIM = "CLAIM is the time in which a node took the addresses. Clients also wait
 
 
 def cluster_history(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], answers: str) -> list[str]:
-    """The lines of a table of what has moved on all nodes, the latest last, and below it which nodes did not answer."""
+    """Return the lines of a table of all nodes' events, the latest last, followed by the nodes that did not answer."""
     events: dict[str, list[dict[str, Any]]] = {}
     problems = []
     for host in hosts:
@@ -51,7 +51,7 @@ def cluster_history(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, An
 
 
 def _merged(events: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
-    """Return the events, and what happened to a node once, although each of the others has noticed it."""
+    """Return the events without duplicates. An event about a node is recorded by each of its peers."""
     merged: list[dict[str, Any]] = []
     seen: dict[tuple[str, str], float] = {}
     for event in events:
@@ -65,7 +65,7 @@ def _merged(events: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
 
 
 def _explained(events: list[dict[str, Any]]) -> list[dict[str, Any]]:
-    """Add to the reason of a move that the node before has not let go, which only all histories together tell."""
+    """Extend the reason of a move if the previous holder had not released the group, which no single node can know."""
     holders: dict[str, str] = {}
     explained = []
     for event in events:

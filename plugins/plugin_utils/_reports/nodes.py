@@ -17,14 +17,14 @@ from .verdict import split_groups
 def _vip_problems(
     vip: Mapping[str, Any], seen: Mapping[str, Any], group: Mapping[str, Any], node: str, engine: str
 ) -> list[str]:
-    """Return what is wrong with one configured VIP, as one node sees it."""
+    """Return the problems of one configured VIP, according to one node's status."""
     address, interface = vip["address"], seen["interface"]
     if seen["cloud"] == "unknown":
         return [f"{node}: where the cloud delivers {address} is unknown: {seen['detail']}"]
     if seen["pending"]:
         return [f"{node}: {address} is not claimed yet: {seen['pending']}"]
     if engine_named(engine).has_elector and not seen["claimed"] and seen["local"] != "here":
-        # Whoever elects may have chosen nobody yet.
+        # The external elector may not have chosen a leader yet.
         return []
     owners = {binding["vnic_id"]: name for name, binding in vip["bindings"].items()}
     owner = owners.get(seen["cloud_vnic_id"])
@@ -47,7 +47,7 @@ def vip_unsettled(status: Mapping[str, Any], model: Model, node: str) -> list[st
     """Return how one node's ``cloudvip status --json`` differs from the inventory."""
     has_vips = any(vip["local"] == "here" for group in status["groups"].values() for vip in group["vips"])
     if status.get("maintenance") and not has_vips:
-        # The work on the node may keep it from asking the cloud.
+        # Skip a node in maintenance, which may be unable to reach the cloud API.
         return []
     known = {group["name"] for group in model["groups"]}
     problems = [
@@ -90,7 +90,7 @@ def vip_unsettled(status: Mapping[str, Any], model: Model, node: str) -> list[st
 
 
 def vip_disagreements(statuses: Mapping[str, Mapping[str, Any]], model: Model) -> list[str]:
-    """Return what is wrong according to the ``cloudvip status --json`` of all nodes together."""
+    """Return how the statuses of all nodes differ from the inventory, and the groups that are split across nodes."""
     unsettled = (problem for node, status in statuses.items() for problem in vip_unsettled(status, model, node))
     return [*unsettled, *split_groups(statuses)]
 
@@ -120,16 +120,16 @@ def doctor_report(failures: Iterable[Mapping[str, Any]], missing: Iterable[str] 
 
 
 def _awaited(findings: Sequence[Mapping[str, Any]]) -> str:
-    """Return what one node waits for, as the end of a sentence that begins with its name."""
+    """Describe the failures that a node is waiting out, as the end of a sentence that begins with its name."""
     refused = dict.fromkeys(finding["operation"] for finding in findings if finding["operation"])
     if refused:
         return f" may not yet {', '.join(refused)}"
-    # This becomes the name of a task. The report at the end has the whole text.
+    # Truncated, because this is only a progress message. The final report has the full text.
     return f": {findings[0]['subject']}: {findings[0]['text']}"[:150]
 
 
 def doctor_awaited(failures: Mapping[str, Sequence[Mapping[str, Any]]]) -> str:
-    """Say what the nodes wait for. Empty if nothing is wrong, or if waiting alone cannot help.
+    """Describe the temporary failures that the nodes are waiting out; "" if there are none, or any is permanent.
 
     :param failures: node -> the failures that ``cloudvip doctor --json`` has found
     """
@@ -157,7 +157,7 @@ def vip_holders(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]])
         model = hostvars[host].get("node_built_model")
         if not model:
             continue
-        # For each address, the answer of each node: here, elsewhere or unknown.
+        # Address -> node -> that node's view of where the cloud delivers the address: here, elsewhere or unknown.
         places: dict[str, dict[str, str]] = {}
         for node in model["nodes"]:
             answer = hostvars[node].get("__vip_agent_status") or {}
@@ -174,12 +174,12 @@ def vip_holders(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]])
 
 
 def least_serving_first(statuses: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """Return the nodes by the number of groups that they hold."""
+    """Return the nodes sorted by the number of groups that they hold, the fewest first."""
     return sorted(statuses, key=lambda node: sum(group["claimed"] for group in statuses[node]["groups"].values()))
 
 
 def update_order(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], register: str) -> list[str]:
-    """Return the nodes of a cluster in the order in which to take them out of service: those that serve least first.
+    """Return a cluster's nodes in the order in which to update them: the holders of the fewest groups first.
 
     :param register: the variable with each node's ``cloudvip status --json``
     """

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Draw failovers as one HTML file, which needs no network and runs no script.
+"""Render failovers as one self-contained HTML file, without scripts or external resources.
 
-The lab has a link to this file: it draws its drills with it, and knows nothing else of the collection. So this file
-imports only the standard library. All times are in milliseconds since the disturbance.
+The lab symlinks this file to draw its own drills without depending on the collection, so it may import only the
+standard library. All times are in milliseconds since the fault was injected.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from time import gmtime, strftime
 
 @dataclass(frozen=True)
 class Outage:
-    """A time without an answer. `end` is None if it lasted to the end."""
+    """An interval in which probes got no reply. `end` is None if it lasted until the measurement ended."""
 
     start: float
     end: float | None
@@ -26,7 +26,7 @@ class Outage:
 
 @dataclass(frozen=True)
 class Held:
-    """A time in which a node had a VIP."""
+    """An interval in which a node held a VIP."""
 
     node: str
     start: float
@@ -35,7 +35,7 @@ class Held:
 
 @dataclass(frozen=True)
 class Lane:
-    """What clients saw of a VIP, or of a flow through the nodes."""
+    """One row of the timeline: the outages and holders of a VIP, or of a flow that is routed through the nodes."""
 
     name: str
     address: str
@@ -55,14 +55,14 @@ class Line:
 
 @dataclass(frozen=True)
 class Failover:
-    """One disturbance and what followed.
+    """One injected fault, with the outages and journal lines that followed.
 
-    :param what: what was done, such as "power cut of vr1"
-    :param at: when, in seconds since the epoch
-    :param facts: whatever else a reader should know
-    :param healed: when the disturbance was over; None if it was over at once
-    :param end: when the last packet was sent
-    :param resolution: the longest time between two packets; no shorter outage can be seen for sure
+    :param what: the fault, such as "power cut of vr1"
+    :param at: the time of the fault, in seconds since the epoch
+    :param facts: further phrases for the page's header, such as the engine
+    :param healed: when the fault was undone; None for a momentary one
+    :param end: when the last probe was sent
+    :param resolution: the longest gap between two probes; a shorter outage may have been missed
     """
 
     what: str
@@ -76,33 +76,34 @@ class Failover:
     problems: tuple[str, ...] = ()
 
 
-# What the engines and the mover write when they notice or decide something, by the program that writes it.
+# Pairs of patterns (program, message) for the journal lines in which an engine or the agent detects or decides
+# something.
 _DECISIONS = (
     (re.compile(r"cloudvip"), re.compile(r"operation=")),
     (
         re.compile(r"corosync"),
         re.compile(r"A new membership|A processor failed|primary component"),
     ),
-    # Each of its daemons writes that a node is lost.
+    # Every Pacemaker daemon logs a lost node, so take that line only from pacemaker-controld.
     (re.compile(r"pacemaker-controld"), re.compile(r"state is now|Result of (?!monitor operation .*: ok$)")),
     (re.compile(r"pacemaker-schedulerd"), re.compile(r"Actions?:|\* (Move|Recover|Start|Stop)")),
     (re.compile(r"Keepalived"), re.compile(r"Entering \w+ STATE", re.IGNORECASE)),
 )
 _MOST_LINES = 200
-# Milliseconds between two packets, from which on a measurement may have missed what clients notice.
+# Gap between two probes, in milliseconds, above which a measurement may have missed an outage that clients notice.
 _COARSE = 100.0
 
 
 def is_decision(program: str, text: str) -> bool:
-    """Whether a line of a journal says what a node noticed or decided."""
+    """Return whether a journal line records a detection or decision of the engine or the agent."""
     return any(who.match(program) and what.search(text) for who, what in _DECISIONS)
 
 
-# -- what is said ------------------------------------------------------------------------------------------------------
+# Summary text
 
 
 def longest(failover: Failover) -> float | None:
-    """The longest outage of all lanes; None if one did not end."""
+    """Return the duration of the longest outage in any lane, or None if an outage never ended."""
     outages = [outage for lane in failover.lanes for outage in lane.outages]
     if any(outage.end is None for outage in outages):
         return None
@@ -110,13 +111,13 @@ def longest(failover: Failover) -> float | None:
 
 
 def verdict(failover: Failover) -> str:
-    """The outcome in a sentence."""
+    """Summarize in one sentence where the VIPs moved and how long the outage was."""
     worst = longest(failover)
     if worst is None:
         silent = [lane.name for lane in failover.lanes if any(o.end is None for o in lane.outages)]
         return f"Not everything came back: no answer from {_listed(silent)}."
     if failover.resolution > max(_COARSE, worst / 2):
-        # Between two packets nobody knows.
+        # The probes were too far apart to measure the outage.
         apart = _duration(failover.resolution)
         seen = f"how long clients got no answer is unknown: packets were up to {apart} apart"
     else:
@@ -128,7 +129,7 @@ def verdict(failover: Failover) -> str:
         return f"The VIPs moved from {before} to {after}, and {seen}."
     if moved:
         return f"The VIPs moved, and {seen}."
-    # A node that stood still may get them back.
+    # The first and last holder are the same, but a frozen node may have lost the VIPs and got them back.
     wandered = any(held.node != lane.held[0].node for lane in failover.lanes for held in lane.held)
     return f"{'The VIPs moved and came back' if wandered else 'No VIP moved'}, and {seen}."
 
@@ -141,18 +142,18 @@ def _duration(ms: float) -> str:
     return f"{ms:.0f} ms" if ms < 10_000 else f"{ms / 1000:.1f} s"
 
 
-# -- what is drawn -----------------------------------------------------------------------------------------------------
+# HTML timeline
 
 
 @dataclass(frozen=True)
 class _Scale:
-    """The part of the time that is worth a picture."""
+    """The time range that the timeline shows."""
 
     start: float
     end: float
 
     def at(self, ms: float) -> float:
-        """Where a time is, in percent of the width."""
+        """Return the horizontal position of a time, in percent of the timeline's width."""
         return round(100 * (min(max(ms, self.start), self.end) - self.start) / (self.end - self.start), 3)
 
     def place(self, start: float, end: float) -> str:
@@ -160,7 +161,7 @@ class _Scale:
         return f"left:{left}%;width:{round(self.at(end) - left, 3)}%"
 
     def ticks(self) -> Iterator[float]:
-        """Round times, four to eight of them."""
+        """Yield four to eight round times for the axis labels."""
         step = 1.0
         while (self.end - self.start) / step > 8:
             step *= 2.5 if str(step).startswith("2") else 2
@@ -171,7 +172,7 @@ class _Scale:
 
 
 def _scale(failover: Failover) -> _Scale:
-    """From just before the disturbance until just after the last thing that clients or holders noticed."""
+    """Return the time range to draw: from just before the fault to just after the last outage or change of holder."""
     ends = [failover.end if o.end is None else o.end for lane in failover.lanes for o in lane.outages]
     ends += [held.start for lane in failover.lanes for held in lane.held[1:]]
     last = min(max(ends, default=0.0), failover.end)
@@ -180,14 +181,14 @@ def _scale(failover: Failover) -> _Scale:
 
 
 def page(title: str, failovers: Sequence[Failover]) -> str:
-    """The whole file."""
+    """Return the complete HTML document for one or more failovers."""
     single = len(failovers) == 1
     body = _figure(failovers[0], 1) if single else _series(failovers)
     head = _head(failovers[0]) if single else _summary(title, failovers)
     return (
         '<!doctype html>\n<html lang="en">\n<head>\n<meta charset="utf-8">\n'
         '<meta name="viewport" content="width=device-width, initial-scale=1">\n'
-        # Whatever a name or a journal holds: nothing here runs, and nothing is fetched.
+        # Block scripts and network requests, whatever a name or a journal line may contain.
         "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'\">\n"
         f"<title>{escape(title)}</title>\n<style>{_STYLE}</style>\n</head>\n<body>\n<main>\n{head}{body}</main>\n"
         "</body>\n</html>\n"
@@ -223,7 +224,7 @@ def _summary(title: str, failovers: Sequence[Failover]) -> str:
 
 
 def _series(failovers: Sequence[Failover]) -> str:
-    """A line for each failover, which opens its picture."""
+    """Return a collapsible row for each failover, which expands to its timeline."""
     times = [longest(failover) for failover in failovers]
     most = max((time for time in times if time is not None), default=0.0) or 1.0
     parts = []
@@ -310,7 +311,7 @@ def _bar(outage: Outage, failover: Failover, scale: _Scale) -> str:
 
 
 def _noted(node: str, lines: Sequence[Line], scale: _Scale, number: int, colours: dict[str, int]) -> str:
-    """When a node decided something: a link to the line. Lines at the same place share one."""
+    """Return a timeline row with a dot for each of a node's journal lines. Lines that are too close share one dot."""
     links, last = [], -_APART
     for index, line in enumerate(lines):
         at = scale.at(line.at)
@@ -345,9 +346,9 @@ def _journal(lines: Sequence[Line], more: int, number: int, colours: dict[str, i
     return f'<h2>What the nodes decided</h2>\n<ol class="journal">\n{items}</ol>\n{left}'
 
 
-# So many nodes have a colour of their own.
+# Number of distinct node colours. With more nodes, the colours repeat.
 _COLOURS = 6
-# In percent of the width: what a bar needs for its text, and how far dots are apart.
+# In percent of the timeline's width: the narrowest outage bar that gets a label, and the minimum distance of two dots.
 _ROOM, _APART = 14.0, 2.0
 
 _STYLE = """

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Read what ``cloudvip status --json`` says on a node."""
+"""The agent's status and doctor commands, and helpers for their task results."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ DOCTOR = ("/usr/sbin/cloudvip", "doctor", "--json")
 
 
 def cluster_status(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], answers: str) -> list[str]:
-    """The lines of a table of all VIPs, and below it what is not well."""
+    """Return the lines of a table of all VIPs, followed by the clusters' problems."""
     clusters: dict[str, Cluster] = {}
     for host in hosts:
         name, _nodes = nodes_of(host, hostvars, hostvars[host].get("groups", {}))
@@ -32,12 +32,12 @@ def cluster_status(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any
 
 
 def status_of(node: str, answer: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the status of a node, from the result of the command. Raises RefusalError if there is none."""
+    """Parse a node's task result of ``cloudvip status --json``. Raises RefusalError if the command failed."""
     if answer.get("rc") != 0:
         raise RefusalError(f"{node} does not say what it serves: {why_silent(answer)}")
     return dict(json.loads(answer["stdout"]))
 
 
 def may_change(answer: Mapping[str, Any]) -> bool:
-    """Tell whether it is worth asking a node again. It is not if the node is dead, or does not have the program."""
+    """Return whether polling the node again could help. It cannot if the node is unreachable or has no agent."""
     return answer.get("rc") not in (None, errno.ENOENT)

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Decide whether a node can take a VIP group over. Every playbook asks `objections`.
+"""Decide whether a node can take over a VIP group. All playbooks use `objections` for that.
 
-Each node judges itself, and reports the result in its status. This file adds only what a node cannot know alone. No
-other file of the controller reads a node's verdict, which tests/unit/test_walls.py checks.
+Each node reports its own verdict in its status. This file adds only the checks that need data from other nodes. No
+other file of the controller may read a node's verdict, which tests/unit/test_walls.py checks.
 """
 
 from __future__ import annotations
@@ -17,11 +17,11 @@ from .._engines import engine_of
 from .answers import Cluster, Status
 from .generations import outdated_nodes
 
-# Kinds of objections that the nodes report. A person has asked for those in OUT_OF_SERVICE.
+# Kinds of objections that the nodes report. OUT_OF_SERVICE has the kinds that an operator causes on purpose.
 OUT_OF_SERVICE = ("standby", "maintenance")
 OUT_OF_DATE, NO_MEMBER, NO_ENGINE = "out of date", "no member", "no engine"
 NO_ELECTOR, NOT_FORWARDING = "silent", "not forwarding"
-# Kinds that the controller adds.
+# Kinds of objections that the controller adds.
 ABSENT, NOT_ASKED, NO_ANSWER = "absent", "not asked", "no answer"
 UNHEARD, CONNECTIONS, QUORUM = "unheard", "connections", "quorum"
 
@@ -29,7 +29,7 @@ _SITE, _LEAVE = "run site.yml", "cloudvip maintenance off"
 
 
 class Occasion(enum.IntEnum):
-    """Why a node would get a group. Each occasion requires all that the previous one does, and more."""
+    """The situation in which a node would take over a group. Each value adds requirements to the previous one."""
 
     # The holder has failed, or a person accepts the loss of its connections.
     FAILOVER = 1
@@ -56,7 +56,7 @@ class Objection(NamedTuple):
 
 
 def objections(cluster: Cluster, node: str, group: str = "", occasion: Occasion = Occasion.MOVE) -> list[Objection]:
-    """Return why a node cannot take over a group or, without one, every group. The list is empty if it can."""
+    """Return why a node cannot take over `group` (all groups if it is empty). An empty list means that it can."""
     if node in cluster.absent:
         return [Objection(ABSENT, "is listed in cloudvip_absent_nodes")]
     if node in cluster.silent:
@@ -69,11 +69,11 @@ def objections(cluster: Cluster, node: str, group: str = "", occasion: Occasion 
     if unheard_holders := [holder for holder in holders if holder in unheard(cluster, node)]:
         text = f"it does not hear {' and '.join(unheard_holders)}"
         found.append(Objection(UNHEARD, text, status.get("hearing_remedy", ""), True))
-    # A node cannot learn this from its peers while its engine is stopped, or if it runs an older version.
+    # A node cannot detect a missed change itself while its engine is stopped, or if its agent is an older version.
     if not _reports(status, OUT_OF_DATE) and (missed := _missed_change(cluster, node)):
         found.append(Objection(OUT_OF_DATE, missed, _SITE))
     shared = status.get("connections", {})
-    # `cloudvip move` waits for a node that is still catching up.
+    # A node whose connection sync is still catching up is acceptable: `cloudvip move` waits for it.
     if occasion >= Occasion.MOVE and shared.get("problem") and shared.get("catching_up") is False:
         text = f"it would lose the connections: {shared['problem']}"
         found.append(Objection(CONNECTIONS, text, shared.get("remedy", ""), True))
@@ -83,12 +83,12 @@ def objections(cluster: Cluster, node: str, group: str = "", occasion: Occasion 
 
 
 def fit(cluster: Cluster, nodes: Iterable[str], group: str = "", occasion: Occasion = Occasion.MOVE) -> list[str]:
-    """Return those of the nodes against which there is no objection."""
+    """Filter `nodes` down to the ones that can take over the group."""
     return [node for node in nodes if not objections(cluster, node, group, occasion)]
 
 
 def refusals(cluster: Cluster, nodes: Iterable[str], group: str = "", occasion: Occasion = Occasion.MOVE) -> list[str]:
-    """Return a sentence for each unfit one of the nodes, with its name, the causes and the remedies."""
+    """Return a message, with causes and remedies, for each of `nodes` that cannot take over the group."""
     sentences = []
     for node in nodes:
         found = objections(cluster, node, group, occasion)
@@ -101,24 +101,24 @@ def refusals(cluster: Cluster, nodes: Iterable[str], group: str = "", occasion: 
 
 
 def kinds(cluster: Cluster, node: str) -> set[str]:
-    """Return the kinds of the objections to a failover to a node."""
+    """Return the kinds of all reasons why a node could not take over in a failover."""
     return {objection.kind for objection in objections(cluster, node, occasion=Occasion.FAILOVER)}
 
 
 def is_excused(cluster: Cluster, node: str) -> bool:
-    """Tell whether a person has taken the node out of service."""
+    """Return whether an operator has taken the node out of service: standby, maintenance, or listed as absent."""
     return not kinds(cluster, node).isdisjoint((ABSENT, *OUT_OF_SERVICE))
 
 
 def is_electable(cluster: Cluster, node: str) -> bool:
-    """Tell whether the engine might choose the node, fit or not."""
+    """Return whether the engine might elect the node, even if the node then could not serve the group."""
     return kinds(cluster, node).isdisjoint((ABSENT, NOT_ASKED, NO_ANSWER, NO_ENGINE, NO_MEMBER, *OUT_OF_SERVICE))
 
 
 def unheard(cluster: Cluster, node: str) -> list[str]:
-    """Return the nodes that a node does not hear, although their engine runs."""
+    """Return the peers whose engine runs, but whose heartbeats `node` does not receive."""
     own = cluster.statuses[node]
-    # Of two masters that hear each other, one gives way at once.
+    # Two VRRP masters of one group cannot be receiving each other's advertisements, or one would have stepped down.
     mastered = set(own.get("master_of", ())) if engine_of(own).has_virtual_routers else set()
     return [
         other
@@ -130,20 +130,23 @@ def unheard(cluster: Cluster, node: str) -> list[str]:
 
 
 def failures(findings: Iterable[Mapping[str, Any]], with_engine: bool) -> list[dict[str, Any]]:
-    """Return a node's objections in the form of ``cloudvip doctor --json``, which names the missing permissions.
+    """Return the failures among the findings of ``cloudvip doctor --json``. They also name missing permissions.
 
-    :param with_engine: false while a run has yet to set up or start the engine
+    :param with_engine: whether to include the engine's failures; false until the run has started the engine
     """
     return [dict(f) for f in findings if f["level"] == "failure" and (with_engine or f["subject"] != "cluster")]
 
 
 def is_out_of_service(findings: Iterable[Mapping[str, Any]]) -> bool:
-    """Tell from ``cloudvip doctor --json`` whether the node is in maintenance."""
+    """Return whether the findings of ``cloudvip doctor --json`` show that the node is in maintenance."""
     return any(finding.get("kind") in OUT_OF_SERVICE and _LEAVE in finding["remedy"] for finding in findings)
 
 
 def _missed_change(cluster: Cluster, node: str) -> str:
-    """Return which change a node has missed. Configurations without a generation have no order: the holder's counts."""
+    """Describe the configuration change that a node has missed, or return "".
+
+    Configurations without a generation number cannot be ordered, so among those the holder's counts as current.
+    """
     references = {node, *(cluster.holders() or cluster.statuses)}
     compared = {
         name: status
@@ -158,7 +161,7 @@ def _reports(status: Status, kind: str) -> bool:
 
 
 def _own(status: Status, group: str) -> Iterator[Objection]:
-    """Return a node's verdict on itself, as far as it concerns the group."""
+    """Yield the objections that a node reports in its own status, as far as they concern the group."""
     reported = status["reasons"] if "reasons" in status else list(_older_reasons(status))
     for reason in reported:
         if not group or group in (reason.get("groups") or [group]):
@@ -170,7 +173,7 @@ def _own(status: Status, group: str) -> Iterator[Objection]:
 
 
 def _older_reasons(status: Status) -> Iterator[dict[str, Any]]:
-    """Convert the keys in which versions without `reasons` report their verdict."""
+    """Yield reasons from the status of an older agent, which reports its verdict in other keys than `reasons`."""
     checks = [f"check {name} fails: {why}" for name, why in status.get("failing_checks", {}).items()]
     for text in (*status.get("obstacles", ()), *checks, status.get("interfaces_problem"), status.get("engine_problem")):
         if text:

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Judge clusters by what ``cloudvip status --json`` says on their nodes.
+"""Judge the health of clusters from the ``cloudvip status --json`` of their nodes.
 
-A cluster is well if every VIP is served once, and `takeover.objections` finds nothing against any node.
+A cluster is well if every VIP has exactly one holder, and `takeover.objections` finds nothing against any node.
 """
 
 from __future__ import annotations
@@ -19,20 +19,19 @@ from .takeover import Occasion, is_excused, kinds
 ALL_IS_WELL = "All is well: each node would take over."
 _NOBODY = "nobody"
 _RESET = "if it lasts, run site.yml, which puts back the settings of the engine"
-# The objections whose text follows the node's name directly.
+# Kinds of objections that are printed without the prefix "would not take over:".
 _OF_PRESENCE = (takeover.ABSENT, takeover.NOT_ASKED, takeover.NO_ANSWER, takeover.NO_ENGINE)
 _RUNNING = ("active", "reloading", "Started")
-# Seconds. A problem that does not fail the run is only given the time that a node or a service needs to start.
+# Seconds to wait for problems that would not fail the run: just long enough for a node or a service to start.
 _SETTLING = 15
-# Seconds. A run does not fail on a single look, which may have caught a node in the middle of a change.
+# Seconds for which even a permanent problem is polled again before a run fails, in case a node was in mid-change.
 _CONFIRMING = 4
 
 
 class Problem(NamedTuple):
-    """One thing that is not well.
+    """One problem of a cluster or of one of its nodes.
 
-    :param is_temporary: whether it may go away by itself
-    :param remedy: what to do about it
+    :param is_temporary: whether the problem may go away by itself
     """
 
     text: str
@@ -41,10 +40,10 @@ class Problem(NamedTuple):
 
 
 class Verdict(NamedTuple):
-    """The state of a cluster.
+    """The result of judging a cluster.
 
-    :param is_harmed: whether it does not serve its VIPs, or would not fail over, although nobody has asked for that
-    :param result: one sentence for a person
+    :param is_harmed: whether VIPs are not served or a failover would fail, other than by an operator's choice
+    :param result: the summary sentence for the user
     """
 
     cluster: Cluster
@@ -53,18 +52,18 @@ class Verdict(NamedTuple):
     result: str
 
     def fails(self, strict: bool) -> bool:
-        """Tell whether a playbook fails for the cluster. A strict one does for every problem."""
+        """Return whether a playbook must fail for this cluster. With `strict`, any problem is enough."""
         return self.is_harmed or (strict and bool(self.problems))
 
     def may_heal(self, waited: float, timeout: float) -> bool:
-        """Tell whether it is worth asking the nodes again, after so many seconds."""
+        """Return whether to poll the nodes again after `waited` seconds, because the problems may still go away."""
         limit = timeout if self.is_harmed else min(timeout, _SETTLING)
         if not any(problem.is_temporary for problem in self.problems):
             limit = min(limit, _CONFIRMING) if self.is_harmed else 0
         return waited < limit
 
     def lines(self) -> list[str]:
-        """Return the problems, each with its remedy."""
+        """Return the problems as output lines, each followed by its remedy."""
         return [
             line
             for problem in self.problems
@@ -73,7 +72,7 @@ class Verdict(NamedTuple):
 
 
 def judge(cluster: Cluster) -> Verdict:
-    """Say whether a cluster serves its VIPs, and whether another node would take them over."""
+    """Return the verdict on whether a cluster serves its VIPs, and whether another node would take them over."""
     if not cluster.statuses:
         result = f"No node of cluster '{cluster.name}' has said where the VIPs are."
         return Verdict(cluster, list(_of_nodes(cluster)), True, result)
@@ -129,12 +128,12 @@ def _holders(cluster: Cluster) -> dict[str, list[str]]:
 
 
 def _shares_connections(cluster: Cluster, node: str, status: Status) -> bool:
-    """Tell whether conntrackd and its service answer on a node, if they have to."""
+    """Return whether connection sync runs on a node, or need not: it is off, or the node is out of service."""
     return bool(status.get("connections", {}).get("running", True)) or is_excused(cluster, node)
 
 
 def _has_no_leader(cluster: Cluster) -> bool:
-    """Tell whether all that is missing is the word of an external elector, which may be set up after cloudvip."""
+    """Return whether the only problem is that the external elector, which may be set up later, has chosen no leader."""
     holders = _holders(cluster)
     return (
         bool(holders)
@@ -182,7 +181,7 @@ def _of_serving(cluster: Cluster) -> Iterator[Problem]:
 
 
 def _outdated_holder(cluster: Cluster, address: str) -> str:
-    """Return the node that holds the group of an address without knowing the address, or an empty text."""
+    """Return the node that holds an address's group but lacks the address in its configuration, or ""."""
     groups = [(node, *each) for node, status in cluster.statuses.items() for each in status["groups"].items()]
     knowing = {(node, name) for node, name, group in groups if any(v["address"] == address for v in group["vips"])}
     names = {name for _node, name in knowing}
@@ -191,12 +190,12 @@ def _outdated_holder(cluster: Cluster, address: str) -> str:
 
 
 def _remedy_for_nobody(cluster: Cluster) -> str:
-    """Return what to do if the engine runs something nowhere. A node that would not take over has its own remedy."""
+    """Return the remedy for a VIP or service that runs nowhere; "" if a node's own problem explains it."""
     return "" if cluster.silent or any(kinds(cluster, node) for node in cluster.statuses) else _RESET
 
 
 def _of_cloud(cluster: Cluster) -> Iterator[Problem]:
-    """Return what the cloud lacks. Every node says the same, and would take the rest over."""
+    """Yield the problems of missing or misconfigured cloud objects, which affect all nodes alike."""
     for status in cluster.statuses.values():
         yield from (Problem(each["text"], False, each["remedy"]) for each in status.get("missing", ()))
     yield from (
@@ -228,8 +227,8 @@ def _of_nodes(cluster: Cluster) -> Iterator[Problem]:
 
 
 def of_node(cluster: Cluster, node: str) -> Iterator[Problem]:
-    """Return why a node would not take over, and what is wrong with the VIPs on it."""
-    # _of_hearing reports who does not hear whom.
+    """Yield the reasons why a node would not take over, and the problems of the VIPs on it."""
+    # Leave out missing heartbeats, which _of_hearing reports.
     found = [o for o in takeover.objections(cluster, node, occasion=Occasion.FAILOVER) if o.kind != takeover.UNHEARD]
     for kind, text, remedy, is_temporary in found:
         yield Problem(text if kind in _OF_PRESENCE else f"would not take over: {text}", is_temporary, remedy)
@@ -238,7 +237,7 @@ def of_node(cluster: Cluster, node: str) -> Iterator[Problem]:
             if not found:
                 yield Problem(f"who has {vip['address']} is unknown: {vip['detail']}")
         elif vip.get("missing"):
-            # That is no matter of this node.
+            # A missing cloud object is not this node's problem: _of_cloud reports it.
             continue
         elif vip["pending"]:
             yield Problem(f"{vip['address']} is not served yet: {vip['pending']}")
@@ -249,7 +248,7 @@ def of_node(cluster: Cluster, node: str) -> Iterator[Problem]:
 
 
 def _services(cluster: Cluster) -> dict[str, tuple[str, str]]:
-    """Return for each service the node that is to run it, and its state there."""
+    """Return service -> (the node that should run it, its state there)."""
     found: dict[str, tuple[str, str]] = {}
     for node, status in cluster.statuses.items():
         for group in status["groups"].values():
@@ -299,7 +298,7 @@ def _table(rows: Sequence[Sequence[str]]) -> list[str]:
 
 
 def _duration(seconds: float | None) -> str:
-    """Return a length of time in the one unit that a person would use."""
+    """Format a duration with a single unit, such as "40 s" or "3 h"."""
     if seconds is None:
         return ""
     for unit, size in (("d", 86400), ("h", 3600), ("min", 60)):
@@ -309,9 +308,9 @@ def _duration(seconds: float | None) -> str:
 
 
 def report(verdicts: Sequence[Verdict], strict: bool, unfinished: Sequence[str] = ()) -> list[str]:
-    """Return what a playbook ends with. The problems of a cluster for which it fails are left to that failure.
+    """Return a playbook's final report. A failing cluster's problems are left out: its failure message has them.
 
-    :param unfinished: the clusters for which the run has failed before
+    :param unfinished: the clusters for which the run has already failed in an earlier task
     """
     clusters = [verdict.cluster for verdict in verdicts]
     lines = tables(clusters) + (_versions(clusters) if strict else [])
@@ -340,10 +339,10 @@ def report(verdicts: Sequence[Verdict], strict: bool, unfinished: Sequence[str] 
 
 
 def _versions(clusters: Sequence[Cluster]) -> list[str]:
-    """Return which version the nodes run, and name them if they differ."""
+    """Return lines with the agent's version, and with the names of the nodes if their versions differ."""
     nodes: dict[str, list[str]] = {}
     for node, status in (each for cluster in clusters for each in cluster.statuses.items()):
-        # The first version does not say.
+        # Version 0.1.0 does not report `program_version`.
         nodes.setdefault(status.get("program_version", "0.1.0"), []).append(node)
     if len(nodes) == 1:
         return [f"The nodes run cloudvip {next(iter(nodes))}."]
