@@ -20,20 +20,21 @@ from .._reports import answers, history, verdict
 from .document import Section
 from .sources import AGENT_VERSION, CALLS, DOCTOR, HISTORY, SOURCES, VERDICT, Source
 
-# A call that got no response has no request ID, and older agents log none outside of Oracle Cloud.
+# Matches failed API calls that have no request ID: calls without a response, and older agents' calls outside of Oracle
+# Cloud.
 _FAILED_CALL = re.compile(r": [45]\d\d\b|no answer|timed out|\[Errno (10[1-9]|11[0-3])\]|CERTIFICATE_VERIFY")
-# Hooks, health checks and electors fail in the same words, but are no calls to the cloud.
+# Excludes hooks, health checks and electors, whose errors look the same but are not cloud API calls.
 _OTHER_CALL = re.compile(r"\b(notify|hook|check|elector)\b")
 _MOST_CALLS = 50
 
 
 @dataclass
 class Node:
-    """The results of one node.
+    """The data collected on one node for the bug report.
 
     :param problem: why nothing could be collected there
-    :param outputs: the result of each source, by its name
-    :param variables: its variables in the inventory, without secrets
+    :param outputs: the result of each source, by the source's name
+    :param variables: the node's inventory variables, without secrets
     """
 
     name: str
@@ -43,7 +44,7 @@ class Node:
     variables: Mapping[str, Any] = field(default_factory=dict)
 
     def answer(self, source: Source) -> Mapping[str, Any]:
-        """Return the result of a source, or the node's problem in the form of one."""
+        """Return the result of a source. If there is none, return the node's problem as the `msg` of a result."""
         return self.outputs.get(source.name) or {"msg": self.problem}
 
     def text(self, source: Source) -> str:
@@ -53,7 +54,7 @@ class Node:
 
 @dataclass
 class Cluster:
-    """The results of one cluster.
+    """The data collected for one cluster for the bug report.
 
     :param refusal: why site.yml would refuse its inventory
     :param cloud: the result of the entry point `examine` of the cloud's role
@@ -68,7 +69,10 @@ class Cluster:
 
 
 def sections(controller: Mapping[str, str], refusal: str, clusters: Sequence[Cluster]) -> list[Section]:
-    """Return the overview first, and then the details of each node. `refusal` concerns the whole inventory."""
+    """Return the report's sections: the overview, then each node's details.
+
+    :param refusal: why site.yml would refuse the inventory as a whole; empty if it would not
+    """
     nodes = [node for cluster in clusters for node in cluster.nodes]
     versions = {"controller": controller, **{f"node {n.name}": _versions(n) for n in nodes if n.versions}}
     found = [
@@ -81,7 +85,7 @@ def sections(controller: Mapping[str, str], refusal: str, clusters: Sequence[Clu
         for title, lines in parts.items():
             try:
                 text = "\n".join(lines(cluster))
-            # A report is most needed when a node answers something that this code does not expect.
+            # Catch everything: the report is needed most when a node returns unexpected data.
             except Exception as error:
                 text = describe(error)
             found.append(Section(f"Cluster {cluster.name}: {title}", text))
@@ -119,7 +123,8 @@ def _verdict(cluster: Cluster) -> list[str]:
     for node in cluster.nodes:
         asked.take(node.name, node.answer(VERDICT))
     judged = verdict.judge(asked)
-    # The verdict leaves out the cloud if no node runs the agent, but it shows how far the first run has come.
+    # If no node runs the agent yet, the verdict omits the cloud's problems. Add them: they show how far the first run
+    # got.
     in_cloud = [] if asked.statuses else [f"in the cloud: {text}" for text in lacks]
     problems = [*judged.lines(), *in_cloud, judged.result] if judged.fails(strict=True) else []
     return [*verdict.report([judged], strict=True), *problems]
@@ -151,7 +156,7 @@ def _history(cluster: Cluster) -> list[str]:
 
 
 def _inventory(cluster: Cluster) -> Iterator[str]:
-    """Yield the variables that all nodes share, and then those of single nodes."""
+    """Yield the cluster's inventory as YAML: the variables that all nodes share, then each node's own."""
     shared = {
         name: value
         for name, value in cluster.nodes[0].variables.items()
@@ -177,7 +182,7 @@ def _of_node(node: Node) -> Iterator[Section]:
 
 
 def _as_yaml(value: object, compact: bool = True) -> str:
-    """Return YAML whose lines are not folded, because a folded secret would not be recognised."""
+    """Return YAML without line wrapping, because redaction would miss a secret that is split across lines."""
     plain = json.loads(json.dumps(value))
     style = None if compact else False
     return yaml.safe_dump(plain, default_flow_style=style, sort_keys=False, allow_unicode=True, width=2**30)

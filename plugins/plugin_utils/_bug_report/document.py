@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Turn sections into the text of a report: without secrets, with pseudonyms, and of a bounded size."""
+"""Render the sections of a bug report as text, with secrets redacted, addresses replaced and the size limited."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from typing import NamedTuple
 from ...module_utils._redaction import HIDDEN, redact
 from .pseudonyms import Pseudonyms
 
-# In characters.
+# Size limits, in characters.
 LARGEST_REPORT = 4_000_000
 _LARGEST_SECTION = 100_000
 _LONGEST_LINE = 2000
@@ -30,18 +30,18 @@ _REPLACED = (
 
 
 class Section(NamedTuple):
-    """A part of the report, as it was collected."""
+    """A section of the bug report, before redaction."""
 
     title: str
     text: str
 
 
 def render(heading: str, sections: Sequence[Section], secrets: Collection[str], pseudonyms: Pseudonyms | None) -> str:
-    """Return the text of the file. Without `pseudonyms`, it has the real addresses and IDs."""
+    """Return the text of the report file. If `pseudonyms` is None, the real addresses and IDs are kept."""
     limit = min(_LARGEST_SECTION, LARGEST_REPORT // (len(sections) + 1))
     parts = [f"{heading}\n{_SECRETS}\n{_REPLACED if pseudonyms else _KEPT}"]
     for title, text in sections:
-        # Shorten last: half of a secret or of an address would not be recognised.
+        # Truncate last: redaction and pseudonyms would miss a secret or an address that is cut in half.
         part = f"===== {title} =====\n{redact(text, secrets).rstrip() or '(nothing)'}"
         part = _CONTROL_CHARACTERS.sub("", part)
         parts.append(_shortened(pseudonyms.replace(part) if pseudonyms else part, limit))
@@ -51,7 +51,7 @@ def render(heading: str, sections: Sequence[Section], secrets: Collection[str], 
 
 
 def _shortened(text: str, limit: int) -> str:
-    """Return the beginning and the end of a long text. The end gets more room: a journal has its news there."""
+    """Cut the middle out of a text that exceeds `limit`. More of the end is kept, for a journal's newest lines."""
     lines = [line if len(line) <= _LONGEST_LINE else f"{line[:_LONGEST_LINE]} [cut]" for line in text.split("\n")]
     if _fitting(lines, limit) < len(lines):
         first, last = max(1, _fitting(lines, limit // 3)), _fitting(reversed(lines), limit * 3 // 5)

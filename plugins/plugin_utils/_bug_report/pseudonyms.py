@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Replace addresses and cloud IDs in text, so that equal ones stay equal and a subnet stays recognisable.
+"""Replace addresses and cloud IDs in text with consistent pseudonyms that still show which addresses share a subnet.
 
-A pseudonym is numbered by its first occurrence, so it cannot be reversed, and it cannot be mistaken for a real address.
+Pseudonyms are numbered in order of appearance, so they cannot be reversed. They do not look like real addresses.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from collections.abc import Callable, Hashable, Iterable
 
 Network = ipaddress.IPv4Network | ipaddress.IPv6Network
 
-# By IP version, the prefix length of the networks that get a name.
+# IP version -> the prefix length of the networks that get a pseudonym. The host part of an address is kept.
 _NAMED_PREFIX = {4: 24, 6: 64}
 _LARGEST_KEPT_HOST = 0xFFFF
 _WELL_KNOWN = tuple(
@@ -26,14 +26,14 @@ _WELL_KNOWN = tuple(
         *("224.0.0.0/3", "ff00::/8"),
         # The clouds' metadata, DNS and time services.
         *("169.254.0.0/16", "fd00:ec2::/64", "fd00:c1::/64", "fe80::a9fe:a9fe/128"),
-        # The markers of keepalived's masters, and the examples in messages.
+        # The marker addresses that a keepalived master puts on `lo`, and the example addresses in messages.
         "192.0.2.0/24",
     )
 )
-# None, broadcast, and the virtual routers of VRRP.
+# The null, broadcast and VRRP virtual router MAC addresses, which are not replaced.
 _WELL_KNOWN_MACS = ("00:00:00:00:00:00", "ff:ff:ff:ff:ff:ff", "00:00:5e:00:")
 
-# The journal has JSON strings, in which a word may follow an escaped line break.
+# Word boundaries. A word may also follow a literal \n or \t, as in the JSON strings of the journal.
 _START, _END = r"(?:(?<![0-9a-z])|(?<=\\[nt]))", r"(?![0-9a-z])"
 _GROUP, _QUAD = r"[0-9a-f]{1,4}", r"\d{1,3}(?:\.\d{1,3}){3}"
 _GROUPS = rf"(?:{_GROUP}(?::{_GROUP}){{0,6}})?"
@@ -50,7 +50,7 @@ _PATTERNS = {
     "resource": rf"{_START}(?:(?:{_AWS_TYPES})-[0-9a-f]{{8}}|[a-z]{{1,16}}-[0-9a-f]{{17}}){_END}",
     "principal": rf"{_START}(?-i:A(?:ROA|IDA|IPA|KIA|SIA)[A-Z0-9]{{16,17}}){_END}",
     "account": rf"{_START}(?<!\d\.)\d{{12}}{_END}(?!\.\d)",
-    # Six pairs are a MAC address, and sixteen the fingerprint of an API key.
+    # Six hex pairs are a MAC address, and sixteen are the fingerprint of an API key.
     "mac": rf"{_START}(?:(?:[0-9a-f]{{2}}:){{15}}|(?:[0-9a-f]{{2}}:){{5}})[0-9a-f]{{2}}{_END}(?!:[0-9a-f]{{1,4}}:)",
     "hostname": rf"{_START}(?:ip|ec2|host)(?:-\d{{1,3}}){{4}}(?!\d)",
     "address": (
@@ -61,10 +61,10 @@ _PATTERNS = {
 
 
 class Pseudonyms:
-    """The replacements of one report."""
+    """Assigns and remembers the pseudonyms of addresses and IDs within one report."""
 
     def __init__(self, kept: Iterable[str] = ()) -> None:
-        """Start without any. `kept` are texts that may look like an address or an ID, such as version numbers."""
+        """Never replace the strings in `kept`, such as version numbers that look like an address."""
         literal = "|".join(map(re.escape, sorted(filter(None, kept), key=len, reverse=True))) or "(?!)"
         patterns = {"kept": rf"(?<![\w.])(?:{literal})(?![.:]?\w)", **_PATTERNS}
         alternatives = "|".join(f"(?P<{kind}>{pattern})" for kind, pattern in patterns.items())
@@ -90,7 +90,7 @@ class Pseudonyms:
         return self._pattern.sub(self._replacement, text)
 
     def wide_networks(self) -> list[str]:
-        """Return a line for each network that spans several named ones, because the names do not show that."""
+        """Return a line for each large network, listing the renamed subnets in it: pseudonyms hide that relation."""
         lines = []
         for wide, written in self._wide.items():
             inside = [name for network, name in self._named.items() if network.network_address in wide]
@@ -102,7 +102,7 @@ class Pseudonyms:
         if kind is None:
             return found[0]
         new = self._replacers[kind](found[kind])
-        # The columns of a table stay aligned.
+        # Pad the pseudonym to keep the columns of a table aligned.
         return f"{new}  ".ljust(len(found[0])) if found["gap"] else new
 
     def _name(self, kind: str, original: Hashable) -> str:
@@ -111,7 +111,7 @@ class Pseudonyms:
 
     def _arn(self, text: str) -> str:
         *service, account, resource = text.split(":", 5)
-        # A policy that AWS manages has a word in place of the account.
+        # Keep the ARN of an AWS-managed policy, which has a word in place of the account number.
         if account.isalpha():
             return text
         *kind, path = resource.split("/", 1)
@@ -119,7 +119,7 @@ class Pseudonyms:
         return ":".join([*service, self.replace(account), "/".join(parts)])
 
     def _part_of_arn(self, part: str) -> str:
-        """Replace an ID as it is replaced elsewhere. Any other part may be the name of a person."""
+        """Return the pseudonym of one segment of an ARN's path. Unknown words are replaced: they may name a person."""
         if self._pattern.fullmatch(part) or part in ("*", "root") or part.startswith("cloudvip"):
             return self.replace(part)
         return self._name("name", part)
@@ -149,7 +149,7 @@ class Pseudonyms:
         if address.version == 4:
             new = f"{name}.{host}"
         elif host > _LARGEST_KEPT_HOST:
-            # It may contain the MAC address.
+            # A long IPv6 host part may contain the MAC address (EUI-64), so replace it too.
             new = f"{name}::{self._name('host', host)}"
         else:
             new = f"{name}::{host:x}" if host else f"{name}::"

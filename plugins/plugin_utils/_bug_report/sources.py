@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The commands and files of a node that go into a report. None of these files is meant to contain a secret."""
+"""The commands and files that a bug report collects on each node. None of these files should contain a secret."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from .._engines import ENGINES
 from .._reports.status import STATUS
 
 _AGENT = STATUS[0]
-# In seconds. The agent waits for a cloud that does not answer.
+# Command timeouts, in seconds. The agent's is longer, because it may have to wait for an unresponsive cloud API.
 _AGENT_TIMEOUT, _TIMEOUT = 120, 20
 _JOURNAL = ("journalctl", "--quiet", "--no-pager", "--no-hostname", "--utc", "--output=short-iso-precise")
 _OWN_UNITS = "cloudvip*"
@@ -25,9 +25,9 @@ PACKAGES = [
 
 
 class Source(NamedTuple):
-    """A command to run, or else the file `name`.
+    """One input of the bug report: the command `argv` or, if that is empty, the file at the path `name`.
 
-    :param is_shown: whether it has a section of its own; otherwise the report is derived from it
+    :param is_shown: whether the output gets its own section; otherwise it is only used to build other sections
     :param is_optional: whether a healthy node may lack the file or the program
     """
 
@@ -47,18 +47,19 @@ AGENT_VERSION = Source("the agent's version", (_AGENT, "--version"), is_shown=Fa
 VERDICT = Source("the verdict", STATUS, is_shown=False)
 HISTORY = Source("history", (_AGENT, "history", "--json"), is_shown=False)
 DOCTOR = Source("doctor", (_AGENT, "doctor", "--verbose"))
-# It reaches further back than the journal that is shown. Claims that succeeded after a retry are no warnings.
+# The journal to search for failed API calls. It reaches further back than the one that is shown, and has all
+# priorities, because a claim that succeeded after a retry is not logged as a warning.
 CALLS = Source("failed calls", (*_JOURNAL, "--identifier=cloudvip", "--lines=3000"), is_shown=False)
 
 
 def _of_engines() -> Iterator[Source]:
-    """Yield the sources of every engine, because a node may run another one than its inventory says."""
+    """Yield the state commands and configuration files of all engines: a node may not run the inventory's engine."""
     for engine in ENGINES.values():
         yield from (Source(argv[0], argv, is_optional=True) for argv in engine.state_commands)
         yield from (Source(path, is_optional=True) for path in engine.config_files)
 
 
-# The journal comes last, so that it includes the calls that have just failed.
+# The journals are read last, so that they include the API calls that have just failed in doctor and status.
 SOURCES = (
     AGENT_VERSION,
     VERDICT,
@@ -71,12 +72,12 @@ SOURCES = (
         "units", ("systemctl", "list-units", "--all", "--full", "--plain", "--no-legend", _OWN_UNITS, *_ENGINE_UNITS)
     ),
     Source("interfaces", ("ip", "address")),
-    # A router may have a million routes.
+    # Limit the output, because a router may have a million routes.
     Source("routing", ("sh", "-c", "ip rule && ip route show table all | grep -vw 'table local' | head -n 200")),
     Source("clock", ("sh", "-c", "date --utc '+%F %T UTC' && echo \"up for $(cut -d. -f1 /proc/uptime) s\"")),
     Source("journal of the agent", (*_JOURNAL, "--identifier=cloudvip", "--lines=200")),
     Source("journal of the engine", (*_JOURNAL, *(f"--unit={unit}" for unit in _ENGINE_UNITS), "--lines=300")),
-    # At the priority info, systemd logs each run of the timers.
+    # Priority `notice` and above, because systemd logs every timer run at `info`.
     Source("problems of the agent's units", (*_JOURNAL, f"--unit={_OWN_UNITS}", "--priority=notice", "--lines=50")),
     CALLS,
 )

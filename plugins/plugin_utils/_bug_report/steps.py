@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The steps of playbooks/report.yml. The last one reads the variables in which the playbook registers the others."""
+"""The steps of playbooks/report.yml. The last one, `write`, reads the registered results of the others."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ _COLLECTION = ROLES.parent
 
 
 def _reason(error: Exception) -> str:
-    """Return why a part failed. The errors of Ansible, such as for a dead node or a locked vault, have a `message`."""
+    """Return an exception's text for the report. Ansible's errors (dead node, locked vault) have it in `message`."""
     if isinstance(error, RefusalError):
         return str(error)
     return str(getattr(error, "message", "") or describe(error))
@@ -52,14 +52,14 @@ def _absent_nodes(task: Action) -> list[str]:
 
 
 def _public_words(task: Action) -> list[str]:
-    """Return words that are all over a report. They are no secrets, even if a command has them as arguments."""
+    """Return words that must not be redacted even if they are a command's arguments, such as host and unit names."""
     groups = task.variables["groups"]
     units = [unit for engine in ENGINES.values() for unit in engine.units]
     return [_ROOT_GROUP, *groups, *groups.get(_ROOT_GROUP, ()), *ENGINES, *PACKAGES, *units]
 
 
 def connect(task: Action) -> Result:
-    """Return whether commands run on the node, and otherwise the `problem`."""
+    """Test the connection to the node, and return either `is_reachable` or the `problem`."""
     if _ROOT_GROUP not in task.variables["group_names"]:
         return {}
     try:
@@ -72,7 +72,7 @@ def connect(task: Action) -> Result:
 
 
 def collect(task: Action) -> Result:
-    """Return the outputs and versions of the node, and the fact `cloudvip_vnic` that examining the cloud needs."""
+    """Collect the node's sources and package versions, and the fact `cloudvip_vnic` for examining the cloud."""
     options = {"packages": PACKAGES, "public_words": _public_words(task)}
     sources = {source.name: source.as_option() for source in SOURCES}
     try:
@@ -145,7 +145,7 @@ def _clusters(task: Action) -> list[contents.Cluster]:
     members: dict[str, list[str]] = {}
     for host in groups.get(_ROOT_GROUP, ()):
         name = "(none)"
-        # `check_inventory` says why a host has no cluster.
+        # Ignore a host without a cluster here: `check_inventory` reports the reason.
         with contextlib.suppress(ModelError):
             name, _nodes = nodes_of(host, task.hostvars, groups)
         members.setdefault(name, []).append(host)
@@ -176,7 +176,7 @@ def _cluster(name: str, hostvars: Mapping[str, Mapping[str, Any]]) -> contents.C
 
 
 def _problem(result: Mapping[str, Any]) -> str:
-    """Return why a step has no result. Its task may also have failed before the step began."""
+    """Return the error of a step's registered result, or "". The task may also have failed before the step ran."""
     return str(result.get("problem") or (result.get("msg") if result.get("failed") else "") or "")
 
 
@@ -212,10 +212,10 @@ def _controller(task: Action) -> dict[str, str]:
 def _save(file: Path, text: str) -> None:
     """Write a file with the mode 0600, as the user who runs Ansible.
 
-    A task with `copy` would follow the inventory's variables for become, the connection and the interpreter.
+    A `copy` task is no option: it would obey the inventory's settings for become, connection and interpreter.
     """
     try:
-        # The new file would take the place of a device or a link, such as /dev/stdout.
+        # Refuse a device or a symlink, such as /dev/stdout, because the rename below would replace it.
         if file.is_symlink() or (file.exists() and not file.is_file()):
             raise RefusalError(f"report_file = {str(file)!r}: expected the path of a regular file")
         with tempfile.TemporaryDirectory(dir=file.parent) as directory:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Choose the variables of a host that a report shows."""
+"""Select and redact the inventory variables that a bug report shows."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from .._inventory.role_inputs import declared_inputs
 from .._model.settings import VARIABLES
 
 _OF_ANSIBLE = ("ansible_become", "ansible_become_method", "ansible_connection", "ansible_python_interpreter")
-# The playbooks derive or gather these.
+# The cloudvip_* variables that the playbooks set themselves. They are not user input, so the report omits them.
 _DERIVED = ("cluster", "nodes", "present_nodes", "wanted_nodes", "model", "newest_model", "vnic")
 
 
