@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Build the model that every role reads from ``cloudvip_vips`` and ``cloudvip_pods``."""
+"""Validate a cluster's inventory variables and build its model, the data structure that every role reads."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ def build(raw: object, settings: Settings) -> Model:
         settings.services, names, checks, settings.engine, settings.fencing, settings.cloud, problems
     )
     elector = parse_elector(settings, checks, services, problems)
-    # Include PODs that have no interfaces yet, so that a duplicate id is found before they get any.
+    # Include PODs that have no interfaces yet, so that a duplicate id is refused before their interfaces are attached.
     router_ids = virtual_router_ids(vips, all_read, settings, problems)
     ports = read_ports(settings, problems)
     unattached = [vip for vip in vips if is_unattached(vip, ports, settings.predicted)]
@@ -91,11 +91,11 @@ def build(raw: object, settings: Settings) -> Model:
         "nodes": [str(node) for node in settings.nodes],
         "addresses": {node: str(own[0].address) for node, own in ports.items()},
         "interfaces": {node: _name(own[0]) for node, own in ports.items()},
-        # Kept on every node for a run in which others are down.
+        # Every node stores all members' interface facts, so that a later run can proceed while some nodes are down.
         "members": memory(settings.vnics, only_of_absent_pods(vips, bindings, ports)),
         "checks": checks,
         "services": services,
-        # Only the kinds: the address of a web hook is often a secret, and the model is shown to people.
+        # Only the kinds of hooks: a webhook's URL is often a secret, and the model appears in Ansible's output.
         "notify": sorted({hook["kind"] for hook in hooks}),
         "groups": [
             {
@@ -118,10 +118,10 @@ def build(raw: object, settings: Settings) -> Model:
 
 
 def complete(model: Model, objects: Mapping[str, Mapping[str, str | None]]) -> Model:
-    """Return the model with what the cloud says about each VIP, and the revision of each group.
+    """Return the model with each VIP's cloud object and each group's revision added.
 
-    :param objects: VIP's address -> what the cloud says about the VIP. Only the cloud's own code reads it, except for
-        the `id`: a group with a new object gets a new revision.
+    :param objects: VIP address -> the attributes of its cloud object. Common code reads only the `id`, so that a
+        replaced object gives its group a new revision.
     """
     groups: list[Group] = []
     for group in model["groups"]:
@@ -132,14 +132,14 @@ def complete(model: Model, objects: Mapping[str, Mapping[str, str | None]]) -> M
 
 def _revision(vips: Sequence[Mapping[str, Any]]) -> str:
     """Return a fingerprint of a group's addresses and objects. When it changes, the holder applies the group again."""
-    # Any other VIP gets another interface only together with another address.
+    # Include the interface only for routed VIPs (`routed_to`): for all others, the address determines the interface.
     places = sorted([vip["address"], vip["cloud"].get("id", vip.get("routed_to", ""))] for vip in vips)
     text = json.dumps(places, separators=(",", ":"))
     return hashlib.sha256(text.encode()).hexdigest()[:12]
 
 
 def routers_of(raw: object, settings: Settings) -> dict[str, Any]:
-    """Return a cluster's virtual routers and the interfaces on which they talk, for ``_clusters.conflicts``.
+    """Return a cluster's VRRP router ids and the subnets that carry its VRRP traffic, to find conflicts.
 
     Bad input is ignored here; ``build`` reports it.
     """
@@ -162,7 +162,7 @@ def routers_of(raw: object, settings: Settings) -> dict[str, Any]:
 
 
 def present_vips(variables: Mapping[str, Any], cluster: str, nodes: Sequence[str]) -> list[Vip]:
-    """Return the present VIPs and PODs in a node's variables that can be read; `build` reports the others."""
+    """Return the valid VIPs and PODs with state `present` in a node's variables. `build` reports invalid ones."""
     names = ("pods", "generated_vips", "generated_pods")
     lists: dict[str, Any] = {name: variables.get(f"cloudvip_{name}") or [] for name in names}
     vips = parse_vips(variables.get("cloudvip_vips") or [], Settings(cluster=cluster, nodes=nodes, **lists), Problems())
@@ -170,7 +170,7 @@ def present_vips(variables: Mapping[str, Any], cluster: str, nodes: Sequence[str
 
 
 def build_part(raw: object, settings: Settings) -> Model:
-    """Return the parts of the model that say which interfaces can carry the present VIPs, even if nodes are down.
+    """Return a partial model with only the present VIPs and their interfaces. Works even if some nodes are down.
 
     Bad input is ignored here; ``build`` reports it.
     """
@@ -189,7 +189,7 @@ def build_part(raw: object, settings: Settings) -> Model:
 
 
 def new_pods(raw: object, cluster: str, nodes: Sequence[str], generated: object = None) -> list[Vip]:
-    """Return the present PODs of both lists. They need no prefix before their interfaces exist.
+    """Return the present PODs, the user's and the generated ones. `prefix` is optional: no interface exists yet.
 
     :raises ModelError: listing every problem found
     """
@@ -206,7 +206,7 @@ def new_pods(raw: object, cluster: str, nodes: Sequence[str], generated: object 
 
 
 def _name(port: Port) -> str:
-    """Return the name of an interface. `bind` has refused a VIP that needs one which the node does not have."""
+    """Return a port's Linux interface name, which is never None here: `bind` has refused such ports."""
     return cast("str", port.interface)
 
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Change a cluster while some of its nodes are down, with what the other nodes remember of them."""
+"""Support changing a cluster while some nodes are down, using the facts that the other nodes have stored about them."""
 
 from __future__ import annotations
 
@@ -13,13 +13,14 @@ from typing import Any
 from .._base.problems import Problems, RefusalError, suggest
 from .._engines import engine_of
 
-# What of a node's `cloudvip_vnic` fact stays the same while it is up, so that a second run remembers the same.
+# The keys of a node's `cloudvip_vnic` fact that are stored on its peers. Only stable ones, to keep runs idempotent.
 _OF_NODE = ("instance_id", "tenancy_id", "compartment_id", "region", "realm_domain", "availability_domain")
 _OF_VNIC = (
     *("vnic_id", "mac", "private_ip", "subnet_cidr", "ipv6_subnet_cidr", "virtual_router_ip", "ipv6_virtual_router_ip"),
     "interface",
 )
-# The rest only matters for the configuration of the node itself, which a run without it does not write.
+# Stand-ins for the keys that are not stored. They only affect the absent node's own configuration, which the run does
+# not write.
 _UNKNOWN = {
     "addressed": True,
     "network_file": None,
@@ -35,7 +36,7 @@ VARIABLE = "cloudvip_absent_nodes"
 def memory(
     vnics: Mapping[str, Mapping[str, Any] | None] | None, leaving: Container[str] = ()
 ) -> dict[str, dict[str, Any]]:
-    """Return what each node keeps of all nodes of its cluster.
+    """Return the facts about all cluster members that each node stores, for runs in which a member is down.
 
     :param vnics: node -> its ``cloudvip_vnic`` fact
     :param leaving: the VNICs that this run may detach, after it has written the nodes' configuration
@@ -55,10 +56,10 @@ def _remembered(vnic: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def list_problems(nodes: Sequence[str], absent: Sequence[str], known: Iterable[str]) -> list[str]:
-    """Return what is wrong with the list of absent nodes, before anybody is asked.
+    """Validate ``cloudvip_absent_nodes`` before any node is contacted, and return the errors.
 
     :param nodes: the nodes of a cluster
-    :param known: the nodes of all clusters. One list may be for several of them
+    :param known: the nodes of all clusters, because one list of absent nodes may cover several clusters
     """
     problems = Problems()
     known = list(known)
@@ -78,7 +79,7 @@ def recall(
     pods: Sequence[tuple[str, Any]],
     engine: str,
 ) -> tuple[dict[str, dict[str, Any]], list[str]]:
-    """Return the ``cloudvip_vnic`` facts of absent nodes, and the reasons not to go on without these nodes.
+    """Return the absent nodes' ``cloudvip_vnic`` facts as stored on their peers, and the reasons to refuse the run.
 
     :param pods: the name and the address of each VIP that needs an interface of its own
     """
@@ -132,9 +133,9 @@ def recall(
 
 
 def former(present: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], known: Iterable[str]) -> dict[str, str]:
-    """Return the address of each node of a cluster with keepalived that the inventory does not have there any more.
+    """Return name -> address of the keepalived peers that the nodes still have configured, but the inventory has lost.
 
-    :param known: nodes that are missing for a known reason
+    :param known: nodes to ignore, because they are missing for a known reason
     """
     # A node that did not answer has no facts.
     facts = [fact for node in present if (fact := _fact(hostvars[node]))]
@@ -151,13 +152,13 @@ def former(present: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], kn
 
 
 def is_same_machine(node: str, fact: Mapping[str, Any], site: Mapping[str, Any]) -> bool:
-    """Tell whether a fact is from the machine that a node's `site` remembers under this name."""
+    """Return whether a fact has the instance ID that the `site` configuration has stored for this node name."""
     remembered = site.get("members", {}).get(node, {}).get("instance_id")
     return bool(remembered) and remembered == fact.get("instance_id")
 
 
 def check_former(cluster: str, nodes: Mapping[str, str], running: Sequence[str]) -> None:
-    """Refuse to forget a node that runs keepalived: the others stop talking to it, and it then becomes master.
+    """Refuse to drop a node that still runs keepalived: without its peers' advertisements it would become master.
 
     :param nodes: the result of `former`
     :param running: the addresses at which keepalived runs

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Read the address of a VIP and its prefix length, in all forms in which people write them."""
+"""Parse the address and prefix length of a VIP, in any of the usual notations."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from .._base.values import whole
 Address = IPv4Address | IPv6Address
 Network = IPv4Network | IPv6Network
 
-# That of a subnet, and that of a single address.
+# IP version -> the longest prefix length of a subnet, and the prefix length of a single address.
 LONGEST_PREFIX = {4: 30, 6: 126}
 _SINGLE = {4: 32, 6: 128}
 
@@ -24,9 +24,9 @@ _SINGLE = {4: 32, 6: 128}
 def read_address(
     given: Mapping[str, Any], label: str, problems: Problems, may_be_single: bool = False
 ) -> tuple[Address | None, int | None]:
-    """Return the address and its prefix length, which may also follow the address after a slash.
+    """Return a VIP's address and prefix length. The length comes from the key `prefix` or from CIDR notation.
 
-    :param may_be_single: whether it may belong to no subnet
+    :param may_be_single: whether to accept /32 or /128, for an address outside of any subnet
     """
     if "address" not in given:
         return None, None
@@ -81,7 +81,7 @@ def _parse_prefix(value: object, version: int, longest: int) -> int | None:
 
 
 def octal(value: object, wanted: object) -> str:
-    """Explain a surprising number: YAML reads a number with a leading zero as octal."""
+    """Return a hint for an error message if `value` is `wanted` read as octal, as YAML does after a leading zero."""
     if re.fullmatch(r"[1-7][0-7]*", str(wanted)) and value == int(str(wanted), 8):
         return f"; with a leading zero, 0{wanted} is {value} for YAML"
     return ""

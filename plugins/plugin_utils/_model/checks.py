@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Check and complete the health checks that a user writes in ``cloudvip_checks``."""
+"""Validate the health checks in ``cloudvip_checks``, and fill in their defaults."""
 
 from __future__ import annotations
 
@@ -17,16 +17,16 @@ from .._base.problems import Problems, given_values, read_choice, read_entries, 
 from .._base.values import text, whole
 
 HOST = re.compile(r"[A-Za-z0-9.:_-]+")
-# keepalived.conf has the program's name without quotes.
+# Allow only safe characters, because the process name is written to keepalived.conf without quotes.
 PROGRAM = re.compile(r"[A-Za-z0-9._+-]+")
 
 
 @dataclass(frozen=True)
 class _Key:
-    """A key of a check.
+    """The parser and default of one option of a health check.
 
-    :param parse: returns the value, None for one that is not usable
-    :param default: None where the key is required
+    :param parse: returns the parsed value, or None if it is invalid
+    :param default: None if the option is required
     """
 
     parse: Callable[[object], int | str | None]
@@ -43,7 +43,7 @@ def _matching(pattern: re.Pattern[str]) -> Callable[[object], str | None]:
 
 
 def http_url(value: object, schemes: Collection[str] = ("http",)) -> str | None:
-    """Return a URL that the program on the nodes can ask, None for anything else."""
+    """Return the value if it is a URL that the agent can request, and None otherwise."""
     if not isinstance(value, str) or re.search(r"[^!-~]", value):
         return None
     try:
@@ -64,7 +64,7 @@ def _command(value: object) -> str | None:
     return value
 
 
-# keepalived counts in whole seconds.
+# The options of every health check. Times are whole seconds, because keepalived supports no fractions.
 OF_ALL = {
     "interval": _number(1, 3600, 2),
     "timeout": _number(1, 3600, 1),
@@ -83,14 +83,15 @@ OF_TYPE: Mapping[str, Mapping[str, _Key]] = {
     "process": {"process": _Key(_matching(PROGRAM), "the name of an executable, without its path")},
     "script": {"command": _Key(_command, "the absolute path of a program, with its arguments in the same text")},
 }
-# The engine runs the check of a service whenever it looks at the service. Pacemaker's monitor has to end in time.
+# The options of a service's check. The engine runs it in each monitor operation, so its timeout must fit into
+# Pacemaker's monitor timeout.
 OF_SERVICE = {"timeout": _number(1, 20, 5), "fall": _number(1, 255, 2), "start_period": _number(1, 3600, 60)}
 KEYS = ("name", "type")
 _EXAMPLE = "{name: web, type: tcp, port: 80}"
 
 
 def parse_checks(raw: object, problems: Problems) -> list[dict[str, Any]]:
-    """Return the usable checks with their defaults. Report every problem of the others."""
+    """Return the valid health checks with their defaults, and add the errors of the others to `problems`."""
     labels: dict[str, str] = {}
     checks = []
     for label, entry in read_entries("cloudvip_checks", raw, KEYS, f"a list of checks, such as [{_EXAMPLE}]", problems):
@@ -127,7 +128,7 @@ def _parse_check(entry: object, label: str, problems: Problems) -> dict[str, Any
 
 
 def parse_service_check(entry: object, label: str, problems: Problems) -> dict[str, Any] | None:
-    """Return the check of a service with its defaults. Report every problem if it is not usable."""
+    """Return a service's health check with its defaults, or None after adding its errors to `problems`."""
     if not isinstance(entry, Mapping):
         problems.add(label, entry, "one check, such as check: {type: tcp, port: 80}")
         return None
@@ -153,11 +154,11 @@ def _values(label: str, given: Mapping[str, Any], known: Mapping[str, _Key], pro
 
 
 def as_service_check(check: Mapping[str, Any], service: Mapping[str, Any] | None) -> str:
-    """Return the entry of ``cloudvip_services`` in which a check of the cluster is a service's own."""
+    """Return a ``cloudvip_services`` entry to suggest to the user, with a cluster-wide check moved into a service."""
     options = OF_TYPE[check["type"]]
     values = {key: check[key] for key in options if check[key] != options[key].default}
     if "url" in values:
-        # The query may have a secret.
+        # Hide the URL's query, which may contain a secret.
         values["url"] = re.sub(r"\?.*", "?...", values["url"])
     keys = "".join(f", {key}: {json.dumps(value)}" for key, value in values.items())
     name, unit = (service["name"], service["unit"]) if service else ("NAME", "UNIT")

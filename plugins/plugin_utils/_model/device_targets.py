@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Tell which machine a fence device switches. The names are those of the agents of fence-agents 4.12."""
+"""Determine which machine a fence device powers off. The option names are those of fence-agents 4.12."""
 
 from __future__ import annotations
 
@@ -11,25 +11,25 @@ from collections.abc import Mapping
 from typing import Any
 
 _ALIASES = {"ipaddr": "ip", "port": "plug"}
-# Beside the address and the plug, these choose a machine, or the place in which a plug has its meaning.
+# Options besides `ip` and `plug` that select a machine, or the scope (region, project) in which a plug is unique.
 _SELECTORS = (
     "systems_uri", "target", "uuid", "nodename", "domain", "switch", "managed", "suborg", "vmware_datacenter",
     "session_url", "auth_url", "cloud", "region", "zone", "plugzonemap", "project", "project_name", "tenant_name",
     "resourceGroup", "subscriptionId", "namespace", "kubeconfig", "crn", "instance", "serial_port",
 )  # fmt: skip
-# A port that is not given is one of these.
+# The agents' default ports. Giving one of them counts as the same as giving no port.
 _USUAL_PORTS = ("22", "23", "80", "161", "443", "623")
-# The agents of management controllers ignore a plug, unless port_as_ip makes it their address.
+# Agents for BMCs, which ignore `plug` unless port_as_ip makes it their address.
 _WITHOUT_PLUGS = re.compile(r"fence_(alom|amt|i?drac|ilo\d?(_ssh)?|ilo_mp|imm|ipmilan(plus)?|redfish|rs[ab])")
 
 
 def have_one_target(first: Mapping[str, Any], second: Mapping[str, Any]) -> bool:
-    """Tell whether two devices switch the same machine, however they log in."""
+    """Return whether two fence devices control the same machine, regardless of their credentials."""
     return first == second or not _targets(first).isdisjoint(_targets(second))
 
 
 def _targets(device: Mapping[str, Any]) -> set[tuple[str, ...]]:
-    """Return one entry for each plug, and none for a device that has neither an address nor a plug."""
+    """Return an identifier for each machine that a device controls; none if it has neither an address nor a plug."""
     options = {_ALIASES.get(name, name).replace("-", "_"): value.strip() for name, value in device["options"].items()}
     address, plugs, port = (options.get(name, "") for name in ("ip", "plug", "ipport"))
     if plugs and options.get("port_as_ip", "").lower() in ("1", "yes", "on", "true"):

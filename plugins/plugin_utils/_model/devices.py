@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Read the fence device of each node: a fence agent of the distribution, and its options."""
+"""Parse each node's ``cloudvip_fence_device``: one of the distribution's fence agents, and its options."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ from .._base.settings import Settings
 from .._base.values import structure, text
 from .device_targets import have_one_target
 
-# The value of cloudvip_fencing.
+# The value of cloudvip_fencing that selects fencing through these devices.
 DEVICES = "devices"
 
 _AGENT = re.compile(r"fence_[a-z0-9_]+")
 _AGENT_EXPECTED = "a fence agent, such as agent: fence_ipmilan"
 _EXAMPLE = "{agent: fence_ipmilan, options: {ip: 192.0.2.111, username: fence, password: …, lanplus: true}}"
-# They cut off storage, or only listen. None of them can tell whether a node has power.
+# Refused agents: they only cut off storage or wait for an event, and cannot report whether a node has power.
 _WITHOUT_POWER = ("sbd", "scsi", "mpath", "kdump", "watchdog", "heuristics_ping", "ack_manual", "cloudvip")
 _OPTION = re.compile(r"[A-Za-z][\w-]*")
 _FALSE = ("0", "no", "off", "false")
@@ -29,7 +29,7 @@ _SECRET = re.compile(r"pass|secret|token|key|kg|community", re.IGNORECASE)
 
 
 def parse_devices(settings: Settings, problems: Problems) -> dict[str, dict[str, Any]]:
-    """Return the usable devices by their node. They have secrets, so the model does not get them."""
+    """Return the valid fence devices by node. They contain secrets, so they must not be put into the model."""
     given = settings.of_nodes("fence_device")
     if settings.fencing != DEVICES:
         if any(given.values()):
@@ -50,7 +50,7 @@ def parse_devices(settings: Settings, problems: Problems) -> dict[str, dict[str,
 
 
 def fence_devices(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> dict[str, dict[str, Any]]:
-    """Return the devices for the nodes. The model was refused if they cannot be used."""
+    """Return the fence devices by node, for the nodes' configuration. Errors are ignored: `build` has reported them."""
     given = {node: hostvars[node].get("cloudvip_fence_device") for node in nodes}
     return parse_devices(Settings("", nodes, fencing=DEVICES, differing={"fence_device": given}), Problems())
 
@@ -68,10 +68,11 @@ def _parse(raw: object, label: str, problems: Problems) -> dict[str, Any] | None
     elif agent.removeprefix("fence_") in _WITHOUT_POWER:
         problems.add(f"{label}.agent", agent, "an agent that reads and switches the power of a node")
     options = _options(entry.get("options") or {}, f"{label}.options", problems)
-    # What the agent says is shown to people without these.
+    # These values are masked in the fence agent's output before it is shown.
     secrets = [value for name, value in options.items() if value and _SECRET.search(name) and "script" not in name]
     device = {"agent": agent, "options": options, "secrets": secrets}
-    # The proof leaves out the flags among these. A node whose file lacks this list has proved the device with them.
+    # The options set to false, of which the device test omits the flags that are off by default. If a node's file lacks
+    # this list, the device was last tested with those flags.
     if switched_off := sorted(name for name, value in options.items() if value.strip('" ').lower() in _FALSE):
         device["switched_off"] = switched_off
     return device if len(problems.messages) == before else None

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Check how each node asks an external election whether it leads."""
+"""Validate the settings with which each node asks an external elector, such as Patroni, whether it is the leader."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from .._base.values import structure, text
 from .._engines import engine_named
 from .checks import HOST, http_url
 
-# The service that asks has a /tmp of its own.
+# Paths in /tmp and /var/tmp are refused, because the service that polls the elector runs with PrivateTmp.
 _PATH = re.compile(r"(?!/tmp/|/var/tmp/)/.+"), "an absolute path on the nodes, outside of /tmp and /var/tmp"
 _TLS = {"cafile": _PATH, "certfile": _PATH, "keyfile": _PATH, "server_name": (HOST, "a host name or an IP address")}
 
@@ -24,7 +24,7 @@ _TLS = {"cafile": _PATH, "certfile": _PATH, "keyfile": _PATH, "server_name": (HO
 def parse_elector(
     settings: Settings, checks: Sequence[object], services: Sequence[object], problems: Problems
 ) -> Model:
-    """Return what the model says about the elector, and refuse what nobody would do if somebody else elects."""
+    """Return the model's elector keys, and refuse health checks and services that the external engine would not run."""
     if not engine_named(settings.engine).has_elector:
         return {}
     urls = {node: _with_small_scheme(url or "") for node, url in settings.of_nodes("elector").items()}
@@ -72,7 +72,7 @@ def _tls(given: object, label: str, url: str, problems: Problems) -> dict[str, s
 
 
 def of_node(model: Model, node: str) -> dict[str, Any]:
-    """Return what a node's configuration says about its elector."""
+    """Return the elector's URL and TLS settings for one node's configuration; {} if there is no elector."""
     if "elector" not in model:
         return {}
     tls = model.get("elector_tls", {}).get(node)

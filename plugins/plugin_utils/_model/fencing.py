@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Check how a cluster switches off silent nodes, and say what the other parts need for that."""
+"""Validate a cluster's fencing settings, and build the model's keys for fencing."""
 
 from __future__ import annotations
 
@@ -18,9 +18,10 @@ from .vips import Vip
 
 
 def parse_fencing(settings: Settings, vips: Sequence[Vip], problems: Problems) -> Model:
-    """Return what the model says about fencing, and report one that the cluster cannot have.
+    """Return the model's fencing keys, and refuse a fencing method that the cloud or the engine does not support.
 
-    That is the agent of each node's device, or else each node's instance and the tag that they all have.
+    With fence devices, the keys name each node's fence agent. With cloud fencing, they hold each node's instance ID and
+    the tag that all these instances have.
     """
     wanted = settings.fencing
     by_cloud = wanted in CLOUDS and CLOUDS[wanted].fences

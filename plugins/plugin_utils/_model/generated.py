@@ -23,6 +23,6 @@ def combine(generated: Entries, own: Entries) -> Entries:
 def _identities(entry: object) -> list[object]:
     if not isinstance(entry, Mapping):
         return []
-    # `parse_vip` reports an invalid address.
+    # Ignore errors here: `parse_vip` reports an invalid address.
     address, _prefix_length = read_address(entry, "", Problems())
     return [key for key in (str(entry.get("name", "")), address) if key]

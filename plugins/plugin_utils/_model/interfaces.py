@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Work out which interfaces of a node cloudvip configures, and for which it only routes the answers of VIPs."""
+"""Decide which of a node's interfaces cloudvip configures fully, and which only get policy routing for VIP replies."""
 
 from __future__ import annotations
 
@@ -9,12 +9,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from ipaddress import IPv4Network
 from typing import Any
 
-# The routing tables that cloudvip may use. A node can have far fewer interfaces.
+# The routing table numbers that cloudvip may use, far more than a node can have interfaces.
 _TABLES = range(7000, 8000)
-# The MTU of every interface in Oracle Cloud. Elsewhere, cloudvip configures none.
+# The MTU of every interface in Oracle Cloud, the only cloud in which cloudvip configures interfaces fully.
 _MTU = 9000
 
-# An interface's name in the cloud, which VLANs share with their parent, and its name on the node.
+# Identifies an interface: its cloud ID, which VLANs share with their parent, and its Linux name.
 Key = tuple[str, str | None]
 
 
@@ -23,22 +23,22 @@ def _key(port: Mapping[str, Any]) -> Key:
 
 
 def own_interfaces(ports: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
-    """Return the interfaces that only cloudvip configures.
+    """Return the interfaces that cloudvip configures fully, because no network manager gives them an address.
 
     :param ports: the ``vnics`` of the ``cloudvip_vnic`` fact
     """
-    # The image configures the primary one.
+    # Skip the primary interface, which the OS image configures.
     return [port for port in ports[1:] if port["owned"] or not port["addressed"]]
 
 
 def _with_a_way_out(ports: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
-    """Return the interfaces that need a routing table, so that answers of their VIPs do not leave by another one."""
+    """Return the interfaces that need a routing table, so that replies from a VIP leave through its interface."""
     macs = [port["mac"] for port in ports]
-    # In a plain network, a subnet may have no router, and a server may have no subnet.
+    # In a plain network, a subnet may have no gateway, and a server may have only a /32.
     routed = [port for port in ports if port["virtual_router_ip"] and not port["subnet_cidr"].endswith("/32")]
-    # An interface with VLANs needs none as long as it has the only router.
+    # A VLAN or its parent needs no table as long as it is the only interface with a gateway.
     able = [port for port in routed if len(routed) > 1 or macs.count(port["mac"]) == 1]
-    # A VPN may have taken the default route. An interface with a table keeps it even while the VPN is off.
+    # Even a single interface needs a table if a VPN has taken the default route, and keeps it while the VPN is off.
     elsewhere = len(ports) > 1 or not ports[0].get("way_out", True) or ports[0]["table"] is not None
     return able if elsewhere else []
 
@@ -51,14 +51,14 @@ def interfaces(
     :param ports: the ``vnics`` of the ``cloudvip_vnic`` fact
     :param vips: the addresses of the VIPs on each interface
     :param router: whether the node forwards packets between its interfaces
-    :param has_ports: see the cloud's record. An ordinary interface may have further subnets and routers
+    :param has_ports: whether the cloud provides the interfaces; if not, each may have several subnets and gateways
     """
     own = [port for port in own_interfaces(ports) if _key(port) in vips]
-    # Routers need no tables: the cloud accepts their answers from any interface, and with a table, an answer could
-    # follow a route back to the VIP itself. The list includes interfaces without VIPs, so that answers of the other
-    # VIPs do not leave by them.
+    # Routers get no tables: the cloud accepts their replies from any interface, and with a table, a reply could follow
+    # a route back to the VIP itself. Interfaces without VIPs are included, so that replies from the other interfaces'
+    # VIPs do not leave through them.
     shared = [port for port in _with_a_way_out(ports) if port not in own] if vips and not router else []
-    # An interface keeps its table when others come and go.
+    # An interface keeps its table number when other interfaces are added or removed.
     taken = {port["table"] for port in ports}
     free = (table for table in _TABLES if table not in taken)
     return {
@@ -76,7 +76,7 @@ def interfaces(
 
 
 def _in_order(ports: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
-    # The metadata service may return them in any order.
+    # Sort for a stable configuration: the metadata service lists the interfaces in any order.
     return sorted(ports, key=lambda port: str(port["mac"]))
 
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Decide which VIP groups linger on their old holder after a planned move, and what the nodes need for that."""
+"""Decide which VIP groups linger: after a planned move, the old holder briefly answers packets that still reach it."""
 
 from __future__ import annotations
 
@@ -14,10 +14,11 @@ from .._engines import engine_named
 
 
 def linger_of(model: Model, settings: Settings) -> Model:
-    """Return the model's `lingering`, the groups, and `strict_arp`, for each node the interfaces that need it.
+    """Return the model's keys `lingering` (group names) and `strict_arp` (node -> interfaces that need strict ARP).
 
-    A stopped service would refuse the clients that silence makes try again. And only an engine that can be told to
-    move a group knows a planned stop from a lost election.
+    A group with services does not linger: its stopped service would refuse connections that clients would otherwise
+    retry. Nor does any group if the engine cannot be told to move, since it cannot tell a planned stop from a lost
+    election.
     """
     busy = {service["group"] for service in model["services"]}
     can = settings.linger and engine_named(settings.engine).control
@@ -28,6 +29,6 @@ def linger_of(model: Model, settings: Settings) -> Model:
 
 
 def _interfaces(vips: Sequence[Mapping[str, Any]], node: str, fact: Mapping[str, Any]) -> list[str]:
-    """Return the node's interfaces with these VIPs, but none that may have to answer ARP for something else."""
+    """Return the node's interfaces with these VIPs, except those that may have to answer ARP for other addresses."""
     needed = {vip["bindings"][node]["interface"] for vip in vips if node in vip["bindings"]}
     return sorted(needed - {vnic["interface"] for vnic in fact.get("vnics", ()) if vnic.get("answers_for_others")})

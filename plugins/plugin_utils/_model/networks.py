@@ -25,10 +25,10 @@ _SPECIAL = {
 
 
 class Network(NamedTuple):
-    """A network behind the subnet of a VIP.
+    """A network that is reached through the subnet of a VIP.
 
-    :param label: its name in messages
-    :param via: the router that leads there; None for the subnet's gateway
+    :param label: the entry's name in error messages
+    :param via: the next hop; None for the subnet's gateway
     """
 
     label: str
@@ -38,7 +38,7 @@ class Network(NamedTuple):
 
 
 class Behind(NamedTuple):
-    """The three keys of a VIP."""
+    """A VIP's router settings: the networks reached through its subnet, SNAT, and isolation."""
 
     networks: tuple[Network, ...] = ()
     snat: bool = False
@@ -46,7 +46,7 @@ class Behind(NamedTuple):
 
 
 def parse_behind(given: Mapping[str, Any], label: str, version: int, problems: Problems) -> Behind:
-    """Return what can be read of the keys."""
+    """Parse a VIP's keys ``networks``, ``snat`` and ``isolated``. Invalid values are reported and left out."""
     switches = {key: switch(given.get(key, False)) for key in ("snat", "isolated")}
     for key in (key for key, value in switches.items() if value is None):
         problems.add(f"{label}.{key}", given[key], "true or false")

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Check and complete the hooks that a user writes in ``cloudvip_notify``."""
+"""Validate the notification hooks in ``cloudvip_notify``, and fill in their defaults."""
 
 from __future__ import annotations
 
@@ -42,9 +42,10 @@ _EXAMPLE = "{url: https://hooks.example.com/x}"
 
 
 def parse_hooks(raw: object, cloud: str | None, problems: Problems) -> list[dict[str, Any]]:
-    """Return the usable hooks, each with its kind, its target and its events. Report every problem of the others.
+    """Return the valid hooks with `kind`, `target` and `on`, and add the errors of the others to `problems`.
 
-    :param cloud: the cluster's cloud; None if the model has accepted the hooks already
+    :param cloud: the cluster's cloud; None skips the check that it supports topics, for hooks that are already
+        validated
     """
     hooks: list[dict[str, Any]] = []
     for label, entry in read_entries(
@@ -61,7 +62,7 @@ def parse_hooks(raw: object, cloud: str | None, problems: Problems) -> list[dict
 
 
 def _with_on(value: Any) -> Any:
-    """Return the value with the key that YAML takes for ``true``."""
+    """Return the value with the key ``True`` renamed to "on", because YAML parses an unquoted ``on`` as a boolean."""
     if isinstance(value, list):
         return [_with_on(part) for part in value]
     if isinstance(value, Mapping):

@@ -24,10 +24,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Port:
-    """An interface of a node in a network: its name in the cloud, and its Linux interface.
+    """A node's network interface, with its cloud ID, its addresses and its Linux name.
 
-    :param id: its name in the cloud
-    :param others: on an ordinary host, its own addresses in further subnets
+    :param id: the interface's ID in the cloud
+    :param others: on a host outside of a cloud, the interface's addresses in further subnets
     """
 
     id: str
@@ -40,7 +40,7 @@ class Port:
     others: tuple[IPv4Interface | IPv6Interface, ...] = ()
 
     def networks(self, version: int) -> list[Network]:
-        """Return the port's networks of a version of IP."""
+        """Return the port's subnets of one IP version (4 or 6)."""
         every = dict.fromkeys([self.subnet, self.ipv6_subnet, *(own.network for own in self.others)])
         return [network for network in every if network and network.version == version]
 
@@ -65,7 +65,7 @@ class Port:
 
 
 def read_ports(settings: Settings, problems: Problems) -> dict[str, list[Port]]:
-    """Return the ports of each node that was asked for them."""
+    """Return each node's ports from its ``cloudvip_vnic`` fact, and report nodes without a usable fact."""
     if settings.vnics is None:
         return {}
     found: dict[str, list[Port]] = {}
@@ -85,9 +85,9 @@ def read_ports(settings: Settings, problems: Problems) -> dict[str, list[Port]]:
 
 
 def is_unattached(vip: Vip, ports: Mapping[str, Sequence[Port]], predicted: bool) -> bool:
-    """Tell whether to leave a POD out because no node has its port yet.
+    """Return whether to leave a POD out of the model, because check mode has not attached its interfaces.
 
-    Keep an absent POD, whose address may still exist in the cloud.
+    An absent POD is never left out, because its address may still exist in the cloud.
     """
     attached = any(port.network_of(vip.address) for own in ports.values() for port in own)
     return vip.state == "present" and _may_lack_ports(vip, predicted) and not attached
@@ -96,14 +96,14 @@ def is_unattached(vip: Vip, ports: Mapping[str, Sequence[Port]], predicted: bool
 def only_of_absent_pods(
     vips: Sequence[Vip], bindings: Mapping[str, Mapping[str, Port]], ports: Mapping[str, Sequence[Port]]
 ) -> set[str]:
-    """Return the names in the cloud of the ports that absent PODs have, and that nothing else needs."""
+    """Return the cloud IDs of the secondary interfaces that only absent PODs use, and that may be detached."""
     needed = {port.id for vip in vips if vip.state == "present" for port in bindings[vip.name].values()}
     of_pods = {port.id for vip in vips if vip.subnet_id for port in bindings[vip.name].values()}
     return of_pods - needed - {own[0].id for own in ports.values()}
 
 
 def _may_lack_ports(vip: Vip, predicted: bool) -> bool:
-    """Tell whether nodes may lack the port of a POD: an absent POD loses it, and check mode attaches none.
+    """Return whether a POD's interfaces may be missing: an absent POD loses them, and check mode attaches none.
 
     Only IPv4 PODs can get new ports, see `check_ipv6`.
     """
@@ -111,7 +111,7 @@ def _may_lack_ports(vip: Vip, predicted: bool) -> bool:
 
 
 def is_routed(vip: Vip, bindings: Mapping[str, Port]) -> bool:
-    """Tell whether a VIP is outside of the subnets of a node's interface, to which the network routes it."""
+    """Return whether a VIP lies outside of its interface's subnets, so that the network has to route it to the node."""
     return any(port.network_of(vip.address) is None for port in bindings.values())
 
 
@@ -120,12 +120,13 @@ def bind(
 ) -> dict[str, Port]:
     """Return the port that serves a VIP on each node: the one whose subnet contains the address.
 
-    Where the network routes other addresses, `interface` names the one for them. A cloud takes the first by default.
+    A VIP outside of all subnets uses the port that its key `interface` names. In a cloud that can route such addresses,
+    the default is the first port.
     """
     bindings: dict[str, Port] = {}
     # Report the same problem on several nodes only once.
     nodes_of: dict[tuple[str, str], list[str]] = {}
-    # If only some nodes are in its subnet, the others are on another link, where nobody looks for it.
+    # A VIP counts as routed only if no node is in its subnet. If some are, the others are on the wrong link.
     may_be_outside = cloud.routes_addresses or not cloud.has_ports
     is_outside = may_be_outside and not any(port.network_of(vip.address) for own in ports.values() for port in own)
     # The cloud finds an absent VIP by its address, whichever interfaces the nodes still have in its subnet.

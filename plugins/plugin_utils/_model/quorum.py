@@ -11,7 +11,7 @@ from .._engines import engine_named
 
 
 def check_quorum_device(settings: Settings, problems: Problems) -> None:
-    """Report a quorum device that the cluster cannot have, or that would be of no use."""
+    """Refuse a quorum device that the cluster cannot use, or does not need."""
     device = settings.quorum_device
     if not device:
         return

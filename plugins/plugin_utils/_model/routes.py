@@ -25,13 +25,13 @@ class Route:
 
 
 def check_ocid(variable: str, value: object, kind: str, expectation: str, problems: Problems) -> None:
-    """Refuse a value that is no OCID of this kind."""
+    """Report an error unless the value is an OCID of the resource type `kind`."""
     if not re.fullmatch(rf"ocid1\.{kind}\.\S+", str(value)):
         problems.add(variable, value, f"{expectation}, which begins with ocid1.{kind}.")
 
 
 def read_defined_tags(value: object, label: str, problems: Problems) -> dict[str, dict[str, str]]:
-    """Return the defined tags for a VIP's objects by namespace. Terraform's NAMESPACE.KEY is read too."""
+    """Parse a VIP's Oracle Cloud defined tags into namespace -> tags. Terraform's NAMESPACE.KEY is accepted too."""
     value = structure(value)
     if not isinstance(value, Mapping):
         problems.add(label, value, "a mapping, such as {Operations: {CostCenter: web}}")
@@ -45,7 +45,7 @@ def read_defined_tags(value: object, label: str, problems: Problems) -> dict[str
 
 
 def read_tags(value: object, label: str, problems: Problems) -> dict[str, str]:
-    """Return the free-form tags for a VIP's objects."""
+    """Parse the free-form tags for a VIP's cloud objects."""
     value = structure(value)
     if not isinstance(value, Mapping):
         problems.add(label, value, "a mapping, such as {team: network}")
@@ -66,7 +66,7 @@ def read_tags(value: object, label: str, problems: Problems) -> dict[str, str]:
 def parse_routes(value: object, label: str, beginning: str, problems: Problems) -> tuple[Route, ...]:
     """Return the route rules whose next hop is a VIP.
 
-    :param beginning: that of the ID of a route table
+    :param beginning: the prefix that a route table's ID has in this cloud
     """
     expectation = f"a list of rules, each with {' and '.join(ROUTE_KEYS)}"
     routes = [

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Decide whether the nodes are routers, and check what they are to do against each other and against the nodes."""
+"""Decide whether the nodes are routers, and validate the routed networks, SNAT, isolation and connection sync."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ Ports = Mapping[str, Sequence[Port]]
 def routing_of(
     vips: Sequence[Vip], bindings: Bindings, ports: Ports, settings: Settings, all_read: bool, problems: Problems
 ) -> Model:
-    """Return the model's `router` with what they route, and its `routing` if the routers do more than to forward.
+    """Return the model's keys for routers. `routing` is set only for networks, SNAT, isolation or connection sync.
 
-    :param vips: those that are present
-    :param all_read: whether the inventory has no others that could not be read
+    :param vips: the VIPs with state `present`
+    :param all_read: whether all VIPs of the inventory were valid, so that `vips` is complete
     """
     groups = _routed_groups(vips, bindings)
     special = [vip for vip in vips if any(vip.behind)]
@@ -35,7 +35,7 @@ def routing_of(
         _check_routers(vip, vips, bindings[vip.name], ports, problems)
         _check_interface(vip, vips, bindings, ports, problems)
     is_shared = settings.sync_connections is True
-    # A POD without interfaces is not among the VIPs yet.
+    # In check mode a new POD has no interfaces and is not in `vips` yet, so do not refuse a lack of routed groups.
     if is_shared and all_read and (groups or not (settings.pods and settings.predicted)):
         _check_sync(groups, ports, problems)
     router: Model = {"router": True, "routed_groups": groups, "has_routes": any(vip.routes for vip in vips)}
@@ -58,11 +58,11 @@ def routing_of(
 
 
 def forwarding_of(settings: Settings) -> str:
-    """Return what `auto` means for this cluster: `routed`, or `kept` if its routers forward everything so far."""
+    """Return the forwarding mode. `auto` becomes `kept` for existing routers that forward everything, else `routed`."""
     if settings.forwarding != "auto":
         return settings.forwarding
     sites = [fact.get("site") or {} for fact in (settings.vnics or {}).values() if fact and fact.get("vips")]
-    # The first version has not noted whether the nodes are routers.
+    # The first version did not store `router` in `site`, so assume that such nodes forward everything.
     is_wide = any(site.get("forwarding", "all" if site.get("router", True) else "routed") != "routed" for site in sites)
     return "kept" if is_wide else "routed"
 
@@ -70,7 +70,7 @@ def forwarding_of(settings: Settings) -> str:
 def _routed_groups(vips: Sequence[Vip], bindings: Bindings) -> list[str]:
     """Return the VIP groups through which packets are routed."""
     links: dict[str, set[Network]] = {}
-    # Routes in a cloud cannot lead to IPv6.
+    # Only IPv4 counts, because a cloud route cannot have an IPv6 VIP as its next hop.
     for vip in (vip for vip in vips if vip.address.version == 4):
         port = next(iter(bindings[vip.name].values()), None)
         subnet = port.subnet if port else ip_network((vip.address, vip.prefix), strict=False)
@@ -94,7 +94,7 @@ def _check_overlaps(vips: Sequence[Vip], ports: Ports, problems: Problems) -> No
 
 
 def _check_routers(vip: Vip, vips: Sequence[Vip], bound: Mapping[str, Port], ports: Ports, problems: Problems) -> None:
-    """Refuse networks to which no router in the VIP's subnet leads."""
+    """Refuse a VIP's networks whose next hop is missing, outside of the VIP's subnet, or an address of this cluster."""
     own = {other.address for other in vips} | {port.address for each in ports.values() for port in each}
     for node, port in bound.items():
         for network in vip.behind.networks:
@@ -110,7 +110,7 @@ def _check_routers(vip: Vip, vips: Sequence[Vip], bound: Mapping[str, Port], por
 
 
 def _check_interface(vip: Vip, vips: Sequence[Vip], bindings: Bindings, ports: Ports, problems: Problems) -> None:
-    """Refuse what cannot hold for all that goes through the VIP's interface."""
+    """Refuse `snat` and `isolated` if they conflict with other uses of the interface: they affect all its traffic."""
     for node, port in bindings[vip.name].items():
         beside = [other for other in vips if other.address.version == 4 and bindings[other.name].get(node) == port]
         first = next((other for other in beside if other.behind.snat), vip)

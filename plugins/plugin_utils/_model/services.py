@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Check and complete the services that a user writes in ``cloudvip_services``."""
+"""Validate the services in ``cloudvip_services``, and fill in their defaults."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from .devices import DEVICES
 
 UNIT = re.compile(r"[A-Za-z0-9:_.\\-]+(@[A-Za-z0-9:_.\\-]+)?")
 AGENT = re.compile(r"ocf:[A-Za-z0-9_-]+:[A-Za-z0-9_.-]+")
-# What the cluster itself consists of would stop with the group.
+# Units that must run on every node. As a group's service, they would be stopped on the standbys.
 _CLUSTER = ("corosync", "pacemaker", "pcsd", "keepalived", "sshd", "ssh")
 _SECRET = re.compile(r"passw|secret|token|private_?key", re.IGNORECASE)
 KEYS = ("name", "unit", "agent", "options", "group", "essential", "check")
@@ -36,10 +36,10 @@ def parse_services(
     cloud: str,
     problems: Problems,
 ) -> list[dict[str, Any]]:
-    """Return the usable services in their order, with defaults. Report every problem of the others.
+    """Return the valid services in order, with defaults, and add the errors of the others to `problems`.
 
     :param groups: the VIP groups
-    :param checks: the usable health checks
+    :param checks: the valid health checks
     """
     services: list[dict[str, Any]] = []
     for label, entry in read_entries(
@@ -165,7 +165,7 @@ def _compare(label: str, service: Mapping[str, Any], others: Iterable[Mapping[st
 def _refuse_deadlocks(
     services: Iterable[Mapping[str, Any]], checks: Iterable[Mapping[str, Any]], problems: Problems
 ) -> None:
-    """Refuse checks of what only runs beside the VIPs: they fail on every standby, so no node could take over."""
+    """Refuse a process check for a service that runs only on the holder: it would fail on every standby."""
     units = {str(service["unit"]).partition("@")[0]: service for service in services if service["unit"]}
     for check in checks:
         if check["type"] == "process" and check["process"] in units:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Read the settings of a cluster that are not ``cloudvip_vips``."""
+"""Validate a cluster's name, its nodes and its simple settings, such as the engine and the cloud."""
 
 from __future__ import annotations
 
@@ -27,9 +27,9 @@ CHOICES = {
     **{name: row.choices for name, row in TABLE.items() if row.choices},
 }
 
-# What an inventory may switch on or off besides the settings of the table, without the prefix `cloudvip_`.
+# The boolean inventory variables that are not in the settings TABLE, without the prefix `cloudvip_`.
 SWITCHES = ("metrics", "secure_logging", *(name for cloud in CLOUDS.values() for name in cloud.switches))
-# All that it may set.
+# All variables that an inventory may set, without the prefix `cloudvip_`.
 VARIABLES = (
     *("absent_nodes", "former_nodes", "cluster", "nodes", "vips", "metrics_directory"),
     *TABLE,
@@ -51,7 +51,7 @@ NODE = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.-]{0,62}")
 
 
 def check_names(vips: object, settings: Settings, problems: Problems) -> None:
-    """Report misspelt variables, which would leave a default in force. People may have variables of their own."""
+    """Report cloudvip_* variables that look like a misspelling of an unset one. Other unknown names are allowed."""
     given = {name.removeprefix("cloudvip_"): value for name, value in settings.settings.items() if "cloudvip_" in name}
     known = {"vips": vips, "cluster": True, "nodes": True}
     known.update({name: getattr(settings, name) for name in ("pods", "checks", "notify", "services")})
@@ -66,7 +66,7 @@ def check_names(vips: object, settings: Settings, problems: Problems) -> None:
 
 
 def check_switches(settings: Settings, problems: Problems) -> None:
-    """Report what is neither on nor off. A role would only notice after others have changed the nodes."""
+    """Report SWITCHES that are not booleans. Their role would notice only after other roles have changed the nodes."""
     for name in SWITCHES:
         value = settings.settings.get(f"cloudvip_{name}")
         if value not in (None, "") and switch(value) is None:
@@ -105,13 +105,13 @@ def read_settings(settings: Settings, problems: Problems) -> Settings:
 
 
 def _read(name: str, value: object, problems: Problems) -> Any:
-    """Return a setting as a value of its type. One that is wrong is reported, and returned as it is."""
+    """Convert a setting to its type. An invalid value is reported in `problems` and returned unconverted."""
     default = TABLE[name].default
-    # An empty value counts as none. Templates turn it into a text.
+    # An empty string means unset, because templating may turn null into "".
     if value in (None, ""):
         return default
     if name in CHOICES:
-        # The other checks look a choice up in tables, which a list cannot be the key of.
+        # Keep an invalid choice hashable, because later checks use it as a dictionary key.
         wrong = value if isinstance(value, Hashable) else shown(value)
         return read_choice(f"cloudvip_{name}", value, CHOICES[name], problems) or wrong
     parse, expected = _TYPES[type(default)]
@@ -122,5 +122,5 @@ def _read(name: str, value: object, problems: Problems) -> Any:
 
 
 def plain_settings(settings: Settings) -> dict[str, Any]:
-    """Return the settings that the model has as they are."""
+    """Return the settings that need no parser of their own, and are copied into the model unchanged."""
     return {name: getattr(settings, name) for name, row in TABLE.items() if not row.has_parser}

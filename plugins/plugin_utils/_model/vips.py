@@ -41,9 +41,9 @@ REQUIRED_KEYS = {
     "prefix": "the prefix length of the address's subnet, such as prefix: 24",
 }
 EXAMPLE = "{name: shop, address: 192.0.2.50, prefix: 24}"
-# Keys that only some clouds know.
+# The keys of a VIP that only some clouds support.
 CLOUD_KEYS = ("display_name", "tags", "defined_tags", "public_ip", "routes")
-# A POD is a VIP with interfaces that serve only it.
+# A POD is a VIP in a subnet of its own, for which each node gets a dedicated interface.
 POD_KEYS = (*VIP_KEYS, "subnet_id")
 POD_REQUIRED_KEYS = {**REQUIRED_KEYS, "subnet_id": "the OCID of the POD's subnet"}
 
@@ -52,10 +52,10 @@ DEFAULT_GROUP = "main"
 
 @dataclass(frozen=True)
 class Vip:
-    """A VIP as the user has written it, with defaults.
+    """A parsed entry of ``cloudvip_vips`` or ``cloudvip_pods``, with defaults.
 
-    :param prefix: 0 if it was not needed
-    :param written: what the user wrote, by key
+    :param prefix: the prefix length; 0 if it was optional and not given
+    :param written: the raw values from the inventory, by key, for error messages
     """
 
     label: str
@@ -77,7 +77,7 @@ class Vip:
 
 
 def parse_vips(raw: object, settings: Settings, problems: Problems) -> list[Vip]:
-    """Return the VIPs and PODs that can be read."""
+    """Return the valid VIPs and PODs, and add the errors of the others to `problems`."""
     before = len(problems.messages)
     vips = _entries("vips", raw, settings.generated_vips, VIP_KEYS, f"a list of VIPs, such as [{EXAMPLE}]", problems)
     pods = pod_entries(settings, problems)
@@ -116,11 +116,11 @@ def parse_vip(
     settings: Settings,
     problems: Problems,
 ) -> Vip | None:
-    """Return a VIP, or None if it cannot be read.
+    """Parse one VIP or POD entry. If it is invalid, add the errors to `problems` and return None.
 
-    :param label: its name in messages
-    :param keys: the keys that it may have
-    :param required: required key -> the expected value, for messages
+    :param label: the entry's name in error messages
+    :param keys: the allowed keys
+    :param required: required key -> the expected value, for error messages
     """
     if not isinstance(entry, Mapping):
         problems.add(label, entry, f"a mapping with the keys {', '.join(required)}, such as {EXAMPLE}")

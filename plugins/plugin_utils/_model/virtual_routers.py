@@ -18,9 +18,9 @@ VIRTUAL_ROUTER_IDS = 255
 
 
 def virtual_router_ids(vips: Sequence[Vip], complete: bool, settings: Settings, problems: Problems) -> dict[str, int]:
-    """Return the id of each group's virtual router: the user's, or one that does not depend on the other groups.
+    """Return each group's VRRP router id: the configured one, or a hash of the cluster's and the group's name.
 
-    :param complete: whether all VIPs could be read, so that the list of groups is complete
+    :param complete: whether all VIPs were valid, so that the list of groups is complete
     """
     ids = {vip.group: _derived_id(settings.cluster, vip.group) for vip in vips if vip.state == "present"}
     given = structure(settings.virtual_router_ids) or {}
