@@ -13,7 +13,7 @@ from typing import Any
 from ...module_utils._secrets import masked, masked_key
 from .._base.problems import ModelError, Problems
 
-# The playbooks put nodes into these groups.
+# Groups that the playbooks create at run time. They are never clusters.
 MADE_BY_PLAYBOOKS = {
     *("cloudvip_serving", "cloudvip_leaving"),
     *(f"cloudvip_turn_{turn:02}" for turn in range(16)),
@@ -37,7 +37,7 @@ def cluster_of(
 
     A group counts as "below" if ``root`` contains all its hosts. If several groups do, the innermost one counts.
 
-    :param hostvars: the hostvars of Ansible, which alone know the groups' parents
+    :param hostvars: Ansible's own hostvars object, the only source of the group hierarchy
     :raises ModelError: if there is no such group, or more than one
     """
     members = set(groups.get(root, ()))
@@ -65,9 +65,9 @@ def cluster_of(
 
 
 def _innermost(names: Sequence[str], root: str, hostvars: object) -> list[str]:
-    """Return the groups below ``root`` in the inventory that have no other of these groups below themselves."""
-    # Only the hostvars that Ansible passes know the parents of groups. If they do not, a person has to name the
-    # cluster.
+    """Return the groups among `names` that are below ``root`` and contain no other group of `names`."""
+    # Only Ansible's own hostvars object gives access to the group hierarchy. Without it the result stays ambiguous, and
+    # the user has to name the cluster.
     known = getattr(getattr(hostvars, "_inventory", None), "groups", None) or {}
     below = {name: {group.name for group in known[name].get_descendants()} for name in (root, *names) if name in known}
     inside = [name for name in names if name in below.get(root, ())] or list(names)
@@ -77,7 +77,7 @@ def _innermost(names: Sequence[str], root: str, hostvars: object) -> list[str]:
 def all_problems(
     hostvars: Mapping[str, Mapping[str, Any]], groups: Mapping[str, Sequence[str]], root: str
 ) -> list[str]:
-    """Return why the clusters of hosts cannot be found, with one text for all hosts with the same reason."""
+    """Return an error message for the hosts whose cluster cannot be determined, without duplicates."""
     found: dict[str, None] = {}
     for host in groups.get(root, ()):
         try:
@@ -90,15 +90,15 @@ def all_problems(
 def nodes_of(
     host: str, hostvars: Mapping[str, Mapping[str, Any]], groups: Mapping[str, Sequence[str]], root: str = "cloudvip"
 ) -> tuple[str, list[str]]:
-    """Return the name of another host's cluster, and its nodes.
+    """Return the name and the nodes of a host's cluster. The host need not be the current one.
 
     :raises ModelError: if the host has no cluster, or several
     """
     variables = hostvars[host]
     try:
         return str(variables["cloudvip_cluster"]), list(variables["cloudvip_nodes"])
-    # An expression in the inventory may raise anything, and it cannot use the hostvars when Ansible evaluates it for
-    # another host.
+    # Fall back to the groups: a template in these variables may raise anything, and cannot use `hostvars` when Ansible
+    # evaluates it for another host.
     except Exception:
         name = cluster_of(variables["group_names"], groups, root, hostvars)
         return name, list(groups[name])
@@ -108,7 +108,7 @@ def differences(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]],
     """Return the settings in which a node differs from the first node of its cluster.
 
     :param hostvars: the variables of each node
-    :param variables: those that must have the same value on all nodes
+    :param variables: the names of the variables that must have the same value on all nodes
     """
     problems = Problems()
     first, *others = nodes
@@ -127,9 +127,9 @@ def differences(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]],
 
 
 def conflicts(own: Mapping[str, Any], others: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return the virtual routers of a cluster that have the same id as one of another cluster in the same subnet.
+    """Return a message for each VRRP router id that another cluster in the same subnet uses too.
 
-    :param own: the result of ``_model.virtual_routers`` for the cluster
+    :param own: the result of ``_model.routers_of`` for the cluster
     :param others: the results for all clusters, which may include this one
     """
     problems = Problems()
@@ -150,9 +150,9 @@ def conflicts(own: Mapping[str, Any], others: Iterable[Mapping[str, Any]]) -> li
 
 
 def why_silent(answer: Mapping[str, Any]) -> str:
-    """Return why a task on a node has no result."""
+    """Return a readable reason why a task failed on a node, from the task's result."""
     said = str(answer.get("stderr") or answer.get("msg") or "no answer").strip()
-    # Ansible waits for sudo on an SSH connection that it has kept open since before the node died.
+    # If a node dies behind a persistent SSH connection, Ansible misreports that as a timeout of the sudo prompt.
     is_dead = "waiting for privilege escalation prompt" in said
     if is_dead:
         return "its SSH connection has timed out. Is it down?"
@@ -164,7 +164,7 @@ def _cannot_become_root(answer: Mapping[str, Any]) -> bool:
 
 
 def silent(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """Return the nodes of a cluster that could not be asked for their interfaces, and what to do."""
+    """Return a message for each node on which gathering the interface facts failed, followed by advice."""
     answers = {node: hostvars[node].get("__node_asked") or {} for node in nodes}
     # Ansible has already printed why a node failed.
     problems = [
@@ -192,10 +192,10 @@ def silent(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> l
 def shared_addresses(
     hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], planned: str, key: str
 ) -> list[str]:
-    """List the addresses in a subnet that two clusters of a run both want to use.
+    """Return a message for each address that two clusters of the run want to use in the same subnet.
 
-    :param planned: the variable in which the first node of a cluster has what the cloud's module has planned
-    :param key: what this module calls the objects, by address
+    :param planned: the variable in which a cluster's first node has the result of the cloud's module
+    :param key: the key in that result that maps addresses to cloud objects
     """
     variables = {host: hostvars[host] for host in hosts}
     clusters = {
@@ -217,9 +217,9 @@ def shared_addresses(
 
 
 def _shared_subnet(own: Iterable[Mapping[str, str]], others: Iterable[Mapping[str, str]]) -> str | None:
-    """Return a subnet that two clusters share. The nodes do not know its OCID, so compare its network.
+    """Return the CIDR of a subnet that two clusters share, or None. Nodes do not know subnet OCIDs to compare.
 
-    Two VCNs may have the same network. If both clusters have a node with the same address, they are in different VCNs.
+    Two VCNs may use the same CIDR. If both clusters have a node with the same address, they are in different VCNs.
     """
     mine, theirs = _addresses(own), _addresses(others)
     return next((key[-1] for key in mine if key in theirs and not mine[key] & theirs[key]), None)
@@ -233,7 +233,7 @@ def _addresses(vnics: Iterable[Mapping[str, str]]) -> dict[tuple[str, str, str],
 
 
 def _differing(path: str, value: object, expected: object) -> Iterator[tuple[str, object, object]]:
-    """Find the parts in which two values differ. Yields the path, the value and the expected value of each."""
+    """Compare two nested values, and yield (path, value, expected value) for each difference."""
     parts, wanted = _parts(value), _parts(expected)
     if parts is None or wanted is None:
         if value != expected:
@@ -244,7 +244,7 @@ def _differing(path: str, value: object, expected: object) -> Iterator[tuple[str
 
 
 def _parts(value: object) -> dict[str, Any] | None:
-    """Return the parts of a list or mapping, the entries of a list by name if they have one; None for other values."""
+    """Return the items of a list or mapping by path suffix (a list entry's name or index); None for a scalar."""
     if isinstance(value, Mapping):
         return {f".{key}": part for key, part in value.items()}
     if isinstance(value, (list, tuple)):

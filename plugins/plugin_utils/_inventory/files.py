@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Find out why an inventory cannot be used.
+"""Find out why the files of an inventory cannot be used.
 
-Ansible itself only warns about files that it cannot read, and then plays for no host.
+Ansible itself only warns about a file that it cannot parse, and then runs the plays with no hosts.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ import yaml
 from ...module_utils._secrets import without_lines
 from .._base.problems import too_long
 
-# These directories may stand beside the files of an inventory.
+# Subdirectories of an inventory that contain variables, not hosts.
 NO_INVENTORY = ("group_vars", "host_vars")
 # Ansible reads a file as YAML only if its name has one of these endings, in lower case, or none.
 ENDINGS = (".yml", ".yaml", ".json")
@@ -45,7 +45,7 @@ def problems(sources: Iterable[str], groups: Mapping[str, Sequence[str]], root: 
 
 
 def unreadable_variables(sources: Iterable[str], groups: Mapping[str, Sequence[str]]) -> list[str]:
-    """Return what is wrong with the files in ``group_vars`` and ``host_vars`` that Ansible will read."""
+    """Return the errors in the ``group_vars`` and ``host_vars`` files that Ansible will read."""
     folders = {path if os.path.isdir(path) else os.path.dirname(path) for path in sources if "," not in path}
     names = {"group_vars": groups, "host_vars": groups.get("all", ())}
     paths = [
@@ -63,7 +63,7 @@ def _names(sources: Iterable[str]) -> str:
 
 
 def _passed_over(path: str) -> Iterator[str]:
-    """Find the files that are meant as YAML although their names do not say so to Ansible."""
+    """Yield errors for YAML inventory files that Ansible skips: a wrong extension, or none and invalid YAML."""
     for file in sorted(Path(path).iterdir()) if os.path.isdir(path) else [Path(path)]:
         meant = re.fullmatch(r"(.+\.)(ya?ml|json)(\.txt)?", file.name, re.IGNORECASE)
         if meant and not file.name.endswith(ENDINGS):
@@ -74,16 +74,16 @@ def _passed_over(path: str) -> Iterator[str]:
 
 
 def _looks_like_yaml(file: Path) -> bool:
-    """Tell an inventory in YAML from one in the INI format, and from a program."""
+    """Return whether a file looks like a YAML inventory, as opposed to an INI file or a script."""
     text = file.read_text(errors="replace") if file.is_file() and os.access(file, os.R_OK) else ""
     return bool(re.search(r"^\s+(children|hosts):", text, re.MULTILINE))
 
 
 def _unreadable(path: str, hosts: bool = False) -> Iterator[str]:
-    """Find what is wrong with a file, or with those of a directory. With `hosts`, the files list hosts."""
+    """Yield the errors of a file, or of a directory's YAML files. With `hosts`, also check the host names in them."""
     if os.path.isdir(path):
         for name in sorted(os.listdir(path)):
-            # Ansible skips other files too, but their names do not say that they are YAML.
+            # Check only files with a YAML or JSON extension, because other files may be in any format.
             if not name.startswith(".") and name not in NO_INVENTORY:
                 inside = os.path.join(path, name)
                 if os.path.isdir(inside) or name.endswith(ENDINGS):
@@ -103,24 +103,24 @@ def _no_yaml(path: str, hosts: bool) -> Iterator[str]:
     if text.lstrip().startswith("[") and not path.endswith(".json"):
         return
     try:
-        # Do not load the values, which may have tags that only Ansible knows.
+        # Only parse the structure: constructing the values would fail on Ansible's own tags, such as !vault.
         tree = yaml.compose(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))
     except yaml.MarkedYAMLError as error:
         lines = text.splitlines()
-        # The parser may fail some lines below a tab, which is the cause.
+        # Look for tab indentation, because the parser may report its error only some lines further down.
         tab = next((number for number, line in enumerate(lines) if line.strip() and "\t" in _indentation(line)), None)
         if fence := _FENCE.search(text):
             line = text.count("\n", 0, fence.start()) + 1
             yield f"{path}, line {line}: expected YAML; delete the code fence, the lines that begin with ```"
         elif tab is not None:
-            # Only a key is named: a value may be a secret.
+            # Quote only the key, because the value may be a secret.
             key = re.match(r"\s*([\w.-]+):(\s|$)", lines[tab])
             yield f"{path}, line {tab + 1}: expected spaces; there is a tab{f' before {key[1]}' if key else ''}"
         else:
             mark = error.problem_mark
             yield f"{path}, line {mark.line + 1 if mark else 1}: expected YAML; {without_lines(str(error.problem))}"
         return
-    # Ansible itself would take a minute to load such a list.
+    # Refuse overlong lists here, because Ansible would take a minute to load them.
     for variable, entries in _pairs(tree):
         if str(variable.value).startswith("cloudvip_") and not isinstance(entries, yaml.ScalarNode):
             yield from (f"{path}: {problem}" for problem in too_long(variable.value, len(entries.value)))
@@ -131,7 +131,7 @@ def _no_yaml(path: str, hosts: bool) -> Iterator[str]:
 
 
 def _host_names(groups: yaml.Node | None) -> Iterator[yaml.Node]:
-    """Find the names of the hosts in these groups and in their children."""
+    """Yield the YAML nodes of the host names in these groups and their children."""
     for _name, group in _pairs(groups):
         for key, part in _pairs(group):
             if key.value == "hosts":

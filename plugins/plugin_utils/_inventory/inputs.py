@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Read a cluster from the inputs of the role `node`, and say why the inventory cannot be used."""
+"""Read a cluster's settings and facts from the inputs of the role `node`, and refuse an unusable inventory or play."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from .._clouds.record import Inputs
 
 HostVars = Mapping[str, Mapping[str, Any]]
 
-# The model checks these by itself, or the playbook has derived them.
+# Variables that are not scanned for placeholders: the model checks them separately, or the playbook derives them.
 _NO_PLACEHOLDERS = (
     *("vips", "pods", "generated_vips", "generated_pods", "checks", "notify", "services", "cluster"),
     *("nodes", "present_nodes", "wanted_nodes", "model", "newest_model"),
@@ -22,13 +22,13 @@ _NO_PLACEHOLDERS = (
 
 
 def refuse(problems: Iterable[str]) -> None:
-    """Raise RefusalError with each of the problems once, if there are any."""
+    """Raise one RefusalError that lists the distinct problems, if there are any."""
     if found := list(dict.fromkeys(problems)):
         raise RefusalError("\n- ".join(["The inventory cannot be used; nothing was touched.", *found]))
 
 
 def settings_of(inputs: Inputs, cluster: str, nodes: Sequence[str], hostvars: HostVars, **more: Any) -> Settings:
-    """Return the settings of a cluster: for each row of the table, the input of the role `node`."""
+    """Build a cluster's Settings from the `node_*` role inputs, one for each row of the settings TABLE."""
     variables = {node: hostvars[node] for node in nodes if node in hostvars}
     differing = {}
     for name, row in TABLE.items():
@@ -40,7 +40,7 @@ def settings_of(inputs: Inputs, cluster: str, nodes: Sequence[str], hostvars: Ho
 
 
 def other_variables(names: Iterable[str], inputs: Inputs, nodes: Sequence[str], hostvars: HostVars) -> dict[str, Any]:
-    """Return the variables that may be misspelt, or have a placeholder of the example inventory."""
+    """Return the variables to check for misspelt names, and for placeholders left over from the example inventory."""
     skipped = {f"cloudvip_{name}" for name in _NO_PLACEHOLDERS}
     chosen = [
         name for name in names if (name.startswith("cloudvip_") and name not in skipped) or name == "ansible_user"
@@ -50,13 +50,13 @@ def other_variables(names: Iterable[str], inputs: Inputs, nodes: Sequence[str], 
 
 
 def facts_of(nodes: Sequence[str], hostvars: HostVars, remembered: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the ``cloudvip_vnic`` fact of each node; for an absent one, what the others remember."""
+    """Return each node's ``cloudvip_vnic`` fact. For absent nodes it comes from `remembered`, the peers' copy."""
     facts = {node: (hostvars[node].get("ansible_facts") or {}).get("cloudvip_vnic", {}) for node in nodes}
     return {**facts, **remembered}
 
 
 def partial_run(cluster: str, nodes: Sequence[str], absent: Sequence[str], hosts: Sequence[str]) -> list[str]:
-    """Return the problem of a run that has only some of a cluster's present nodes."""
+    """Return an error if the run omits nodes of the cluster that are not listed as absent, as with --limit."""
     missing = [node for node in nodes if node not in absent and node not in hosts]
     if not missing:
         return []
@@ -68,9 +68,9 @@ def partial_run(cluster: str, nodes: Sequence[str], absent: Sequence[str], hosts
 
 
 def play_problems(nodes: Sequence[str], hosts: Sequence[str], batch: Sequence[str], strategy: str) -> list[str]:
-    """Return why a play would not take each step on all nodes of a cluster together.
+    """Return errors if `serial` or the strategy would keep a play from running a cluster's nodes in lockstep.
 
-    :param batch: the hosts that `serial` lets play now
+    :param batch: the hosts of the current `serial` batch
     """
     problems = []
     if waiting := [str(node) for node in nodes if node in hosts and node not in batch]:

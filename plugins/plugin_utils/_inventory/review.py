@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Check VIPs, nodes and clusters as the user wrote them. The released filters of these names forward here."""
+"""Entry points for validating VIPs, nodes and clusters. The released filters of the same names call them."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from .._model import absence, build, present_vips, routers_of
 from .._model.vips import parse_vips
 from . import clusters, files, rivals
 
-# The settings from which security rules and permissions follow.
+# The settings that determine the cloud's security rules and permissions.
 _SEEN_IN_THE_CLOUD = ("engine", "sync_connections", "fencing", "fencing_tag")
 
 
 def review(vips: object, settings: Settings) -> dict[str, Any]:
-    """Return the model and the problems of the input. One of them is empty."""
+    """Return the `model`, or else the `problems` of the input. The other key is empty."""
     try:
         return {"model": build(vips, settings), "problems": []}
     except ModelError as error:
@@ -29,7 +29,7 @@ def review(vips: object, settings: Settings) -> dict[str, Any]:
 
 
 def running(vips: object, settings: Settings) -> dict[str, Any]:
-    """Return the `model` without the VIPs and settings that no run has applied yet, or else the `problem`."""
+    """Return the `model` of the cluster as deployed, without inventory changes not yet applied; or else a `problem`."""
     facts = {node: fact or {} for node, fact in (settings.vnics or {}).items()}
     if unknown := [node for node, fact in facts.items() if not fact.get("site")]:
         return {"problem": f"The interfaces of {', '.join(unknown)} are not known."}
@@ -53,7 +53,7 @@ def all_entries(vips: object, settings: Settings) -> tuple[list[object], list[ob
 
 
 def _of_filter(inputs: Mapping[str, Any]) -> Settings:
-    """A filter has no elector unless it is given one."""
+    """Build Settings from a filter's arguments, in which `elector` defaults to empty."""
     return Settings(**{"elector": "", **inputs})
 
 
@@ -63,7 +63,7 @@ def vip_model(vips: object, **inputs: Any) -> Model:
 
 
 def vip_review(vips: object, **inputs: Any) -> dict[str, Any]:
-    """Return the model and the problems of the input. One of them is empty."""
+    """Return the `model`, or else the `problems` of the input. The other key is empty."""
     return review(vips, _of_filter(inputs))
 
 
@@ -84,14 +84,14 @@ def inventory_problems(
 
 
 def silent_nodes(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """Return the nodes of a cluster that did not answer, and what to do."""
+    """Return a message for each node of a cluster that did not answer, followed by advice."""
     return clusters.silent(nodes, hostvars)
 
 
 def absent_problems(
     nodes: Sequence[str], absent: Sequence[str], groups: Mapping[str, Sequence[str]], root: str = "cloudvip"
 ) -> list[str]:
-    """Return what is wrong with the list of a cluster's absent nodes."""
+    """Return the errors in a cluster's list of absent nodes."""
     return absence.list_problems(nodes, absent, groups.get(root) or nodes)
 
 
@@ -102,7 +102,7 @@ def absent_nodes(
     pods: object = (),
     engine: str = "pacemaker",
 ) -> dict[str, Any]:
-    """Return the facts of absent nodes that the others remember, and the reasons not to go on without them."""
+    """Return the absent nodes' `facts` as stored on their peers, and the `problems` that forbid a run without them."""
     present = present_vips({"cloudvip_pods": pods}, "", nodes)
     new = [(pod.name, pod.address) for pod in present if pod.address.version == 4]
     facts, problems = absence.recall(nodes, absent, hostvars, new, engine)
@@ -112,7 +112,7 @@ def absent_nodes(
 def former_nodes(
     present: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], known: Iterable[str] = ()
 ) -> dict[str, str]:
-    """Return the nodes that a cluster with keepalived had, with the address of each."""
+    """Return name -> address of the keepalived peers that are still configured, but no longer in the inventory."""
     return absence.former(present, hostvars, known)
 
 
@@ -140,7 +140,7 @@ def virtual_routers(
     pods: object = (),
     virtual_router_ids: object = None,
 ) -> dict[str, Any]:
-    """Return the virtual routers of a cluster and the VNICs on which they talk."""
+    """Return a cluster's VRRP router ids and the interfaces that carry its VRRP traffic."""
     settings = Settings(
         cluster=cluster, nodes=list(vnics), vnics=vnics, pods=pods, virtual_router_ids=virtual_router_ids
     )
@@ -148,5 +148,5 @@ def virtual_routers(
 
 
 def virtual_router_conflicts(own: Mapping[str, Any], others: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return the virtual routers of a cluster that have the same id as one of another cluster in the same subnet."""
+    """Return a message for each VRRP router id that another cluster in the same subnet uses too."""
     return clusters.conflicts(own, others)

@@ -17,7 +17,7 @@ from .clusters import nodes_of
 
 @dataclass(frozen=True)
 class Cluster:
-    """The things of a cluster that no other cluster may use.
+    """A cluster's name, VIPs and machines, which no other cluster may use.
 
     :param facts: the ``cloudvip_vnic`` fact of each node that has one
     """
@@ -28,7 +28,7 @@ class Cluster:
 
     @classmethod
     def of(cls, name: str, nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> Cluster:
-        """Read the variables of a cluster's nodes. Those of the first node count for the cluster."""
+        """Build a Cluster from its nodes' variables. The VIPs are taken from the first node."""
         variables = {node: hostvars[node] for node in nodes}
         vips = present_vips(variables[nodes[0]], name, nodes)
         facts = {node: (own.get("ansible_facts") or {}).get("cloudvip_vnic") for node, own in variables.items()}
@@ -41,7 +41,7 @@ def conflicts(
     groups: Mapping[str, Sequence[str]],
     hosts: Sequence[str],
 ) -> list[str]:
-    """Compare each cluster of the nodes with those before it, so that each pair is compared once: see `rivals`.
+    """Return the conflicts between the clusters of `nodes` and earlier clusters, so each pair is compared once.
 
     :param hosts: the hosts of all clusters, in a fixed order
     """
@@ -64,7 +64,7 @@ def conflicts(
 
 
 def rivals(own: Cluster, earlier: Sequence[Cluster]) -> list[str]:
-    """Return the things that two clusters, or two nodes, both want to use."""
+    """Return a message for each machine, name, address or route of `own` that is already in use elsewhere."""
     problems = Problems()
     instances = {_machine(fact): node for other in earlier for node, fact in other.facts.items()}
     for node, fact in own.facts.items():
@@ -83,14 +83,14 @@ def rivals(own: Cluster, earlier: Sequence[Cluster]) -> list[str]:
 
 
 def _machine(fact: Mapping[str, Any]) -> str:
-    """Return what only one machine has. An OpenStack server may not know its id."""
+    """Return a machine's unique ID: the instance ID, or else the first MAC address (OpenStack may give no ID)."""
     return str(fact["instance_id"] or fact["vnics"][0]["mac"])
 
 
 def _compare(own: Cluster, vip: Vip, other: Cluster, rival: Vip, problems: Problems) -> None:
     label, owner = f"VIP '{vip.name}' of cluster '{own.name}'", f"'{rival.name}' of cluster '{other.name}'"
-    # Skip other VIPs: only the cloud knows whether the subnets are the same, because two VCNs may have the same
-    # network.
+    # Compare addresses only for PODs, which have a subnet ID. For other VIPs only the cloud knows whether the subnets
+    # are the same, because two VCNs may use the same CIDR.
     if vip.address == rival.address and vip.subnet_id and vip.subnet_id == rival.subnet_id:
         expectation = f"an address of its own; {owner} has it too, and each would take it from the other"
         problems.add(f"address of {label}", str(vip.address), expectation)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Check the inputs of single roles, before any role changes something."""
+"""Validate the roles' input variables against their argument specs, before any role changes anything."""
 
 from __future__ import annotations
 
@@ -32,15 +32,15 @@ _EXPECTED = {
 def role_input_problems(
     context: Any, nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], roles: Iterable[str]
 ) -> list[str]:
-    """Return the inputs of roles that the inventory or the play sets to what the role cannot use."""
+    """Return an error for each role input that the inventory or the play sets to an unusable value."""
     roles = list(roles)
-    # Only the context has the variables of a playbook that imports ours.
+    # Check the task's context too: only it has the variables of a playbook that imports ours.
     given = [*(hostvars[node] for node in nodes), context]
     found = problems(given, roles, failure=AnsibleError)
     for role, variables in itertools.product(roles, given):
         inputs = {}
         for name in timers.names(role):
-            # The default of an input may need facts that the run has not gathered yet.
+            # Skip an input that cannot be evaluated: its default may need facts that are not gathered yet.
             with contextlib.suppress(AnsibleError, UndefinedError):
                 value = variables.get(name)
                 inputs[name] = None if isinstance(value, Undefined) else value
@@ -49,11 +49,11 @@ def role_input_problems(
 
 
 def problems(given: Sequence[Mapping[str, Any]], roles: Iterable[str], failure: type[Exception]) -> list[str]:
-    """Return the inputs that a role could not use.
+    """Return an error for each role input that violates its argument spec.
 
     :param given: the variables of each node, and those of the play
-    :param roles: the roles that the cluster needs; a variable of another one may be somebody else's
-    :param failure: what Ansible raises for a variable that it cannot work out yet
+    :param roles: the roles that the cluster uses; a variable with another role's prefix may be unrelated to cloudvip
+    :param failure: the exception that Ansible raises for a variable that it cannot evaluate yet
     """
     found = Problems()
     for name, option in declared_inputs(roles).items():
@@ -69,13 +69,13 @@ def problems(given: Sequence[Mapping[str, Any]], roles: Iterable[str], failure: 
 
 
 def _source(name: str, value: object, variables: Mapping[str, Any]) -> str:
-    """Return the variable that a person has to correct: the default of an input may be one of the whole collection."""
+    """Return the variable to name in an error: the role input, or the cloudvip_* variable that it defaults to."""
     shared = re.sub(r"^(vip_agent|[a-z]+)_", "cloudvip_", name)
     return shared if variables.get(shared) == value else name
 
 
 def declared_inputs(roles: Iterable[str]) -> dict[str, dict[str, Any]]:
-    """Return the inputs of all entry points. A misspelt engine or cloud, which others report, has none."""
+    """Return the argument specs of all inputs of these roles, by name. Skips unknown roles (a misspelt engine)."""
     paths = [path for role in roles if (path := ROLES / role / "meta" / "argument_specs.yml").exists()]
     specs = [yaml_load(path.read_text(encoding="utf-8"))["argument_specs"] for path in paths]
     return {
@@ -87,14 +87,14 @@ def declared_inputs(roles: Iterable[str]) -> dict[str, dict[str, Any]]:
 
 
 def _shape(value: object) -> object:
-    """Return the value with empty mappings. The validator would copy them, with all of Ansible's variables."""
+    """Return the value with its mappings emptied, or the validator would copy them with all of Ansible's variables."""
     if isinstance(value, Mapping):
         return {}
     return [_shape(entry) for entry in value] if isinstance(value, list) else value
 
 
 def _fits(name: str, option: Mapping[str, Any], value: object) -> bool:
-    # What depends on an undefined variable is undefined too; before ansible-core 2.19, it is the template itself.
+    # Skip a value that depends on an undefined variable: it is Undefined, or before ansible-core 2.19 the raw template.
     unknown = isinstance(value, Undefined) or (isinstance(value, str) and "{{" in value)
     if value is None or unknown:
         return True

@@ -15,7 +15,7 @@ _NAME = re.compile(r"^ *- name: (.+)$", re.MULTILINE)
 
 
 def start_problem(pattern: str | None) -> str:
-    """Return why a run cannot start at the task that --start-at-task names. Empty for a task of the user's own."""
+    """Return an error if --start-at-task matches a task of this collection, and "" otherwise."""
     if not pattern or not any(name == pattern or fnmatch(name, pattern) for name in _task_names()):
         return ""
     return (
@@ -25,7 +25,7 @@ def start_problem(pattern: str | None) -> str:
 
 
 def _task_names() -> Iterator[str]:
-    """Yield the names by which Ansible finds the collection's tasks."""
+    """Yield every name of the collection's tasks that --start-at-task can match."""
     for file in (ROLES.parent / "playbooks").rglob("*.yml"):
         yield from _NAME.findall(file.read_text(encoding="utf-8"))
     for file in ROLES.glob("*/tasks/*.yml"):

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Refuse inputs of the engines that have the right type, and with which a cluster would split or not fail over."""
+"""Refuse engine timers and node lists that have the right type, but would cause a split brain or prevent failover."""
 
 from __future__ import annotations
 
@@ -13,13 +13,13 @@ from .._engines import engine_named
 
 
 def names(engine: str) -> list[str]:
-    """Return the inputs that `problems` reads."""
+    """Return the names of the engine's role inputs that `problems` checks."""
     timers = engine_named(engine).timers
     return [*timers, f"{engine}_nodes"] if timers else []
 
 
 def problems(engine: str, nodes: Sequence[str], given: Mapping[str, Any]) -> list[str]:
-    """Return what is wrong with the inputs that a node has for its engine. Others report a wrong type."""
+    """Return errors for engine timers that are out of range, and for a wrong node list. role_inputs.py checks types."""
     found = Problems()
     ranges = engine_named(engine).timers
     timers = {name: number for name in ranges if (number := _number(given.get(name))) is not None}
