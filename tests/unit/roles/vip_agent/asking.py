@@ -56,7 +56,10 @@ class Cluster(VerdictChannel):
         self.clock, self.steers, self.own = FakeClock(), steers, WELL
         addresses = {name: f"10.0.0.{name[1:]}" for name in ("n1", *names)}
         self.config = SimpleNamespace(node="n1", groups=["main", "db"], routed=["main"], site={"addresses": addresses})
-        self.mover = SimpleNamespace(durable=State(str(directory)), clock=self.clock)
+        self.config.former_groups = {}
+        self.mover = SimpleNamespace(
+            state=State(str(directory / "n1")), durable=State(str(directory)), clock=self.clock
+        )
         self.peers = {name: Peer(self, directory / name) for name in names}
         monkeypatch.setattr(responder, "doctor", lambda mover: mover.peer.findings)
         monkeypatch.setattr(responder, "process", SimpleNamespace(run=lambda argv: self._asked.start(argv)))

@@ -9,6 +9,7 @@ from xml.etree import ElementTree
 
 import pytest
 from cloudvip.base import process
+from cloudvip.base.findings import DEFECT
 from cloudvip.base.process import ProcessError
 from cloudvip.engines.engine import LASTING, STANDBY, Agent, EngineStatus
 from cloudvip.engines.keepalived import engine as keepalived
@@ -42,6 +43,11 @@ WELL = """<pacemaker-result>
   </node_history>
   <bans><ban id="other" resource="web" node="n2" weight="-1000000"/></bans>
 </pacemaker-result>"""
+
+
+CIB = """<cib><primitive id="cloudvip-main" provider="cloudvip" type="vips"><instance_attributes>
+  <nvpair name="group" value="main"/><nvpair name="revision" value="r2"/>
+</instance_attributes></primitive></cib>"""
 
 
 def obstacles(text: str, node: str = "n2") -> list[str]:
@@ -89,7 +95,7 @@ def systemd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
             return "\n\n".join(units[unit] for unit in argv if unit in units).encode()
         if "active" not in units["pacemaker.service"]:
             raise ProcessError("crm_mon failed")
-        return b"n2\n" if argv[0] == "crm_node" else WELL.encode()
+        return {"crm_node": "n2\n", "cibadmin": CIB}.get(argv[0], WELL).encode()
 
     monkeypatch.setattr(process, "run", run)
     monkeypatch.setattr(keepalived, "_MARK", str(tmp_path / "_KEEPALIVED_MARK"))
@@ -277,3 +283,64 @@ def test_a_holder_that_would_not_be_fenced_prevents_the_takeover_of_a_disk(
     assert [(text in loss.text, loss.is_vital) for text, loss in zip(said, losses, strict=True)] == [
         (True, has_disk)
     ] * len(said)
+
+
+SPLIT = {"main": [TRANSIT], "edge": [POD1]}, {"main": [POD1]}
+RENAMED = {"edge": [TRANSIT, POD1]}, {"main": [TRANSIT, POD1]}
+
+
+def regroup(bench, groups, former):
+    """Write config.json as a run does before it reconfigures the engine, which knows only `main`."""
+    bench.amend(
+        groups={name: {"revision": f"r{len(vips)}", "vips": vips} for name, vips in groups.items()},
+        former_groups={name: [vip["address"] for vip in vips] for name, vips in former.items()},
+        vrrp={name: {"main": 77, "edge": 78}[name] for name in groups},
+    )
+
+
+@pytest.fixture(params=["pacemaker", "keepalived", "keepalived before its reload"])
+def engine_with_main(request, bench, systemd, tmp_path):
+    del systemd
+    (tmp_path / "_PACEMAKER_MARK").touch()
+    if request.param != "pacemaker":
+        request.getfixturevalue("adverts")
+        bench.state.write("vrrp-main", {"word": "BACKUP"})
+    if request.param.endswith("reload"):
+        (tmp_path / "_KEEPALIVED_FILE").write_text("vrrp_instance main {\n}\nvrrp_instance edge {\n}\n")
+
+
+@pytest.mark.usefixtures("engine_with_main")
+@pytest.mark.parametrize("change", [SPLIT, RENAMED])
+def test_a_group_that_fails_over_with_its_former_group_is_a_defect_and_no_obstacle(bench, change):
+    regroup(bench, *change)
+
+    assert texts(bench) == []
+    assert [(finding.subject, finding.kind) for finding in look(bench).findings] == [("group edge", DEFECT)]
+
+
+@pytest.mark.usefixtures("engine_with_main")
+def test_a_group_with_a_vip_that_no_former_group_would_start_is_an_obstacle(bench):
+    regroup(bench, RENAMED[0], SPLIT[1])
+
+    assert texts(bench)
+
+
+@pytest.mark.usefixtures("systemd")
+def test_pacemaker_does_not_start_the_former_vips_of_a_group_whose_revision_is_current(bench, tmp_path):
+    (tmp_path / "_PACEMAKER_MARK").touch()
+    regroup(bench, {"main": [TRANSIT, {**TRANSIT, "address": "172.20.136.141"}], "edge": [POD1]}, SPLIT[1])
+
+    assert texts(bench) == ["Pacemaker does not have a resource for each VIP group"]
+
+
+@pytest.mark.parametrize("change", [SPLIT, RENAMED])
+def test_an_obstacle_of_the_former_instance_also_concerns_the_new_group(bench, adverts, change):
+    regroup(bench, *change)
+    bench.state.write("vrrp-main", {"word": "FAULT"})
+    assert [obstacle.groups for obstacle in look(bench).obstacles] == [("main", "edge")]
+
+    bench.state.write("vrrp-main", {"word": "BACKUP"})
+    for senders in adverts:
+        # The health messages use the virtual router 0.
+        senders[0] = senders.pop(77)
+    assert texts(bench) == ["it does not hear n1: no VRRP advert of group main arrives at this node"]

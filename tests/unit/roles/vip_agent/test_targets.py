@@ -6,6 +6,7 @@ import json
 import pytest
 from cloudvip.base.findings import failure
 from cloudvip.base.generation import Generation
+from cloudvip.base.model import Claim, Vip
 from cloudvip.engines.reply import Reason, Reply, decode_reply
 from cloudvip.engines.steering import MoveError
 from cloudvip.report.inquiry import fit_first
@@ -14,6 +15,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.unit.roles.vip_agent.asking import WELL, Cluster
+from tests.unit.roles.vip_agent.fakes import POD1
 
 BROKEN = failure("token", "is refused", "renew it")
 SICK = failure("ens5", "no carrier", "attach it")._replace(kind=UNSERVED, groups=("main",))
@@ -157,3 +159,13 @@ def test_a_damaged_message_is_a_reply_or_nothing(at, length, instead):
 
     assert decode_reply(message) == reply
     assert isinstance(decode_reply(message[:at] + instead + message[at + length :]), Reply | None)
+
+
+def test_no_move_is_planned_while_the_holder_serves_a_vip_with_its_former_group(pair):
+    pair.config.former_groups = {"main": [POD1["address"]]}
+    assert pair.targets().steering("main", "").target == "n2"
+
+    pair.mover.state.write_claim(Claim("main", "r1", True, (Vip.read(POD1),), {}, {}))
+
+    with pytest.raises(MoveError, match=r"run site\.yml"):
+        pair.targets().steering("main", "")

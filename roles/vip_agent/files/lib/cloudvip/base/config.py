@@ -146,6 +146,11 @@ class Config(NamedTuple):
         return [name for name in self.file.values().get("routed_groups") or () if name in self.groups]
 
     @property
+    def former_groups(self) -> Dict[str, List[str]]:
+        """The addresses that have left each group, by its name. A run lists them until the engine is reconfigured."""
+        return dict(self.file.values().get("former_groups") or {})
+
+    @property
     def watches_health(self) -> bool:
         """True if the health service runs, by which the nodes report to each other the VIPs they could not serve."""
         return self.file.values().get("watches_health") is True
@@ -172,7 +177,7 @@ class Config(NamedTuple):
         A playbook run updates the nodes before the engine. So the engine may still use a group's former name, or not
         know that VIPs have moved to another group. Such VIPs stay in the returned group, or nothing would serve them.
         """
-        left = (self.file.values().get("former_groups") or {}).get(name) or ()
+        left = self.former_groups.get(name) or ()
         old = self.groups.get(name)
         awaited = [new for new in self.groups.values() if left and not (old and is_told(old, new))]
         kept = tuple(vip for new in awaited for vip in new.vips if vip.address in left)

@@ -62,8 +62,13 @@ class Targets:
     def fit(self, group: str, source: str, nodes: Sequence[str]) -> List[str]:
         """Return the nodes that can take the group from `source`, waiting a while for temporary objections to clear.
 
-        Raises MoveError if no node can.
+        Raises MoveError if no node can, or if a run has not finished regrouping the VIPs.
         """
+        for name, left in self._config.former_groups.items():
+            claim = self._mover.state.claim(name)
+            # The run may have claimed such a VIP for its new group too, and then a release would leave it on this node.
+            if claim and any(vip.address in left for vip in claim.vips):
+                raise MoveError(f"a run has not finished moving VIPs out of group {name}: run site.yml")
         while True:
             found = self.objections(group, source, nodes)
             fit = [node for node in nodes if not found[node]]

@@ -20,7 +20,7 @@ _APPLY_SECONDS = 30.0
 def addresses_of(config: Config) -> Addresses:
     """Return the addresses by group. During a run, a VIP that changes groups is in both: see Config.startable()."""
     found = {name: [vip.address for vip in group.vips] for name, group in config.groups.items()}
-    for name, left in (config.file.values().get("former_groups") or {}).items():
+    for name, left in config.former_groups.items():
         found[name] = [*found.get(name, ()), *left]
     return found
 

@@ -24,14 +24,17 @@ from cloudvip.engines.keepalived.damping import mute_checks
 from cloudvip.engines.keepalived.exchange import Messages
 from cloudvip.engines.keepalived.steering import VrrpSteering, stand_aside
 from cloudvip.engines.keepalived.withdrawal import VrrpWithdrawal
-from cloudvip.engines.keepalived.worker import has_stepped_down, last_state
+from cloudvip.engines.keepalived.worker import has_instance, has_stepped_down, last_state
 from cloudvip.engines.peers import firewall_remedy, peers
+from cloudvip.engines.regrouping import stand_ins, unfinished
 from cloudvip.engines.steering import Steering
 from cloudvip.engines.withdrawal import Withdrawal
 
 _KEEPALIVED_UNIT, _CONSUMER_UNIT = UNITS = ("keepalived.service", "cloudvip-vrrp.service")
 _MARK = "/etc/systemd/system/" + _CONSUMER_UNIT
 _VRRP_TRAFFIC = "VRRP (IP protocol 112)"
+# A virtual router id that no advert has.
+_NO_ROUTER = -1
 _MANAGED = """cloudvip: keepalived decides where group {0} is, and the master takes it back within half a minute.
   To move the group: cloudvip move {0}, on the master. On a backup, run cloudvip release {0}.
 """
@@ -92,26 +95,43 @@ def _instances(mover: Mover, config: Config) -> EngineStatus:
     instances = re.findall(r"^vrrp_instance (\S+)", text, re.MULTILINE)
     interval = max(map(float, re.findall(r"^\s*advert_int (\d*\.?\d+)", text, re.MULTILINE)), default=1.0)
 
+    state = mover.state
+    running = [group for group in (*config.vrrp, *config.former_groups) if has_instance(state, group)]
+    former_names = stand_ins(config, dict.fromkeys(running, lambda _old, new: new.name in running))
+    routers = {group: router for group, router in config.vrrp.items() if group not in former_names}
+    # config.json no longer has the virtual router id of a renamed group. The health messages use the id 0.
+    renamed = sorted({name for names in former_names.values() for name in names}.difference(routers))
+    other_ids = set(range(1, 256)).difference(routers.values()) if renamed else set()
+
     found = []
-    if any(last_state(mover.state, group) in ("BACKUP", "MASTER") for group in config.vrrp) and not has_socket():
+    if any(last_state(state, group) in ("BACKUP", "MASTER") for group in (*routers, *renamed)) and not has_socket():
         text = "keepalived has lost its socket, so it neither hears nor sends adverts"
         found.append(Obstacle(text, "the consumer reloads it within seconds; if not: systemctl restart keepalived"))
     # A master hears nobody if all is well, so it only listens for the one advert of a second master.
-    backups = [config.vrrp[group] for group in config.vrrp if last_state(mover.state, group) != "MASTER"]
-    adverts = listen(backups or list(config.vrrp.values()), 1 + 2 * interval if backups else 1.1 * interval)
-    remedy = firewall_remedy(config, _VRRP_TRAFFIC)
-    for group in config.vrrp:
-        if group in instances:
-            found += _instance(mover, config, group, last_state(mover.state, group), adverts)
+    backups = [*(router for group, router in routers.items() if last_state(state, group) != "MASTER"), *other_ids]
+    adverts = listen(backups or list(routers.values()), 1 + 2 * interval if backups else 1.1 * interval)
+    from_peers = (router for router in other_ids if adverts.arrived.get(router) in peers(config))
+    routers.update(dict.fromkeys(renamed, next(from_peers, _NO_ROUTER)))
+    for group, router in routers.items():
+        if group in instances or group in renamed:
+            concerned = (group, *(name for name, former in former_names.items() if group in former))
+            found += [
+                o._replace(groups=o.groups and concerned) for o in _instance(mover, config, group, router, adverts)
+            ]
         else:
             found.append(Obstacle(f"keepalived has no instance for group {group}", PLAYBOOK, SETUP))
-    master_of = tuple(group for group in config.vrrp if last_state(mover.state, group) == "MASTER")
-    return EngineStatus(Keepalived.name, tuple(dict.fromkeys(found)), master_of=master_of, hearing_remedy=remedy)
+    return EngineStatus(
+        Keepalived.name,
+        tuple(dict.fromkeys(found)),
+        master_of=tuple(group for group in config.vrrp if last_state(state, group) == "MASTER"),
+        hearing_remedy=firewall_remedy(config, _VRRP_TRAFFIC),
+        findings=tuple(unfinished(former_names)),
+    )
 
 
-def _instance(mover: Mover, config: Config, group: str, vrrp_state: str, adverts: Adverts) -> List[Obstacle]:
+def _instance(mover: Mover, config: Config, group: str, router: int, adverts: Adverts) -> List[Obstacle]:
     """The one cause, if any, for which keepalived would not have this node take a group over."""
-    router, others, remedy = config.vrrp[group], peers(config), firewall_remedy(config, _VRRP_TRAFFIC)
+    vrrp_state, others, remedy = last_state(mover.state, group), peers(config), firewall_remedy(config, _VRRP_TRAFFIC)
     heard, sender = router in adverts.heard, adverts.arrived.get(router)
     if sender and not heard:
         text = f"it does not hear {others.get(sender, sender)}: the firewall of this node drops the VRRP adverts"

@@ -40,7 +40,7 @@ class VrrpWorker(GroupWorker):
             count_fault(self._mover, claim)
 
     def _is_told(self, _old: Group, new: Group) -> bool:
-        return last_state(self._mover.state, new.name) not in ("", "DELETED")
+        return has_instance(self._mover.state, new.name)
 
     def _defer_to_holder(self) -> bool:
         """Stay in FAULT while nodes serve the group that send this one no adverts: it may have been removed.
@@ -103,6 +103,11 @@ class VrrpWorker(GroupWorker):
 def last_state(state: State, group: str) -> str:
     """The state that keepalived last reported for a group, such as MASTER. The consumer writes it down."""
     return str((state.read("vrrp-" + group) or {}).get("word", ""))
+
+
+def has_instance(state: State, group: str) -> bool:
+    """Return whether the running keepalived has reported an instance for a group. keepalived.conf may be newer."""
+    return last_state(state, group) not in ("", "DELETED")
 
 
 def has_stepped_down(mover: Mover, group: str) -> bool:

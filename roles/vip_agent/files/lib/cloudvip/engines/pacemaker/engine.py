@@ -14,6 +14,7 @@ from cloudvip.engines.exchange import Exchange
 from cloudvip.engines.pacemaker.exchange import Attributes
 from cloudvip.engines.pacemaker.quorum import quorum
 from cloudvip.engines.peers import firewall_remedy
+from cloudvip.engines.regrouping import stand_ins, unfinished
 from cloudvip.engines.steering import Steering
 from cloudvip.engines.withdrawal import Withdrawal
 
@@ -41,6 +42,7 @@ class Pacemaker(Engine):
     def engine_status(self, mover: Mover, config: Config) -> EngineStatus:
         """By the scheduler, unless crm_mon or a start of the resource agent shows a cause that is easier to name."""
         from cloudvip.engines.pacemaker import crm_mon
+        from cloudvip.engines.pacemaker.ocf import told_by_revision
         from cloudvip.engines.pacemaker.scheduler import Scheduler
 
         del mover
@@ -55,17 +57,21 @@ class Pacemaker(Engine):
         me = process.run(["crm_node", "--name"], timeout=_SECONDS).decode("utf-8", "replace").strip()
         seen = crm_mon.ask()
         found = list(crm_mon.read(seen, me))
-        if len(crm_mon.vip_resources(seen)) < len(config.groups):
+        scheduler = Scheduler(seen)
+        known = {name: told_by_revision(revision) for name, revision in scheduler.revisions().items()}
+        former_names = stand_ins(config, known)
+        if config.groups.keys() - known.keys() - former_names.keys():
             found.append(Obstacle("Pacemaker does not have a resource for each VIP group", PLAYBOOK))
         try:
             process.run([_AGENT_FILE, "meta-data"], timeout=_SECONDS)
         except ProcessError as error:
             found.append(Obstacle(f"Pacemaker could not run the resource agent: {error}", PLAYBOOK))
         objects = config.file.values().get("engine_objects", ())
-        scheduler, is_fencing = Scheduler(seen), crm_mon.DEVICE in objects
+        is_fencing = crm_mon.DEVICE in objects
         losses = [] if found else list(scheduler.losses(me, is_fencing))
         found += [Obstacle(loss.text, loss.remedy) for loss in losses if loss.is_vital]
         findings = [defect("failover", loss.text, loss.remedy) for loss in losses if not loss.is_vital]
+        findings += unfinished(former_names)
         lacking = scheduler.lacks(objects)
         if lacking:
             findings.append(defect("CIB", "lacks " + ", ".join(lacking), PLAYBOOK))

@@ -3,12 +3,12 @@
 
 import os
 import re
-from typing import Callable, Dict, Iterable, Mapping, Sequence, TextIO
+from typing import Callable, Dict, Iterable, Mapping, Optional, Sequence, TextIO
 
 from cloudvip import VERSION
 from cloudvip.base import crash, process
 from cloudvip.base.clock import StallGuard
-from cloudvip.base.config import ConfigError, is_group_name
+from cloudvip.base.config import ConfigError, IsTold, is_group_name
 from cloudvip.base.model import Operation, Outcome
 from cloudvip.base.state import FAILURES, TROUBLE, State
 from cloudvip.core.events import record_failure
@@ -103,9 +103,12 @@ def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
                 mover.release(group)
             return Result(Outcome.FAILED, problem)
         seconds -= mover.clock.monotonic() - began
-    # One change of the CIB gives all groups their new revisions.
-    revision = environment.get("OCF_RESKEY_revision")
-    return mover.claim(group, seconds, _split, is_told=lambda old, _: revision in (None, old.revision))
+    return mover.claim(group, seconds, _split, is_told=told_by_revision(environment.get("OCF_RESKEY_revision")))
+
+
+def told_by_revision(revision: Optional[str]) -> IsTold:
+    """Return the `is_told` of a resource with this revision. One CIB transaction updates all revisions."""
+    return lambda old, _new: revision in (None, old.revision)
 
 
 def _monitor(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:

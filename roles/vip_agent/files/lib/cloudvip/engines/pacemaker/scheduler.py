@@ -3,7 +3,7 @@
 
 import copy
 import re
-from typing import Dict, Iterator, List, NamedTuple, Sequence, Set
+from typing import Dict, Iterator, List, NamedTuple, Optional, Sequence, Set
 from xml.etree import ElementTree
 
 from cloudvip.base import process
@@ -40,6 +40,14 @@ class Scheduler:
         """Those of these objects that the CIB does not have."""
         present = {element.get("id") for element in self._cib.iterfind("configuration//*")}
         return [name for name in ids if name not in present]
+
+    def revisions(self) -> Dict[str, Optional[str]]:
+        """Return the VIP groups that have a resource in the CIB, each with its parameter `revision`."""
+        parameters = (
+            {pair.get("name"): pair.get("value") for pair in resource.iterfind("instance_attributes/nvpair")}
+            for resource in self._cib.iterfind(".//primitive[@provider='cloudvip'][@type='vips']")
+        )
+        return {each.get("group") or "": each.get("revision") for each in parameters}
 
     def losses(self, successor: str, is_fencing: bool) -> Iterator[Loss]:
         """What would go wrong if a node had to take over from any other one that runs something."""
