@@ -13,7 +13,7 @@ from cloudvip.core.router.conntrackd import Conntrackd
 from cloudvip.core.router.settings import routing_of
 from cloudvip.report.connections import connections
 
-from tests.unit.roles.vip_agent.fakes import FakeClock, FakeLog
+from tests.unit.roles.vip_agent.fakes import TRANSIT, FakeClock, FakeLog
 
 PEERS = {"a": "10.0.0.1", "b": "10.0.0.2"}
 STATISTICS = """cache internal:
@@ -44,11 +44,11 @@ class Node:
         monkeypatch.setattr(sync, "repair", lambda _: "")
         monkeypatch.setattr(sync, "purge", lambda *_: self.purges.append(self.mover.clock.monotonic()))
         monkeypatch.setattr(self.mover.netdev, "read", list)
-        self._sync = routing_of(self.mover.config()).sync
         self.restart()
 
     def restart(self):
-        self.service = sync.Synchronizer(self.mover, self._sync, lambda *message: self.sent.append(message), Conntrackd)
+        settings = routing_of(self.mover.config()).sync
+        self.service = sync.Synchronizer(self.mover, settings, lambda *message: self.sent.append(message), Conntrackd)
 
     def _conntrackd(self, argv, **_):
         peer, command = argv[2][-len("a.conf")], " ".join(argv[3:])
@@ -87,6 +87,22 @@ class Node:
 @pytest.fixture
 def node(tmp_path, monkeypatch):
     return Node(tmp_path, monkeypatch)
+
+
+@pytest.mark.parametrize("claimed", ["main", "renamed"])
+def test_the_holder_of_a_renamed_group_shares_its_connections_under_either_name(node, tmp_path, claimed):
+    config = json.loads((tmp_path / "config.json").read_text())
+    config["routing"]["sync"]["group"] = "renamed"
+    config["groups"] = {"renamed": {"revision": "r1", "vips": [TRANSIT]}}
+    (tmp_path / "config.json").write_text(json.dumps({**config, "former_groups": {"main": [TRANSIT["address"]]}}))
+    if claimed == "main":
+        node.restart()
+    vips = node.mover.config().groups["renamed"].vips
+    node.mover.state.write_claim(Claim(claimed, "r1", True, vips, {}, {"vip": node.mover.clock.now()}))
+
+    node.run(4)
+
+    assert (node.status["holder"], node.status["problem"]) == ("c", "")
 
 
 def test_it_commits_while_the_cloud_is_asked_and_again_what_the_old_holder_accepts_meanwhile(node):

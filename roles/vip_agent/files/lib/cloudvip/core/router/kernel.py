@@ -28,6 +28,19 @@ def claimed_at(mover: Mover, group: str) -> Optional[float]:
     return min(claim.since.values(), default=0.0) if claim and claim.complete else None
 
 
+def claimed_name(mover: Mover, group: str) -> str:
+    """Return the name under which this node has claimed a group. During a run, that may be the group's former name.
+
+    Raises ConfigError.
+    """
+    config = mover.config()
+    if group in config.groups and not mover.state.has_claim(group):
+        for claim in map(mover.state.claim, config.former_groups):
+            if claim and {vip.address for vip in config.groups[group].vips} <= {vip.address for vip in claim.vips}:
+                return claim.group
+    return group
+
+
 def is_settled(mover: Mover, group: str) -> bool:
     """Whether this node holds the group, and has taken its connections over."""
     at = claimed_at(mover, group)
@@ -108,7 +121,7 @@ def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) 
     A policy is set only while the table marks its packets, or cannot be loaded.
     """
     ip, isolated = mover.netdev, _isolated(mover, routing, interfaces)
-    is_waiting = routing.sync is not None and not is_settled(mover, routing.sync.group)
+    is_waiting = routing.sync is not None and not is_settled(mover, claimed_name(mover, routing.sync.group))
     chains = rules.chains_of(routing, interfaces, isolated, is_waiting)
     wanted: Set[gate.Policy] = set()
     if (isolated or routing.translated) and not legacy.is_service_running(mover.state):

@@ -13,6 +13,7 @@ import select
 import socket
 from typing import Any, Callable, Dict, List, NamedTuple, NoReturn, Optional
 
+from cloudvip.base.config import ConfigError
 from cloudvip.base.model import LINGER
 from cloudvip.base.netdev import NetdevError, sysctl
 from cloudvip.base.process import ProcessError, TimedOutError
@@ -89,6 +90,7 @@ class Synchronizer:
 
     def step(self) -> float:
         """Do what is due, and return the seconds until more is."""
+        self._follow_renaming()
         mover, group = self._mover, self._sync.group
         if not mover.state.has_claim(group):
             self._committed = self._due = None
@@ -104,6 +106,13 @@ class Synchronizer:
             self._next_round = mover.clock.monotonic() + ROUND
         due: List[float] = [self._next_round, *(self._due or ())]
         return max(0.0, min(due) - mover.clock.monotonic())
+
+    def _follow_renaming(self) -> None:
+        """Look up the group's name again, because a run that renames the group does not restart this service."""
+        with contextlib.suppress(ConfigError):
+            configured = routing_of(self._mover.config()).sync
+            if configured:
+                self._sync = self._sync._replace(group=kernel.claimed_name(self._mover, configured.group))
 
     def _take_over(self) -> None:
         mover = self._mover
