@@ -12,6 +12,7 @@ import sys
 from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.cloudvip.ha.plugins.module_utils._host import tables_by_source
@@ -23,6 +24,7 @@ from cloudvip.base.netdev import NetdevError
 from cloudvip.cli import main
 from cloudvip.clouds.oci.examine import ocid
 from cloudvip.core.maintenance import Period
+from cloudvip.report import health
 from cloudvip.report.doctor import doctor
 from cloudvip.report.doctor.node import Node
 
@@ -349,6 +351,46 @@ def test_doctor_is_content_with_a_configured_interface_and_silent_without_one(be
     Interfaces(FakeClock(), kernel).apply([POD2], 0)
 
     assert [(f.level, f.text) for f in own(bench)] == [(Level.OK, "have their addresses, rules and tables (7000)")]
+
+
+@pytest.mark.parametrize("before", [[POD2._replace(vips=("10.0.2.9", "10.0.2.10"))], [POD2, POD3]])
+def test_the_leftovers_of_a_removed_vip_or_interface_prevent_no_takeover(bench, kernel, before):
+    kernel.links["ens8"] = Link("ens8", POD3.mac, 1500, False, frozenset())
+    Interfaces(FakeClock(), kernel).apply(before, 0)
+    configure(bench, POD2)
+
+    assert {finding.level for finding in own(bench)} == {Level.WARNING, Level.OK}
+
+
+def test_a_foreign_route_or_rule_that_may_divert_the_replies_of_a_vip_is_a_failure(bench, kernel):
+    configure(bench, POD2)
+    Interfaces(FakeClock(), kernel).apply([POD2], 0)
+    kernel.routes.add(Route(7000, "10.9.0.0/16", "", "ens3", ""))
+    kernel.rules |= {Rule("10.0.2.9", 7001, 5), Rule("all", 7001, 6)}
+
+    assert [finding.level for finding in own(bench)] == [Level.FAILURE] * 3
+
+
+@pytest.mark.parametrize("in_maintenance", [False, True])
+def test_the_health_service_configures_a_new_interface_before_it_checks_the_node(
+    bench, kernel, monkeypatch, in_maintenance
+):
+    def step(*_):
+        if "interfaces" in bench.mover.config().file.names():
+            raise InterruptedError
+        configure(bench, POD2)
+        os.utime(bench.config_file, (1, 1))
+
+    for name in ("signal", "Changes", "deciding"):
+        monkeypatch.setattr(health, name, Mock())
+    monkeypatch.setattr(health, "Watcher", lambda *_: Mock(step=step))
+    if in_maintenance:
+        bench.mover.maintenance.enter(Period("", 0))
+
+    with pytest.raises(InterruptedError):
+        health.watch(bench.mover)
+
+    assert kernel.batches == ([] if in_maintenance else [ALL])
 
 
 def test_doctor_says_that_answers_leave_by_another_interface(bench: Bench, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -285,6 +285,17 @@ def differences(desired: Sequence[VipInterface], current: Current) -> List[str]:
     return absent(desired, current) + [f"not done: ip {line}" for line in plan(desired, current)]
 
 
+def without_leftovers(desired: Sequence[VipInterface], current: Current) -> Current:
+    """Return the kernel's state without the rules and routes of removed VIPs and interfaces, which no reply uses."""
+    wanted = [rule for interface in desired for rule in _rules(interface, inside=False)]
+    sources, tables = {rule.source for rule in wanted}, {(rule.table, ":" in rule.source) for rule in wanted}
+    return current._replace(
+        # A rule for a whole network may match a VIP.
+        rules=frozenset(r for r in current.rules if r.source in sources or r.source == "all" or "/" in r.source),
+        routes=frozenset(r for r in current.routes if (r.table, ":" in r.destination) in tables),
+    )
+
+
 def parse(links: str, routes: str, rules: str, ipv6_routes: str = "[]", ipv6_rules: str = "[]") -> Current:
     """Parse the JSON output of `ip address`, `ip route show table all` and `ip rule`. Raises NetdevError."""
     try:

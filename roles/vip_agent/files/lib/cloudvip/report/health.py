@@ -15,6 +15,8 @@ from typing import NoReturn, Optional, Set
 from cloudvip.base.clock import Deadline
 from cloudvip.base.config import Config
 from cloudvip.base.generation import generation_of
+from cloudvip.base.interfaces import Interfaces, vip_interfaces
+from cloudvip.base.netdev import NetdevError
 from cloudvip.base.netlink import Changes
 from cloudvip.core.budget import Budget
 from cloudvip.core.damping import damped_groups, flapping_groups, note_stable_standbys
@@ -173,6 +175,21 @@ def watch(mover: Mover) -> NoReturn:
         with contextlib.closing(exchange), contextlib.closing(Watcher(mover, config, engine, exchange)) as watcher:
             while os.stat(mover.config_file).st_mtime_ns == written and _engine(config) is engine:
                 watcher.step(changes.wait(0))
+        _configure_interfaces(mover)
+
+
+def _configure_interfaces(mover: Mover) -> None:
+    """Apply a new config.json to the interfaces before this node is checked against it. Raises ConfigError.
+
+    A run does the same one step later. If it ended in between, the node would be unfit until the next timer run.
+    """
+    if mover.maintenance.in_force():
+        return
+    try:
+        for line in Interfaces(mover.clock).apply(vip_interfaces(mover.config().file), 0.0):
+            mover.log.info(f"health: ip {line}")
+    except NetdevError as error:
+        mover.log.warning(f"health: the interfaces are not as the new configuration says: {error}")
 
 
 def _engine(config: Config) -> Optional[Engine]:

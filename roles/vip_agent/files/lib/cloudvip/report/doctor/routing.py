@@ -4,8 +4,8 @@
 import json
 from typing import Iterator
 
-from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok
-from cloudvip.base.interfaces import PRIORITY, Interfaces, differences, vip_interfaces
+from cloudvip.base.findings import PLAYBOOK, Finding, failure, ok, warning
+from cloudvip.base.interfaces import PRIORITY, Interfaces, differences, vip_interfaces, without_leftovers
 from cloudvip.base.netdev import Ip, NetdevError, find
 from cloudvip.report.doctor.node import Node
 from cloudvip.report.doctor.router import unanswered
@@ -13,6 +13,7 @@ from cloudvip.report.doctor.router import unanswered
 # Sample clients for route lookups. Documentation addresses are in no local subnet, so they are routed like external
 # clients. There are two for each IP version, because a foreign route may divert one of them.
 _OUTSIDE = {False: ("198.51.100.1", "203.0.113.1"), True: ("2001:db8:ffff:ffff::1", "3fff::1")}
+_APPLY = "cloudvip interfaces apply"
 
 
 def examine(node: Node) -> Iterator[Finding]:
@@ -23,13 +24,14 @@ def examine(node: Node) -> Iterator[Finding]:
     try:
         current = Interfaces(node.mover.clock).read() if configured else None
         wrong = differences(desired, current) if current else []
+        harmful = set(wrong).intersection(differences(desired, without_leftovers(desired, current)) if current else ())
     except NetdevError as error:
         yield unanswered(subject, error)
         return
     for text in wrong:
         # Temporary, because a systemd timer also runs `cloudvip interfaces apply`.
-        yield failure(subject, text, "cloudvip interfaces apply", temporary=True)
-    if wrong:
+        yield failure(subject, text, _APPLY, temporary=True) if text in harmful else warning(subject, text, _APPLY)
+    if harmful:
         return
     astray = list(_misrouted(node))
     yield from astray
