@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the reports ask of every engine: above all, whether it would have this node take a group over."""
+"""The interface that every engine implements for status, doctor, planned moves and maintenance."""
 
 import abc
 from typing import Callable, Dict, Iterator, List, NamedTuple, Optional, Tuple
@@ -15,20 +15,20 @@ from cloudvip.engines.exchange import Exchange
 from cloudvip.engines.steering import MoveError, Steering
 from cloudvip.engines.withdrawal import Withdrawal
 
-# Kinds of obstacles. A person has asked for the first two.
+# Values of Obstacle.kind. STANDBY and MAINTENANCE are states that an administrator has requested.
 STANDBY, MAINTENANCE, NO_QUORUM, NO_MEMBER, SETUP = "standby", "maintenance", "no quorum", "no member", "setup"
-# Those that do not go away by themselves.
+# The kinds of obstacles that do not go away by themselves, so waiting does not help.
 LASTING = (STANDBY, MAINTENANCE, SETUP)
-# What an elector says. The last is a kind of obstacle too.
+# The answers of an external elector. SILENT (no response) is also a value of Obstacle.kind.
 CHOSEN, NOT_CHOSEN, SILENT = "this node", "not this node", "silent"
 _SECONDS = 5.0
 NO_SPARE = "if one more node is lost, all VIPs stop"
 
 
 class Obstacle(NamedTuple):
-    """Why this node would not take over, and what to do about it.
+    """A reason why this node would not take a group over, and the remedy.
 
-    kind: for programs that treat some obstacles apart. groups: the VIP groups that it concerns; empty for all.
+    kind: a category for callers that treat some obstacles specially. groups: the affected VIP groups; empty for all.
     """
 
     text: str
@@ -38,7 +38,7 @@ class Obstacle(NamedTuple):
 
 
 class Agent(NamedTuple):
-    """A service that Pacemaker runs with a resource agent. node: where; empty if nowhere."""
+    """A service that Pacemaker runs through its own resource agent. node: where it runs; empty if it is stopped."""
 
     name: str
     agent: str
@@ -47,11 +47,12 @@ class Agent(NamedTuple):
 
 
 class EngineStatus(NamedTuple):
-    """name: of the engine, empty if there is none yet. unknown: why nobody can tell.
+    """The engine's view of this node.
 
-    master_of: the groups for which the engine has chosen this node, where it may choose two. unheard: the nodes that
-    this one does not hear, and which may be down. hearing_remedy: what to do if another node is up and not heard.
-    findings: what else is wrong with the engine, although the node would take over.
+    name: the engine's; empty if none is set up. unknown: why the engine could not be queried.
+    master_of: the groups for which this node is elected, with engines that can elect two masters.
+    unheard: the peers that this node cannot reach, which may be down. hearing_remedy: the advice if such a peer is up.
+    findings: other problems of the engine, which do not prevent a takeover.
     """
 
     name: str
@@ -65,9 +66,10 @@ class EngineStatus(NamedTuple):
 
 
 class Votes(NamedTuple):
-    """What the votes mean, empty if that is not known, and what to do about it, empty if all is well.
+    """The cluster's quorum status.
 
-    device: whether the quorum device answers this node; None without one.
+    text: whether one more node can be lost; empty if unknown. remedy: empty if all is well.
+    device: whether the quorum device responds to this node; None without a device.
     """
 
     text: str = ""
@@ -76,15 +78,15 @@ class Votes(NamedTuple):
 
     @property
     def survives_loss(self) -> Optional[bool]:
-        """Whether the cluster would keep its quorum without one more node; None if that is not known."""
+        """True if the cluster would keep its quorum after losing one more node; None if unknown."""
         return not self.text.endswith(NO_SPARE) if self.text else None
 
 
 class Engine(abc.ABC):
-    """One engine. Its methods ask only what is answered within seconds.
+    """Base class of the engines. Its methods return within seconds.
 
-    name: what the inventory calls it. has_membership: it knows of standby and quorum. steers: a move can tell it
-    to which node a group is to go.
+    name: the engine's name in the inventory. has_membership: the engine has standby and quorum.
+    steers: a planned move can choose the target node.
     """
 
     name = ""
@@ -92,34 +94,34 @@ class Engine(abc.ABC):
 
     @abc.abstractmethod
     def is_set_up(self, config: Config) -> bool:
-        """Whether the playbook has set this engine up on this node."""
+        """Return whether the playbook has set this engine up on this node."""
 
     @abc.abstractmethod
     def engine_status(self, mover: Mover, config: Config) -> EngineStatus:
-        """Whether it would have this node take over. Raises ProcessError and OSError if it does not say."""
+        """Return the engine's status, with any obstacles to a takeover here. Raises ProcessError and OSError."""
 
     @abc.abstractmethod
     def manual_move_warning(self, group: str, consequence: str) -> str:
-        """What to tell a person who claims or releases a group by hand; empty unless this engine manages the group.
+        """Return the warning for a manual `cloudvip claim` or `release`; empty unless this engine manages the group.
 
-        consequence: what a cluster does that does not learn of it.
+        consequence: a sentence on how a cluster reacts that has not been informed of the change.
         """
 
     def steering(self, mover: Mover, config: Config, group: str, target: str) -> Steering:
-        """How to move a group to a node, or to any other one. Raises MoveError and ProcessError."""
+        """Return the Steering that moves a group to `target` (empty: any node). Raises MoveError and ProcessError."""
         del mover, config, target
         raise MoveError(f"another program decides where group {group} is: have it choose another node")
 
     def stand_aside(self, mover: Mover, config: Config, group: str, ready: Callable[[], None]) -> None:
-        """Keep this node from taking a group over during its next move, for an engine that cannot be told where to.
+        """Keep this node from being elected during a group's next move, for an engine that cannot choose the target.
 
-        ready: called as soon as that is so. Raises MoveError.
+        ready: called as soon as the node is excluded. Raises MoveError.
         """
         del mover, config, group, ready
         raise MoveError(f"with {self.name}, no node has to stand aside")
 
     def withdrawal(self, mover: Mover, config: Config) -> Withdrawal:
-        """How this node leaves service for maintenance, and returns. Raises MoveError."""
+        """Return the Withdrawal that takes this node out of service for maintenance and back. Raises MoveError."""
         del mover, config
         raise MoveError(
             f"with the engine '{self.name}', another program elects the holder, and could elect a node in maintenance: "
@@ -127,17 +129,17 @@ class Engine(abc.ABC):
         )
 
     def votes(self, config: Config) -> Votes:
-        """What the loss of one more node would mean; nothing for an engine without quorum."""
+        """Return the cluster's quorum status; an empty Votes for an engine without quorum."""
         del config
         return Votes()
 
     def examine(self, node: NodeView) -> Iterator[Finding]:
-        """What `cloudvip doctor` examines for this engine only, once it knows who has the VIPs."""
+        """Yield the engine-specific findings of `cloudvip doctor`. It is called after the VIPs have been located."""
         del node
         return iter(())
 
     def examine_change(self, node: NodeView, before: Config) -> Iterator[Finding]:
-        """What `cloudvip trial` examines for this engine only. before: the configuration in force."""
+        """Yield the engine-specific findings of `cloudvip trial`. before: the configuration that is still active."""
         del node, before
         return iter(())
 
@@ -149,12 +151,12 @@ class Engine(abc.ABC):
         del mover, config
 
     def exchange(self, mover: Mover, config: Config) -> Exchange:
-        """How the nodes tell each other of their health; not at all with an engine that could not act on it."""
+        """Return the transport for the nodes' health messages. The default sends and receives nothing."""
         return Exchange(mover, config)
 
 
 def stopped_units(*units: str) -> Dict[str, Obstacle]:
-    """An obstacle for each of an engine's units that does not run, by the unit. Raises ProcessError."""
+    """Return an obstacle for each of the given systemd units that is not running, by unit. Raises ProcessError."""
     return {
         unit: Obstacle(f"{unit} does not run ({state})", f"journalctl -u {unit}; systemctl start {unit}", NO_MEMBER)
         for unit, state in zip(units, unit_property("ActiveState", *units))
@@ -163,20 +165,20 @@ def stopped_units(*units: str) -> Dict[str, Obstacle]:
 
 
 def disabled_by_hand(unit: str) -> Optional[Obstacle]:
-    """The obstacle of a node whose engine a person has stopped and disabled, or None. Raises ProcessError."""
+    """Return a standby obstacle if the engine's unit is both stopped and disabled, else None. Raises ProcessError."""
     if unit_property("ActiveState", unit) == ["inactive"] and unit_property("UnitFileState", unit) == ["disabled"]:
         return Obstacle(f"this node is in standby: {unit} is disabled", LEAVE, STANDBY)
     return None
 
 
 def unit_property(name: str, *units: str) -> List[str]:
-    """What systemd says of a property of each unit. Raises ProcessError."""
+    """Return the value of a systemd property for each unit. Raises ProcessError."""
     shown = process.run(["systemctl", "show", "--property=" + name, "--value", *units], timeout=_SECONDS)
     return shown.decode("ascii", "replace").split()
 
 
 def is_active(unit: str) -> bool:
-    """Whether systemd says that a unit runs."""
+    """Return whether a systemd unit is active; False if systemctl fails."""
     try:
         process.run(["systemctl", "is-active", "--quiet", unit], timeout=_SECONDS)
     except ProcessError:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Planned moves, with any engine: tell it, wait until the packets go to the new holder, and leave nothing behind."""
+"""Planned moves with any engine: start the move, wait until traffic reaches the new holder, and clean up."""
 
 import contextlib
 from typing import Callable, Dict, List, Sequence, Set
@@ -13,14 +13,14 @@ from cloudvip.core.mover import Mover
 from cloudvip.engines.engine import Engine
 from cloudvip.engines.steering import MoveError, Steering
 
-# Seconds: between two looks, for the cloud's answer, and for how long a move may get nowhere while nothing is at work.
+# Seconds: the polling interval, the timeout of a cloud query, and the timeout of a move while the engine is idle.
 _PAUSE, _ANSWER, _PATIENCE = 0.2, 10.0, 60.0
-# For how long the packets may still come here after the cloud has said otherwise.
+# Seconds for which packets may still arrive here after the cloud reports the new holder.
 _SETTLE = 3.0
 
 
 def delivered_to(mover: Mover, config: Config, group: str) -> Set[str]:
-    """The nodes that get the packets of a group's VIPs. Raises MoveError if the cloud does not say."""
+    """Return the nodes to which the cloud delivers a group's VIPs. Raises MoveError if a location is unknown."""
     places = mover.cloud(config).holders(config.groups[group].vips, _ANSWER).values()
     unknown = [place.detail for place in places if place.presence is Presence.UNKNOWN]
     if unknown:
@@ -32,8 +32,8 @@ def delivered_to(mover: Mover, config: Config, group: str) -> Set[str]:
 
 
 def steering_to(engine: Engine, mover: Mover, config: Config, group: str, nodes: Sequence[str]) -> Steering:
-    """How to move a group to the first of these nodes that the engine accepts. Raises MoveError and ProcessError."""
-    # An engine that cannot be told knows which nodes are the last choice.
+    """Return the Steering towards the first of `nodes` that the engine accepts. Raises MoveError and ProcessError."""
+    # An engine that cannot be given a target chooses one itself, and already ranks unhealthy nodes last.
     *first, last = nodes if engine.steers else [""]
     for node in first:
         with contextlib.suppress(MoveError):
@@ -49,7 +49,7 @@ def _is_served_by(mover: Mover, config: Config, group: str, node: str) -> bool:
 
 
 class Move:
-    """The move of one group. result: how it has ended, in words; empty until then."""
+    """Tracks the planned move of one group. result: a message on how the move ended; empty while it is running."""
 
     def __init__(self, mover: Mover, config: Config, group: str, steering: Steering) -> None:
         self._mover, self._config, self._group, self._steering = mover, config, group, steering
@@ -58,7 +58,7 @@ class Move:
         self.result = self.failure = ""
 
     def step(self) -> None:
-        """Look how far it has come. After a failure, it goes on until a node serves the group again."""
+        """Poll the move's progress once. A failed move ends only when a node serves the group again, or on timeout."""
         group, steering, clock = self._group, self._steering, self._mover.clock
         progress = steering.progress()
         if progress.busy:
@@ -82,7 +82,7 @@ class Move:
             self._go_on_lingering()
 
     def _go_on_lingering(self) -> None:
-        """The packets may still come here, however long a claim takes to fail."""
+        """Extend the lingering of the VIPs during a slow move, because packets may still arrive at this node."""
         mover, group = self._mover, self._group
         found = mover.lingering.of(group)
         if found and found.seconds < LINGER - _ANSWER:
@@ -96,9 +96,10 @@ class Move:
 def move(
     mover: Mover, config: Config, steerings: Dict[str, Steering], ended: Callable[[Move], None], is_last: bool = False
 ) -> None:
-    """Move groups side by side. Raises ProcessError and OSError.
+    """Move several groups in parallel, and wait for the moves to end. Raises ProcessError and OSError.
 
-    ended: called for each as it ends. is_last: this node is going down, and does not wait to get anything back.
+    ended: called with each move when it ends.
+    is_last: this node is shutting down, so it does not wait for a group to come back after a failed move.
     """
     moves: List[Move] = []
     with contextlib.ExitStack() as stack:
@@ -116,7 +117,7 @@ def move(
 
 
 def wait_for_packets(mover: Mover, config: Config, groups: Sequence[str]) -> None:
-    """Wait until the packets of lingering groups go to other nodes, at most for as long as these linger."""
+    """Wait until the cloud delivers the lingering groups to other nodes, or until their lingering expires."""
 
     def comes_here(group: str) -> bool:
         try:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compare the kernel's routes and rules with the configuration, and change what differs."""
+"""Bring the kernel's routes, nftables table and forwarding settings in line with the router's configuration."""
 
 import contextlib
 import re
@@ -13,17 +13,17 @@ from cloudvip.core.mover import Mover
 from cloudvip.core.router import gate, legacy, routes, rules
 from cloudvip.core.router.settings import Routing, routing_of
 
-# The state file of the table: as it was given to nft, as nft listed it then (None without an answer), the VIPs that
-# it isolates, and the rules that it has on the holder and the standbys alike.
+# State file of the loaded nftables table: the text given to nft, nft's listing afterwards (None if that failed), the
+# isolated VIPs, and the rules that are the same on the holder and the standbys.
 _LOADED = "router-table"
-# That of the claim whose connections are all in the kernel.
+# State file that identifies the claim for which the previous holder's connections are all committed to the kernel.
 SETTLED = "router-settled"
 _LOCK = "router."
 _NO_TABLE = re.compile("Error: (Could not process rule: )?No such file or directory")
 
 
 def claimed_at(mover: Mover, group: str) -> Optional[float]:
-    """What tells one complete claim of a group from the next; None without one."""
+    """Return the time of the group's complete claim, which identifies that claim; None without one."""
     claim = mover.state.claim(group)
     return min(claim.since.values(), default=0.0) if claim and claim.complete else None
 
@@ -42,13 +42,13 @@ def claimed_name(mover: Mover, group: str) -> str:
 
 
 def is_settled(mover: Mover, group: str) -> bool:
-    """Whether this node holds the group, and has taken its connections over."""
+    """Return whether this node holds the group and has committed the previous holder's tracked connections."""
     at = claimed_at(mover, group)
     return at is not None and (mover.state.read(SETTLED) or {}).get("claimed_at") == at
 
 
 def has_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> bool:
-    """Whether the kernel translates and blocks as the configuration says. Raises ProcessError if unknown."""
+    """Return whether the kernel has the nftables table that the configuration needs. Raises ProcessError if unknown."""
     loaded = mover.state.read(_LOADED) or {}
     lasting = rules.chains_of(routing, interfaces, _isolated(mover, routing, interfaces), False)
     if not lasting:
@@ -58,7 +58,7 @@ def has_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -
 
 
 def _isolated(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> List[Vip]:
-    """The isolated VIPs, with those that the configuration has dropped and the cluster has not released yet."""
+    """Return the VIPs to isolate, including those removed from the configuration but still on an interface."""
     served = {address for interface in interfaces for address in interface.addresses}
     leaving = served - {vip.address for vip in routing.vips}
     before = map(Vip.read, (mover.state.read(_LOADED) or {}).get("isolated", ()))
@@ -66,7 +66,7 @@ def _isolated(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -
 
 
 def _listed() -> str:
-    """Our table in the kernel; empty if there is none. Raises ProcessError if nft gives no answer."""
+    """Return nft's listing of our table; empty if the table does not exist. Raises ProcessError if nft fails."""
     try:
         return process.run(["nft", "--stateless", "list", "table", *rules.TABLE.split()]).decode("utf-8", "replace")
     except process.ProcessError as error:
@@ -77,14 +77,14 @@ def _listed() -> str:
 
 
 def apply(mover: Mover, only_table: bool = False) -> List[str]:
-    """Make it so, and return what was done. only_table: leave the routes and the kernel's settings alone.
+    """Set the router's nftables table, forwarding sysctls and routes as configured, and return the changes.
 
-    Raises ConfigError, OSError, and NetdevError or ProcessError for what could not be done.
+    only_table: leave the routes and sysctls alone. Raises ConfigError, OSError, NetdevError and ProcessError.
     """
     with _alone(mover):
         config, interfaces = mover.config(), mover.netdev.read()
         routing = routing_of(config)
-        # The table first: a new customer is isolated before it has a route.
+        # Load the table first, so that a new customer is isolated before it has a route.
         done = _put_table(mover, routing, interfaces)
         if only_table:
             return done
@@ -94,31 +94,34 @@ def apply(mover: Mover, only_table: bool = False) -> List[str]:
 
 
 def remove(mover: Mover) -> List[str]:
-    """Take it all away. Returns and raises the same."""
+    """Remove the router's routes, nftables table and XFRM policies, and return the changes. Raises as apply() does."""
     with _alone(mover):
         return _put_routes(mover, Routing(), []) + _put_table(mover, Routing(), [])
 
 
 def open_gate(mover: Mover) -> None:
-    """Remove the gate, and leave the table in force. Raises NetdevError and OSError."""
+    """Delete the XFRM policies that block unmarked packets, but keep the table. Raises NetdevError and OSError."""
     with _alone(mover):
         gate.put(mover.netdev, set())
 
 
 def close(mover: Mover) -> List[str]:
-    """Stop forwarding what the table would translate or block, before that goes for good. Raises the same."""
+    """Disable forwarding on the VIPs' interfaces before the table for SNAT or isolation is removed for good.
+
+    Return the changes. Raises as apply() does.
+    """
     routing, interfaces = routing_of(mover.config()), mover.netdev.read()
     names = set(routing.names(interfaces)) if routing.is_gated else set()
     if routing.cluster and routing.other_networks(interfaces):
-        # The answers for containers and VPNs arrive there.
+        # Keep forwarding on the cluster's interface, where the replies for containers and VPNs arrive.
         names.discard(routing.cluster.interface)
     return _switch(_forwarding(sorted(names)), "0")
 
 
 def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> List[str]:
-    """Load the table and set the gate.
+    """Load the nftables table, set the gate's XFRM policies, and return the changes.
 
-    A policy is set only while the table marks its packets, or cannot be loaded.
+    A policy is set only while the table marks the packets that it matches, or if the table cannot be loaded.
     """
     ip, isolated = mover.netdev, _isolated(mover, routing, interfaces)
     is_waiting = routing.sync is not None and not is_settled(mover, claimed_name(mover, routing.sync.group))
@@ -132,10 +135,10 @@ def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) 
     try:
         listed = _listed()
     except process.ProcessError:
-        # A table that was loaded is presumably still there. Without one, the router has to load it or close.
+        # If nft cannot list the table, assume that a table loaded earlier is intact. Otherwise load it or fail closed.
         if loaded:
             raise
-    # An earlier version has not noted all that has_table() needs.
+    # The state file of an earlier version lacks keys that has_table() needs, so the table is then loaded again.
     is_in_force = bool(listed) and (lasting, listed) == (loaded.get("lasting"), loaded.get("listed"))
     done = []
     if (table or listed) and not (is_in_force and table == loaded.get("table")):
@@ -160,7 +163,7 @@ def _put_table(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) 
 def _put_routes(mover: Mover, routing: Routing, interfaces: Sequence[Interface]) -> List[str]:
     wanted, present = routes.wanted(routing, interfaces), routes.read(mover.netdev)
     missing, stale = wanted - present, present - wanted
-    # `replace` would overwrite somebody else's route that has our metric. An appended route comes after that one.
+    # Append, because `replace` would overwrite a foreign route with our metric. The foreign route keeps precedence.
     lines = routes.commands("append", missing) + routes.commands("delete", stale)
     problem = mover.netdev.batch(lines) if lines else ""
     if problem:
@@ -175,7 +178,7 @@ def _forwarding(interfaces: Iterable[str]) -> List[str]:
 
 
 def _switch(settings: Iterable[str], value: str) -> List[str]:
-    """Give a value to those settings below net.ipv4 that exist."""
+    """Set the given sysctls below net.ipv4 to `value`, skip those that do not exist, and return the changes."""
     done = []
     for setting in settings:
         if sysctl(setting) not in ("", value):

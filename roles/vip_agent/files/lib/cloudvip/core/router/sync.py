@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The service that tells conntrackd what to do when the holder changes. It only watches the claim, which never waits.
+"""The service that drives conntrackd when the holder changes. It watches the claim file, so it never delays a claim.
 
-The holder also tells the standbys every two seconds that it is the holder, and how many connections it has. So they
-know whose connections to keep, and notice if they lack some.
+The holder also sends the standbys a heartbeat with its connection count every two seconds. A standby so knows whose
+connections to keep, and notices when it has missed some.
 """
 
 import contextlib
@@ -24,24 +24,25 @@ from cloudvip.core.router.purge import purge
 from cloudvip.core.router.settings import Sync, routing_of
 from cloudvip.core.router.watch import repair
 
-# The state file that status, doctor and the metrics read.
+# State file with the synchronization status, which `cloudvip status`, `doctor` and the metrics read.
 REPORT = "router-sync"
-# The service holds this lock while it runs.
+# The lock that the synchronization service holds while it runs.
 RUNNING = "router-sync."
-# Seconds between two rounds, and after which a holder that has not been heard is none.
+# Seconds: the interval between rounds, and the time without a heartbeat after which a peer no longer counts as holder.
 ROUND, SILENCE = 2.0, 5.0
-# The old holder accepts connections until the packets turn, which may be after the cloud has answered. So the new one
-# looks for more at these times after its claim.
+# Seconds after a claim at which the new holder commits the cached connections. The old holder accepts connections until
+# traffic switches over, which may be after the cloud's API has responded.
 _COMMITS = (0.0, 1.0, 2.0, 3.0)
-# For how long a standby's number of connections may differ from the holder's, and how soon it asks for all again.
+# Seconds: how long a standby's connection count may differ from the holder's before it requests a full resync, and the
+# interval between such requests.
 _PATIENCE, _AGAIN = 6.0, 30.0
-# The holder sends all connections again at least so often.
+# Maximum interval at which the holder resends all connections, in seconds.
 _REFRESH = 3600
 _IN_MOVED_TO, _IN_DELETE = 0x80, 0x200
 
 
 class Heard(NamedTuple):
-    """What a holder has said last, and when. settled: it has committed all connections, and sent them."""
+    """A holder's last heartbeat and its arrival time. settled: the holder has committed and resent all connections."""
 
     at: float
     connections: int
@@ -49,12 +50,12 @@ class Heard(NamedTuple):
 
 
 def differs(known: int, connections: int) -> bool:
-    """Whether a standby's number is further from the holder's than the time between the two counts explains."""
+    """Return whether a standby's connection count differs from the holder's by more than normal churn explains."""
     return abs(known - connections) > max(10, connections // 10)
 
 
 class Synchronizer:
-    """What one node does. send: sends a message to an address."""
+    """Synchronizes tracked connections on one node, as holder or standby. send: sends a datagram to an address."""
 
     def __init__(
         self, mover: Mover, sync: Sync, send: Callable[[bytes, str], None], daemon: Callable[[str], Conntrackd]
@@ -64,10 +65,10 @@ class Synchronizer:
         self._send = send
         self._daemons = {name: daemon(name) for name, _address in sync.peers}
         self._heard: Dict[str, Heard] = {}
-        # By peer: why its daemon has failed in this round, or why its state is unknown.
+        # By peer: the error of its conntrackd instance in this round. A timeout counts as unknown, not as a problem.
         self._problems: Dict[str, str] = {}
         self._unknown: Dict[str, str] = {}
-        # Of the takeover that is under way: what each cache was at its last commit, and when the next ones are due.
+        # During a takeover: each cache's change counter at its last commit, and the times of the remaining commits.
         self._committed: Optional[Dict[str, int]] = None
         self._due: Optional[List[float]] = None
         self._commit_seconds: Optional[float] = (mover.state.read(REPORT) or {}).get("commit_seconds")
@@ -77,11 +78,11 @@ class Synchronizer:
         self._purge_at: Optional[float] = now + 2 * LINGER
         self._sent_at = self._synchronized_at = now
         self._holder: Optional[str] = None
-        # How many changes each daemon had counted in the last round, once it has asked for all connections.
+        # By peer from which a full resync was requested: its daemon's change counter in the last round.
         self._asked: Dict[str, int] = {}
 
     def hear(self, message: bytes, address: str) -> None:
-        """Note what a holder says."""
+        """Record a holder's heartbeat. Malformed messages and unknown senders are ignored."""
         with contextlib.suppress(ValueError, KeyError, TypeError, OverflowError, RecursionError):
             said, name = json.loads(message.decode("ascii")), {at: name for name, at in self._sync.peers}[address]
             if name not in self._heard:
@@ -89,7 +90,7 @@ class Synchronizer:
             self._heard[name] = Heard(self._mover.clock.monotonic(), int(said["connections"]), said["settled"] is True)
 
     def step(self) -> float:
-        """Do what is due, and return the seconds until more is."""
+        """Run the takeover steps and the periodic round if they are due, and return the seconds until the next call."""
         self._follow_renaming()
         mover, group = self._mover, self._sync.group
         if not mover.state.has_claim(group):
@@ -137,7 +138,7 @@ class Synchronizer:
             repair(mover)
 
     def _commit(self, committed: Dict[str, int]) -> None:
-        """Commit each cache that has changed. The last holder's comes last, and so wins."""
+        """Commit each peer's cache that has changed. The most recent holder's cache goes last, so its entries win."""
         counts = self._counts()
         for name in sorted(counts, key=lambda peer: self._heard[peer].at if peer in self._heard else 0.0):
             if counts[name].cached and committed.get(name) != counts[name].changes:
@@ -154,7 +155,7 @@ class Synchronizer:
         holders = {name: heard for name, heard in self._heard.items() if now - heard.at < SILENCE}
         report: Dict[str, Any] = {"holder": None, "known": None, "of_holder": None}
         settled = False
-        # A daemon that counts from the beginning was restarted.
+        # A change counter that has dropped means that the daemon was restarted and needs a new full resync.
         self._asked = {n: c.changes for n, c in counts.items() if n in self._asked and c.changes >= self._asked[n]}
         if kernel.claimed_at(mover, group) is not None:
             settled = kernel.is_settled(mover, group)
@@ -190,25 +191,26 @@ class Synchronizer:
         self._each(Conntrackd.send_all)
 
     def _refresh(self) -> None:
-        """Tell the standbys that old connections are still alive.
+        """Resend all connections periodically, so that long-lived connections do not expire on the standbys.
 
-        A packet renews a connection's timeout without an event. conntrackd would take it for expired, and give it 60 s.
+        A packet renews a connection's timeout without a conntrack event. conntrackd would consider the connection
+        expired, and commit it with a timeout of 60 s.
         """
         timeout = int(sysctl("../netfilter/nf_conntrack_tcp_timeout_established") or 10 * _REFRESH)
         if self._mover.clock.monotonic() - self._sent_at >= min(_REFRESH, timeout / 10):
             self._send_all()
 
     def _forget_others(self, counts: Dict[str, Counts], holders: Dict[str, Heard]) -> None:
-        """What a former holder has sent is out of date, and stays even if that node reboots."""
+        """Flush the stale connections cached from former holders. conntrackd keeps them even if that peer reboots."""
         for name in counts:
             if counts[name].cached and name not in holders:
                 self._tell(name, Conntrackd.forget)
 
     def _catch_up(self, holder: str, known: Optional[int], connections: int) -> None:
-        """Ask for all connections again if some were missed, as when either daemon was restarted."""
+        """Request a full resync from the holder once, and again if the counts keep differing, as after a restart."""
         now = self._mover.clock.monotonic()
         if known is not None and holder not in self._asked:
-            # conntrackd's own StartupResync came with version 1.4.5, and Enterprise Linux 8 has 1.4.4.
+            # Request the first resync here: conntrackd's StartupResync needs 1.4.5, and Enterprise Linux 8 has 1.4.4.
             self._asked[holder], self._ask_at = 0, now + _PATIENCE
             self._tell(holder, Conntrackd.ask_for_all)
         elif known is None or not differs(known, connections):
@@ -257,7 +259,7 @@ class Synchronizer:
 
 
 def serve(mover: Mover, sync: Sync) -> NoReturn:
-    """Run the service. Raises OSError and ConfigError; systemd then starts it again."""
+    """Run the connection synchronization service forever. On OSError or ConfigError, systemd restarts it."""
     channel = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
     channel.bind((sync.address, sync.port))
     channel.setblocking(False)
@@ -280,7 +282,7 @@ def serve(mover: Mover, sync: Sync) -> NoReturn:
 
 
 def _changes_in(directory: str) -> int:
-    """A descriptor that can be read when a file was replaced or deleted there. Raises OSError."""
+    """Return an inotify descriptor that signals replaced or deleted files in `directory`. Raises OSError."""
     libc = ctypes.CDLL(None, use_errno=True)
     descriptor: int = libc.inotify_init1(os.O_CLOEXEC)
     if descriptor < 0 or libc.inotify_add_watch(descriptor, os.fsencode(directory), _IN_MOVED_TO | _IN_DELETE) < 0:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What keepalived says of this node."""
+"""The Engine for keepalived, which derives this node's status from its units, VRRP states and received adverts."""
 
 import os
 import re
@@ -41,55 +41,49 @@ _MANAGED = """cloudvip: keepalived decides where group {0} is, and the master ta
 
 
 class Keepalived(Engine):
-    """keepalived, with the consumer that follows it."""
+    """The engine that consists of keepalived and the consumer, cloudvip-vrrp.service, which moves the VIPs."""
 
     name = "keepalived"
 
     def is_set_up(self, config: Config) -> bool:
-        """By the consumer's unit, which a node has only while keepalived decides."""
+        """Return whether the consumer's unit file exists. A node has it only while keepalived is its engine."""
         del config
         return os.path.exists(_MARK)
 
     def engine_status(self, mover: Mover, config: Config) -> EngineStatus:
-        """By the units, the state of each instance, and the adverts that arrive."""
         stopped, unit = stopped_units(*UNITS), _KEEPALIVED_UNIT
         if not stopped:
             return _instances(mover, config)
-        # keepalived has no standby of its own: a person disables it.
+        # keepalived has no standby mode, so a stopped and disabled unit counts as standby.
         standby = disabled_by_hand(unit)
         if standby:
             stopped[unit] = standby
         return EngineStatus(self.name, tuple(stopped.values()))
 
     def manual_move_warning(self, group: str, consequence: str) -> str:
-        """If the consumer runs."""
         del consequence
         return _MANAGED.format(group) if is_active(_CONSUMER_UNIT) else ""
 
     def steering(self, mover: Mover, config: Config, group: str, target: str) -> Steering:
-        """By the weight of the group's instance."""
         return VrrpSteering(mover, config, group, target)
 
     def stand_aside(self, mover: Mover, config: Config, group: str, ready: Callable[[], None]) -> None:
-        """In the same way."""
         stand_aside(mover, config, group, ready)
 
     def apply_damping(self, mover: Mover, config: Config) -> None:
-        """Only for health checks: the consumer damps the services itself."""
+        """Apply flap damping to the health checks only. The consumer damps failures of services itself."""
         del config
         mute_checks(mover)
 
     def withdrawal(self, mover: Mover, config: Config) -> Withdrawal:
-        """Take the node out of service by stopping keepalived."""
         return VrrpWithdrawal(mover, config)
 
     def exchange(self, mover: Mover, config: Config) -> Exchange:
-        """By messages beside the adverts."""
         return Messages(mover, config)
 
 
 def _instances(mover: Mover, config: Config) -> EngineStatus:
-    """What the VRRP instances say while keepalived runs. Raises OSError."""
+    """Return the engine's status from the VRRP instances of a running keepalived. Raises OSError."""
     with open(KEEPALIVED, encoding="utf-8", errors="replace") as stream:
         text = stream.read()
     instances = re.findall(r"^vrrp_instance (\S+)", text, re.MULTILINE)
@@ -107,7 +101,7 @@ def _instances(mover: Mover, config: Config) -> EngineStatus:
     if any(last_state(state, group) in ("BACKUP", "MASTER") for group in (*routers, *renamed)) and not has_socket():
         text = "keepalived has lost its socket, so it neither hears nor sends adverts"
         found.append(Obstacle(text, "the consumer reloads it within seconds; if not: systemctl restart keepalived"))
-    # A master hears nobody if all is well, so it only listens for the one advert of a second master.
+    # A master normally receives no adverts, so it listens for only one interval, to detect a second master.
     backups = [*(router for group, router in routers.items() if last_state(state, group) != "MASTER"), *other_ids]
     adverts = listen(backups or list(routers.values()), 1 + 2 * interval if backups else 1.1 * interval)
     from_peers = (router for router in other_ids if adverts.arrived.get(router) in peers(config))
@@ -130,7 +124,7 @@ def _instances(mover: Mover, config: Config) -> EngineStatus:
 
 
 def _instance(mover: Mover, config: Config, group: str, router: int, adverts: Adverts) -> List[Obstacle]:
-    """The one cause, if any, for which keepalived would not have this node take a group over."""
+    """Return the first obstacle, if any, that would keep keepalived from electing this node for a group."""
     vrrp_state, others, remedy = last_state(mover.state, group), peers(config), firewall_remedy(config, _VRRP_TRAFFIC)
     heard, sender = router in adverts.heard, adverts.arrived.get(router)
     if sender and not heard:

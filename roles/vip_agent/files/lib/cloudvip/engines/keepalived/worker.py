@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a master that cannot serve a group has keepalived elect another node, and holds the VIPs until then."""
+"""The group worker for keepalived. A master that cannot serve a group steps down by putting its instance into FAULT."""
 
 from typing import Dict
 
@@ -12,25 +12,25 @@ from cloudvip.engines.keepalived.damping import count_failed_claim, count_fault
 from cloudvip.engines.peers import peers
 from cloudvip.engines.worker import GroupWorker
 
-# A holder that is stopping answers at most this many probes, which come twice a second.
+# Maximum number of probes that a holder still answers while it releases. Probes are sent twice a second.
 _RELEASE_PROBES = 4
-# After so many unanswered probes, so many seconds apart, the other holder is gone: a takeover is shorter.
+# The other holder counts as gone after this many unanswered probes at this interval in seconds. A takeover is faster.
 _SILENT_PROBES, _PROBE_EVERY = 3, 5.0
-# Seconds within which a master sends an advert, with every profile.
+# Seconds to listen for an advert. With every profile, a master sends one within this time.
 _LISTEN = 1.1
-# keepalived adds the number in this file to the priority of a group's instance; the lowest means FAULT. That lasts
-# long enough for another node to become master, and no longer, because this one may be the only one.
+# Prefix of the track file whose number keepalived adds to an instance's priority. The weight FAULT forces that state.
+# It is kept for _FAULT_SECONDS: enough for a backup to become master, but short, because there may be no backup.
 WEIGHT = "weight-"
 FAULT, NEUTRAL = -254, 0
 _FAULT_SECONDS = 2.0
-# Until this node is master again if it is the only one, with all profiles but the slowest.
+# Seconds until a node without a backup is master again after stepping down, with every profile but the slowest.
 _ALONE_SECONDS = 5.0
-# The state file that says until when a handover lasts.
+# State file with the uptime until which the consumer defers releases.
 _HANDOVER = "handover"
 
 
 class VrrpWorker(GroupWorker):
-    """Steps down by putting the group's VRRP instance into FAULT."""
+    """A group worker that steps down by putting the group's VRRP instance into FAULT."""
 
     def demote(self, spare: float = 0.0, planned: bool = False) -> None:
         """Release first, and then count an unplanned loss of the group for the flap damping."""
@@ -43,18 +43,20 @@ class VrrpWorker(GroupWorker):
         return has_instance(self._mover.state, new.name)
 
     def _defer_to_holder(self) -> bool:
-        """Stay in FAULT while nodes serve the group that send this one no adverts: it may have been removed.
+        """Stay in FAULT while another node serves the group but sends this node no adverts. Return whether it deferred.
 
-        It must not advertise either, because adverts from an unknown peer disturb the election of the others.
+        This node may have been removed from the cluster. It must then not advertise either, because adverts from an
+        unknown peer disturb the election among the other nodes.
         """
         self._alone = False
         mover, name = self._mover, self._name
-        # A holder that has just given way may answer once more. It would take the group back from a node in FAULT.
+        # Probe twice: a holder that has just stepped down may answer once more. If this node went into FAULT for that,
+        # the old holder would take the group back.
         others = mover.taken_by(name) and mover.taken_by(name)
         if not others:
             return False
         mover.state.write(WEIGHT + name, FAULT)
-        # A holder that stops is silent soon, and this node is the next one.
+        # A holder that is just releasing stops answering within a few probes, and this node then takes over.
         if all(mover.taken_by(name) for _probe in range(_RELEASE_PROBES)):
             mover.log.warning(
                 f"vrrp {name}: {others} has the group and sends no adverts to this node, which stays in FAULT: "
@@ -68,7 +70,7 @@ class VrrpWorker(GroupWorker):
         return True
 
     def _hears_a_peer(self) -> bool:
-        """Whether the adverts of a master get through by now, as they do once a firewall has been opened."""
+        """Return whether a peer's adverts for the group now reach this node, as after a firewall has been opened."""
         try:
             config = self._mover.config()
             routers = [config.vrrp[self._name]]
@@ -77,10 +79,10 @@ class VrrpWorker(GroupWorker):
             return False
 
     def _step_down(self) -> None:
-        """Fail over to another node: the fault may be local to this one, and VRRP does not see it.
+        """Put the instance into FAULT to fail over: the problem may be local to this node, and VRRP cannot see it.
 
-        Stay in FAULT while the cloud does not answer: a preferred node would take the group back
-        again and again, only to fail. A release that is still to be done does not wait for that.
+        Stay in FAULT while the cloud is unreachable, or a preferred node would take the group back again and again,
+        only to fail. Do not wait for the cloud while the claim still has to be released.
         """
         state, clock = self._mover.state, self._mover.clock
         state.write(WEIGHT + self._name, FAULT)
@@ -95,13 +97,13 @@ class VrrpWorker(GroupWorker):
 
     def _step_down_for_service(self) -> None:
         if self._mover.exclusive():
-            # The addresses themselves are well, and stay until another node has them.
+            # The VIPs themselves work, so keep them until another node has taken them over.
             handover(self._mover, _ALONE_SECONDS)
         self._step_down()
 
 
 def last_state(state: State, group: str) -> str:
-    """The state that keepalived last reported for a group, such as MASTER. The consumer writes it down."""
+    """Return the VRRP state, such as MASTER, that the consumer last recorded for a group; empty if there is none."""
     return str((state.read("vrrp-" + group) or {}).get("word", ""))
 
 
@@ -111,7 +113,7 @@ def has_instance(state: State, group: str) -> bool:
 
 
 def has_stepped_down(mover: Mover, group: str) -> bool:
-    """Whether this program has put keepalived into FAULT, which it does with a weight below 0."""
+    """Return whether cloudvip itself has put the group's VRRP instance into FAULT, by writing a negative weight."""
     try:
         with open(mover.state.path(WEIGHT + group), encoding="ascii") as stream:
             return stream.read().startswith("-")
@@ -120,14 +122,15 @@ def has_stepped_down(mover: Mover, group: str) -> bool:
 
 
 def handover(mover: Mover, seconds: float) -> None:
-    """Have the consumer hold what it holds for so long at least, although no keepalived says so: another engine takes
-    over, or keepalived itself when it has looked around. Raises OSError.
+    """Make the consumer keep its VIPs for at least `seconds`, even if keepalived is not master. Raises OSError.
+
+    This bridges the time until another engine takes over, or until keepalived has finished a new election.
     """
     until = mover.clock.uptime() + seconds
     mover.state.write(_HANDOVER, {"until": max(until, held_until(mover))})
 
 
 def held_until(mover: Mover) -> float:
-    """The uptime until which the consumer releases nothing."""
+    """Return the uptime until which the consumer defers all releases, as set by handover(); 0 if never set."""
     said: Dict[str, float] = mover.state.read(_HANDOVER) or {}
     return said.get("until", 0.0)

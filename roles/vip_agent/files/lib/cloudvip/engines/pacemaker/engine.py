@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What Pacemaker says of this node."""
+"""The Engine for Pacemaker, which derives this node's status from crm_mon and a simulated failover."""
 
 import os
 import re
@@ -29,18 +29,18 @@ _MANAGED = """cloudvip: the cluster manages group {0} as resource {1} and does n
 
 
 class Pacemaker(Engine):
-    """crm_mon is imported late: it loads an XML parser, and `cloudvip claim` loads this module."""
+    """The Pacemaker engine. It imports crm_mon lazily, so that `cloudvip claim` does not load an XML parser."""
 
     name = "pacemaker"
     has_membership = steers = True
 
     def is_set_up(self, config: Config) -> bool:
-        """By corosync's configuration."""
+        """Return whether corosync.conf exists."""
         del config
         return os.path.exists(_MARK)
 
     def engine_status(self, mover: Mover, config: Config) -> EngineStatus:
-        """By the scheduler, unless crm_mon or a start of the resource agent shows a cause that is easier to name."""
+        """Return this node's status. Simulate a failover only if crm_mon and the resource agent show no obstacle."""
         from cloudvip.engines.pacemaker import crm_mon
         from cloudvip.engines.pacemaker.ocf import told_by_revision
         from cloudvip.engines.pacemaker.scheduler import Scheduler
@@ -87,7 +87,7 @@ class Pacemaker(Engine):
         )
 
     def manual_move_warning(self, group: str, consequence: str) -> str:
-        """If the cluster runs and has a resource for the group."""
+        """Return the warning for a manual claim or release, if the cluster runs and has a resource for the group."""
         having = f"instance_attributes/nvpair[@name='group' and @value='{group}']"
         query = ["cibadmin", "--query", "--xpath", f"//primitive[@provider='cloudvip' and {having}]"]
         try:
@@ -97,28 +97,24 @@ class Pacemaker(Engine):
         return _MANAGED.format(group, found.group(1).decode("utf-8", "replace"), consequence) if found else ""
 
     def steering(self, mover: Mover, config: Config, group: str, target: str) -> Steering:
-        """By a constraint."""
         from cloudvip.engines.pacemaker.steering import PacemakerSteering
 
         del mover, config
         return PacemakerSteering(group, target)
 
     def withdrawal(self, mover: Mover, config: Config) -> Withdrawal:
-        """Take the node out of service by putting it into standby."""
         from cloudvip.engines.pacemaker.withdrawal import PacemakerWithdrawal
 
         return PacemakerWithdrawal(mover, config)
 
     def votes(self, config: Config) -> Votes:
-        """Those of corosync."""
         return quorum(config)
 
     def apply_damping(self, mover: Mover, config: Config) -> None:
-        """Only for services: the resource agent damps the health checks itself."""
+        """Apply flap damping to the services only. The resource agent damps failures of health checks itself."""
         from cloudvip.engines.pacemaker.damping import damp_services
 
         damp_services(mover, config)
 
     def exchange(self, mover: Mover, config: Config) -> Exchange:
-        """By node attributes."""
         return Attributes(mover, config)

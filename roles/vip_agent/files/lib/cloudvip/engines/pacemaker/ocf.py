@@ -23,12 +23,12 @@ OCF_NOT_RUNNING = 7
 _CODES = {
     Outcome.SUCCESS: OCF_SUCCESS,
     Outcome.NOT_RUNNING: OCF_NOT_RUNNING,
-    # Never ERR_CONFIGURED or ERR_INSTALLED: those block the resource until a person cleans up, and everything that can
-    # be wrong here can also become right by itself.
+    # Never return ERR_CONFIGURED or ERR_INSTALLED, which block the resource until an administrator cleans up. Every
+    # failure here may resolve by itself.
     Outcome.FAILED: OCF_ERR_GENERIC,
 }
 
-# Seconds that are left for cleaning up and reporting when the work has taken all the time there is.
+# Seconds of Pacemaker's operation timeout that are reserved for cleaning up and reporting the result.
 _MARGIN = 4.0
 
 
@@ -39,10 +39,10 @@ def main(
     errors: TextIO,
     make_mover: Callable[[], Mover] = Mover,
 ) -> int:
-    """Run one action and return its OCF code.
+    """Run one action of the resource agent, and return its OCF code.
 
     argv: the program's name and the action. environment: OCF_RESKEY_group, OCF_RESKEY_CRM_meta_timeout (milliseconds)
-    and OCF_CHECK_LEVEL. errors: where a reason for a failure goes in the form that the cluster shows to people.
+    and OCF_CHECK_LEVEL. errors: the stream for the `ocf-exit-reason` line, which Pacemaker shows in its status.
     """
     try:
         return _run(argv, environment, output, errors, make_mover)
@@ -73,7 +73,7 @@ def _run(
         return OCF_ERR_UNIMPLEMENTED
     group = environment.get("OCF_RESKEY_group", "")
     if action == "stop" and not group:
-        # Pacemaker knows no parameters of a deleted resource that it had found running and not started itself.
+        # Pacemaker passes no parameters when it stops a deleted resource that it found running but never started.
         group = environment.get("OCF_RESOURCE_INSTANCE", "").partition("-")[2]
     if not is_group_name(group):
         _explain(errors, f"parameter group: {group!r}: expected the name of a VIP group")
@@ -87,7 +87,7 @@ def _run(
 def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
     seconds = _seconds(environment, 60)
     if os.path.exists(mover.checks_file):
-        # Imported here, as in _watch(): a node without checks is not to wait for it.
+        # Lazy import, so that a takeover on a node without health checks does not pay for it.
         from cloudvip.core.checks import failing, load
 
         began = mover.clock.monotonic()
@@ -97,7 +97,7 @@ def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
         except ConfigError as error:
             problem = str(error)
         if problem:
-            # Nothing has been claimed: the cluster tries the next node at once.
+            # Fail before claiming anything, so that Pacemaker tries the next node at once.
             mover.log.decision(Operation.CLAIM.value, group, Outcome.FAILED.name.lower(), problem=problem)
             if mover.lingering.of(group):
                 mover.release(group)
@@ -107,12 +107,15 @@ def _start(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
 
 
 def told_by_revision(revision: Optional[str]) -> IsTold:
-    """Return the `is_told` of a resource with this revision. One CIB transaction updates all revisions."""
+    """Return a test of whether Pacemaker knows the new groups: its resource has the configured revision.
+
+    One CIB transaction updates the revisions of all groups.
+    """
     return lambda old, _new: revision in (None, old.revision)
 
 
 def _monitor(mover: Mover, group: str, environment: Mapping[str, str]) -> Result:
-    # A probe, or a person: only those that the cluster repeats may act on what they see.
+    # Only a recurring monitor may repair. A probe or a manual call, which has no interval, is read-only.
     recurring = environment.get("OCF_RESKEY_CRM_meta_interval", "0") not in ("", "0")
     if environment.get("OCF_CHECK_LEVEL", "0") not in ("", "0"):
         from cloudvip.core.audit import audit
@@ -125,7 +128,7 @@ def _monitor(mover: Mover, group: str, environment: Mapping[str, str]) -> Result
 
 
 def _watch(mover: Mover, group: str, seconds: float) -> Result:
-    """Run the checks of a node that serves the group, to see whether one has failed too often in a row."""
+    """Run the holder's health checks, and fail the monitor if a check has failed `fall` times in a row."""
     from cloudvip.core.checks import failing, load
     from cloudvip.core.damping import CHECK, GroupDamping
 
@@ -134,13 +137,13 @@ def _watch(mover: Mover, group: str, seconds: float) -> Result:
         reasons = failing(checks, seconds)
         counts = _count(mover.state, group, reasons)
     except (ConfigError, OSError) as error:
-        # Unknown never causes a failover.
+        # An unknown check result never causes a failover.
         mover.log.warning(f"monitor {group}: the checks are not known to pass: {error}")
         return Result(Outcome.SUCCESS)
     fallen = any(counts.get(check.name, 0) >= check.fall for check in checks)
     problem = _words({f"{name}, failure {counts[name]} in a row": reason for name, reason in reasons.items()})
     damping = GroupDamping(mover, group, CHECK)
-    # The monitor may run again before Pacemaker stops the group, and must then neither count again nor pass.
+    # The monitor may run again before Pacemaker stops the group. It must then fail again without counting twice.
     is_new = fallen and mover.state.read(TROUBLE + group) is None
     if is_new and damping.keeps_group():
         if any(counts.get(check.name, 0) == check.fall for check in checks):
@@ -157,7 +160,7 @@ def _watch(mover: Mover, group: str, seconds: float) -> Result:
 
 
 def _count(state: State, group: str, names: Iterable[str]) -> Dict[str, int]:
-    """How often in a row each of these checks has failed by now. All others have passed. Raises OSError."""
+    """Update and return the consecutive failures of the failing checks `names`; reset all others. Raises OSError."""
     before = state.read(FAILURES + group) or {}
     counts = {name: before.get(name, 0) + 1 for name in names}
     if counts:
@@ -172,14 +175,14 @@ def _words(reasons: Mapping[str, str]) -> str:
 
 
 def _split() -> Dict[str, int]:
-    """The unreachable nodes, if this one sees no other: only in a pair do both sides of a split have quorum.
+    """Return the unreachable nodes and their corosync join counts, if this node sees no other node.
 
-    With each, how often this node has seen it join, so that one that was back meanwhile is told from one that was not.
-    Empty as well if the cluster's manager does not answer.
+    Only in a pair can both sides of a split have quorum. The join count reveals whether a node has been back in the
+    meantime. The result is also empty if Pacemaker or corosync cannot be queried.
     """
     try:
         nodes = process.run(["crm_node", "--list"], timeout=5.0).decode("utf-8", "replace")
-        # A node a line: its number, its name and `member` or `lost`.
+        # Each line has a node's ID, its name, and `member` or `lost`.
         words = [line.split() for line in nodes.splitlines()]
         missing = {w[0]: w[1] for w in words if len(w) == 3 and w[2] != "member"}
         if not missing or len(words) - len(missing) > 1:
@@ -201,7 +204,7 @@ def _validate(mover: Mover, group: str, environment: Mapping[str, str]) -> Resul
 
 
 def _seconds(environment: Mapping[str, str], default: float) -> float:
-    """How long an action may work: what the cluster allows, less what reporting the result takes."""
+    """Return the seconds that an action may take: Pacemaker's timeout, less a margin for reporting the result."""
     try:
         allowed = float(environment["OCF_RESKEY_CRM_meta_timeout"]) / 1000
     except (KeyError, ValueError):
@@ -210,5 +213,5 @@ def _seconds(environment: Mapping[str, str], default: float) -> float:
 
 
 def _explain(errors: TextIO, reason: str) -> None:
-    # The cluster takes the one line with this prefix as the reason that it shows in its status.
+    # Pacemaker shows a single line with this prefix as the failure's reason in its status.
     errors.write("ocf-exit-reason:{}\n".format(reason.replace("\n", " ")))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ask Pacemaker's scheduler and its fencer what they would do if a node failed now. Changes nothing."""
+"""Simulate a node's failure with Pacemaker's scheduler and fencer, without changing the cluster."""
 
 import copy
 import re
@@ -15,7 +15,7 @@ _STARTED = re.compile(r"^[\s*]*(\S+)\s+\(.+?\):\s+Started (\S+)", re.MULTILINE)
 
 
 class Loss(NamedTuple):
-    """What would go wrong. is_vital: it concerns VIPs, an essential service or the data of a disk."""
+    """A problem that a simulated failover has found. is_vital: it affects VIPs, an essential service or disk data."""
 
     text: str
     remedy: str
@@ -23,7 +23,7 @@ class Loss(NamedTuple):
 
 
 class Scheduler:
-    """The scheduler with the live CIB. seen: the output of crm_mon. All of it raises ProcessError."""
+    """Simulates failovers on a copy of the live CIB. seen: the output of crm_mon. All methods raise ProcessError."""
 
     def __init__(self, seen: ElementTree.Element) -> None:
         self._seen = seen
@@ -37,7 +37,7 @@ class Scheduler:
                     self._running.setdefault(node.get("name", ""), []).append(name)
 
     def lacks(self, ids: Sequence[str]) -> List[str]:
-        """Those of these objects that the CIB does not have."""
+        """Return the IDs among `ids` that are missing from the CIB's configuration."""
         present = {element.get("id") for element in self._cib.iterfind("configuration//*")}
         return [name for name in ids if name not in present]
 
@@ -50,7 +50,7 @@ class Scheduler:
         return {each.get("group") or "": each.get("revision") for each in parameters}
 
     def losses(self, successor: str, is_fencing: bool) -> Iterator[Loss]:
-        """What would go wrong if a node had to take over from any other one that runs something."""
+        """Simulate the failure of each other active node, and yield what would keep `successor` from taking over."""
         disks = {crm_mon.SERVICE + agent.name for agent in crm_mon.agents(self._seen)}
         for holder in sorted(set(self._running) - {successor}):
             simulation = self._simulate(holder, successor)
@@ -60,7 +60,7 @@ class Scheduler:
 
     def _simulate(self, failed: str, successor: str) -> str:
         cib = copy.deepcopy(self._cib)
-        # The other nodes keep their votes, but get nothing.
+        # Ban the failed node's resources from all nodes but the successor. The banned nodes still count for the quorum.
         others = {node.get("name", "") for node in self._seen.findall("nodes/node")} - {failed, successor}
         for constraints in cib.iterfind("configuration/constraints"):
             for name, node in ((name, node) for name in self._running[failed] for node in others):
@@ -78,7 +78,7 @@ class Scheduler:
             yield Loss(text, self._remedy(stranded, holder), bool(stranded & {*self._vips, *essential}))
 
     def _remedy(self, stranded: Set[str], holder: str) -> str:
-        """Name the constraints that people have made for these resources, or else how to ask the scheduler."""
+        """Return commands that delete the users' constraints on the stranded resources, or a diagnostic command."""
         groups = (g for g in self._seen.findall("resources/group") if any(r.get("id") in stranded for r in g))
         concerned = {*stranded, *(group.get("id") for group in groups)}
         commands = [
@@ -91,7 +91,7 @@ class Scheduler:
         return f"{PLAYBOOK}; if that does not help: crm_simulate --live-check --run --show-scores --node-fail {holder}"
 
     def _unfenced(self, simulation: str, holder: str, has_disk: bool) -> Iterator[Loss]:
-        # The scheduler takes it for granted that a fencing succeeds.
+        # The scheduler assumes that fencing succeeds, so ask the fencer whether a device can fence the holder.
         devices = crm_mon.parse(process.run(["stonith_admin", "--list", holder, "--output-as=xml"], timeout=_SECONDS))
         if devices.find(".//item") is None or self._cib.find(".//primitive[@class='stonith']") is None:
             change = f"crm_resource --resource {crm_mon.DEVICE}"
