@@ -190,7 +190,7 @@ def test_a_node_that_stood_still_claims_nothing_on_waking(bench: Bench) -> None:
     result = mover.claim("main", 50)
 
     assert result.outcome is Outcome.FAILED
-    assert "this node stood still for 31 s" in result.reason
+    assert "this node stalled for 31 s" in result.reason
     assert client.sent == []
     assert not bench.has(POD1["address"])
 
@@ -209,7 +209,7 @@ def test_a_node_that_stood_still_while_it_waited_for_its_turn_claims_nothing(
     result = bench.mover.claim("main", 50)
 
     assert result.outcome is Outcome.FAILED
-    assert "this node stood still for 31 s" in result.reason
+    assert "this node stalled for 31 s" in result.reason
     assert bench.cloud.of("PUT", "") == []
 
 

@@ -173,7 +173,7 @@ def pacemaker(monkeypatch: pytest.MonkeyPatch) -> list[list[str]]:
 
 @pytest.mark.parametrize(
     ("command", "consequence"),
-    [("claim", "the node where it runs lets go at its next audit"), ("release", "the next monitor finds it gone")],
+    [("claim", "that node releases it at its next audit"), ("release", "the next monitor finds it gone")],
 )
 def test_a_group_that_the_cluster_manages(
     bench: Bench, pacemaker: list[list[str]], command: str, consequence: str

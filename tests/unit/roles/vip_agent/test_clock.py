@@ -35,7 +35,7 @@ def test_a_freeze_that_nobody_asked_about_is_not_forgotten() -> None:
         clock.wait_for_reads(1)
         clock.frozen += 31
         clock.wait_for_reads(3)
-        assert guard.stalled() == "this node stood still for 31 s"
+        assert guard.stalled() == "this node stalled for 31 s"
 
 
 def test_many_short_waits_are_not_one_freeze() -> None:

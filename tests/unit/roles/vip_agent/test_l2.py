@@ -81,7 +81,7 @@ def test_of_two_nodes_that_both_have_it_exactly_one_lets_go(net: Network, order:
     assert [node for node in NODES if net.has(node)] == ["n1"]
     assert {code for node, code in codes if node == "n1"} == {RUNNING}
     assert ("n2", STOPPED) in codes
-    assert f"{VIP}: n2 has it too, and has to let go" in net.log("n1")
+    assert f"{VIP}: n2 has it too, and must release it" in net.log("n1")
     assert "another node has" in net.log("n2")
 
 

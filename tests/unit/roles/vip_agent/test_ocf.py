@@ -359,7 +359,7 @@ def test_a_node_that_stood_still_while_its_checks_ran_claims_nothing(
     monkeypatch.setattr("cloudvip.core.checks.failing", freeze)
     write(bench.checks_file, exists("web", tmp_path))
 
-    assert run("start", bench.mover) == (1, "ocf-exit-reason:this node stood still for 31 s\n")
+    assert run("start", bench.mover) == (1, "ocf-exit-reason:this node stalled for 31 s\n")
     assert bench.cloud.of("PUT", "") == []
 
 

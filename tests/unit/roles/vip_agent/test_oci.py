@@ -246,7 +246,7 @@ def test_a_node_that_stood_still_between_two_attempts_does_not_make_the_second(
     client: Client, cloud: TappedCloud
 ) -> None:
     cloud.faults.append(Fault("PUT", "", 503))
-    client.refusals = ["", "this node stood still for 31 s"]
+    client.refusals = ["", "this node stalled for 31 s"]
 
     (result,) = client.claim(VIP)
 

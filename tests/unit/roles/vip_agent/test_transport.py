@@ -283,8 +283,8 @@ def test_a_request_that_may_not_be_sent_any_more_is_not_sent() -> None:
     received: queue.Queue[bytes] = queue.Queue()
 
     with served(lambda connection: received.put(connection.recv(1000))) as endpoint:
-        with pytest.raises(CloudError, match="this node stood still for 31 s") as error:
-            endpoint.call("PUT", "/x", {}, b"body", 5, lambda: "this node stood still for 31 s")
+        with pytest.raises(CloudError, match="this node stalled for 31 s") as error:
+            endpoint.call("PUT", "/x", {}, b"body", 5, lambda: "this node stalled for 31 s")
         assert received.get(timeout=10) == b""
 
     assert error.value.kind is ErrorKind.FATAL

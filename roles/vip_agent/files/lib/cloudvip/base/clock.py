@@ -77,7 +77,7 @@ class StallGuard:
             now = self._clock.uptime()
             self._longest = max(self._longest, now - self._last)
             self._last = now
-            return f"this node stood still for {self._longest:.0f} s" if self._longest > self._limit else ""
+            return f"this node stalled for {self._longest:.0f} s" if self._longest > self._limit else ""
 
     def _beat(self) -> None:
         while not self._over.wait(0.25):

@@ -5,7 +5,7 @@ import enum
 from typing import Any, Optional
 
 THROTTLED = (
-    "the cloud throttles the calls of this account: wait, move nothing, and look for whoever else calls it a lot"
+    "the cloud throttles the calls of this account: wait, move nothing, and find the clients that use up the limit"
 )
 _INCOMPLETE = "look again; if the field is still missing, report it: see docs/diagnosis.md#report-a-bug"
 

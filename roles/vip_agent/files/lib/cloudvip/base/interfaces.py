@@ -275,7 +275,7 @@ def absent(desired: Sequence[VipInterface], current: Current) -> List[str]:
             problems.append(text)
         elif not (link.up or interface.mtu):
             problems.append(
-                f"{link.name} is down, and cloudvip does not configure it ({interface.address}); what does?"
+                f"{link.name} is down, and cloudvip does not configure it ({interface.address}); bring it up"
             )
     return problems
 

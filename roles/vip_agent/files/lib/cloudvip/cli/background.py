@@ -71,7 +71,7 @@ def run(work: Callable[[Person], int], seconds: Optional[float], output: TextIO,
         pass
     finally:
         os.close(reader)
-    errors.write("cloudvip: it goes on in the background; cloudvip status shows how far it is\n")
+    errors.write("cloudvip: the work goes on in the background; cloudvip status shows its progress\n")
     return GOES_ON
 
 

@@ -93,7 +93,7 @@ def _run_router(call: handlers.Call) -> int:
 
 
 _JSON = _flag("--json", "print JSON")
-_CHECK_ONLY = _flag("--check", "only say what would happen, or why it is refused")
+_CHECK_ONLY = _flag("--check", "change nothing; print what would happen, or why it would be refused")
 _GROUP = _argument("group", metavar="GROUP")
 _ANY_GROUP = _argument("group", metavar="GROUP", nargs="?")
 
@@ -105,25 +105,25 @@ COMMANDS = (
         "whether a takeover would work, and what to do if not; renews the token, moves nothing",
         [
             _JSON,
-            _flag("--verbose", "print what is well, too"),
+            _flag("--verbose", "also print the checks that pass"),
             _argument(
                 "--wait",
                 type=_seconds,
                 default=0.0,
                 metavar="SECONDS",
-                help="look again for that long while something fails that may go away by itself, such as a new policy",
+                help="retry for up to SECONDS while all failures are temporary, as after a change of a policy",
             ),
         ],
     ),
     Command(
         "metrics",
         handlers.run_metrics,
-        "what monitoring has to know of this node, in the text format of Prometheus; asks the cloud rarely",
+        "print this node's metrics in the text format of Prometheus; calls the cloud only rarely",
         [
             _argument(
                 "--textfile",
                 metavar="DIRECTORY",
-                help="write it to cloudvip.prom in this directory, which node_exporter reads, instead of printing it",
+                help="write the metrics to cloudvip.prom in this directory for node_exporter, and print nothing",
             )
         ],
     ),
@@ -144,9 +144,9 @@ COMMANDS = (
                 "--wait",
                 type=_seconds,
                 metavar="SECONDS",
-                help="end with status 3 after that long, and let the move go on in the background",
+                help="exit with status 3 after SECONDS, and let the move continue in the background",
             ),
-            _flag("--force", "also to a node that lacks the connections, or says that it cannot serve the group"),
+            _flag("--force", "move even if the target lacks the connections or cannot serve the group"),
             _flag("--stand-aside", "only keep this node from getting the group in its next move; move.yml does this"),
             _flag("--at-shutdown", "only if the node shuts down, and wait for the last packets; a service does this"),
         ],
@@ -170,16 +170,16 @@ COMMANDS = (
             (
                 "off",
                 "start the engine and end a standby, if a takeover proves to work; moves nothing",
-                [_flag("--force", "without that proof"), _CHECK_ONLY],
+                [_flag("--force", "skip the proof that a takeover would work"), _CHECK_ONLY],
             ),
         ],
     ),
     Command(
         "reset-damping",
         handlers.run_reset_damping,
-        "forget how often checks, services and claims have failed here, and how often this node has restarted others",
+        "reset this node's counts of failed checks, services and claims, and of its restarts of other nodes",
     ),
-    Command("claim", handlers.run_claim, "take a group here without telling the cluster", [_GROUP]),
+    Command("claim", handlers.run_claim, "move a group to this node, bypassing the cluster", [_GROUP]),
     Command(
         "release",
         handlers.run_release,
@@ -218,7 +218,7 @@ COMMANDS = (
                 metavar="apply",
                 nargs="?",
                 choices=("apply",),
-                help="make them so; touches only what differs, and no VIP",
+                help="repair them; changes only what differs, and no VIP",
             ),
             _flag("--periodic", "in maintenance, apply only once after a boot; a service does this"),
         ],
@@ -229,7 +229,7 @@ COMMANDS = (
         "the routes to customers, SNAT, isolation, and the connections that the nodes share",
         subcommands=[
             ("apply", "set the routes and the table of nftables; touches only what differs", []),
-            ("remove", "delete both; the playbook does this", []),
+            ("remove", "delete the routes and the table; the playbook does this", []),
             ("close", "stop forwarding what needs SNAT or isolation; a teardown does this", []),
             ("watch", "set the routes and the table again whenever something changes them; a service does this", []),
             ("sync", "take the connections over together with the VIPs; a service does this", []),
@@ -250,27 +250,27 @@ COMMANDS = (
     Command(
         "vrrp",
         handlers.run_vrrp,
-        "keep each group where keepalived says; a service does this",
-        [_flag("--interfaces", "only tell keepalived what its interfaces are called")],
+        "claim and release groups by keepalived's VRRP state; a service does this",
+        [_flag("--interfaces", "only write the current interface names for keepalived")],
     ),
-    Command("elector", handlers.run_elector, "keep the groups where an external election says; a service does this"),
+    Command("elector", handlers.run_elector, "claim and release groups by an external election; a service does this"),
     Command(
         "handover",
         handlers.run_handover,
-        "keep the groups for so long although keepalived stops, so that another engine can take over",
+        "keep the groups for SECONDS while keepalived stops, so that another engine can take over",
         [_argument("seconds", type=_seconds, metavar="SECONDS")],
     ),
     Command(
         "token",
         handlers.run_token,
-        "the token that a takeover signs with",
+        "show or renew the token that signs a takeover's calls to the cloud",
         subcommands=[
             (
                 "refresh",
                 "get a new token and keep it if it works",
-                [_flag("--due", "only if half of the present one's life is over")],
+                [_flag("--due", "only if half of the current token's lifetime has passed")],
             ),
-            ("show", "how long the token lives; never the token itself", []),
+            ("show", "print the token's age and remaining lifetime, never the token itself", []),
         ],
     ),
 )

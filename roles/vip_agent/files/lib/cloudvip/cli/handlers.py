@@ -22,14 +22,16 @@ _INTERFACES_SECONDS = 30.0
 _APPLIED = "interfaces-applied"
 
 _AFTER_CLAIM = (
-    "Unless it runs here already, the node where it runs lets go at its next audit, and the cluster starts it on a "
+    "If the group runs on another node, that node releases it at its next audit, and the cluster starts it on a "
     "node of its choice."
 )
 _TAKEN = """cloudvip: {1} has group {0}, and both nodes would answer for its addresses. Nothing is claimed.
-  To have it here: cloudvip release {0}, on {1}, and then again what you have just done.
+  To move the group here, run cloudvip release {0} on {1}, and then repeat this command.
 """
-_TAKEN_BACK = "Whatever is released where it runs, the cluster starts again on a node of its choice."
-_AFTER_RELEASE = "If it runs here, the next monitor finds it gone, and the cluster starts it on a node of its choice."
+_TAKEN_BACK = "If you release the group on its holder, the cluster restarts it on a node of its choice."
+_AFTER_RELEASE = (
+    "If the group runs here, the next monitor finds it gone, and the cluster chooses a node to start it on."
+)
 
 
 class Call(NamedTuple):

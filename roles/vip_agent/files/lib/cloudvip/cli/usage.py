@@ -7,19 +7,19 @@ from cloudvip.base.config import CHECKS_FILE
 
 EXIT = """exit status:
   0  all is well, or done
-  1  it is not, or it failed; the reason is printed
+  1  there is a problem, or the command failed; the reason is printed
      status and doctor: this node would not take over. `status --json` says that in would_take_over, and ends with 0
   2  wrong usage
   3  audit: the cloud could not be asked, so nothing is known to be wrong
-     move and maintenance: it goes on in the background
-  4  move and maintenance: it was refused, and nothing was changed
+     move and maintenance: the work goes on in the background
+  4  move and maintenance: the command was refused, and nothing was changed
 
-The cluster decides where a group is. `claim` and `release` are for a node whose cluster does not, or does not run.
+The cluster decides where a group is. `claim` and `release` bypass it, for when it cannot decide or is down.
 """
 NO_CONFIG = "cloudvip: the playbook writes the configuration; run it\n"
 
 
-CHECK = "whether the health checks pass on this node; needs no root, which would run them as the cluster does"
+CHECK = "run this node's health checks; works without root, but only root runs them as the cluster does"
 
 
 def check_options() -> argparse.ArgumentParser:

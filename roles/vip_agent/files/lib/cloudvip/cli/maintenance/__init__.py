@@ -31,5 +31,5 @@ def run(call: Call) -> int:
 
     status = background.run(work, None, call.output, call.errors)
     if status is None:
-        call.errors.write("cloudvip: it was cut short; cloudvip status shows the state. Run this command again\n")
+        call.errors.write("cloudvip: the command was interrupted; cloudvip status shows the state. Run it again\n")
     return 1 if status is None else status

@@ -44,7 +44,9 @@ def examine(client: Client, node: NodeView, holders: Callable[[], Dict[str, Loca
         return
     yield from examine_fencing(Ec2Instances(client), client.instances, deadline)
     if abs(client.skew) > 60:
-        yield warning("clock", f"is {duration(abs(client.skew))} off, which costs each call a second one", "set it")
+        yield warning(
+            "clock", f"is {duration(abs(client.skew))} off, so each call needs a retry", "synchronise the clock"
+        )
 
 
 def _metadata(client: Client) -> Iterator[Finding]:
@@ -122,7 +124,7 @@ def _interfaces(client: Client, node: NodeView, deadline: Deadline) -> Iterator[
             continue
         node.primary.add(item.findtext("privateIpAddress", ""))
         if interface in routed and text_in(item, action, "sourceDestCheck") != "false":
-            text = f"{interface} has the source/destination check, so AWS would drop what the routes lead to it"
+            text = f"{interface} has the source/destination check, so AWS would drop the traffic that is routed to it"
             yield failure(vip.interface, text, PLAYBOOK, temporary=True)
         else:
             yield ok(vip.interface, f"is {interface}")

@@ -160,7 +160,7 @@ class L2(Driver):
         first, others = min(seen.nodes), ", ".join(sorted(seen.nodes))
         if not seen.here or (self._outranked(vip, seen) and first in seen.announcing):
             return Location(Presence.ELSEWHERE, owner=seen.nodes[first])
-        rival = f"{others} has it too, and has to let go"
+        rival = f"{others} has it too, and must release it"
         if self._outranked(vip, seen):
             rival = f"{others} answers for it too, and does not announce it: does its cluster run?"
         return Location(Presence.HERE, owner=vip.mac, rival=rival, contested=True)
