@@ -75,15 +75,15 @@ def _problem(request: Request, vpc: Vpc, vip: Vip, subnet: str, is_marked: bool)
     tags = vpc.tags(reservation)
     rival = tags.get(CLUSTER_TAG) or tags.get(ADDRESS_TAG + vip.address, "").partition(" ")[0]
     if IPv4Address(vip.address) < vpc.networks[subnet][KEPT_BY_AWS]:
-        return "AWS keeps the first four for itself"
+        return "AWS reserves the first four addresses of a subnet"
     if rival not in ("", request.cluster):
-        return f"this one is a VIP of the cluster {rival}"
+        return f"this address is a VIP of the cluster {rival}"
     if reservation and (kind := vpc.reservations[reservation]["ReservationType"]) != "explicit":
-        return f"{reservation} keeps this one for {'prefixes' if kind == 'prefix' else kind}"
+        return f"{reservation} reserves this address for {'prefixes' if kind == 'prefix' else kind}"
     if owner and (vpc.is_primary(vip.address) or not (is_marked or owner in vip.interfaces)):
-        return f"the network interface {owner} has this one"
+        return f"the network interface {owner} has this address"
     if owner and request.is_stranger(owner):
-        return f"it now serves {owner}, which is of no node. Take it off there, or leave it there with `state: absent`"
+        return f"{owner} has it now, and is not a node's interface. Unassign it, or give it up with `state: absent`"
     return ""
 
 

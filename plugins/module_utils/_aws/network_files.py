@@ -25,13 +25,14 @@ def problems(node: str, files: Files, vips: Collection[str], others: Iterable[st
         for path in (path for path in files.get(address, ()) if path.startswith("/etc/")):
             yield (
                 f"{path} on {node} configures the VIP {address}: expected it in no network file, or the node boots "
-                "with it while another one serves it. Take it out of the file; you need not apply that"
+                "with the VIP while another node serves it. Remove the VIP from the file; no network reload is needed"
             )
     for address in others:
         if (paths := files.get(address)) and all(path.startswith("/run/") for path in paths):
             yield (
                 f"{node} would lose its address {address} at the next boot: amazon-ec2-net-utils configures it, and "
-                "has to be kept from that because of the VIPs. Configure the address in a network file of your own"
+                "must stop configuring secondary addresses because of the VIPs. Configure the address in a network "
+                "file of your own"
             )
 
 
@@ -39,6 +40,6 @@ def warnings(node: str, files: Files, others: Iterable[str]) -> Iterator[str]:
     """Yield a warning if a node has non-VIP secondary addresses that only the image's network tools may configure."""
     if unsaved := [address for address in others if all(map(_is_generated, files.get(address, ())))]:
         yield (
-            f"{node} has secondary addresses that are no VIPs: {', '.join(unsaved)}. cloud-init, nm-cloud-setup and "
+            f"{node} has secondary addresses that are not VIPs: {', '.join(unsaved)}. cloud-init, nm-cloud-setup and "
             "amazon-ec2-net-utils no longer configure these. Put those that it needs into a network file of yours."
         )

@@ -188,7 +188,7 @@ def _write(plan: AwsPlan, request: Request, seen: Seen, role: str) -> None:
         return [] if new == old else [step._replace(before=old)]
 
     if old and not _is_ours(request, seen, role):
-        plan.problems.append(f"The role {role}: expected no policy {request.name} but the cluster's. Rename that one")
+        plan.problems.append(f"The role {role}: its policy {request.name} is not the cluster's. Rename that policy")
     meanwhile = list(request.statements)
     if old and request.final is not None and not for_fencing(meanwhile):
         # Keep the old fencing permissions until the cleanup phase, when Pacemaker no longer uses the fence devices.

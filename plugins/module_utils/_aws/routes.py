@@ -126,10 +126,10 @@ def _not_free(request: Request, vpc: Vpc, vip: Vip, key: Route, mark: Marked | N
 def limits(vpc: Vpc, routes: Sequence[Route]) -> Iterator[str]:
     """Yield errors for more routes than a failover can move, for duplicate routes, and for too many tags on a table."""
     if len(routes) > MOST_ROUTES:
-        yield f"The VIPs have {len(routes)} routes: expected at most {MOST_ROUTES}, as AWS throttles"
+        yield f"The VIPs have {len(routes)} routes: expected at most {MOST_ROUTES}, due to the AWS rate limit"
     for (table, destination), count in Counter(routes).items():
         if count > 1:
-            yield f"The route to {destination} in {table}: expected it for one VIP only"
+            yield f"The route to {destination} in {table}: expected only one VIP to have this route"
     for table in vpc.tables:
         new = [ROUTE_TAG + destination for key, destination in routes if key == table]
         yield from vpc.too_many_tags(table, new, "route")

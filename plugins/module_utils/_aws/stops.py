@@ -113,7 +113,8 @@ def judge(aws: Aws, cluster: Cluster, vpc: Vpc) -> Findings:
             (found.problems if is_fenced else found.warnings).append(
                 f"A stop releases {link['PublicIp']}, the public address by which {node.name} reaches EC2, and an "
                 f"instance with {why} gets no new one. It could then take no VIP. Give each node an Elastic IP of its "
-                "own, or the VPC an endpoint for EC2. If they have another way, set cloudvip_aws_node_endpoint"
+                "own, or the VPC an endpoint for EC2. If the nodes reach EC2 by another route, set "
+                "cloudvip_aws_node_endpoint"
             )
         elif is_fenced:
             found.warnings.append(
@@ -142,7 +143,7 @@ def _why_no_new_address(first: Object, interfaces: int, has_elastic_vip: bool) -
 def _judge_fencing(found: Findings, reader: Reader, cluster: Cluster, node: str, instance: Object) -> None:
     for obstacle in reader.obstacles(instance):
         found.problems.append(
-            f"{node} {obstacle}: expected one that can be stopped. Change that, or do without fencing"
+            f"{node} {obstacle}: expected an instance that can be stopped. Change that, or do without fencing"
         )
     if not cluster.settings["disposable_instance_store"] and reader.has_instance_store(instance):
         found.problems.append(
@@ -154,5 +155,5 @@ def _judge_fencing(found: Findings, reader: Reader, cluster: Cluster, node: str,
     if keys and not cluster.settings["iam"]:
         found.warnings.append(
             f"{node} stays off after fencing unless the other nodes' role permits kms:CreateGrant on "
-            f"{', '.join(keys)}, with which its disks are encrypted. cloudvip_aws_iam is false, so see to that."
+            f"{', '.join(keys)}, with which its disks are encrypted. cloudvip_aws_iam is false, so grant that yourself."
         )

@@ -98,8 +98,9 @@ def _crowded(vpc: Vpc, needed: Mapping[str, Collection[str]]) -> Iterator[str]:
     for interface, room in vpc.room.items():
         if len(needed.get(interface, ())) > room:
             yield (
-                f"{interface} would have {len(needed[interface])} addresses with its own: expected at most {room}, all "
-                "that its type of instance permits. Choose a larger type, or VIPs outside of the VPC's ranges"
+                f"{interface} would have {len(needed[interface])} addresses, including its primary one: expected at "
+                f"most {room}, the limit of its instance type. Choose a larger type, or VIPs outside of the VPC's "
+                "ranges"
             )
 
 

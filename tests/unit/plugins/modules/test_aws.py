@@ -80,8 +80,8 @@ def test_what_is_new_goes_to_the_holder_and_nothing_is_moved(vips, play, account
 @pytest.mark.parametrize(
     ("vip", "cause"),
     [
-        ({"address": "10.10.1.100"}, f"the network interface {CLIENT} has this one"),
-        ({"address": "10.10.1.2"}, "AWS keeps the first four for itself"),
+        ({"address": "10.10.1.100"}, f"the network interface {CLIENT} has this address"),
+        ({"address": "10.10.1.2"}, "AWS reserves the first four addresses"),
         ({"address": "10.10.2.9"}, "a subnet that all nodes are in, or outside of 10.10.0.0/16"),
         ({"address": "2001:db8::5"}, "AWS cannot move an IPv6 address in one call"),
         ({**NAT, "routes": [{"table": OWN_TABLE, "destination": "0.0.0.0/0"}]}, "another table than that of the nodes"),
@@ -101,7 +101,7 @@ def test_a_vip_that_cannot_be_is_refused_before_anything_changes(vips, account, 
 def test_more_addresses_than_an_interface_holds_are_refused(vips):
     many = [{"address": f"10.10.1.{20 + number}"} for number in range(30)]
 
-    assert "would have 31 addresses with its own: expected at most 30" in vips(*many)["msg"]
+    assert "would have 31 addresses, including its primary one: expected at most 30" in vips(*many)["msg"]
 
 
 def test_the_vips_of_another_cluster_are_refused_and_stay(vips, account):

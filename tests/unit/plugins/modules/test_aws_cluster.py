@@ -172,7 +172,7 @@ def test_a_controller_that_may_not_read_what_fencing_needs_goes_on_with_a_warnin
 
 @pytest.mark.parametrize(
     ("address", "cause"),
-    [("10.99.0.10/24", "or one outside of the VPC's ranges with /32"), ("10.10.1.100/24", "has this one")],
+    [("10.99.0.10/24", "or one outside of the VPC's ranges with /32"), ("10.10.1.100/24", "has this address")],
 )
 def test_a_mistake_is_refused_with_its_cause(plan, address, cause):
     assert cause in plan({**WEB, "address": address}).problems

@@ -57,7 +57,7 @@ def test_a_new_type_of_reservation_or_root_device_is_refused_by_its_name(cloud, 
     replace_value("reservationType", "explicit")
     replace_value("rootDeviceType", "ebs")
 
-    assert_refused(cloud, site.run, f"keeps this one for {NEW}", f"root device of type {NEW}")
+    assert_refused(cloud, site.run, f"reserves this address for {NEW}", f"root device of type {NEW}")
 
 
 @pytest.mark.parametrize(
