@@ -102,7 +102,7 @@ class CloudError(AnyCloudError):
         if self.kind == "absent":
             needed = PERMISSIONS[self.operation]
             is_iam = needed.startswith(("DYNAMIC_GROUP_", "POLICY_", "DOMAIN_"))
-            way_out = " If an administrator has to see to IAM, set cloudvip_oci_iam: false." if is_iam else ""
+            way_out = " If an administrator manages IAM, set cloudvip_oci_iam: false." if is_iam else ""
             return (
                 "OCI gives the same answer if an object does not exist and if the caller may not use it. "
                 f"Permissions that this call needs: {needed}. {advice(self.operation, needed)}{way_out}"
@@ -122,11 +122,11 @@ class CloudError(AnyCloudError):
         if self.code in _EXHAUSTED:
             return _EXHAUSTED[self.code]
         if self.code == _UNTRUSTED:
-            return "The service's certificate cannot be verified: set `ca_bundle` to its authority's."
+            return "The service's certificate cannot be verified: set `ca_bundle` to a file with its CA certificate."
         if self.code == "NotAllowed":
             return (
                 "Dynamic groups and policies can only be written in the tenancy's home region: set `identity_endpoint` "
-                "to that region's, or leave it and `endpoint` out."
+                "to that region's endpoint, or omit both it and `endpoint`."
             )
         return ""
 

@@ -154,5 +154,5 @@ def _write(store: Store[T], name: str, current: T | None, changes: Fields) -> No
     except CloudError as error:
         if error.kind == "absent" or error.status == 403:
             fields = {**(current.fields if current else {}), **changes}
-            error.way_out = f"Or have somebody who may set {name!r} to this, and run again: {_text(fields)}"
+            error.way_out = f"Or ask an administrator to set {name!r} as follows, and run again: {_text(fields)}"
         raise

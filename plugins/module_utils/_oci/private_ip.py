@@ -304,7 +304,7 @@ def _overfull(requests: Sequence[Request], current: Iterable[PrivateIp]) -> list
             others[key] = others.get(key, 0) + 1
     return [
         f"{mine[-1].label} = {mine[-1].address!r}: expected at most {PER_VNIC[kind]} {kind} addresses on "
-        f"VNIC {vnic_id}: it has {count} of its own or of others, and {len(mine)} are asked for"
+        f"VNIC {vnic_id}: it already has {count} other addresses, and {len(mine)} are requested"
         for (vnic_id, kind), mine in wanted.items()
         if (count := others.get((vnic_id, kind), 0)) + len(mine) > PER_VNIC[kind]
     ]

@@ -50,7 +50,7 @@ def run(task: Task) -> dict[str, Any]:
         # Only warn in check mode: in a real run, an earlier task may remove these references first.
         for key, referring in users.items() if task.check_mode else ():
             task.warn(
-                f"{key} can only be deleted when this does not refer to it: {', '.join(r.text for r in referring)}"
+                f"{key} can only be deleted once these references are removed: {', '.join(r.text for r in referring)}"
             )
         holders = cloud.compute.instance_names(p.vnic_id for r, p in found if is_used_by_others(r, p))
         todo = plan(network, list(requests.values()), current, {} if task.check_mode else users, holders)

@@ -144,4 +144,4 @@ def test_whoever_may_not_make_a_group_is_told_what_to_ask_for(world: World, run:
     answer = run(main, world.connect, **WANTED)
 
     assert "DYNAMIC_GROUP_CREATE" in answer["msg"]
-    assert f"set 'nodes' to this, and run again: description: Nodes; matching rule: {RULE}" in answer["msg"]
+    assert f"set 'nodes' as follows, and run again: description: Nodes; matching rule: {RULE}" in answer["msg"]

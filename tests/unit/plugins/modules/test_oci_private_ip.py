@@ -265,7 +265,7 @@ def test_what_something_refers_to_is_not_deleted(
 
     # A task before this one may remove the reference, and check mode has not done that.
     assert predicted["changed"] is True
-    refusal = "can only be deleted when this does not refer to it"
+    refusal = "can only be deleted once these references are removed"
     assert warnings[0].startswith(
         f"{made[POD1]['id']} {refusal}: the rule for 198.51.100.0/24 of route table 'transit'"
     )

@@ -110,7 +110,7 @@ def test_more_than_a_vnic_can_hold_is_refused() -> None:
 
     assert caught.value.problems == [
         "cloudvip_vips (db).address = '192.0.2.51': expected at most 64 IPv4 addresses on VNIC vnic-b: "
-        "it has 63 of its own or of others, and 2 are asked for"
+        "it already has 63 other addresses, and 2 are requested"
     ]
 
 
@@ -119,7 +119,7 @@ def test_the_families_have_limits_of_their_own() -> None:
     sixes = [PrivateIp(f"y{i}", f"2001:db8::{i}", "subnet", "vnic-b", False, "RESERVED", "y") for i in range(31)]
 
     assert len(planned(plan, wanted, [*occupied(64), *sixes[:30]], {}, {}).calls) == 2
-    with pytest.raises(PlanError, match="expected at most 32 IPv6 addresses on VNIC vnic-b: it has 31 of its own"):
+    with pytest.raises(PlanError, match="expected at most 32 IPv6 addresses on VNIC vnic-b: it already has 31 other"):
         planned(plan, wanted, [*occupied(64), *sixes], {}, {})
 
 
