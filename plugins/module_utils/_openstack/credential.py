@@ -58,7 +58,7 @@ class Credential:
         auth = region.config["auth"]
         if not access.application_credential_id:
             raise PlanError(
-                [f"it is no application credential, and the nodes would get a password: {_EXPECTED}. {CREATE}"]
+                [f"it is not an application credential, and the nodes would get a password: {_EXPECTED}. {CREATE}"]
             )
         if require_access_rules and not access.application_credential_access_rules:
             text = "the credential has no access rules, so the nodes may do all that its user may"
@@ -113,7 +113,7 @@ class Credential:
                 problems.append(f"{name}: {cause if error.status == 404 else error}")
                 is_refused |= error.status == 401
         if is_refused:
-            problems.append(f"Nova asks Neutron with the same credential, so it needs rules for both. {CREATE}")
+            problems.append(f"Nova calls Neutron with the same credential, which needs access rules for both. {CREATE}")
             problems.append(_WITHOUT_RULES)
         if problems:
             raise PlanError(problems)

@@ -217,5 +217,7 @@ def _external_network(neutron: Neutron, request: Request, name: str | None) -> s
     if routers:
         raise ValueError(f"expected a router with an external gateway in the subnet {subnet_id}; it has none")
     if len(known) != 1:
-        raise ValueError(f"expected the external network in `network`, as no router tells it; there are {there}")
+        raise ValueError(
+            f"expected the external network in `network`, as the subnet has no visible router; there are {there}"
+        )
     return next(iter(known))

@@ -61,8 +61,8 @@ class Groups:
         plan = plan_group(self, request, chosen)
         if request.is_wanted and not chosen and (others := [g.id for g in self.found if g.name == request.name]):
             plan.problems.append(
-                f"name = {request.name!r}: expected one group of this name with the tag {tag}; there is without it "
-                f"{', '.join(others)}. If only this cluster uses it, tag it. It then counts as brought: "
+                f"name = {request.name!r}: expected one group of this name with the tag {tag}; the tag is missing on "
+                f"{', '.join(others)}. If only this cluster uses that group, tag it. It then counts as brought: "
                 f"openstack security group set --tag {tag} {others[0]}"
             )
         for group in chosen if request.is_wanted else ():

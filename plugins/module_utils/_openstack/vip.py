@@ -213,7 +213,7 @@ class Reservations:
             error.subject = str(request)
             if error.kind == "changed" and not self._neutron.ports_at([subnet.network_id], [request.address]):
                 error.kind = "refused"
-                error.way_out = "A port of another project has it, which is not visible here."
+                error.way_out = "Another project's port, which is not visible here, has the address."
             raise
 
     def _keep(self, plan: Plan, request: Request, port: Port) -> Port:
@@ -265,7 +265,7 @@ def device(port: Port) -> str:
 
 def _problem(port: Port, place: Place, cluster: str) -> str | None:
     if device(port):
-        return f"expected an address that nothing uses; {device(port)} has it, by {port}"
+        return f"expected an address that nothing uses; {device(port)} has it on {port}"
     owner = value(port, CLUSTER)
     if owner not in (None, cluster):
         return (
@@ -275,5 +275,5 @@ def _problem(port: Port, place: Place, cluster: str) -> str | None:
             f"address up, delete the port: openstack port delete {port.id}"
         )
     if port.project_id != place.project_id:
-        return f"expected an address that nothing uses; the project {port.project_id} has reserved it, by {port}"
+        return f"expected an address that nothing uses; the project {port.project_id} has reserved it with {port}"
     return None

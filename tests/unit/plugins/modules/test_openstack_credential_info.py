@@ -42,7 +42,7 @@ def test_it_returns_what_a_node_needs(read: Read, hypervisor: Hypervisor) -> Non
 @pytest.mark.parametrize(
     ("cloud", "problem"),
     [
-        ("admin", "it is no application credential, and the nodes would get a password"),
+        ("admin", "it is not an application credential, and the nodes would get a password"),
         ("member", "the credential has no access rules"),
         ("limited", "the access rules of the application credential that do not permit this call"),
         ("limited", "service_type"),
@@ -89,7 +89,7 @@ def test_it_knows_keystone_by_the_url_of_its_version(read: Read, hypervisor: Hyp
 def test_a_credential_without_access_rules_is_accepted_if_a_person_says_so(read: Read) -> None:
     assert "cloudvip_openstack_access_rules: false" in read("member")["problems"][0]
     assert read("member", require_access_rules=False)["credential"]["secret"] == "member"
-    assert "no application credential" in read("admin", require_access_rules=False)["problems"][0]
+    assert "not an application credential" in read("admin", require_access_rules=False)["problems"][0]
 
 
 def test_the_rules_of_the_manual_let_nova_ask_neutron_about_a_server(hypervisor: Hypervisor) -> None:

@@ -109,7 +109,7 @@ def test_an_address_that_an_invisible_port_has_is_refused(vips: Cluster, tenant:
     answer = vips(connect=connecting(Blind))
 
     assert answer["msg"].startswith(f"vips[0].address = '{VIP}': Create a port")
-    assert "A port of another project has it, which is not visible here." in answer["msg"]
+    assert "Another project's port, which is not visible here, has the address." in answer["msg"]
 
 
 def test_names_that_other_ports_have_too_do_not_matter(vips: Cluster, tenant: Tenant) -> None:
