@@ -32,7 +32,7 @@ class WaitError(ModuleError):
     """A wait timed out, although the awaited event may still happen. `what` describes the event."""
 
     def __init__(self, what: str, seconds: float) -> None:
-        super().__init__(f"Waited {seconds:.0f} s for {what}, in vain.")
+        super().__init__(f"Timed out after {seconds:.0f} s waiting for {what}.")
         self.what = what
         self.seconds = seconds
 

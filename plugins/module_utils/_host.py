@@ -189,7 +189,7 @@ def configured(path: str = CONFIG_FILE) -> Configured:
     except FileNotFoundError:
         return Configured({}, {}, frozenset())
     except OSError as error:
-        raise NodeError(f"{path}: {error.strerror}: expected to be able to read it; root is") from error
+        raise NodeError(f"{path}: {error.strerror}: expected to be able to read it, which needs root") from error
     except (ValueError, KeyError, TypeError, AttributeError) as error:
         raise NodeError(f"{path}: {error!r}: expected what the playbook wrote; restore it") from error
 
@@ -296,7 +296,7 @@ def read_host(run: Run = run_program, config_file: str = CONFIG_FILE) -> Host:
     links = run(["networkctl", "--no-pager", "--all", "status"]) if NETWORKD in managers else ""
     if NETWORKD in managers and not links.strip():
         # Fail now: without this output, systemd-networkd cannot be configured to keep the VIPs when it restarts.
-        raise NodeError("networkctl status: no output: expected what systemd-networkd, which runs, configures")
+        raise NodeError("networkctl status: no output: expected the interfaces of the running systemd-networkd")
     config = configured(config_file)
     return Host(
         interfaces=interfaces_by_mac(),

@@ -53,7 +53,7 @@ def gather(host: Host, run: Run = run_program, has_ports: bool = False) -> Dict[
     # List the interface with the default route first, because the cluster's own traffic uses the first one.
     found.sort(key=lambda port: (":" in port["private_ip"], not port["way_out"]))
     if not found or ":" in found[0]["private_ip"]:
-        raise NodeError("ip address show: no interface has an IPv4 address: expected one at which the nodes meet")
+        raise NodeError("ip address show: no interface has an IPv4 address: expected one for cluster traffic")
     return {
         # Without a cloud, a MAC address identifies the node, because it is unique in the network.
         "instance_id": found[0]["mac"],

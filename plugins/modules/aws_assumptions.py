@@ -59,7 +59,7 @@ def main() -> None:
     params = module.params
     with reported(module):
         if len(params["interfaces"]) != 2:
-            module.fail_json(msg="interfaces: expected those of two nodes")
+            module.fail_json(msg="interfaces: expected the network interfaces of two nodes")
         trial = assumptions.Trial(session.Aws(params), params["interfaces"], params["address"])
         if not module.check_mode:
             trial.run()

@@ -70,7 +70,7 @@ def run(agent: str, options: Mapping[str, str]) -> Tuple[Optional[int], str]:
             timeout=_SECONDS, encoding="utf-8", errors="replace",
         )  # fmt: skip
     except subprocess.TimeoutExpired:
-        return None, f"nothing within {_SECONDS} s"
+        return None, f"no answer within {_SECONDS} s"
     return done.returncode, done.stdout
 
 

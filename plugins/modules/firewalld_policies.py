@@ -160,10 +160,10 @@ class Firewalld:
         return "\n".join(self.run("firewall-cmd", "--permanent", f"--info-policy={name}") for name in names)
 
 
-_REFUSAL = """firewalld has to be reloaded once, to learn how a router forwards. That would close or remove:
+_REFUSAL = """firewalld has to be reloaded once, to load the router's forwarding policy. That would close or remove:
 - {}
 Keep what is open in zones with: firewall-cmd --runtime-to-permanent
-Then run, when it suits: firewall-cmd --reload
+Then run, at a suitable time: firewall-cmd --reload
 Docker adds its rules again by itself; for podman, run: podman network reload --all
 After that, run the playbook again."""
 _KEPT = "firewalld keeps the empty policies {} until its next reload, which would change other rules too"

@@ -76,7 +76,7 @@ def version(output: str) -> str:
     """
     found = VERSION.search(output)
     if not found:
-        raise FeaturesError(f"expected keepalived to say its version, but it said: {output}")
+        raise FeaturesError(f"expected keepalived to print its version, but it printed: {output}")
     return found.group(1)
 
 
@@ -88,7 +88,7 @@ def known(keywords: Sequence[str], output: str) -> List[str]:
     """
     unknown = set(UNKNOWN.findall(output))
     if NO_KEYWORD not in unknown:
-        raise FeaturesError(f"expected keepalived to call the keyword {NO_KEYWORD} unknown, but it said: {output}")
+        raise FeaturesError(f"expected keepalived to call the keyword {NO_KEYWORD} unknown, but it printed: {output}")
     return [word for word in keywords if word not in unknown]
 
 

@@ -620,7 +620,7 @@ def run(module: AnsibleModule, cluster: Cluster) -> Dict[str, Any]:
         removed = _cib.ids(before) - _cib.ids(after)
         result["interrupted"] = _cib_groups.interrupted(cluster.simulate(new), removed)
         if result["interrupted"]:
-            module.warn(f"this change interrupts what runs: {'; '.join(result['interrupted'])}")
+            module.warn(f"this change interrupts running resources: {'; '.join(result['interrupted'])}")
         if not module.check_mode:
             result["patch"] = cluster.difference(old, new)
             cluster.patch(result["patch"])

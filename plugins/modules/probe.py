@@ -321,7 +321,7 @@ def main() -> None:
     except OSError as error:
         module.fail_json(msg="cannot ping {}: {}".format(", ".join(addresses), error.strerror))
     if measured is None:
-        module.fail_json(msg="nobody has said that the pings arrive where they should")
+        module.fail_json(msg="the file was deleted before the pings were confirmed to reach the intended machine")
     else:
         module.exit_json(changed=False, **measured)
 

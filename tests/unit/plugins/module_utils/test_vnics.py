@@ -331,7 +331,7 @@ def test_a_configuration_that_cannot_be_read_is_not_taken_for_none(tmp_path: Pat
 
 
 def test_a_configuration_that_may_not_be_read_is_not_taken_for_none(tmp_path: Path) -> None:
-    with pytest.raises(_host.NodeError, match="expected to be able to read it; root is"):
+    with pytest.raises(_host.NodeError, match="expected to be able to read it, which needs root"):
         _host.configured(str(tmp_path))
 
 

@@ -93,4 +93,4 @@ def test_a_keepalived_that_calls_nothing_unknown_is_not_believed(path: Path, run
 def test_something_else_of_that_name_is_not_believed(path: Path, run: Run) -> None:
     install(path, version="usage: keepalived FILE")
 
-    assert "but it said: usage: keepalived FILE" in run(keepalived_features.main, keywords=KEYWORDS)["msg"]
+    assert "but it printed: usage: keepalived FILE" in run(keepalived_features.main, keywords=KEYWORDS)["msg"]

@@ -68,7 +68,7 @@ def test_only_a_few_pings_go_where_nobody_has_seen_them(
 
     answer = run(probe.main, addresses=[VIP, "2001:db8::50"], token=TOKEN, file=str(file))
 
-    assert "nobody has said" in answer["msg"]
+    assert "before the pings were confirmed" in answer["msg"]
     assert [len(wire.sent) for wire in wires] == [8, 8]
 
 

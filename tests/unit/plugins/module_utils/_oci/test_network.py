@@ -219,5 +219,5 @@ def test_an_assignment_that_does_not_end_is_not_waited_for_forever(
 
     monkeypatch.setattr(oci.core.VirtualNetworkClient, "get_public_ip", assigning)
 
-    with pytest.raises(ModuleError, match=f"Waited 120 s for public IP .* to be assigned to {private_ip.id}, in vain"):
+    with pytest.raises(ModuleError, match=f"after 120 s waiting for public IP .* to be assigned to {private_ip.id}"):
         world.cloud.network.create_public_ip(COMPARTMENT_ID, private_ip.id, "web", {})
