@@ -26,6 +26,13 @@ attributes:
     support: none
 """
 
+    FACTS = r"""
+attributes:
+  facts:
+    description: Returns facts of the host.
+    support: full
+"""
+
     # The options of aws_cluster, oci_cluster and openstack_cluster.
     CLUSTER = r"""
 options:

@@ -54,3 +54,16 @@ options:
     choices: [present, absent]
     default: present
 """
+
+    POLICY = r"""
+options:
+  name:
+    description: The name of the policy.
+    type: str
+    required: true
+  instances:
+    description: The IDs of the instances.
+    type: list
+    elements: str
+    required: true
+"""

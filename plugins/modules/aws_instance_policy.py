@@ -13,17 +13,9 @@ description:
   - Puts an inline policy on the role of each instance. It never replaces an instance profile.
   - Instances without a profile get a new profile and role, both named O(name). The module does not delete these if the
     role has been given another policy.
-extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.aws.changes, cloudvip.ha.attributes]
+extends_documentation_fragment:
+  [cloudvip.ha.aws, cloudvip.ha.aws.changes, cloudvip.ha.aws.policy, cloudvip.ha.attributes]
 options:
-  name:
-    description: The name of the policy.
-    type: str
-    required: true
-  instances:
-    description: The IDs of the instances.
-    type: list
-    elements: str
-    required: true
   statements:
     description: The statements of the policy.
     type: list

@@ -11,17 +11,7 @@ version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
   - Returns the profiles of instances, and the policy that M(cloudvip.ha.aws_instance_policy) has put on their roles.
-extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.attributes.info]
-options:
-  name:
-    description: The name of the policy.
-    type: str
-    required: true
-  instances:
-    description: The IDs of the instances.
-    type: list
-    elements: str
-    required: true
+extends_documentation_fragment: [cloudvip.ha.aws, cloudvip.ha.aws.policy, cloudvip.ha.attributes.info]
 """
 
 EXAMPLES = r"""

@@ -11,11 +11,7 @@ description:
   - Queries the instance metadata service (IMDSv2), and returns the fact that M(cloudvip.ha.vnic_facts) describes.
   - In that fact, C(tenancy_id) is the account, C(compartment_id) the VPC, and C(vnic_id) the ID of a network interface.
   - Each interface also has C(address_files), the network files that configure each further address of its subnet.
-extends_documentation_fragment: cloudvip.ha.attributes.info
-attributes:
-  facts:
-    description: Returns facts of the host.
-    support: full
+extends_documentation_fragment: [cloudvip.ha.attributes.info, cloudvip.ha.attributes.facts]
 options:
   metadata_url:
     description: Base address of the metadata service.

@@ -10,13 +10,7 @@ author: The cloudvip authors (!UNKNOWN)
 description:
   - Runs keepalived's configuration test on a small file with the keywords, and reads which of them are unknown.
   - Touches neither a running keepalived nor its configuration.
-attributes:
-  check_mode:
-    description: Can run in check mode; changes nothing in either mode.
-    support: full
-  diff_mode:
-    description: There is never a difference to show.
-    support: none
+extends_documentation_fragment: cloudvip.ha.attributes.info
 options:
   keywords:
     description: Keywords of a C(vrrp_instance).

@@ -15,7 +15,7 @@ description:
     So a group can only add to what the lists allow.
   - Ignores the order of the rules. Adds the missing rules first, and then removes the old ones.
   - Reports every problem of every rule at once, before it changes anything.
-extends_documentation_fragment: [cloudvip.ha.oci, cloudvip.ha.attributes]
+extends_documentation_fragment: [cloudvip.ha.oci, cloudvip.ha.security_group, cloudvip.ha.attributes]
 options:
   name:
     description: The display name of the group. The module fails if several groups of the VCN have this name.
@@ -42,41 +42,6 @@ options:
     description:
       - The rules of the group, 120 at most. Unless O(purge_rules=false), the module removes all others.
       - Without this option, an existing group keeps its rules, and a new one has none.
-    type: list
-    elements: dict
-    suboptions:
-      direction:
-        description: Whether the rule applies to incoming or outgoing packets.
-        type: str
-        choices: [ingress, egress]
-        required: true
-      protocol:
-        description: V(all), V(icmp), V(tcp), V(udp), V(vrrp), or the number of a protocol.
-        type: str
-        required: true
-      peer:
-        description:
-          - The source or destination of the packets, a network such as C(192.0.2.0/24).
-          - V(self) stands for all VNICs in the group.
-        type: str
-        required: true
-      ports:
-        description:
-          - The destination port, or a range such as C(5405-5412). By default, the rule applies to all ports.
-          - Only for V(tcp) and V(udp).
-        type: str
-      description:
-        description: What the rule is for.
-        type: str
-      state:
-        description: Whether the group must have the rule. V(absent) is only useful with O(purge_rules=false).
-        type: str
-        choices: [present, absent]
-        default: present
-  purge_rules:
-    description: Whether to remove the rules that are not in O(rules).
-    type: bool
-    default: true
   vnic_ids:
     description:
       - The OCIDs of all VNICs in the group. The module removes all others from it.

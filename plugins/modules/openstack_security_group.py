@@ -19,7 +19,8 @@ description:
     servers would lose what the group allows.
   - Adds what is missing first, and then removes what is not wanted.
   - Reports every problem of every entry at once, before it changes anything.
-extends_documentation_fragment: [cloudvip.ha.openstack, cloudvip.ha.openstack.ports, cloudvip.ha.attributes]
+extends_documentation_fragment:
+  [cloudvip.ha.openstack, cloudvip.ha.openstack.ports, cloudvip.ha.security_group, cloudvip.ha.attributes]
 options:
   name:
     description: The name of the group.
@@ -42,41 +43,7 @@ options:
       - The rules of the group. Unless O(purge_rules=false), the module removes all others, also those for outgoing
         packets that Neutron gives to each new group.
       - Without this option, an existing group keeps its rules, and a new one has none.
-    type: list
-    elements: dict
-    suboptions:
-      direction:
-        description: Whether the rule applies to incoming or outgoing packets.
-        type: str
-        choices: [ingress, egress]
-        required: true
-      protocol:
-        description: V(all), V(icmp), V(tcp), V(udp), V(vrrp), or the number of a protocol.
-        type: str
-        required: true
-      peer:
-        description:
-          - The source or destination of the packets, a network such as C(192.0.2.0/24).
-          - V(self) stands for the IPv4 addresses of all ports in the group.
-        type: str
-        required: true
-      ports:
-        description:
-          - The destination port, or a range such as C(5405-5412). By default, the rule applies to all ports.
-          - Only for V(tcp) and V(udp).
-        type: str
-      description:
-        description: What the rule is for. It does not distinguish rules.
-        type: str
-      state:
-        description: Whether the group must have the rule. V(absent) is only useful with O(purge_rules=false).
-        type: str
-        choices: [present, absent]
-        default: present
-  purge_rules:
-    description: Whether to remove the rules that are not in O(rules).
-    type: bool
-    default: true
+      - V(self) covers only the IPv4 addresses of the group's ports. A description does not distinguish rules.
   ports:
     description:
       - The ports of all nodes in the group. The module takes all others out of it.

@@ -14,11 +14,7 @@ description:
   - Reports whether the interface of each VNIC has its address now, and whether the role P(cloudvip.ha.vip_agent#role)
     configures it.
   - Needs Python, iproute2 and systemd on the node, and root once the role has written its configuration there.
-extends_documentation_fragment: cloudvip.ha.attributes.info
-attributes:
-  facts:
-    description: Returns facts of the host.
-    support: full
+extends_documentation_fragment: [cloudvip.ha.attributes.info, cloudvip.ha.attributes.facts]
 options:
   cloud:
     description:

@@ -19,6 +19,7 @@ from typing import Any, NoReturn
 
 import pytest
 import typer
+from ansible_collections.cloudvip.ha.plugins.doc_fragments import vip_model
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.settings import TABLE
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.inputs import settings_of
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import review, vip_problems
@@ -137,9 +138,11 @@ def test_a_released_filter_takes_the_same_parameters(name: str) -> None:
     page = ROOT / "plugins/filter" / f"{name}.yml"
     assert page.exists(), f"the filter {name} was released and is gone"
     today = parse_yaml(page.read_text(encoding="utf-8"))["DOCUMENTATION"]
+    # The filters that take the same options as vip_model share them through a fragment.
+    options = today.get("options") or parse_yaml(vip_model.ModuleDocFragment.DOCUMENTATION)["options"]
     released = RELEASED["filters"][name]
 
-    assert broken(released, inputs(today["options"], "suboptions")) == []
+    assert broken(released, inputs(options, "suboptions")) == []
     assert today["positional"].split(", ")[: len(released["positional"])] == released["positional"]
 
 
