@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: absent_nodes
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: Return the data that the running nodes have stored about absent nodes
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input, absent, hostvars
   options:
     _input:

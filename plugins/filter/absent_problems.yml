@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: absent_problems
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: List what is wrong with the list of a cluster's absent nodes
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input, absent, groups
   options:
     _input:

@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: cluster_conflicts
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.1.0"
   short_description: List conflicts between the clusters of an inventory
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input, hostvars, groups, hosts
   options:
     _input:

@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: cluster_history
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: Show the history of VIP moves in all clusters, with times and reasons
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input, hostvars, answers
   options:
     _input:

@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: corosync_ids
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.1.0"
   short_description: Choose the node ids of a corosync cluster
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input, files, running, device, addresses
   options:
     _input:

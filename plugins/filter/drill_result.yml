@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: drill_result
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: Evaluate a failover drill, and draw its timeline
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input, hostvars, answers, journals, plan, measured, began
   options:
     _input:

@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: former_nodes
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: Return the nodes that a cluster had and the inventory does not have any more
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input, hostvars
   options:
     _input:

@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: inventory_problems
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.1.0"
   short_description: List why an inventory has no usable clusters
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input, groups, hostvars, root
   options:
     _input:

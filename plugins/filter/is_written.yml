@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: is_written
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: Tell whether a node has files as they should be
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input
   options:
     _input:

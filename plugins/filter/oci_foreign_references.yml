@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: oci_foreign_references
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.1.0"
   short_description: Say why private IPs of absent VIPs cannot be deleted
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input, private_ips
   options:
     _input:

@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: oci_is_own
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.1.0"
   short_description: Tell whether the role may change a dynamic group or a policy
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input, description
   options:
     _input:

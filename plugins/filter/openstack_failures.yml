@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: openstack_failures
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: Say what each node lacks in OpenStack
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input, security, vnics
   options:
     _input:

@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: openstack_model
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: Complete a model with the Neutron ports of its VIPs
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input, ports
   options:
     _input:

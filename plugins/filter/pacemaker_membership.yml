@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: pacemaker_membership
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.1.0"
   short_description: Compare what the nodes of a Pacemaker cluster know about it
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input
   options:
     _input:

@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: removal_plan
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: Say how a node leaves its cluster, or why it may not
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input, node, present, hostvars, register
   options:
     _input:

@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: role_input_problems
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: List inputs of roles that have a wrong value
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input, hostvars, roles
   options:
     _input:

@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: site_changes
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: List what only the site playbook can change
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input, nodes
   options:
     _input:

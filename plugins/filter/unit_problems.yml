@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: unit_problems
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: Say why services cannot follow a VIP group to a node
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input, node, model
   options:
     _input:

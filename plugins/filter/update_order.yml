@@ -1,10 +1,9 @@
 ---
 DOCUMENTATION:
   name: update_order
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.2.0"
   short_description: Say in which order to take the nodes of a cluster out of service
-  description: Kept for compatibility; the roles do not use it. The documentation of release 0.2.0 says more.
+  extends_documentation_fragment: cloudvip.ha.deprecated_filter
   positional: _input, hostvars, register
   options:
     _input:

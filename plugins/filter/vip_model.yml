@@ -1,15 +1,13 @@
 ---
 DOCUMENTATION:
   name: vip_model
-  author: The cloudvip authors (!UNKNOWN)
   version_added: "0.1.0"
   short_description: Check and complete the list of VIPs
-  description:
-    - Kept for compatibility; the roles do not use it.
+  extends_documentation_fragment: [cloudvip.ha.deprecated_filter, cloudvip.ha.vip_model]
+  notes:
     - Turns C(cloudvip_vips) into the model that the roles of this collection read.
     - Reports all problems in one error. Each names the variable, its value and what was expected.
   positional: _input
-  extends_documentation_fragment: cloudvip.ha.vip_model
 EXAMPLES: |
   - name: Build the model
     ansible.builtin.set_fact:

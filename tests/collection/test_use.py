@@ -55,7 +55,10 @@ def test_the_modules_of_nodes_run_with_the_python_of_nodes(
 ) -> None:
     python = request.config.getoption("--node-python")
     lib = installed.root / "roles" / "vip_agent" / "files" / "lib" / "cloudvip"
-    tree = f"'{lib}' | cloudvip.ha.file_tree('cloudvip') | items2dict(key_name='path', value_name='content')"
+    sources = {str(file.relative_to(lib.parent)): file.read_text() for file in lib.rglob("*.py")}
+    (tmp_path / "sources.json").write_text(json.dumps(sources))
+    # Ansible does not evaluate the result of a lookup, so braces in the sources do no harm.
+    tree = f"lookup('ansible.builtin.file', '{tmp_path}/sources.json') | from_json"
     program = {"path": f"{tmp_path}/cloudvip.zip", "python": python, "sources": f"{{{{ {tree} }}}}"}
     start = f"import sys; sys.path.insert(0, '{tmp_path}/cloudvip.zip/' + sys.implementation.cache_tag)"
     tasks = [

@@ -161,7 +161,7 @@ def prepare(program: str, *sdk: str) -> None:
     for kind in PLUGINS:
         list(getattr(loader, f"{kind}_loader").all(class_only=True))
     # One brings the others of the collection with it.
-    loader.filter_loader.get("cloudvip.ha.vip_model")
+    loader.filter_loader.get("cloudvip.ha.cluster_of")
     for action in (ROOT / "plugins/action").glob("*.py"):
         importlib.import_module(f"ansible_collections.cloudvip.ha.plugins.action.{action.stem}")
     for module in sdk:

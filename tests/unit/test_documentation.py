@@ -186,7 +186,7 @@ def test_the_documentation_of_a_filter_is_complete(name: str, documented_filters
 
     assert not [part for part in (*PARTS, "options") if not found["doc"].get(part)]
     assert described(found["doc"]["options"], "suboptions")
-    if "The documentation of release 0.2.0 says more" in str(found["doc"]["description"]):
+    if "deprecated" in found["doc"]:
         return
     assert f"cloudvip.ha.{name}" in found["examples"]
     assert parse_yaml(found["examples"])

@@ -10,6 +10,7 @@ from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._engines import ENGINES
 
 from tests.unit.interpreter import ROOT
+from tests.unit.sources import parse_yaml
 
 PLUGINS = ROOT / "plugins"
 SOURCES = {path.relative_to(PLUGINS): ast.parse(path.read_text()) for path in sorted(PLUGINS.rglob("*.py"))}
@@ -98,13 +99,15 @@ def test_a_role_has_one_gate_at_most(role):
     assert sum("compare: false" not in plan and "purpose: released" not in plan for plan in plans) <= 1
 
 
-def test_the_filters_that_are_kept_for_compatibility_say_so_and_are_not_used():
+def test_the_filters_that_are_kept_for_compatibility_are_deprecated_and_not_used():
     kept = set(compat.FilterModule().filters())
     used = {name for text in TEXTS.values() for name in re.findall(r"\|\s*cloudvip\.ha\.(\w+)", text)}
-    marked = {path.stem for path in PLUGINS.glob("filter/*.yml") if "Kept for compatibility" in path.read_text()}
+    marked = {path.stem for path in PLUGINS.glob("filter/*.yml") if "cloudvip.ha.deprecated_filter" in path.read_text()}
+    routing = parse_yaml((ROOT / "meta/runtime.yml").read_text())["plugin_routing"]["filter"]
 
     assert kept & used == set()
     assert marked == kept
+    assert {name for name, entry in routing.items() if "deprecation" in entry} == kept
 
 
 def test_only_one_file_reads_whether_a_node_would_take_over():
