@@ -127,7 +127,7 @@ def _no_yaml(path: str, hosts: bool) -> Iterator[str]:
     for name in _host_names(tree) if hosts else ():
         if name.tag.rpartition(":")[2] in ("int", "float", "bool", "timestamp"):
             where = f"{path}, line {name.start_mark.line + 1}"
-            yield f"{where}: expected a host name in quotes, '{name.value}'; without them, YAML reads no text there"
+            yield f"{where}: expected a host name in quotes, '{name.value}'; unquoted, it is not a YAML string"
 
 
 def _host_names(groups: yaml.Node | None) -> Iterator[yaml.Node]:

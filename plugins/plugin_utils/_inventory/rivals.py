@@ -74,7 +74,7 @@ def rivals(own: Cluster, earlier: Sequence[Cluster]) -> list[str]:
             problems.add(f"instance of {node}", _machine(fact), expectation)
     for other in earlier:
         if other.name != own.name and other.name.lower() == own.name.lower():
-            expectation = f"a name that differs from '{other.name}' in more than its case, for the cloud ignores that"
+            expectation = f"a name that differs from '{other.name}' in more than its case, which the cloud ignores"
             problems.add("name of a cluster", own.name, expectation)
         for vip in own.vips:
             for rival in other.vips:

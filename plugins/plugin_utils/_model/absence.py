@@ -93,7 +93,7 @@ def recall(
                 VARIABLE,
                 node,
                 f"a node that is down; {node} answers and runs {' and '.join(running)}, so it could take over VIPs as "
-                "they were before this run. Take it out of the list, or, if the run cannot have it, stop them there: "
+                "they were before this run. Take it out of the list, or else stop the engine there: "
                 f"systemctl disable --now {' '.join(running)}",
             )
             continue

@@ -58,7 +58,7 @@ def fence_devices(nodes: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]
 def _parse(raw: object, label: str, problems: Problems) -> dict[str, Any] | None:
     entry = structure(raw)
     if not isinstance(entry, Mapping) or not entry:
-        problems.add(label, entry or None, f"what switches the node off, such as {_EXAMPLE}")
+        problems.add(label, entry or None, f"the node's fence device, such as {_EXAMPLE}")
         return None
     before = len(problems.messages)
     check_keys(entry, label, ("agent", "options"), {"agent": _AGENT_EXPECTED}, problems)

@@ -39,9 +39,9 @@ def parse_elector(
         elif given:
             tls[node] = _tls(given, settings.label("elector_tls", node), urls[node], problems)
     if checks:
-        problems.say("cloudvip_checks: expected none, as cloudvip_engine is external: whoever elects has to check")
+        problems.say("cloudvip_checks: expected none, as cloudvip_engine is external: health is the elector's job")
     if services and not any(urls.values()):
-        problems.say("cloudvip_services: expected none, as cloudvip_elector is empty: nobody would start them")
+        problems.say("cloudvip_services: expected none, as cloudvip_elector is empty: nothing would start the services")
     found: Model = {"elector": next(iter(urls.values()), "")}
     if "elector" in settings.differing:
         found["electors"] = urls

@@ -198,7 +198,7 @@ def _check_address(vip: Vip, node: str, port: Port, problems: Problems) -> None:
         return
     right = subnet.prefixlen
     if vip.prefix != right and "prefix" in vip.written:
-        expectation = f"{right}, that of its subnet {subnet}{octal(vip.prefix, right)}; write prefix: {right}"
+        expectation = f"{right}, the prefix length of {subnet}{octal(vip.prefix, right)}; write prefix: {right}"
         problems.add(f"{vip.label}.prefix", vip.written["prefix"], expectation)
     elif vip.prefix != right:
         expectation = f"the prefix length of its subnet {subnet}; write address: {vip.address}/{right}"

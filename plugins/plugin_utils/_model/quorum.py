@@ -22,7 +22,7 @@ def check_quorum_device(settings: Settings, problems: Problems) -> None:
     elif device in settings.nodes:
         expected = "a host outside of the cluster, as it decides when nodes are lost"
     elif len(settings.nodes) % 2:
-        expected = f"none, as one part of {len(settings.nodes)} nodes is always larger; remove the line"
+        expected = f"none, as {len(settings.nodes)} nodes cannot split into equal halves; remove the line"
     else:
         return
     problems.add("cloudvip_quorum_device", device, expected)

@@ -115,12 +115,12 @@ def _check_interface(vip: Vip, vips: Sequence[Vip], bindings: Bindings, ports: P
         beside = [other for other in vips if other.address.version == 4 and bindings[other.name].get(node) == port]
         first = next((other for other in beside if other.behind.snat), vip)
         if vip.behind.snat and first is not vip:
-            expectation = f"false: {first.name} is the source of what leaves by {port.interface}"
+            expectation = f"false: {first.name} is already the SNAT address of {port.interface}"
             problems.add(f"{vip.label}.snat", True, expectation)
         if not vip.behind.isolated:
             continue
         if port == ports[node][0]:
-            expectation = f"false: all of {port.interface} would be isolated, by which the nodes reach everything else"
+            expectation = f"false: {port.interface} is the nodes' primary interface, and all of it would be isolated"
             problems.add(f"{vip.label}.isolated", True, expectation)
         for other in beside:
             if not other.behind.isolated and port.network_of(other.address) != port.network_of(vip.address):
@@ -135,7 +135,7 @@ def _check_sync(groups: Sequence[str], ports: Ports, problems: Problems) -> None
         problems.add(variable, True, expectation)
     elif len(groups) > 1:
         expectation = (
-            f"all routed VIPs in one group, not in {' and '.join(groups)}: a node has one table of connections"
+            f"all routed VIPs in one group, not in {' and '.join(groups)}: a node has only one conntrack table"
         )
         problems.add(variable, True, expectation)
     for node in (node for node, own in ports.items() if own[0].address.version == 6):

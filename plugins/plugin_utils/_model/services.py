@@ -103,8 +103,8 @@ def _agent(label: str, value: object, engine: str, fencing: str, cloud: str, pro
         problems.add(
             f"{label}.agent",
             value,
-            f"a unit, as cloudvip_engine is {engine}: both nodes run a service while it moves, and after a split for "
-            "good, which destroys data",
+            f"a unit, as cloudvip_engine is {engine}: a service runs on both nodes during a move or a split "
+            "brain, which destroys data",
         )
     elif fencing == "none":
         choice = f"cloudvip_fencing: {cloud if cloud_named(cloud).fences else DEVICES} beside it, or a unit"
@@ -127,7 +127,7 @@ def _options(label: str, given: Mapping[str, Any], problems: Problems) -> dict[s
     for name, value in options.items():
         if _SECRET.search(str(name)):
             problems.say(
-                f"{label}.options.{name}: expected no secret, because everybody who may ask the cluster can read it. "
+                f"{label}.options.{name}: expected no secret, because anyone who may query the cluster can read it. "
                 "Write it into a file on the nodes that only the service can read"
             )
         elif text(value) is None and not isinstance(value, (bool, float)):

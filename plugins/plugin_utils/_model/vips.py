@@ -86,7 +86,7 @@ def parse_vips(raw: object, settings: Settings, problems: Problems) -> list[Vip]
         expectation = f"nothing, as nodes get no interfaces with cloudvip_cloud: {settings.cloud}; write cloudvip_vips"
         problems.add("cloudvip_pods", settings.pods, expectation)
     if not vips and not pods and len(problems.messages) == before:
-        expectation = f"at least one VIP, such as [{EXAMPLE}]; one to be removed stays listed with state: absent"
+        expectation = f"at least one VIP, such as [{EXAMPLE}]; to remove a VIP, keep it listed with state: absent"
         problems.add("cloudvip_vips", raw, expectation)
     parsed = [parse_vip(entry, label, VIP_KEYS, REQUIRED_KEYS, settings, problems) for label, entry in vips]
     parsed += [parse_vip(entry, label, POD_KEYS, POD_REQUIRED_KEYS, settings, problems) for label, entry in pods]
@@ -187,7 +187,7 @@ def _check_cloud_keys(given: Mapping[str, Any], label: str, settings: Settings, 
             problems.add(
                 f"{label}.{key}",
                 given[key],
-                f"nothing, as there is no such thing with cloudvip_cloud: {settings.cloud}",
+                f"nothing, as this key is not supported with cloudvip_cloud: {settings.cloud}",
             )
 
 

@@ -47,7 +47,7 @@ def cluster_history(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, An
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     lines = ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
     lines += [CLAIM] if any(row[3] for row in rows[1:]) else []
-    return [*lines, *(["Nothing has moved since the nodes keep a history."] if not found else []), *problems]
+    return [*lines, *(["Nothing has moved since the nodes' history began."] if not found else []), *problems]
 
 
 def _merged(events: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:

@@ -34,7 +34,7 @@ def cluster_status(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any
 def status_of(node: str, answer: Mapping[str, Any]) -> dict[str, Any]:
     """Parse a node's task result of ``cloudvip status --json``. Raises RefusalError if the command failed."""
     if answer.get("rc") != 0:
-        raise RefusalError(f"{node} does not say what it serves: {why_silent(answer)}")
+        raise RefusalError(f"{node} has not reported its status: {why_silent(answer)}")
     return dict(json.loads(answer["stdout"]))
 
 

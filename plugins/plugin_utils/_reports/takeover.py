@@ -167,7 +167,7 @@ def _own(status: Status, group: str) -> Iterator[Objection]:
         if not group or group in (reason.get("groups") or [group]):
             yield Objection(reason["kind"], reason["text"], reason["remedy"], reason["temporary"])
     if status.get("engine") == "":
-        yield Objection(NO_ENGINE, "has no engine that would have it take over", _SITE)
+        yield Objection(NO_ENGINE, "has no engine set up to start a takeover", _SITE)
     elif not reported and not status.get("would_take_over", True):
         yield Objection("", "its verdict is unknown", "see cloudvip doctor there", True)
 

@@ -74,7 +74,7 @@ class Verdict(NamedTuple):
 def judge(cluster: Cluster) -> Verdict:
     """Return the verdict on whether a cluster serves its VIPs, and whether another node would take them over."""
     if not cluster.statuses:
-        result = f"No node of cluster '{cluster.name}' has said where the VIPs are."
+        result = f"No node of cluster '{cluster.name}' has reported where the VIPs are."
         return Verdict(cluster, list(_of_nodes(cluster)), True, result)
     if _has_no_leader(cluster):
         addresses = ", ".join(_holders(cluster))
@@ -172,7 +172,7 @@ def _of_serving(cluster: Cluster) -> Iterator[Problem]:
         if len(holders) > 1:
             yield Problem(f"split brain: {' and '.join(holders)} serve {address}")
         elif not holders and unasked:
-            yield Problem(f"{address} is on {unasked[0]}, which has not said that it serves it")
+            yield Problem(f"{address} is on {unasked[0]}, which has not reported its status")
         elif not holders and (outdated := _outdated_holder(cluster, address)):
             text = f"nobody serves {address}: {outdated} holds its group, but its configuration lacks this VIP"
             yield Problem(text, False, "run site.yml")

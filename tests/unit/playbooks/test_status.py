@@ -37,7 +37,7 @@ def test_nodes_that_do_not_answer_are_shown_and_no_success(tmp_path: Path) -> No
     assert played.returncode == 2, played.output
     assert "CLUSTER  VIP  ADDRESS  NODE  SINCE" in played.output
     assert re.search(r"^a: .*Connection refused$", played.output, re.MULTILINE), played.output
-    assert played.output.rstrip().endswith("No node of cluster 'web' has said where the VIPs are.")
+    assert played.output.rstrip().endswith("No node of cluster 'web' has reported where the VIPs are.")
 
 
 def answering(folder: Path, **statuses: dict) -> dict:

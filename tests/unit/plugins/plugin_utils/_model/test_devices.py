@@ -47,7 +47,7 @@ def test_the_nodes_get_the_options_as_an_agent_reads_them():
         ({**SECOND, "options": {"kg:canary": None}}, {}, "is a space missing"),
         ({**SECOND, "options": {"plug": "canary\naction=off"}}, {}, "one line of text"),
         ({**SECOND, "options": {"action": "on"}}, {}, "no such option"),
-        ("{agent: fence_pve, options: {kg: canary}", {}, "what switches the node off"),
+        ("{agent: fence_pve, options: {kg: canary}", {}, "the node's fence device"),
         (SECOND, {"engine": "keepalived"}, "only Pacemaker fences"),
         (SECOND, {"fencing": "none"}, "cloudvip_fencing: devices beside it"),
     ],

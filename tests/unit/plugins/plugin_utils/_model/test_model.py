@@ -423,7 +423,7 @@ def test_an_absent_pod_of_which_a_vnic_is_left_is_still_to_be_removed() -> None:
             {**IPV6, "routes": [{**ROUTE, "destination": "::/0"}]},
             "destination: '::/0'}]: expected []: a route for IPv6 cannot lead to an address",
         ),
-        ({**IPV6, "prefix": 80}, "(six).prefix = 80: expected 64, that of its subnet 2001:db8:0:a02::/64"),
+        ({**IPV6, "prefix": 80}, "(six).prefix = 80: expected 64, the prefix length of 2001:db8:0:a02::/64"),
         ({**IPV6, "address": "2001:db8:0:a02::"}, "this one is the network address"),
         ({**IPV6, "address": "2001:db8::9"}, "expected an address in a subnet of vr1, vr2, vr3: 2001:db8:0:a02::/64"),
         (
@@ -523,7 +523,7 @@ def test_a_group_cannot_prefer_two_nodes() -> None:
         ),
         ({"fencing": "oci", "fencing_tag": "web"}, "cloudvip_fencing_tag = 'web': expected a defined tag"),
         ({"quorum_device": "vr1"}, "cloudvip_quorum_device = 'vr1': expected a host outside of the cluster"),
-        ({"quorum_device": "qd1"}, "cloudvip_quorum_device = 'qd1': expected none, as one part of 3 nodes is always"),
+        ({"quorum_device": "qd1"}, "cloudvip_quorum_device = 'qd1': expected none, as 3 nodes cannot split"),
         ({"quorum_device": ["qd1"]}, "cloudvip_quorum_device = ['qd1']: expected the name of one host"),
         (
             {"quorum_device": "qd1", "engine": "keepalived"},
@@ -666,7 +666,7 @@ def plain_network() -> dict[str, Any]:
     [
         (
             {"public_ip": True},
-            "public_ip = true: expected nothing, as there is no such thing with cloudvip_cloud: none",
+            "public_ip = true: expected nothing, as this key is not supported with cloudvip_cloud: none",
         ),
         ({"tags": {"team": "net"}}, "tags = {team: 'net'}: expected nothing"),
     ],

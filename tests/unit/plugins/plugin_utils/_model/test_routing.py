@@ -88,7 +88,7 @@ def test_one_vip_with_a_network_makes_routers():
         ({"networks": [CUSTOMER] * 2001}, "expected at most 2000"),
         ({"snat": "10.1.0.100"}, "snat = '10.1.0.100': expected true or false"),
         ({"address": "2001:db8::5/64", "snat": True}, "routers forward only IPv4"),
-        ({"address": "10.0.0.101/24", "isolated": True}, "all of eth0 would be isolated"),
+        ({"address": "10.0.0.101/24", "isolated": True}, "eth0 is the nodes' primary interface"),
     ],
 )
 def test_what_cannot_work_is_refused(pod, said):
@@ -104,7 +104,7 @@ def test_a_network_needs_a_router_where_the_subnet_has_no_gateway():
 def test_an_interface_has_one_source():
     second = {"name": "second", "address": "10.1.0.101/24", "snat": True}
 
-    assert "pod is the source of what leaves by eth1" in "".join(reviewed({"snat": True}, second)["problems"])
+    assert "pod is already the SNAT address of eth1" in "".join(reviewed({"snat": True}, second)["problems"])
 
 
 @pytest.mark.parametrize(

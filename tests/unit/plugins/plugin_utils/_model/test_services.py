@@ -53,7 +53,7 @@ def test_services_keep_their_order_and_get_their_defaults() -> None:
         (DISK, {"fencing": "none"}, "expected cloudvip_fencing: oci beside it, or a unit"),
         (DISK, {"fencing": "none", "cloud": "none"}, "expected cloudvip_fencing: devices beside it"),
         (DISK, {"fencing": "none", "cloud": "openstack"}, "expected cloudvip_fencing: openstack beside it"),
-        (DISK, {"engine": "keepalived"}, "both nodes run a service while it moves"),
+        (DISK, {"engine": "keepalived"}, "a service runs on both nodes during a move"),
         (WEB, {"checks": [PROCESS]}, "no node without the VIPs could pass it"),
         (WEB, {"checks": [PROCESS]}, '{name: web, unit: nginx, check: {type: process, process: "nginx"}}'),
         ({**WEB, "check": [{"type": "tcp", "port": 80}]}, {}, "one check, such as"),

@@ -135,7 +135,7 @@ def test_only_the_tags_that_need_quotes_are_named() -> None:
         ),
         (
             "{prefix: 024}",
-            ".prefix = 20: expected 24, that of its subnet 192.0.2.0/24; with a leading zero, 024 is 20 for YAML; "
+            ".prefix = 20: expected 24, the prefix length of 192.0.2.0/24; with a leading zero, 024 is 20 for YAML; "
             "write prefix: 24",
         ),
         (

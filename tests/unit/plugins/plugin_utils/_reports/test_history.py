@@ -63,7 +63,7 @@ def test_a_fencing_and_a_return_are_shown_once() -> None:
 
 
 def test_a_node_that_does_not_answer_is_named() -> None:
-    assert shown(a=[], b=None)[1:] == ["Nothing has moved since the nodes keep a history.", "b: unreachable"]
+    assert shown(a=[], b=None)[1:] == ["Nothing has moved since the nodes' history began.", "b: unreachable"]
 
 
 def test_the_table_has_an_end() -> None:

@@ -151,7 +151,7 @@ def test_a_dead_node_is_not_shown_as_a_problem_of_sudo() -> None:
     pair.take("n2", {"msg": "Timeout (12s) waiting for privilege escalation prompt: "})
 
     assert judge(pair).lines() == [
-        "192.0.2.50 is on n2, which has not said that it serves it",
+        "192.0.2.50 is on n2, which has not reported its status",
         "n2: its SSH connection has timed out. Is it down?",
     ]
 
