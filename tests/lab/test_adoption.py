@@ -86,5 +86,7 @@ def test_a_cluster_of_the_tutorials_make_is_adopted_without_the_loss_of_a_packet
     # Other servers may need them: they are used, and stay as they are.
     (policy,) = served.identity().list_policies(COMPARTMENT_ID).data
     assert (policy.name, policy.statements) == ("OCIVIP_policy", [WIDE])
-    (group,) = served.identity().list_dynamic_groups(TENANCY_ID).data
+    (listed,) = served.identity().list_dynamic_groups(TENANCY_ID).data
+    # The list omits the matching rule, as Oracle's does.
+    group = served.identity().get_dynamic_group(listed.id).data
     assert (group.name, group.matching_rule) == ("OCIVIP", EVERYBODY)
