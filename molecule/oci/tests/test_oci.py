@@ -29,7 +29,8 @@ def test_the_vips_are_reserved() -> None:
 
 
 def test_the_group_has_the_nodes_and_no_other_instance(lab: Lab, cloud: Status) -> None:
-    (group,) = lab.identity().list_dynamic_groups(TENANCY_ID).data
+    (listed,) = lab.identity().list_dynamic_groups(TENANCY_ID).data
+    group = lab.identity().get_dynamic_group(listed.id).data
     condition = r"instance\.id = '([^']+)'"
     assert set(re.findall(condition, group.matching_rule)) == {node.instance_id for node in cloud.nodes}
     assert re.fullmatch(rf"ANY {{{condition}(, {condition})*}}", group.matching_rule, re.IGNORECASE)
