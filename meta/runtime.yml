@@ -13,13 +13,11 @@ action_groups:
     - aws_vip_info
   oci:
     - oci_assumptions
-    - oci_attach
     - oci_cluster
     - oci_dynamic_group
     - oci_dynamic_group_info
     - oci_network_security_group
     - oci_network_security_group_info
-    - oci_plan
     - oci_policy
     - oci_policy_info
     - oci_preview
@@ -38,7 +36,6 @@ action_groups:
     - openstack_cluster
     - openstack_credential_info
     - openstack_floating_ip
-    - openstack_permissions
     - openstack_security_group
     - openstack_vip
     - openstack_vip_info

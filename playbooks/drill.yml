@@ -25,14 +25,15 @@
       any_errors_fatal: true
 
     - name: Ask the nodes
-      cloudvip.ha.node_status:
+      cloudvip.ha.call:
+        function: read_node_status
         fresh: true
       register: drill_before
       become: true
 
     - name: Plan the drill, or refuse one that would do harm
-      cloudvip.ha.operation:
-        step: plan_drill
+      cloudvip.ha.call:
+        function: plan_drill
         nodes: "{{ ansible_play_hosts_all }}"
         answers: drill_before
         kind: "{{ drill_kind | default('move') }}"
@@ -162,7 +163,8 @@
               ignore_unreachable: true
 
         - name: Wait until every node would take over
-          cloudvip.ha.node_status:
+          cloudvip.ha.call:
+            function: read_node_status
             wait: 180
           register: drill_after
           become: true
@@ -244,8 +246,8 @@
         lock_state: released
 
     - name: Judge the drill
-      cloudvip.ha.operation:
-        step: judge_drill
+      cloudvip.ha.call:
+        function: judge_drill
         nodes: "{{ ansible_play_hosts_all }}"
         answers: drill_after
         journals: drill_journal

@@ -20,8 +20,8 @@
       ignore_unreachable: true
 
     - name: Merge the answers
-      cloudvip.ha.operation:
-        step: report
+      cloudvip.ha.call:
+        function: format_report
         of: history
         nodes: "{{ ansible_play_hosts_all }}"
         results: history_of_node

@@ -10,8 +10,8 @@
       ansible.builtin.import_tasks: tasks/inventory.yml
 
     - name: Check the input
-      cloudvip.ha.operation:
-        step: read_maintenance
+      cloudvip.ha.call:
+        function: read_maintenance
         nodes: "{{ ansible_play_hosts_all }}"
       register: maintenance_request
       run_once: true
@@ -29,13 +29,14 @@
     - name: Change the node
       block:
         - name: Ask the nodes
-          cloudvip.ha.node_status:
+          cloudvip.ha.call:
+            function: read_node_status
           register: maintenance_asked
           become: true
 
         - name: Refuse a node that the cluster cannot spare, or that lacks the command
-          cloudvip.ha.operation:
-            step: plan_maintenance
+          cloudvip.ha.call:
+            function: plan_maintenance
             nodes: "{{ cloudvip_nodes | intersect(ansible_play_hosts) }}"
             answers: maintenance_asked
             is_on: "{{ maintenance_request.is_on }}"

@@ -16,7 +16,8 @@
       any_errors_fatal: true
 
     - name: Ask the nodes
-      cloudvip.ha.node_status:
+      cloudvip.ha.call:
+        function: read_node_status
         fresh: true
       register: move_asked
       become: true
@@ -25,8 +26,8 @@
       run_once: true
       block:
         - name: Plan the move, or refuse one that would do harm
-          cloudvip.ha.operation:
-            step: plan_move
+          cloudvip.ha.call:
+            function: plan_move
             nodes: "{{ ansible_play_hosts_all }}"
             answers: move_asked
             group: "{{ move_group | default('') }}"

@@ -36,7 +36,8 @@
 
     # A new node does not have the program, and the one to remove may be dead.
     - name: Ask which node serves what
-      cloudvip.ha.node_status:
+      cloudvip.ha.call:
+        function: read_node_status
         fresh: true
         # A node whose claim has just failed would take over again within a minute. After that, the plan says what is wrong with it.
         wait: "{{ 0 if inventory_hostname == cloudvip_removed_node else 70 }}"
@@ -44,8 +45,8 @@
       become: true
 
     - name: Plan the removal, or refuse one that would do harm
-      cloudvip.ha.operation:
-        step: plan_removal
+      cloudvip.ha.call:
+        function: plan_removal
         node: "{{ cloudvip_removed_node }}"
         cluster: "{{ cloudvip_cluster }}"
         nodes: "{{ cloudvip_nodes }}"
@@ -99,8 +100,8 @@
     handover_reason: remove_node.yml
   tasks:
     - name: Build the model of a cluster of one node without VIPs
-      cloudvip.ha.operation:
-        step: model_of_leaving
+      cloudvip.ha.call:
+        function: model_of_leaving
         model: "{{ hostvars[cloudvip_nodes | first].node_built_model }}"
       register: remove_leaving
 

@@ -8,8 +8,8 @@
   tasks:
     # A task of its own, because no_log makes the SSH plugin hide why a connection has failed.
     - name: Connect to the node
-      cloudvip.ha.bug_report:
-        step: connect
+      cloudvip.ha.call:
+        function: connect_for_report
       register: report_connection
       become: true
       ignore_errors: true
@@ -19,16 +19,16 @@
       no_log: true
       block:
         - name: Read the node's state, configuration and journal
-          cloudvip.ha.bug_report:
-            step: collect
+          cloudvip.ha.call:
+            function: collect_for_report
           register: report_node
           become: true
           ignore_errors: true
           when: report_connection.is_reachable | default(false)
 
         - name: Check the inventory, and build the cluster's model
-          cloudvip.ha.bug_report:
-            step: review
+          cloudvip.ha.call:
+            function: review_for_report
           register: report_review
           ignore_errors: true
           # Ansible evaluates these for every task, also for one that never connects. They may be in a locked vault.
@@ -57,8 +57,8 @@
                 report_cloud_error: "{{ ansible_failed_result.msg }}"
 
     - name: Write the report
-      cloudvip.ha.bug_report:
-        step: write
+      cloudvip.ha.call:
+        function: write_report
         path: "{{ report_file | default('cloudvip-report.txt') }}"
         keep_addresses: "{{ report_keep_addresses | default(false) }}"
       register: report_written

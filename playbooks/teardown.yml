@@ -13,8 +13,8 @@
       ansible.builtin.import_tasks: tasks/inventory.yml
 
     - name: List what belongs to each cluster
-      cloudvip.ha.operation:
-        step: report
+      cloudvip.ha.call:
+        function: format_report
         of: clusters
         nodes: "{{ ansible_play_hosts_all }}"
       register: teardown_clusters
@@ -132,8 +132,8 @@
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Sum up what stays
-      cloudvip.ha.operation:
-        step: report
+      cloudvip.ha.call:
+        function: format_report
         of: teardown
         nodes: "{{ cloudvip_nodes }}"
         results: strip_left

@@ -43,15 +43,16 @@
       ansible.builtin.import_tasks: tasks/whole.yml
 
     - name: Ask which node serves what, and whether it would take over
-      cloudvip.ha.node_status:
+      cloudvip.ha.call:
+        function: read_node_status
         fresh: true
         # One call of the cloud that fails for a moment should not cost a cluster its update.
         wait: 60
       register: update_asked
 
     - name: Plan the update, or refuse a cluster that cannot spare a node
-      cloudvip.ha.operation:
-        step: plan_update
+      cloudvip.ha.call:
+        function: plan_update
         cluster: "{{ cloudvip_cluster }}"
         nodes: "{{ cloudvip_present_nodes }}"
         answers: update_asked
@@ -112,8 +113,8 @@
         lock_state: released
 
     - name: Sum up the update
-      cloudvip.ha.operation:
-        step: report
+      cloudvip.ha.call:
+        function: format_report
         of: update
         nodes: "{{ update_planned.order }}"
         results: update_done

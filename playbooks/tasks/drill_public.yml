@@ -3,8 +3,8 @@
   ansible.builtin.import_tasks: examine_cloud.yml
 
 - name: Plan the drill with these
-  cloudvip.ha.operation:
-    step: plan_public_drill
+  cloudvip.ha.call:
+    function: plan_public_drill
     plan: "{{ drill_planned }}"
     public: "{{ hostvars[cloudvip_nodes | first].verdict_cloud.public | default({}) }}"
   register: drill_planned

@@ -2,8 +2,8 @@
 # Take a node out of service, and wait until others serve its groups. Needs `handover_order`: the nodes of its cluster, in the order
 # in which they leave service, and `handover_reason` for its maintenance. Registers `handover_planned`, which says how the node returns.
 - name: Plan the handover
-  cloudvip.ha.operation:
-    step: plan_handover
+  cloudvip.ha.call:
+    function: plan_handover
     order: "{{ handover_order }}"
     reason: "{{ handover_reason }}"
   register: handover_planned
@@ -26,7 +26,8 @@
       when: handover_moved.rc | default(0) == 4
       block:
         - name: Ask the other nodes
-          cloudvip.ha.node_status:
+          cloudvip.ha.call:
+            function: read_node_status
             wait: 1
           register: handover_asked
           delegate_to: "{{ handover_node }}"

@@ -12,8 +12,8 @@
     loop_var: handover_node
 
 - name: Wait as long as the cluster gives its services
-  cloudvip.ha.operation:
-    step: await_handover
+  cloudvip.ha.call:
+    function: await_handover
     before: "{{ handover_planned.groups }}"
     seen: "{{ handover_seen.results }}"
     clock: "{{ handover_found.clock | default({}) }}"

@@ -11,7 +11,8 @@
     lock_state: taken
 
 - name: Refuse hooks, electors, networks, kernels and addresses that cannot work here
-  cloudvip.ha.refusals:
+  cloudvip.ha.call:
+    function: check_model_on_node
     model: "{{ cloudvip_model }}"
     of: "{{ model_questions | default(omit) }}"
   register: run_refusals

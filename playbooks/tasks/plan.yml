@@ -3,7 +3,8 @@
   ansible.builtin.import_tasks: whole.yml
 
 - name: Find out which roles have work
-  cloudvip.ha.survey:
+  cloudvip.ha.call:
+    function: survey_node
     model: "{{ cloudvip_model }}"
     only_vips: "{{ plan_only_vips | default(false) }}"
   register: run_survey
@@ -12,7 +13,8 @@
   ansible.builtin.import_tasks: whole.yml
 
 - name: Plan the run
-  cloudvip.ha.plan:
+  cloudvip.ha.call:
+    function: plan_run
   register: run_plan
   run_once: true
 

@@ -48,7 +48,8 @@
 
         # The next node may only stop its engine when this one and the quorum device have their votes again.
         - name: Wait until the cluster would choose it
-          cloudvip.ha.node_status:
+          cloudvip.ha.call:
+            function: read_node_status
             wait: 120
             quorum: true
           register: update_back

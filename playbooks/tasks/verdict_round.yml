@@ -1,6 +1,7 @@
 ---
 - name: Ask each node whether it would take over
-  cloudvip.ha.node_status:
+  cloudvip.ha.call:
+    function: read_node_status
     cluster: "{{ cloudvip_cluster }}"
     nodes: "{{ cloudvip_nodes }}"
     present: "{{ cloudvip_present_nodes }}"
@@ -10,7 +11,8 @@
   become: true
 
 - name: Compare the answers
-  cloudvip.ha.verdict:
+  cloudvip.ha.call:
+    function: judge_clusters
     hosts: "{{ ansible_play_hosts }}"
     answers: verdict_asked
     cloud: verdict_cloud

@@ -1,13 +1,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Action run_lock; its documentation is in the module of that name."""
+"""Action run_lock (internal): let only one run at a time change a cluster.
+
+Run it as root, in a loop that delegates it to each node of the cluster in the order of their names. A background
+process on the controller renews the leases until they are released or the run ends. Check mode takes no lock.
+"""
 
 from __future__ import annotations
 
 import os
 from contextlib import suppress
 from pathlib import Path
-from typing import Any, ClassVar
+from typing import Any, ClassVar, Literal
 from urllib.parse import quote
 
 from ansible import constants
@@ -27,16 +31,29 @@ class ActionModule(Action):
     # A loop goes on after a failed item, but a refused run must not take the remaining nodes.
     _has_failed = False
 
-    def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
-        """Raise RefusalError if another run has the lock, or has had it since this run took it."""
+    def act(
+        self,
+        *,
+        state: Literal["taken", "renewed", "released"],
+        cluster: str,
+        last: bool,
+        optional: bool = False,
+        breaking: str = "",
+    ) -> dict[str, Any]:
+        """Change the lease. Raises RefusalError if another run has the lock, or has had it since this run took it.
+
+        :param last: whether this is the last node of the loop, after which the background renewals begin
+        :param optional: whether to go on without this node if it is unreachable, or cannot write the lock file
+        :param breaking: the run whose lock may be taken although it is alive, as the refusal names it
+        """
         if self.check_mode or ActionModule._has_failed:
             return {}
         ActionModule._has_failed = True
         # The parent of a task's process is the run.
-        run, is_last = os.getppid(), arguments.pop("last")
-        self._change(run, **arguments)
+        run = os.getppid()
+        self._change(run, state, cluster, optional, breaking)
         ActionModule._has_failed = False
-        if is_last and self._taken:
+        if last and self._taken:
             background.repeat(
                 [lease.renew for lease in self._taken],
                 lock.TERM / 4,

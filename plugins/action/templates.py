@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Action templates; its documentation is in the module of that name."""
+"""Action templates (internal): render a list of templates, and write the files on the node in one module call."""
 
 from __future__ import annotations
 
@@ -15,18 +15,24 @@ from ..plugin_utils._roles.files import sources
 class ActionModule(Action):
     """Renders templates on the controller, and writes them on the node."""
 
-    def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
-        """Return the result of the module `files`."""
-        declared = rendered(arguments["files"], self.render)
-        options = {**declared._asdict(), "record": arguments["record"]}
-        if program := arguments["program"]:
+    def act(self, *, files: list[dict[str, Any]], record: str, program: dict[str, str] | None = None) -> dict[str, Any]:
+        """Return the result of the module `files`.
+
+        :param files: the entries of a role's file list, whose keys `rendered` describes
+        :param record: the role under which the node's record lists the files
+        :param program: a Python program: the `path` of its archive, its `python`, and the directory of its `sources`.
+            Everything else in the archive's directory is deleted, unless it is among `files`
+        """
+        declared = rendered(files, self.render)
+        options = {**declared._asdict(), "record": record}
+        if program:
             options["programs"] = [{**program, "sources": sources(program["sources"])}]
             options["exact"] = [posixpath.dirname(program["path"])]
         result = self.module("cloudvip.ha.files", options)
         if program and result.get("diff"):
             result["diff"] = _naming_new_files(result["diff"])
         paths = {*(each["path"] for each in (*declared.files, *options.get("programs", ()))), *declared.absent}
-        drift = self.variables.get(f"__{arguments['record']}_plan", {}).get("drift", {})
+        drift = self.variables.get(f"__{record}_plan", {}).get("drift", {})
         # Only a task that has changed something notifies its handlers.
         return {**result, "changed": True} if paths.intersection(drift.get("unloaded", ())) else result
 

@@ -10,7 +10,7 @@ version_added: "0.2.0"
 author: The cloudvip authors (!UNKNOWN)
 description:
   - Internal to the role C(vip_agent); it may change in any release.
-  - Brings its own code, so it also works on a node without the program. M(cloudvip.ha.role_step) judges the reports.
+  - Brings its own code, so it also works on a node without the program. C(review_checks) judges the reports.
   - Needs root.
 extends_documentation_fragment: cloudvip.ha.attributes.info
 options:

@@ -14,7 +14,6 @@ from typing import Any
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cloudvip.ha.plugins.filter import compat
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.action import argument_spec
 
 from tests.unit.interpreter import ENVIRONMENT, ROOT, interpreter
 from tests.unit.sources import parse_yaml
@@ -76,8 +75,6 @@ class _SpecTaken(BaseException):
 
 def spec(name: str, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
     """The arguments that a module gives to AnsibleModule."""
-    if (ROOT / f"plugins/action/{name}.py").exists():
-        return {"argument_spec": argument_spec(name), "supports_check_mode": True}
     taken: dict[str, Any] = {}
 
     def take(_self: AnsibleModule, argument_spec: dict[str, Any], **others: Any) -> None:
@@ -223,6 +220,13 @@ def test_the_documentation_of_a_role_is_complete(name: str, documented_roles: di
     for entry in entries.values():
         assert not [part for part in PARTS if not entry.get(part)]
         assert described(entry.get("options"), "options")
+
+
+def test_ansible_doc_lists_at_most_twelve_internal_modules(documented):
+    """New work for the controller is a function behind the action `call`, which needs no module."""
+    internal = [name for name in NAMES if "Internal to" in prose(documented[name]["doc"]["description"])]
+
+    assert len(internal) <= 12, internal
 
 
 def test_the_changelog_lists_no_internal_plugin():

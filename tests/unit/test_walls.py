@@ -94,7 +94,7 @@ def test_no_task_file_includes_itself_or_is_named_after_how_often_it_runs():
 def test_a_role_has_one_gate_at_most(role):
     """A plan that compares nothing is no gate, and neither is that for the cleanup after VIPs have gone."""
     texts = [text for path, text in TEXTS.items() if path.parts[:2] == ("roles", role)]
-    plans = [plan for text in texts for plan in re.findall(r"cloudvip\.ha\.role_plan:\n(?:.+\n)+", text)]
+    plans = [plan for text in texts for plan in re.findall(r"function: plan_role\n(?:.+\n)+", text)]
 
     assert sum("compare: false" not in plan and "purpose: released" not in plan for plan in plans) <= 1
 

@@ -112,7 +112,7 @@ class Cluster:
 
     @classmethod
     def of(cls, given: Mapping[str, Any]) -> Cluster:
-        """Build a Cluster from the module option `cluster`, which the action `cloud_objects` fills in."""
+        """Build a Cluster from the module option `cluster`, which the controller's `Request` fills in."""
         model, is_removed = given["model"], given["is_removed"]
         vips = [*(vip for group in model["groups"] for vip in group["vips"]), *model["absent"]]
         nodes = [

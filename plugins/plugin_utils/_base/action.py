@@ -1,26 +1,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The base of the collection's action plugins, and the only code of the controller that uses Ansible's internals.
-
-An action `NAME` is a subclass of `Action` called `ActionModule` in `plugins/action/NAME.py`. The file of the same
-name in `plugins/modules/` has only its documentation, whose options are the arguments that the action accepts.
-"""
+"""The base class of the collection's action plugins, which wraps the internals of Ansible that they need."""
 
 from __future__ import annotations
 
-import importlib
 import inspect
 import re
 import shlex
 import sys
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from typing import Any, ClassVar
+from types import UnionType
+from typing import Any, Literal, get_args, get_origin, is_typeddict
 
 from ansible.constants import LOCALHOST
-from ansible.errors import AnsibleError
-from ansible.module_utils.common.yaml import yaml_load
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from ansible.module_utils.common.validation import check_type_list
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.release import __version__
@@ -32,9 +28,8 @@ from .paths import ROLES
 from .problems import RefusalError
 from .secret_values import secret_values
 
-# Ansible's names for those annotations of steps that are not its names already.
-_TYPES = {"Any": "raw", "Model": "dict"}
-_SPEC_KEYS = ("type", "elements", "required", "default", "choices")
+# Ansible's argument type for each annotation. Other annotations have the same name in Python and in Ansible.
+_TYPES: dict[object, str] = {Any: "raw", Sequence: "list", Mapping: "dict"}
 # Before ansible-core 2.19, every text is a template unless it is marked. Since then, it is the other way round.
 _TRUSTS_ALL = tuple(map(int, __version__.split(".")[:2])) < (2, 19)
 _AS_TEMPLATE = {} if _TRUSTS_ALL else {"trusted_as_template": True}
@@ -57,20 +52,24 @@ class SharedVariables(dict[str, Any]):
         return dict(self)
 
 
-def fragment_options(name: str) -> dict[str, Any]:
-    """Return the options that a documentation fragment of the collection declares."""
-    module = importlib.import_module(f"...doc_fragments.{name.split('.')[2]}", __package__)
-    return dict(yaml_load(module.ModuleDocFragment.DOCUMENTATION).get("options", {}))
+def argument_spec(function: Callable[..., object]) -> dict[str, dict[str, Any]]:
+    """Return Ansible's argument spec for the keyword-only parameters of a function, derived from their annotations."""
+    return {
+        name: {**_option(parameter.annotation), "required": parameter.default is parameter.empty}
+        for name, parameter in inspect.signature(function, eval_str=True).parameters.items()
+        if parameter.kind is parameter.KEYWORD_ONLY
+    }
 
 
-def argument_spec(name: str) -> dict[str, dict[str, Any]]:
-    """Return the arguments of an action, as its documentation declares them."""
-    documentation = yaml_load(importlib.import_module(f"...modules.{name}", __package__).DOCUMENTATION)
-    options = documentation.get("options", {})
-    # A cloud's actions also take the options that say how to reach it.
-    if isinstance(fragments := documentation.get("extends_documentation_fragment"), list):
-        options |= fragment_options(fragments[0])
-    return {name: {key: option[key] for key in _SPEC_KEYS if key in option} for name, option in options.items()}
+def _option(annotation: Any) -> dict[str, Any]:
+    origin, arguments = get_origin(annotation) or annotation, get_args(annotation)
+    if origin is UnionType:
+        # The annotation is `X | None`.
+        return _option(arguments[0])
+    if origin is Literal:
+        return {"type": "str", "choices": list(arguments)}
+    name = "dict" if is_typeddict(origin) else _TYPES.get(origin) or origin.__name__
+    return {"type": name, "elements": _option(arguments[0])["type"]} if name == "list" else {"type": name}
 
 
 def with_own_python(task: Any, variables: dict[str, Any]) -> dict[str, Any]:
@@ -107,17 +106,18 @@ class _Values(Mapping[str, Any]):
 
 
 class Action(ActionBase):
-    """An action that runs on the controller, once for each node, also in check mode."""
+    """An action that runs on the controller, once for each node, also in check mode.
+
+    A subclass defines the method `act`, which returns the task's result or raises RefusalError. The task's arguments
+    are the keyword-only parameters of `act`, and Ansible converts each to the type of its annotation.
+    """
 
     _supports_check_mode = True
-
-    def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
-        """Return the task's result. Raises RefusalError."""
-        raise NotImplementedError
+    act: Callable[..., dict[str, Any]]
 
     def spec(self) -> dict[str, dict[str, Any]]:
-        """Return the arguments that the task may have."""
-        return argument_spec(type(self).__module__.rpartition(".")[2])
+        """Return the argument spec of the task."""
+        return argument_spec(self.act)
 
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Validate the arguments and act. Ansible calls this."""
@@ -125,8 +125,7 @@ class Action(ActionBase):
         self.variables = task_vars or {}
         try:
             self.variables = with_own_python(self._task, self.variables)
-            _validation, arguments = self.validate_argument_spec(self.spec())
-            result |= self.act(arguments)
+            result |= self.act(**self._arguments())
         except RefusalError as refusal:
             result |= {"failed": True, "msg": str(refusal)}
         except AnsibleError:
@@ -139,6 +138,12 @@ class Action(ActionBase):
             self._display.error(f"{self.node}: {self._redacted(result.get('msg'))}")
         return result
 
+    def _arguments(self) -> dict[str, Any]:
+        """Return the validated arguments. An optional one that is missing or null is left to the Python default."""
+        spec = self.spec()
+        _validation, arguments = self.validate_argument_spec(spec)
+        return {name: value for name, value in arguments.items() if value is not None or spec[name]["required"]}
+
     def _redacted(self, message: object) -> str:
         return redact(str(message), secret_values(self.values))
 
@@ -147,9 +152,11 @@ class Action(ActionBase):
         """The node for which the task runs."""
         return str(self.variables["inventory_hostname"])
 
-    def given(self, names: Iterable[str]) -> dict[str, Any]:
-        """Return those of the arguments that the task sets, without defaults."""
-        return {name: self._task.args[name] for name in names if name in self._task.args}
+    def module_defaults(self, group: str) -> dict[str, Any]:
+        """Return the options that the keyword `module_defaults` sets for one of the collection's action groups."""
+        key = f"group/cloudvip.ha.{group}"
+        innermost: Any = next((each[key] for each in reversed(self._task.module_defaults or []) if key in each), {})
+        return dict(self._templar.template(innermost))
 
     @property
     def check_mode(self) -> bool:
@@ -169,6 +176,15 @@ class Action(ActionBase):
     def variable(self, name: str) -> Any:
         """Return the value of a variable of the task, such as an input of its role. None if it is not set."""
         return self._templar.template(self.variables.get(name))
+
+    def list_variable(self, name: str) -> list[Any]:
+        """Return a variable as a list, as Ansible converts an argument: text is split at commas."""
+        return list(check_type_list(self.variable(name) or []))
+
+    @property
+    def strategy(self) -> str:
+        """The name of the play's strategy plugin."""
+        return str(self._task.get_play().strategy)
 
     def register(self, name: str, value: Any) -> None:
         """Set a variable for the rest of this task, as `register` does for the next ones."""
@@ -266,9 +282,20 @@ class Action(ActionBase):
         self._display.verbosity = 0
         self._display.set_queue(None)
 
+    def display(self, line: str) -> None:
+        """Print a line while the task runs."""
+        self._display.display(line)
+
+    def try_command(self, argv: Sequence[str]) -> dict[str, Any]:
+        """Run a command as `command` does. If Ansible cannot run it, return `msg` and `unreachable` instead."""
+        try:
+            return self.command(argv)
+        except AnsibleError as error:
+            return {"msg": error.message, "unreachable": isinstance(error, AnsibleConnectionFailure)}
+
     def progress(self, line: str) -> None:
         """Tell the user what a task that takes long is waiting for."""
-        self._display.display(f"{self.node}: {line}")
+        self.display(f"{self.node}: {line}")
 
     def wait(self, awaited: Callable[[], str], timeout: float, pause: float = 1) -> None:
         """Call `awaited` until it returns no text or the time is up, and tell the user what it says meanwhile."""
@@ -278,27 +305,3 @@ class Action(ActionBase):
                 self.progress(f"waiting, {waited} of at most {timeout:g} s: {reason}"[:300])
                 told = waited
             time.sleep(pause)
-
-
-class StepAction(Action):
-    """An action whose argument `step` names a function. That gets the action, and the other arguments as keywords."""
-
-    steps: ClassVar[Sequence[Callable[..., dict[str, Any]]]]
-
-    def spec(self) -> dict[str, dict[str, Any]]:
-        """Return the parameters of the step, so that Ansible converts each argument to the type of its annotation."""
-        spec: dict[str, dict[str, Any]] = {"step": {"required": True, "choices": [s.__name__ for s in self.steps]}}
-        for step in self._named(self._task.args.get("step")):
-            for name, parameter in list(inspect.signature(step).parameters.items())[1:]:
-                kind, is_required = parameter.annotation.partition("[")[0], parameter.default is parameter.empty
-                default = None if is_required else parameter.default
-                spec[name] = {"type": _TYPES.get(kind, kind), "required": is_required, "default": default}
-        return spec
-
-    def act(self, arguments: dict[str, Any]) -> dict[str, Any]:
-        """Return the result of the step. Raises RefusalError."""
-        (step,) = self._named(arguments.pop("step"))
-        return step(self, **arguments)
-
-    def _named(self, name: object) -> list[Callable[..., dict[str, Any]]]:
-        return [step for step in self.steps if step.__name__ == name]

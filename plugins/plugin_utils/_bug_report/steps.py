@@ -58,7 +58,7 @@ def _public_words(task: Action) -> list[str]:
     return [_ROOT_GROUP, *groups, *groups.get(_ROOT_GROUP, ()), *ENGINES, *PACKAGES, *units]
 
 
-def connect(task: Action) -> Result:
+def connect_for_report(task: Action) -> Result:
     """Test the connection to the node, and return either `is_reachable` or the `problem`."""
     if _ROOT_GROUP not in task.variables["group_names"]:
         return {}
@@ -71,7 +71,7 @@ def connect(task: Action) -> Result:
     return {"is_reachable": True} if answer.get("rc") == 0 else {"problem": why_silent(answer)}
 
 
-def collect(task: Action) -> Result:
+def collect_for_report(task: Action) -> Result:
     """Collect the node's sources and package versions, and the fact `cloudvip_vnic` for examining the cloud."""
     options = {"packages": PACKAGES, "public_words": _public_words(task)}
     sources = {source.name: source.as_option() for source in SOURCES}
@@ -90,7 +90,7 @@ def collect(task: Action) -> Result:
     return result
 
 
-def review(task: Action) -> Result:
+def review_for_report(task: Action) -> Result:
     """On the first node of a cluster, return the inventory's `refusal`, and the `model` to compare with the cloud."""
     if _ROOT_GROUP not in task.variables["group_names"]:
         return {}
@@ -113,7 +113,7 @@ def review(task: Action) -> Result:
         return {**result, "problem": _reason(error)}
 
 
-def write(task: Action, *, path: str, keep_addresses: bool) -> Result:
+def write_report(task: Action, *, path: str, keep_addresses: bool) -> Result:
     """Write the report, and return a `summary` for the user. Raises RefusalError if the file cannot be written."""
     try:
         check_inventory(task)
@@ -229,4 +229,4 @@ def _save(file: Path, text: str) -> None:
         ) from None
 
 
-STEPS = (connect, collect, review, write)
+FUNCTIONS = (connect_for_report, collect_for_report, review_for_report, write_report)

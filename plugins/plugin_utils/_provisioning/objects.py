@@ -23,17 +23,6 @@ Result = dict[str, Any]
 # Runs a module with options, and returns its result. With True, the module may only read. Raises RefusalError.
 Run = Callable[[str, Data, bool], Result]
 
-# The step of the module for each step of a role, and whether it is a part of a teardown.
-_STEPS = {
-    "members": ("members", False),
-    "examine": ("examine", False),
-    "plan": ("plan", False),
-    "main": ("steps", False),
-    "references": ("references", False),
-    "absent": ("leftovers", False),
-    "removable": ("plan", True),
-    "remove": ("leftovers", True),
-}
 # What each step hands on to the next one.
 _KEPT = ("pending", "vips", "fingerprint", "found", "completed_model", "new", "brought", "said")
 # What the module of every cloud returns beside the result of its plan.
@@ -42,9 +31,11 @@ _OF_MODULE = ("changed", "diff", "cloud_changes", "pending", "notes", "new", "br
 
 @dataclass(frozen=True)
 class Request:
-    """The options of the action `cloud_objects`, which documents them.
+    """The desired state of a cluster in its cloud.
 
     :param facts: the fact ``cloudvip_vnic`` of each node
+    :param settings: the other inputs of the cloud's role, without its prefix
+    :param former: the machines that the user has removed from the cluster, by inventory name or instance ID
     """
 
     cloud: str
@@ -90,28 +81,77 @@ def _instances(fact: Data) -> Iterator[str]:
     return (member.get("instance_id", "") for member in fact.get("site", {}).get("members", {}).values())
 
 
-def do_step(request: Request, step: str, earlier: Data, run: Run, always: bool = False) -> Result:
-    """Return the result of a step of a role. Raises RefusalError.
+@dataclass(frozen=True)
+class CloudObjects:
+    """Reads and changes a cluster's cloud objects through the module `CLOUD_cluster`. Methods raise RefusalError.
 
-    :param earlier: the result of the step before. If that has found no work for this one, the cloud is not asked
-    :param always: whether to ask the cloud all the same
+    :param earlier: the result of the role's previous step
+    :param assume_drift: whether to call the module even if the previous step found no work for this one
     """
-    phase, is_removed = _STEPS[step]
-    follows = step in ("main", "references", "absent") and earlier.get("fingerprint") == request.fingerprint
-    if follows and phase not in earlier["pending"] and not always:
-        return {**{key: earlier[key] for key in _KEPT}, "changed": False}
-    options = {"step": phase, "cluster": request.cluster(is_removed)}
-    result = run(f"{request.cloud}_cluster", options, phase in ("members", "examine", "plan"))
-    if step in ("members", "examine"):
-        return result
-    new = [*result["new"], *(earlier["new"] if follows else ())]
+
+    request: Request
+    run: Run
+    earlier: Data = field(default_factory=dict)
+    assume_drift: bool = False
+
+    def check_cloud_members(self) -> Result:
+        """Refuse machines that do not belong to the cluster."""
+        return self._call("members", read_only=True)
+
+    def examine(self) -> Result:
+        """Return in `lacks` the objects that are missing for clients or for a failover."""
+        return self._call("examine", read_only=True)
+
+    def plan_cloud_objects(self) -> Result:
+        """Refuse everything that cannot work, and return in `pending` the phases that have work."""
+        return _outcome(self.request, self._call("plan", read_only=True), {})
+
+    def create_cloud_objects(self) -> Result:
+        """Create the missing objects."""
+        return self._apply("steps")
+
+    def create_cloud_references(self) -> Result:
+        """Create the objects that point at the VIPs, such as public IPs and routes."""
+        return self._apply("references")
+
+    def delete_absent_cloud_objects(self) -> Result:
+        """Delete the objects that the inventory no longer wants."""
+        return self._apply("leftovers")
+
+    def check_cloud_teardown(self) -> Result:
+        """Refuse a teardown that would delete objects that others need."""
+        return self._teardown("plan", read_only=True)
+
+    def delete_all_cloud_objects(self) -> Result:
+        """Delete the cluster's objects, and untag the objects that the user has brought."""
+        return self._teardown("leftovers", read_only=False)
+
+    def _call(self, phase: str, read_only: bool, is_removed: bool = False) -> Result:
+        options = {"step": phase, "cluster": self.request.cluster(is_removed)}
+        return self.run(f"{self.request.cloud}_cluster", options, read_only)
+
+    def _apply(self, phase: str) -> Result:
+        """Apply a phase, unless the previous step planned the same request and found no work for that phase."""
+        earlier = self.earlier if self.earlier.get("fingerprint") == self.request.fingerprint else {}
+        if earlier and phase not in earlier["pending"] and not self.assume_drift:
+            return {**{key: earlier[key] for key in _KEPT}, "changed": False}
+        return _outcome(self.request, self._call(phase, read_only=False), earlier)
+
+    def _teardown(self, phase: str, read_only: bool) -> Result:
+        # Without a fingerprint, no later step mistakes this result for the plan of a cluster that stays.
+        return {**_outcome(self.request, self._call(phase, read_only, is_removed=True), {}), "fingerprint": ""}
+
+
+def _outcome(request: Request, result: Result, earlier: Data) -> Result:
+    """Return a step's result: the module's result, the completed model, and in `said` the notes for the user."""
+    new = [*result["new"], *earlier.get("new", ())]
     # Once a step has marked an object, the plans of later steps no longer list it.
-    brought = list(dict.fromkeys([*(earlier["brought"] if follows else ()), *result["brought"]]))
+    brought = list(dict.fromkeys([*earlier.get("brought", ()), *result["brought"]]))
     found = {key: value for key, value in result.items() if key not in _OF_MODULE}
     return {
         **{key: value for key, value in result.items() if key in _OF_MODULE},
         "vips": found["vips"],
-        "fingerprint": "" if is_removed else request.fingerprint,
+        "fingerprint": request.fingerprint,
         "found": found,
         "completed_model": complete(*CLOUDS[request.cloud].of_vips(request.model, found)),
         "new": new,

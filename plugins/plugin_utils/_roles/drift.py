@@ -24,7 +24,16 @@ class Files(NamedTuple):
 
 
 def rendered(entries: Iterable[Mapping[str, Any]], render: Callable[..., str]) -> Files:
-    """Return the files of a role's list: see the action `templates`. Raises RefusalError."""
+    """Render the entries of a role's file list. Raises RefusalError if an entry is malformed.
+
+    An entry has `src`, a template of the role, and `dest`, a path or a list of paths. Its optional keys are:
+
+    - `mode`: 0644 by default
+    - `vars`: more variables for this template
+    - `wanted`: if false, delete the file, provided that a role has written it
+    - `when`: if false, leave the file as it is
+    - `hidden_keys`: passed on to the module `files`
+    """
     found = Files([], [])
     for entry in entries:
         is_wanted, applies = switch(entry.get("wanted", True)), switch(entry.get("when", True))

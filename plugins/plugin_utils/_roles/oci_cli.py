@@ -5,11 +5,15 @@
 
 from __future__ import annotations
 
+import base64
 import hashlib
 import re
 from collections.abc import Mapping
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
+
+from .._base.action import Action
+from .._base.problems import RefusalError
 
 _DEFAULT_PYTHON = "/usr/bin/python3"
 # The role recognises the defaults that it has written by these words.
@@ -23,7 +27,7 @@ print(os.uname().machine)
 print(disk.f_bavail * disk.f_frsize >> 20)
 """
 
-# The options of the action `cli_plan`.
+# The inputs of the role `oci_cli` without their prefix, and its constants from `vars/main.yml`.
 Options = Mapping[str, Any]
 
 
@@ -88,3 +92,42 @@ def node_problems(given: Options, link: Mapping[str, Any], answer: str) -> list[
     if int(free) < given["megabytes"]:
         problems.append(f"/opt: expected {given['megabytes']} MiB of free space; there are {free}")
     return problems
+
+
+def plan_oci_cli(
+    task: Action, *, state: Literal["present", "absent"], has_index: bool, megabytes: int, options: dict[str, Any]
+) -> dict[str, Any]:
+    """Return the `installation`, and whether its virtual environment is `outdated`. Raises RefusalError.
+
+    :param has_index: whether `oci_cli_index_url` is set. The URL is not passed, because it may contain a password
+    """
+    given = {**options, "has_index": has_index, "megabytes": megabytes}
+    plan, problems, outdated = installation(given), input_problems(given), False
+    if state == "present" and _stat(task, given["defaults"])["exists"]:
+        content = task.ask("ansible.builtin.slurp", {"src": given["defaults"]})["content"]
+        problems += defaults_problems(given, base64.b64decode(content))
+    if state == "present" and plan["provider"] == "wheels":
+        link = _stat(task, given["link"])
+        is_linked = link.get("lnk_target") == f"{given['home']}/{plan['release']}/bin/oci"
+        # An upgrade of the distribution's Python can leave the environment without its interpreter or packages.
+        outdated = not is_linked or task.command([given["link"], "--version"])["rc"] != 0
+        if outdated:
+            problems += _probe_node(task, given, link)
+    if problems:
+        raise RefusalError("\n".join(problems))
+    return {**plan, "outdated": outdated}
+
+
+def _stat(task: Action, path: str) -> dict[str, Any]:
+    options = {"path": path, "get_checksum": False, "get_mime": False, "get_attributes": False}
+    return dict(task.ask("ansible.builtin.stat", options)["stat"])
+
+
+def _probe_node(task: Action, given: Options, link: Mapping[str, Any]) -> list[str]:
+    answer = task.command([given["python"], "-ISc", QUESTION])
+    if answer["rc"] != 0:
+        return [f"oci_cli_python = '{given['python']}': expected an interpreter that runs: {answer['stderr']}"]
+    return node_problems(given, link, answer["stdout"])
+
+
+FUNCTIONS = (plan_oci_cli,)

@@ -22,9 +22,11 @@ from .._reports import takeover
 from .._reports.nodes import doctor_awaited, doctor_report, vip_unsettled
 from .._reports.status import DOCTOR, STATUS
 from .._reports.verdict import split_groups
+from . import PLANNERS
 from .drift import rendered
 from .files import sources
 from .pacemaker import Pacemaker
+from .role import compare as compare_with_node
 
 Result = dict[str, Any]
 
@@ -34,6 +36,16 @@ _PAUSE = 2
 # A module prints nothing while it runs, so it returns after so many seconds if it still waits for nodes.
 _PATIENCE = 10
 _STAGES = {stage.__name__: stage for stage in (check_trial.before, check_trial.without_services, check_trial.by_engine)}
+
+
+def plan_role(task: Action, *, role: str, purpose: str = "", compare: bool = True) -> Result:
+    """Return a role's plan for the node, which has no secret. With `compare`, also return the node's `drift`."""
+    facts = task.platform()
+    planner = PLANNERS[role](task, purpose)
+    if not compare:
+        return {**facts, **planner.plan()}
+    (drift,) = compare_with_node(task, [planner.declaration()])
+    return {**facts, **planner.planned, "drift": drift}
 
 
 def try_program(
@@ -108,7 +120,7 @@ def review_checks(task: Action, *, stage: str, model: Model, registered: str, no
     }
 
 
-def examine(task: Action, *, cluster: bool, timeout: int) -> Result:
+def run_doctor(task: Action, *, cluster: bool, timeout: int) -> Result:
     """Return the failures of `cloudvip doctor` that remain. Those of the engine count only with `cluster`."""
     failures: list[dict[str, Any]] = []
 
@@ -127,7 +139,7 @@ def examine(task: Action, *, cluster: bool, timeout: int) -> Result:
     return {"failures": failures}
 
 
-def verify(task: Action, *, model: Model, node: str, vnic: dict[str, Any], timeout: int) -> Result:
+def verify_node(task: Action, *, model: Model, node: str, vnic: dict[str, Any], timeout: int) -> Result:
     """Return the node's status once it agrees with the model."""
     if task.check_mode:
         return {"stdout": "", "has_leftovers": False}
@@ -157,7 +169,7 @@ def verify(task: Action, *, model: Model, node: str, vnic: dict[str, Any], timeo
 
 
 def compare_statuses(task: Action, *, model: Model, registered: str) -> Result:
-    """Fail on the first node if a group is on several nodes. `verify` has compared each node with the model."""
+    """Fail on the first node if a group is on several nodes. `verify_node` has compared each node with the model."""
     nodes = task.in_play(model["nodes"])
     if nodes[:1] == [task.node] and not task.check_mode:
         statuses = {node: json.loads(task.variable_of(node, registered)["stdout"]) for node in nodes}
@@ -194,4 +206,13 @@ def apply_cib(task: Action) -> Result:
     return {**result, "failed": True} if result.get("awaited") else result
 
 
-STEPS = (try_program, review_checks, examine, verify, compare_statuses, try_fence_devices, apply_cib)
+FUNCTIONS = (
+    plan_role,
+    try_program,
+    review_checks,
+    run_doctor,
+    verify_node,
+    compare_statuses,
+    try_fence_devices,
+    apply_cib,
+)

@@ -20,11 +20,11 @@ from .._model import absence
 
 Result = dict[str, Any]
 
-# The variable in which the first node of each cluster has the result of the step `nodes`.
+# The variable in which the first node of each cluster has the result of `compare_nodes`.
 _COMPARED = "__node_cluster_nodes"
 
 
-def check_inventory(task: Action) -> None:
+def check_inventory(task: Action) -> Result:
     """Raise RefusalError unless every host has a cluster."""
     # Before anything works them out, which takes minutes for a huge list.
     lists = {
@@ -35,6 +35,7 @@ def check_inventory(task: Action) -> None:
     inputs.refuse(problem for name, value in lists.items() for problem in too_long(name, len(value)))
     sources = task.variables["ansible_inventory_sources"]
     inputs.refuse(review.inventory_problems(sources, task.variables["groups"], task.hostvars))
+    return {}
 
 
 class Steps:
@@ -160,3 +161,50 @@ class Steps:
             return []
         results = [task.variable_of(host, _COMPARED, {}) for host in task.variables["ansible_play_hosts_all"]]
         return clusters.conflicts(own, [result["virtual_routers"] for result in results if "virtual_routers" in result])
+
+
+def _steps(task: Action) -> Steps:
+    return Steps(task, task.list_variable("node_absent_nodes"))
+
+
+def check_cluster_input(task: Action) -> Result:
+    """Refuse a wrong play or wrong input, before any connection to a node."""
+    hosts, batch = (task.variables[name] for name in ("ansible_play_hosts", "ansible_play_batch"))
+    inputs.refuse(inputs.play_problems(task.variable("node_nodes"), hosts, batch, task.strategy))
+    return _steps(task).input()
+
+
+def identify_node(task: Action) -> Result:
+    """Gather the fact `cloudvip_vnic`."""
+    return _steps(task).identity()
+
+
+def compare_nodes(task: Action) -> Result:
+    """Refuse unreachable or forgotten nodes, and return what the others have stored about absent nodes."""
+    return _steps(task).nodes()
+
+
+def predict_model(task: Action) -> Result:
+    """Return the model with predicted interfaces for new PODs, and refuse conflicts with other clusters."""
+    return _steps(task).fit()
+
+
+def build_model(task: Action) -> Result:
+    """Return the model, once new PODs have their interfaces."""
+    return _steps(task).model()
+
+
+def build_running_model(task: Action) -> Result:
+    """Return the model of the configuration that the nodes already have."""
+    return _steps(task).running()
+
+
+FUNCTIONS = (
+    check_inventory,
+    check_cluster_input,
+    identify_node,
+    compare_nodes,
+    predict_model,
+    build_model,
+    build_running_model,
+)

@@ -3,7 +3,7 @@
 # This plugin util is PRIVATE to the collection.
 """The steps of the playbooks that move, update, drill and remove. Each may raise RefusalError.
 
-`answers` is always the variable in which each node has the result of the action `node_status`.
+`answers` is always the variable in which each node has the result of `read_node_status`.
 """
 
 from __future__ import annotations
@@ -159,7 +159,7 @@ def judge_drill(
     return {"well": result["well"], "summary": summary, "page": result["page"]}
 
 
-def report(task: Action, *, of: str, nodes: list[str], results: str = "") -> Result:
+def format_report(task: Action, *, of: str, nodes: list[str], results: str = "") -> Result:
     """Return a text about the `clusters`, or from the nodes' results of a `history`, a `teardown` or an `update`."""
     lines = _lines(task, of, nodes, results)
     return {"text": "\n".join(lines), "lines": lines}
@@ -177,7 +177,7 @@ def _lines(task: Action, subject: str, nodes: list[str], variable: str) -> list[
     return update.summary(cluster, results, task.check_mode)
 
 
-STEPS = (
+FUNCTIONS = (
     plan_move,
     plan_update,
     read_maintenance,
@@ -189,5 +189,5 @@ STEPS = (
     plan_drill,
     plan_public_drill,
     judge_drill,
-    report,
+    format_report,
 )

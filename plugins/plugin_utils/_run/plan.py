@@ -6,12 +6,38 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from typing import Any
 
+from .._agent.site import program
+from .._base.action import Action
 from .._base.types import Model
+from .._inventory.inputs import facts_of
 from .._reports.answers import Cluster
 from .._reports.nodes import vip_unsettled
 from .._reports.verdict import judge
+from .changes import changes
 from .survey import PREPARING, Survey, roles_of
+
+
+def plan_run(task: Action) -> dict[str, Any]:
+    """Return the `roles` to play on each node of a cluster that has work, and the `cluster_changes` for the summary.
+
+    Call it once for the play, when each node has the result of `survey_node` in `run_survey`.
+    """
+    work, lines, warnings, seen = {}, [], [], set[str]()
+    for host in task.variables["ansible_play_hosts"]:
+        if host in seen:
+            continue
+        model = task.variable_of(host, "cloudvip_model")
+        nodes = {node: task.hostvars[node] for node in task.in_play(model["nodes"])}
+        seen.update(nodes)
+        facts = facts_of(list(nodes), nodes, {})
+        if len(nodes) == len(model["nodes"]):
+            warnings += placement_warnings(model["cluster"], facts)
+        if roles := roles_with_work(model, {node: own["run_survey"] for node, own in nodes.items()}):
+            work.update(dict.fromkeys(nodes, roles))
+            lines += changes(model, facts, program())
+    return {"roles": work, "cluster_changes": lines, **({"warnings": warnings} if warnings else {})}
 
 
 def roles_with_work(model: Model, surveys: Mapping[str, Survey]) -> list[str]:
@@ -40,3 +66,6 @@ def placement_warnings(cluster: str, facts: Mapping[str, Mapping[str, object]]) 
         for zone, domain in places
         if domain and len(places) == 1
     ]
+
+
+FUNCTIONS = (plan_run,)

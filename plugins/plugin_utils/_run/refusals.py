@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -17,7 +17,8 @@ from .._base.problems import RefusalError
 from .._base.types import Model
 from .._clouds import cloud_of
 from .._engines import engine_of
-from .._inventory.inputs import refuse
+from .._inventory.inputs import facts_of, refuse
+from .new_address import units_to_stop
 
 
 def _hooks(task: Action, model: Model) -> None:
@@ -95,6 +96,20 @@ QUESTIONS = {
 }
 
 
+def check_model_on_node(task: Action, *, model: Model, of: Sequence[str] = tuple(QUESTIONS)) -> dict[str, Any]:
+    """Refuse a model that cannot work on the node. Call it as root.
+
+    Return the roles' `entry_points` with more preflight checks, and in `stopping` the engine's units that have to stop
+    because the node has a new address.
+    """
+    task.enter("vip_agent")
+    for subject in of:
+        QUESTIONS[subject](task, model)
+    first = next(iter(task.in_play(model["nodes"])), task.node)
+    site = facts_of([first], task.hostvars, {})[first].get("site", {})
+    return {"entry_points": entry_points(model, site.get("addresses", {})), "stopping": units_to_stop(task, model)}
+
+
 def entry_points(model: Model, known: Mapping[str, str]) -> list[dict[str, Any]]:
     """Return the entry points of roles that may refuse the model, in their order.
 
@@ -112,3 +127,6 @@ def entry_points(model: Model, known: Mapping[str, str]) -> list[dict[str, Any]]
         found.append(("pacemaker", "devices"))
     # Ansible plays equal items of several clusters together. With `after`, that keeps the order of each cluster.
     return [{"role": role, "entry": entry, "after": str(found[:n])} for n, (role, entry) in enumerate(found)]
+
+
+FUNCTIONS = (check_model_on_node,)

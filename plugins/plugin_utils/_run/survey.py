@@ -38,6 +38,11 @@ def roles_of(model: Model) -> list[str]:
     return [*PREPARING, "vip_agent", *(["router"] if "routing" in model else []), model["engine"]]
 
 
+def survey_node(task: Action, *, model: Model, only_vips: bool = False) -> dict[str, Any]:
+    """Return the node's `Survey`. Call it as root. With `only_vips`, compare nothing and give only VIPs work."""
+    return {**task.platform(), **survey(task, model, only_vips)}
+
+
 def survey(task: Action, model: Model, only_vips: bool) -> Survey:
     """Compare the node with all roles. Raises RefusalError if the engine would do harm with the model."""
     roles = [PLANNERS[name](task, "survey") for name in roles_of(model)]
@@ -70,3 +75,6 @@ def _forwards_too_much(task: Action, model: Model) -> bool:
 def _entered(role: Role) -> Role:
     role.task.enter(role.name)
     return role
+
+
+FUNCTIONS = (survey_node,)

@@ -4,7 +4,7 @@
   ansible.builtin.import_tasks: step.yml
   vars:
     __aws_title: Delete what the inventory does not want any more
-    __aws_step: absent
+    __aws_function: delete_absent_cloud_objects
 
 - name: Absent | Say what a person has to know
   ansible.builtin.debug:

@@ -2,7 +2,7 @@
 - name: Examine | Compare
   ansible.builtin.import_tasks: step.yml
   vars:
-    __aws_step: examine
+    __aws_function: examine_cloud
     __aws_title: Look in the cloud for all that clients and a failover need
 
 - name: Examine | Store what the cloud lacks

@@ -3,10 +3,11 @@
   ansible.builtin.import_tasks: step.yml
   vars:
     __aws_title: Compare the cluster with the cloud, and refuse what the cloud would not allow
-    __aws_step: plan
+    __aws_function: plan_cloud_objects
 
 - name: Refuse a VIP that two clusters have
-  cloudvip.ha.shared_addresses:
+  cloudvip.ha.call:
+    function: refuse_shared_addresses
     plan: __aws_done
     objects: vips
   when: inventory_hostname == __aws_first_node
@@ -16,7 +17,7 @@
   ansible.builtin.import_tasks: step.yml
   vars:
     __aws_title: Create what the cloud lacks
-    __aws_step: main
+    __aws_function: create_cloud_objects
 
 - name: Store the completed model and the nodes' policy
   ansible.builtin.set_fact:

@@ -4,4 +4,4 @@
   ansible.builtin.import_tasks: step.yml
   vars:
     __aws_title: Lead Elastic IPs to the VIPs
-    __aws_step: references
+    __aws_function: create_cloud_references

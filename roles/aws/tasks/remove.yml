@@ -3,7 +3,7 @@
   ansible.builtin.import_tasks: step.yml
   vars:
     __aws_title: Delete the cluster's objects
-    __aws_step: remove
+    __aws_function: delete_all_cloud_objects
 
 - name: Remove | Say what a person has to know
   ansible.builtin.debug:

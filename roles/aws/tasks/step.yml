@@ -1,9 +1,9 @@
 ---
 # The controller works once for the cluster.
 - name: "Step | {{ __aws_title }}"
-  cloudvip.ha.cloud_objects:
+  cloudvip.ha.call:
+    function: "{{ __aws_function }}"
     cloud: aws
-    step: "{{ __aws_step }}"
     model: "{{ aws_model }}"
     nodes: "{{ aws_nodes }}"
     former: "{{ aws_former_nodes }}"

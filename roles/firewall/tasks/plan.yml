@@ -1,5 +1,6 @@
 ---
 - name: Plan | Work out the rules, and compare the node with what the role declares
-  cloudvip.ha.role_plan:
+  cloudvip.ha.call:
+    function: plan_role
     role: firewall
   register: __firewall_plan

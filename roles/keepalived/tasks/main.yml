@@ -1,6 +1,7 @@
 ---
 - name: Refuse a keepalived of somebody else
-  cloudvip.ha.role_plan:
+  cloudvip.ha.call:
+    function: plan_role
     role: keepalived
     purpose: foreign
     compare: false

@@ -9,7 +9,8 @@
   when: __keepalived_present_nodes is not subset(ansible_play_hosts)
 
 - name: Plan | Work out the VRRP instances, and compare the node with what the role declares
-  cloudvip.ha.role_plan:
+  cloudvip.ha.call:
+    function: plan_role
     role: keepalived
   register: __keepalived_plan
 

@@ -11,7 +11,8 @@
   when: keepalived_nodes | default(ansible_play_hosts) | difference(keepalived_absent_nodes | default([]) + ansible_play_hosts) | length > 0
 
 - name: Stop | Read whose configuration keepalived has by now
-  cloudvip.ha.role_plan:
+  cloudvip.ha.call:
+    function: plan_role
     role: keepalived
     purpose: owner
     compare: false

@@ -1,7 +1,7 @@
 ---
 - name: Fit | Refuse a cluster if a node is unreachable, or runs although the run leaves it out
-  cloudvip.ha.cluster:
-    step: nodes
+  cloudvip.ha.call:
+    function: compare_nodes
   register: __node_cluster_nodes
   become: true
 
@@ -11,8 +11,8 @@
 
 # The playbook attaches the interfaces of PODs next, so find all other mistakes now.
 - name: Fit | Refuse VIPs that do not fit the nodes or the other clusters
-  cloudvip.ha.cluster:
-    step: fit
+  cloudvip.ha.call:
+    function: predict_model
   register: __node_review
   when: inventory_hostname == __node_first_node
   any_errors_fatal: true

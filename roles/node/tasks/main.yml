@@ -1,6 +1,7 @@
 ---
 - name: Compare the node with what the role declares
-  cloudvip.ha.role_plan:
+  cloudvip.ha.call:
+    function: plan_role
     role: node
   register: __node_plan
 

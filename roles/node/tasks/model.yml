@@ -1,7 +1,7 @@
 ---
 - name: Model | Refuse VIPs that do not fit the interfaces of new PODs
-  cloudvip.ha.cluster:
-    step: model
+  cloudvip.ha.call:
+    function: build_model
   register: __node_review
   when: inventory_hostname == __node_first_node
 

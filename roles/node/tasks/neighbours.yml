@@ -1,7 +1,8 @@
 ---
 # In a plain network, no cloud prevents two devices from using the same address.
 - name: Neighbours | Refuse an address that another device has
-  cloudvip.ha.refusals:
+  cloudvip.ha.call:
+    function: check_model_on_node
     of: [neighbours]
     model: "{{ node_model }}"
   become: true

@@ -1,13 +1,13 @@
 ---
 - name: Preflight | Refuse bad input before any connection
-  cloudvip.ha.cluster:
-    step: input
+  cloudvip.ha.call:
+    function: check_cluster_input
   # A mistake in the inventory stops the run for all clusters, a node that does not answer only for its own.
   any_errors_fatal: true
 
 - name: Preflight | Learn the interfaces
-  cloudvip.ha.cluster:
-    step: identity
+  cloudvip.ha.call:
+    function: identify_node
   register: __node_asked
   # `fit` reports the nodes that did not answer.
   any_errors_fatal: false

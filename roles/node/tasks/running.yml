@@ -1,14 +1,14 @@
 ---
 - name: Running | Learn the interfaces
-  cloudvip.ha.cluster:
-    step: identity
+  cloudvip.ha.call:
+    function: identify_node
   failed_when: false
   ignore_unreachable: true
   become: true
   when: inventory_hostname not in node_absent_nodes
 
 - name: Running | Build the model of what the nodes have been given
-  cloudvip.ha.cluster:
-    step: running
+  cloudvip.ha.call:
+    function: build_running_model
   register: node_running
   when: inventory_hostname == __node_first_node

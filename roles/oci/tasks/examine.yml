@@ -2,7 +2,7 @@
 - name: Examine | Compare
   ansible.builtin.import_tasks: step.yml
   vars:
-    __oci_step: examine
+    __oci_function: examine_cloud
     __oci_title: Look in the cloud for all that clients and a failover need
 
 - name: Examine | Store what the cloud lacks

@@ -2,11 +2,12 @@
 - name: Plan
   ansible.builtin.import_tasks: step.yml
   vars:
-    __oci_step: plan
+    __oci_function: plan_cloud_objects
     __oci_title: Compare the cluster with the cloud, and refuse to change what belongs to others
 
 - name: Refuse a VIP that two clusters have
-  cloudvip.ha.shared_addresses:
+  cloudvip.ha.call:
+    function: refuse_shared_addresses
     plan: __oci_done
     objects: vips
   run_once: true
@@ -14,7 +15,7 @@
 - name: Add
   ansible.builtin.import_tasks: step.yml
   vars:
-    __oci_step: main
+    __oci_function: create_cloud_objects
     __oci_title: Reserve the addresses, and permit the nodes to move them and to reach each other
 
 - name: Show new permissions

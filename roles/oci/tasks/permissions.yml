@@ -8,12 +8,11 @@
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     __oci_answering_nodes: "{{ __oci_present_nodes | select('in', ansible_play_hosts) | list }}"
-  module_defaults:
-    group/cloudvip.ha.oci: "{{ __oci_connection }}"
   block:
     - name: Permissions | Compare the needed permissions with the policies
-      cloudvip.ha.oci_plan:
-        step: permissions
+      cloudvip.ha.call:
+        function: find_missing_oci_permissions
+        connection: "{{ __oci_connection }}"
         nodes: "{{ __oci_answering_nodes }}"
         tenancy_id: "{{ oci_tenancy_id }}"
         compartment_id: "{{ oci_compartment_id }}"

@@ -10,8 +10,9 @@
     group/cloudvip.ha.oci: "{{ __oci_connection }}"
   block:
     - name: Pods | Find the PODs for which a node has no VNIC
-      cloudvip.ha.oci_plan:
-        step: pods
+      cloudvip.ha.call:
+        function: plan_oci_pods
+        connection: "{{ __oci_connection }}"
         nodes: "{{ oci_nodes }}"
         cluster: "{{ oci_cluster }}"
         pods: "{{ oci_pods }}"
@@ -26,7 +27,9 @@
       when: __oci_new_pods.attachments | length > 0
 
     - name: Pods | Attach the missing VNICs
-      cloudvip.ha.oci_attach:
+      cloudvip.ha.call:
+        function: attach_oci_vnics
+        connection: "{{ __oci_connection }}"
         compartment_id: "{{ oci_compartment_id }}"
         cluster: "{{ oci_cluster }}"
         attachments: "{{ __oci_new_pods.attachments }}"

@@ -1,8 +1,8 @@
 ---
 - name: Step | {{ __oci_title }}
-  cloudvip.ha.cloud_objects:
+  cloudvip.ha.call:
+    function: "{{ __oci_function }}"
     cloud: oci
-    step: "{{ __oci_step }}"
     model: "{{ oci_model }}"
     nodes: "{{ oci_nodes }}"
     former: "{{ oci_former_nodes }}"

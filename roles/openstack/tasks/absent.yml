@@ -2,7 +2,7 @@
 - name: Absent | Delete what the cluster does not need any more
   ansible.builtin.import_tasks: step.yml
   vars:
-    __openstack_step: absent
+    __openstack_function: delete_absent_cloud_objects
     __openstack_title: Delete what the cluster does not need any more
 
 - name: Absent | Say what is in the cloud

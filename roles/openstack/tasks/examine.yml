@@ -2,7 +2,7 @@
 - name: Examine | Compare
   ansible.builtin.import_tasks: step.yml
   vars:
-    __openstack_step: examine
+    __openstack_function: examine_cloud
     __openstack_title: Look in the cloud for all that clients and a failover need
 
 - name: Examine | Store what the cloud lacks

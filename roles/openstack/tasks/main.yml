@@ -29,11 +29,12 @@
 - name: Compare the cluster with the cloud, and refuse what the cloud would not allow
   ansible.builtin.import_tasks: step.yml
   vars:
-    __openstack_step: plan
+    __openstack_function: plan_cloud_objects
     __openstack_title: Compare the cluster with the cloud, and refuse what the cloud would not allow
 
 - name: Refuse a VIP that two clusters have
-  cloudvip.ha.shared_addresses:
+  cloudvip.ha.call:
+    function: refuse_shared_addresses
     plan: __openstack_done
     objects: vips
   run_once: true
@@ -46,7 +47,7 @@
 - name: Create what the cloud lacks
   ansible.builtin.import_tasks: step.yml
   vars:
-    __openstack_step: main
+    __openstack_function: create_cloud_objects
     __openstack_title: Create what the cloud lacks
 
 - name: Store the ports and the completed model

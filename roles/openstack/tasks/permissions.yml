@@ -10,14 +10,12 @@
     __openstack_answering_nodes: "{{ __openstack_present_nodes | select('in', ansible_play_hosts) | list }}"
   block:
     - name: Permissions | Check the nodes' allowed address pairs and security group
-      cloudvip.ha.openstack_permissions:
+      cloudvip.ha.call:
+        function: find_openstack_failures
+        connection: "{{ __openstack_connection }}"
         nodes: "{{ __openstack_answering_nodes }}"
         vips: "{{ openstack_vips }}"
         engine: "{{ openstack_engine }}"
-        cloud: "{{ openstack_cloud | default(omit, true) }}"
-        config_file: "{{ openstack_config_file | default(omit, true) }}"
-        region_name: "{{ openstack_region | default(omit, true) }}"
-        timeout: "{{ openstack_timeout }}"
         settings: "{{ __openstack_settings }}"
       register: __openstack_permissions
 

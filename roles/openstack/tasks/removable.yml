@@ -2,5 +2,5 @@
 - name: Removable | Refuse a teardown that would harm another cluster
   ansible.builtin.import_tasks: step.yml
   vars:
-    __openstack_step: removable
+    __openstack_function: check_cloud_teardown
     __openstack_title: Refuse a teardown that would harm another cluster

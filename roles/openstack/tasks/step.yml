@@ -1,8 +1,8 @@
 ---
 - name: "{{ __openstack_title }}"
-  cloudvip.ha.cloud_objects:
+  cloudvip.ha.call:
+    function: "{{ __openstack_function }}"
     cloud: openstack
-    step: "{{ __openstack_step }}"
     model: "{{ openstack_model }}"
     nodes: "{{ openstack_nodes }}"
     former: "{{ openstack_former_nodes }}"

@@ -15,7 +15,8 @@
       lock_timeout: 300
 
 - name: Agents | Refuse agents that the node still does not have
-  cloudvip.ha.role_plan:
+  cloudvip.ha.call:
+    function: plan_role
     role: pacemaker
     purpose: agents
     compare: false

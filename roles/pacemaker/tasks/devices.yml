@@ -1,7 +1,7 @@
 ---
 - name: Devices | Read the power of the other nodes, if the node has the fence agents
-  cloudvip.ha.role_step:
-    step: try_fence_devices
+  cloudvip.ha.call:
+    function: try_fence_devices
     model: "{{ pacemaker_model }}"
     nodes: "{{ __pacemaker_present_nodes }}"
     may_install: true
@@ -31,8 +31,8 @@
           lock_timeout: 300
 
     - name: Devices | Read the power of the other nodes
-      cloudvip.ha.role_step:
-        step: try_fence_devices
+      cloudvip.ha.call:
+        function: try_fence_devices
         model: "{{ pacemaker_model }}"
         nodes: "{{ __pacemaker_present_nodes }}"
       when: not ansible_check_mode

@@ -6,7 +6,8 @@
   register: __pacemaker_state
 
 - name: Leave | Find out whether the role has built it
-  cloudvip.ha.role_plan:
+  cloudvip.ha.call:
+    function: plan_role
     role: pacemaker
     purpose: leave
     compare: false

@@ -11,7 +11,8 @@
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
 - name: Plan | Refuse changes that would harm the cluster, and services that cannot run here
-  cloudvip.ha.role_plan:
+  cloudvip.ha.call:
+    function: plan_role
     role: pacemaker
     purpose: "{{ __pacemaker_purpose }}"
     compare: "{{ __pacemaker_purpose == 'configure' }}"

@@ -4,8 +4,8 @@
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
 - name: Resources | Set the properties and VIP groups in one transaction
-  cloudvip.ha.role_step:
-    step: apply_cib
+  cloudvip.ha.call:
+    function: apply_cib
   register: __pacemaker_applied
   when: inventory_hostname == __pacemaker_first_node
 

@@ -1,6 +1,7 @@
 ---
 - name: Prepare | Work out which packages the node needs
-  cloudvip.ha.role_plan:
+  cloudvip.ha.call:
+    function: plan_role
     role: router
     compare: false
   register: __router_plan

@@ -2,8 +2,8 @@
 # A new policy or dynamic group takes effect after a while. Wait for it before the cluster starts; otherwise the first claim
 # would fail on every node.
 - name: Examine | Check whether this node could take the VIPs over
-  cloudvip.ha.role_step:
-    step: examine
+  cloudvip.ha.call:
+    function: run_doctor
     cluster: "{{ vip_agent_examine_cluster | bool }}"
     timeout: "{{ vip_agent_prove_timeout }}"
   register: __vip_agent_examined

@@ -1,6 +1,7 @@
 ---
 - name: Leftovers | Work out the node's configuration without the VIPs and groups that have gone
-  cloudvip.ha.role_plan:
+  cloudvip.ha.call:
+    function: plan_role
     role: vip_agent
     purpose: released
   register: __vip_agent_plan

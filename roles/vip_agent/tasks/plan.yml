@@ -1,6 +1,7 @@
 ---
 - name: Plan | Compare the node with what the role declares
-  cloudvip.ha.role_plan:
+  cloudvip.ha.call:
+    function: plan_role
     role: vip_agent
   register: __vip_agent_plan
 

@@ -35,7 +35,8 @@
       changed_when: __vip_agent_released.stdout | length > 0
 
     - name: Remove | Work out a configuration without VIPs
-      cloudvip.ha.role_plan:
+      cloudvip.ha.call:
+        function: plan_role
         role: vip_agent
         purpose: released
         compare: false

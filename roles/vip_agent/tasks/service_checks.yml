@@ -7,8 +7,8 @@
   register: __vip_agent_offered
 
 - name: Service_checks | Refuse those that fail
-  cloudvip.ha.role_step:
-    step: review_checks
+  cloudvip.ha.call:
+    function: review_checks
     stage: by_engine
     model: "{{ vip_agent_model }}"
     registered: __vip_agent_offered

@@ -18,8 +18,8 @@
       register: __vip_agent_stopped
 
     - name: Services | Start them again and refuse if a check needs them
-      cloudvip.ha.role_step:
-        step: review_checks
+      cloudvip.ha.call:
+        function: review_checks
         stage: without_services
         model: "{{ vip_agent_model }}"
         registered: __vip_agent_stopped

@@ -1,7 +1,7 @@
 ---
 - name: Trial | Try the new program and configuration beside those in force
-  cloudvip.ha.role_step:
-    step: try_program
+  cloudvip.ha.call:
+    function: try_program
     program: "{{ __vip_agent_program }}"
     files: "{{ __vip_agent_entry_points + __vip_agent_config_files + __vip_agent_fencing_files }}"
     drift: "{{ __vip_agent_plan.drift }}"

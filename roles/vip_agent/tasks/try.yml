@@ -9,8 +9,8 @@
   register: __vip_agent_tried
 
 - name: Try | Refuse checks that would take a VIP away or leave no standby
-  cloudvip.ha.role_step:
-    step: review_checks
+  cloudvip.ha.call:
+    function: review_checks
     stage: before
     model: "{{ vip_agent_model }}"
     node: "{{ vip_agent_node }}"

@@ -1,7 +1,7 @@
 ---
 - name: Verify | Wait until every VIP is on one node
-  cloudvip.ha.role_step:
-    step: verify
+  cloudvip.ha.call:
+    function: verify_node
     model: "{{ vip_agent_model }}"
     node: "{{ vip_agent_node }}"
     vnic: "{{ vip_agent_vnic }}"
@@ -14,8 +14,8 @@
   when: __vip_agent_status.has_leftovers
 
 - name: Verify | Compare the answers of all nodes
-  cloudvip.ha.role_step:
-    step: compare_statuses
+  cloudvip.ha.call:
+    function: compare_statuses
     model: "{{ vip_agent_model }}"
     registered: __vip_agent_status
 

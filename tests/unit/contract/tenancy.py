@@ -9,10 +9,10 @@ from typing import Any, NamedTuple
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._clouds import CLOUDS
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._inventory.review import vip_model
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._operations.removal import without_vips
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.objects import Request, do_step
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.objects import CloudObjects, Request
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.preview import succeeded
 
-from tests.unit.plugins.plugin_utils._provisioning.running import run_module
+from tests.unit.plugins.plugin_utils._provisioning.running import STEPS, run_module
 
 MACHINES = ("m1", "m2", "m3", "m4", "m5", "m6")
 
@@ -171,7 +171,7 @@ class Site:
         request = Request(
             self.cloud.name, model, self.facts, {**self.cloud.settings(self), **self.settings}, self.former
         )
-        return do_step(request, step, dict(earlier), run)
+        return STEPS[step](CloudObjects(request, run, dict(earlier)))
 
     def run(self, check=False, claims=True):
         """The steps of site.yml and vips.yml."""

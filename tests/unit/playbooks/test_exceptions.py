@@ -15,7 +15,7 @@ from tests.unit.interpreter import ENVIRONMENT, ROOT
 pytestmark = [pytest.mark.ansible, pytest.mark.integration]
 
 ACTIONS = sorted(path.stem for path in (ROOT / "plugins/action").glob("*.py"))
-MODULES = sorted(path.stem for path in (ROOT / "plugins/modules").glob("*.py") if "\ndef main(" in path.read_text())
+MODULES = sorted(path.stem for path in (ROOT / "plugins/modules").glob("*.py"))
 END = '\nif __name__ == "__main__":'
 HOOK_PATH, DEVICE_PASSWORD, SUDO_PASSWORD = "T0-hook-canary", "device-canary", "sudo-canary"
 INVENTORY = {
@@ -48,7 +48,9 @@ class Collection:
         return self.add(f"plugins/modules/{name}.py", f"def main():\n    raise LookupError({message!r})")
 
     def replace_act(self, name, statement):
-        code = f"def act(self, *_):\n    {statement}\nActionModule.act, ActionModule.spec = act, lambda self: {{}}"
+        code = (
+            f"def act(self, *_, **__):\n    {statement}\nActionModule.act, ActionModule.spec = act, lambda self: {{}}"
+        )
         return self.add(f"plugins/action/{name}.py", f"{code}\nwith_own_python = act")
 
     def play(self, tasks, *arguments):
@@ -81,10 +83,6 @@ def missing(output, places):
     return [name for name, at in places.items() if f"Unexpected LookupError: in {name} (in {at}, " not in output]
 
 
-def test_every_plugin_is_a_module_with_code_or_an_action():
-    assert {path.stem for path in (ROOT / "plugins/modules").glob("*.py")} <= {*MODULES, *ACTIONS}
-
-
 def test_every_module_reports_its_exceptions():
     endings = {name: (ROOT / f"plugins/modules/{name}.py").read_text().partition(END)[2].strip() for name in MODULES}
 
@@ -99,31 +97,31 @@ def test_every_action_shows_the_type_the_message_and_the_location(collection):
 
 def test_the_end_of_the_run_has_the_exception_of_a_module_that_an_action_has_called(collection):
     place = collection.break_module("oci_cluster", LEAK)
-    collection.replace_act("cloud_objects", "return self.repeat('oci_cluster', {'timeout': 1}, check_mode=True)")
+    collection.replace_act("call", "return self.ask('cloudvip.ha.oci_cluster', {})")
 
-    end = collection.play([{"cloudvip.ha.cloud_objects": {}}]).partition("PLAY RECAP")[2]
+    end = collection.play([{"cloudvip.ha.call": {}}]).partition("PLAY RECAP")[2]
 
     assert f"Unexpected LookupError: cannot use … or … (in {place}, main)" in end
     assert "playbooks/report.yml" in end
 
 
-@pytest.mark.parametrize("task", ["oci_cluster", "cloud_objects"])
+@pytest.mark.parametrize("task", ["oci_cluster", "call"])
 def test_a_module_that_crashes_while_it_is_imported_has_a_reason(collection, task):
     collection.add("plugins/modules/oci_cluster.py", "raise LookupError('a broken import')")
-    collection.replace_act("cloud_objects", "return self.repeat('oci_cluster', {'timeout': 1}, check_mode=True)")
+    collection.replace_act("call", "return self.ask('cloudvip.ha.oci_cluster', {})")
 
     assert "a broken import" in collection.play([{f"cloudvip.ha.{task}": {}}]).partition("PLAY RECAP")[2]
 
 
 def test_secrets_are_masked_with_every_verbosity_and_no_log_hides_no_reason(collection):
     in_module = collection.add("plugins/modules/fence_device_info.py", "def ask(device):\n    raise ValueError(device)")
-    in_action = collection.replace_act("plan", f"raise LookupError({LEAK!r})")
+    in_action = collection.replace_act("call", f"raise LookupError({LEAK!r})")
     devices = json.dumps({"n1": {"agent": "fence_absent", "options": {"key": DEVICE_PASSWORD}}})
     (collection.folder / "devices").write_text(f" {devices}")
     arguments = {"devices": "{{ lookup('file', 'devices') }}", "nodes": ["n1"]}
     tasks = [
         {"cloudvip.ha.fence_device_info": arguments, "ignore_errors": True},
-        {"cloudvip.ha.plan": {}, "no_log": True},
+        {"cloudvip.ha.call": {}, "no_log": True},
     ]
 
     output = collection.play(tasks, "-vvv")

@@ -37,7 +37,7 @@ def test_a_run_says_what_it_changed_in_the_words_of_the_inventory_unless_it_fail
     survey = {"work": {"node": ["the node is new"]}, "outdated": []}
     tasks = [
         {"set_fact": {"cloudvip_model": {**MODEL, "nodes": ["a"], "fencing": "oci"}, "run_survey": survey}},
-        {"cloudvip.ha.plan": {}},
+        {"cloudvip.ha.call": {"function": "plan_run"}},
         change("Guard | Restart the guard", delegate_to="b", run_once=True),
         {"ansible.builtin.debug": {"msg": "The result"}, "run_once": True},
         {**fail("The failure"), "when": fails},

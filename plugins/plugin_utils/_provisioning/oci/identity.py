@@ -39,7 +39,7 @@ def plan_permissions(given: Inputs, cloud: Preview) -> Result:
     return {"missing_permissions": list(dict.fromkeys(missing))}
 
 
-def plan_administrator(given: Inputs, _cloud: Preview) -> Result:
+def plan_administrator(given: Inputs) -> Result:
     """Tell whether an administrator has to see the statements: a node was refused, or needs new permissions."""
     is_refused = any(failure["permissions"] for failure in given.failures)
     sites = (fact.get("site") for fact in given.vnics.values())

@@ -12,7 +12,7 @@ from typing import Any
 
 @dataclass(frozen=True)
 class Inputs:
-    """The options of the action `oci_plan`, which documents them. Each step gets only those that it needs.
+    """The inputs of the role `oci`, and what is known about the nodes. Each plan gets only the fields that it needs.
 
     :param node: the node on whose behalf the controller works
     :param vnics: the fact ``cloudvip_vnic`` of each node

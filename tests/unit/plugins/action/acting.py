@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Run an action without Ansible, on a node whose commands a test answers."""
 
-import importlib
 import json
 from types import SimpleNamespace
 
+from ansible_collections.cloudvip.ha.plugins.action.call import ActionModule
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base import action as base
 
 
@@ -13,17 +13,15 @@ def said(value, rc=0):
     return {"rc": rc, "stdout": json.dumps(value), "stderr": ""}
 
 
-def action(name, monkeypatch, answer, node="vr1"):
-    """The action, whose commands `answer` gets. It keeps them in `calls`, and its progress in `told`."""
+def action(monkeypatch, answer, node="vr1"):
+    """The action `call`, whose commands `answer` gets. It keeps them in `calls`, and its progress in `told`."""
     clock = SimpleNamespace(now=0)
 
     def sleep(seconds):
         clock.now += seconds
 
     monkeypatch.setattr(base, "time", SimpleNamespace(monotonic=lambda: clock.now, sleep=sleep))
-    made = object.__new__(
-        importlib.import_module(f"ansible_collections.cloudvip.ha.plugins.action.{name}").ActionModule
-    )
+    made = object.__new__(ActionModule)
     made.calls, made.told = [], []
 
     def command(argv):

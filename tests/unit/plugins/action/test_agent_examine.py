@@ -12,8 +12,8 @@ CLUSTER = {**LINK, "subject": "cluster"}
 
 
 def examine(monkeypatch, *looks, cluster=False):
-    made = action("role_step", monkeypatch, lambda calls: said(looks[min(len(calls), len(looks)) - 1], 1))
-    return made, made.act({"step": "examine", "cluster": cluster, "timeout": 300})["failures"]
+    made = action(monkeypatch, lambda calls: said(looks[min(len(calls), len(looks)) - 1], 1))
+    return made, made.act(function="run_doctor", cluster=cluster, timeout=300)["failures"]
 
 
 def test_while_a_node_waits_for_a_permission_the_run_says_so(monkeypatch):

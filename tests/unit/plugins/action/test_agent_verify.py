@@ -19,10 +19,10 @@ def status(revision="r1", **changes):
 
 def verify(monkeypatch, *answers, had=("10.0.0.4",)):
     """The action and its result, if the commands give these answers, and the last one for ever."""
-    made = action("role_step", monkeypatch, lambda calls: answers[min(len(calls), len(answers)) - 1])
+    made = action(monkeypatch, lambda calls: answers[min(len(calls), len(answers)) - 1])
     monkeypatch.setattr(network, "retired", lambda *_: set())
     vnic = {"vips": had}
-    return made, made.act({"step": "verify", "model": MODEL, "node": "vr1", "vnic": vnic, "timeout": 120})
+    return made, made.act(function="verify_node", model=MODEL, node="vr1", vnic=vnic, timeout=120)
 
 
 @pytest.mark.parametrize(("had", "leftovers"), [(("10.0.0.4",), False), ((), False), (("10.0.0.9",), True)])

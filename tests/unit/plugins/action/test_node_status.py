@@ -10,9 +10,9 @@ from tests.unit.plugins.action.acting import action, said
 def test_a_node_in_standby_is_not_awaited_for_minutes(monkeypatch, kind, polls):
     reasons = [{"text": "why", "remedy": "how", "temporary": True, "kind": kind}]
     status = {"would_take_over": False, "reasons": reasons, "groups": {}}
-    task = action("node_status", monkeypatch, lambda _calls: said(status))
+    task = action(monkeypatch, lambda _calls: said(status))
 
-    result = task.act({"ask": True, "wait": 120, "quorum": False, "fresh": False})
+    result = task.act(function="read_node_status", wait=120)
 
     assert "why" in result["obstacle"]
     assert len(task.calls) == polls
@@ -21,8 +21,8 @@ def test_a_node_in_standby_is_not_awaited_for_minutes(monkeypatch, kind, polls):
 @pytest.mark.parametrize(("is_temporary", "polls"), [(False, 1), (True, 36)])
 def test_before_a_move_doctor_runs_and_only_a_temporary_cause_is_awaited(monkeypatch, is_temporary, polls):
     reasons = [{"text": "why", "remedy": "how", "temporary": is_temporary, "kind": ""}]
-    task = action("node_status", monkeypatch, lambda _calls: said({"reasons": reasons, "groups": {}}))
+    task = action(monkeypatch, lambda _calls: said({"reasons": reasons, "groups": {}}))
 
-    task.act({"ask": True, "wait": 70, "quorum": False, "fresh": True})
+    task.act(function="read_node_status", wait=70, fresh=True)
 
     assert task.calls == ["doctor --json", *["status --json"] * polls]

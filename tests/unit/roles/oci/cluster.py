@@ -7,13 +7,13 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._base.problems import RefusalError
-from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.objects import Request, do_step
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.objects import CloudObjects, Request
 from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.preview import succeeded
 
 from lab.cloud.names import COMPARTMENT_ID, FURTHER_COMPARTMENT_ID, TENANCY_ID
 from lab.cloud.testing import Running
 from lab.topology import REGION, Topology, ocid
-from tests.unit.plugins.plugin_utils._provisioning.running import run_module
+from tests.unit.plugins.plugin_utils._provisioning.running import STEPS, run_module
 
 NODES = ("vr1", "vr2", "vr3")
 NAME = "cloudvip-vrouters"
@@ -107,10 +107,9 @@ class Cluster:
             **dict.fromkeys(("dynamic_group", "policy", "network_security_group"), f"cloudvip-{model['cluster']}"),
         }
         request = Request("oci", model, facts, {**defaults, **settings})
+        objects = CloudObjects(request, lambda name, options, reads: succeeded(self.run(name, options, check or reads)))
         try:
-            done = do_step(
-                request, step, {}, lambda name, options, reads: succeeded(self.run(name, options, check or reads))
-            )
+            done = STEPS[step](objects)
         except RefusalError as refusal:
             return {"refusal": str(refusal)}
         return {**done, "refusal": ""}

@@ -13,8 +13,21 @@ from typing import Any
 from unittest import mock
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.plugin_utils._provisioning.objects import CloudObjects
 
 from tests.unit.plugins.conftest import give
+
+# The steps of a cloud's role, by the entry point that takes them. `main` takes `plan` first.
+STEPS = {
+    "members": CloudObjects.check_cloud_members,
+    "examine": CloudObjects.examine,
+    "plan": CloudObjects.plan_cloud_objects,
+    "main": CloudObjects.create_cloud_objects,
+    "references": CloudObjects.create_cloud_references,
+    "absent": CloudObjects.delete_absent_cloud_objects,
+    "removable": CloudObjects.check_cloud_teardown,
+    "remove": CloudObjects.delete_all_cloud_objects,
+}
 
 
 def run_module(name: str, options: Mapping[str, Any], check: bool) -> dict[str, Any]:

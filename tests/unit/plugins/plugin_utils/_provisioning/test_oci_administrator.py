@@ -35,4 +35,4 @@ def test_the_statements_are_needed_for_a_new_node_or_a_new_permission(site, sett
         private_ips={address: {"compartment_id": where} for address, where in vips.items()},
     )
 
-    assert plan_administrator(given, None) == {"is_needed": is_needed}
+    assert plan_administrator(given) == {"is_needed": is_needed}

@@ -1,0 +1,148 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection.
+"""Read the nodes' statuses, and judge whether their clusters serve their VIPs and would fail over."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+from typing import Any
+
+from .._base.action import Action
+from .._base.rounds import pause, rounds
+from .._inventory.clusters import nodes_of
+from .._reports.answers import Cluster
+from .._reports.status import DOCTOR, STATUS, may_change
+from .._reports.takeover import Occasion, is_excused, objections
+from .._reports.verdict import judge, left_out, report
+
+# A node that has just left standby may report it for a few more polls, until the engine has applied the change.
+_STANDBY_POLLS = 8
+# Seconds between two rounds of the verdict.
+_SHORTEST_PAUSE = 2
+
+
+def read_node_status(
+    task: Action,
+    *,
+    ask: bool = True,
+    fresh: bool = False,
+    wait: int = 0,
+    quorum: bool = False,
+    cluster: str = "",
+    nodes: Sequence[str] = (),
+    present: Sequence[str] = (),
+) -> dict[str, Any]:
+    """Return in `answer` the result of `cloudvip status --json`, also for an unreachable node. Call it as root.
+
+    :param ask: whether to connect to the node at all
+    :param fresh: whether to bypass the node's cache of the cloud and the fence devices, as a planned move requires
+    :param wait: for how many seconds to poll while the node would not take over. `obstacle` then has the reason.
+        With `fresh`, the wait ends at once for a permanent cause
+    :param quorum: whether to wait also until the cluster would keep its quorum without one more node
+    :param cluster: the node's cluster. It is returned for `judge_clusters`, as are its `nodes` and the `present` ones
+    """
+    result: dict[str, Any] = {
+        "ask": ask,
+        "cluster": cluster,
+        "nodes": list(nodes),
+        "present": list(present),
+        "answer": {},
+    }
+    occasion = Occasion.DEPARTURE if quorum else Occasion.MOVE
+    standby_polls = 0
+
+    def awaited() -> str:
+        nonlocal standby_polls
+        result["answer"] = task.try_command(STATUS)
+        alone = Cluster.of({task.node: result["answer"]})
+        found = objections(alone, task.node, occasion=occasion)
+        result["obstacle"] = "; ".join(map(str, found))
+        standby_polls = standby_polls + 1 if is_excused(alone, task.node) else 0
+        is_final = fresh and not all(objection.is_temporary for objection in found)
+        may_heal = may_change(result["answer"]) and standby_polls < _STANDBY_POLLS and not is_final
+        return str(result["obstacle"]) if may_heal else ""
+
+    if not ask:
+        return result
+    # The status reuses the answers of the cloud and of fence devices for minutes. A failure that doctor finds
+    # empties that cache, in every version of the program.
+    if fresh and (examined := task.try_command(DOCTOR)).get("unreachable"):
+        return {**result, "answer": examined}
+    if wait:
+        task.wait(awaited, wait, pause=2)
+    else:
+        result["answer"] = task.try_command(STATUS)
+    return result
+
+
+def judge_clusters(
+    task: Action,
+    *,
+    hosts: list[str],
+    answers: str,
+    cloud: str = "",
+    expected: Sequence[str] = (),
+    strict: bool = False,
+    timeout: int = 0,
+    began: float = 0,
+) -> dict[str, Any]:
+    """Return the `report` for the user, the `failures` by node, and the nodes that `passed`. Call it once for the play.
+
+    While a problem may heal, pause instead and return the `rounds` in which to read the statuses again. In check mode,
+    only a strict verdict judges.
+
+    :param answers: the variable in which each of the `hosts` has the result of `read_node_status`
+    :param cloud: the variable in which the first node of a cluster may have `examined` of `examine_cloud`
+    :param expected: the nodes with which the run began. A cluster with none of them among `hosts` has failed
+    :param strict: whether every problem is a failure, and not only VIPs that are not served or would not fail over
+    :param timeout: for how many seconds to wait for problems that may heal
+    :param began: the monotonic time of the first round, as the previous round returned it; 0 in the first round
+    """
+    clusters = _clusters(task, hosts, answers, cloud)
+    reminders = [] if strict else left_out(clusters, expected)
+    began = began or time.monotonic()
+    undecided: dict[str, Any] = {"began": began, "rounds": [], "report": [], "passed": [], "failures": {}}
+    if task.check_mode and not strict:
+        return {**undecided, "report": reminders, "passed": hosts}
+    waited = time.monotonic() - began
+    verdicts = [judge(cluster) for cluster in clusters]
+    if healing := [verdict for verdict in verdicts if verdict.may_heal(waited, timeout)]:
+        awaited = "; ".join(problem.text for verdict in healing for problem in verdict.problems)
+        task.display(f"Waiting, {waited:.0f} of at most {timeout} s: {awaited[:300]}")
+        time.sleep(min(pause(waited, _SHORTEST_PAUSE), timeout - waited))
+        return {**undecided, "rounds": rounds(timeout, _SHORTEST_PAUSE)}
+    lost = [host for host in expected if host not in hosts]
+    names = dict.fromkeys(nodes_of(host, task.hostvars, task.variables["groups"])[0] for host in lost)
+    unfinished = [name for name in names if name not in {cluster.name for cluster in clusters}]
+    failures = {
+        node: "\n".join([*verdict.lines(), verdict.result])
+        for verdict in verdicts
+        if verdict.fails(strict)
+        for node in verdict.cluster.nodes
+    }
+    return {
+        **undecided,
+        "report": [*reminders, *report(verdicts, strict, unfinished)],
+        "passed": [host for host in hosts if host not in failures],
+        "failures": failures,
+    }
+
+
+def _clusters(task: Action, hosts: list[str], answers: str, cloud: str) -> list[Cluster]:
+    clusters: dict[str, Cluster] = {}
+    for host in hosts:
+        asked = task.variable_of(host, answers)
+        name, nodes = str(asked["cluster"]), list(asked["nodes"])
+        absent = [node for node in nodes if node not in asked["present"]]
+        cluster = clusters.setdefault(name, Cluster(name, nodes, absent))
+        if cloud and task.in_play(asked["present"])[:1] == [host]:
+            examined = task.variable_of(host, cloud, {})
+            cluster.lacks, cluster.unexamined = examined.get("lacks", ()), examined.get("unexamined", "")
+        if asked["ask"]:
+            cluster.take(host, asked["answer"])
+    return list(clusters.values())
+
+
+FUNCTIONS = (read_node_status, judge_clusters)
