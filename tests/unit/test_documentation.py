@@ -224,7 +224,7 @@ def test_the_documentation_of_a_role_is_complete(name: str, documented_roles: di
 
 def test_ansible_doc_lists_at_most_twelve_internal_modules(documented):
     """New work for the controller is a function behind the action `call`, which needs no module."""
-    internal = [name for name in NAMES if "Internal to" in prose(documented[name]["doc"]["description"])]
+    internal = [name for name in NAMES if "(internal)" in documented[name]["doc"]["short_description"]]
 
     assert len(internal) <= 12, internal
 
