@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Action check_trial; its documentation is in the module of the same name."""
+"""Action check_trial (internal): do a trial run of health checks on a node. The module documents the options."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ..plugin_utils._base.types import Model
 
 
 class ActionModule(Action):
-    """Sends the code of a trial to the node, with what it is to try."""
+    """Sends the trial's code and the health checks to the node, and runs the module `check_trial` there."""
 
     def act(
         self,
@@ -23,8 +23,8 @@ class ActionModule(Action):
         model: Model,
         in_force: dict[str, Any] | None = None,
     ) -> dict[str, Any]:
-        """Return the node's report."""
-        # As one text, it can be kept out of the node's journal: the URL of a check may have a secret.
+        """Return the module's result, and add to its `report` the names of the checks that are new on the node."""
+        # A check's URL may contain a secret. As one `no_log` string, the request stays out of the node's journal.
         request = json.dumps(check_trial.request(model)).encode("ascii")
         result = self.module(
             "cloudvip.ha.check_trial",

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The action of those modules that roles run on the controller by themselves; meta/runtime.yml lists them."""
+"""The action for the cloud modules that roles run directly on the controller. meta/runtime.yml lists them."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ from ..plugin_utils._base.action import with_own_python
 
 
 class ActionModule(Normal):
-    """Runs a module as Ansible does, but with the Python that its task asks for."""
+    """Runs a module like Ansible's default action, but with the controller's own Python if the task selects that."""
 
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> Any:
-        """Return the module's result. Ansible calls this."""
+        """Run the module, and return its result."""
         try:
             variables = with_own_python(self._task, task_vars or {})
         except Exception as error:

@@ -24,11 +24,11 @@ _NODE_FAILURES = (AnsibleError, lock.NodeError)
 
 
 class ActionModule(Action):
-    """Takes, renews or releases the lease on one node. The task loops over the nodes of a cluster."""
+    """Takes, renews or releases the lock's lease on one node. The task loops over the nodes of a cluster."""
 
-    # All items of a loop run in one process, which ends with the task. These are the leases that it has taken.
+    # The leases that this task has taken so far. All items of a loop run in one process, which ends with the task.
     _taken: ClassVar[list[lock.Lease]] = []
-    # A loop goes on after a failed item, but a refused run must not take the remaining nodes.
+    # Ansible continues a loop after a failed item, but a refused run must not lock the remaining nodes.
     _has_failed = False
 
     def act(
@@ -40,16 +40,16 @@ class ActionModule(Action):
         optional: bool = False,
         breaking: str = "",
     ) -> dict[str, Any]:
-        """Change the lease. Raises RefusalError if another run has the lock, or has had it since this run took it.
+        """Take, renew or release the lease. Raises RefusalError if another run holds the lock, or has taken it over.
 
         :param last: whether this is the last node of the loop, after which the background renewals begin
         :param optional: whether to go on without this node if it is unreachable, or cannot write the lock file
-        :param breaking: the run whose lock may be taken although it is alive, as the refusal names it
+        :param breaking: the ID of a live run whose lock may be broken, as the refusal prints it
         """
         if self.check_mode or ActionModule._has_failed:
             return {}
         ActionModule._has_failed = True
-        # The parent of a task's process is the run.
+        # The task's parent process is ansible-playbook, whose PID identifies the run.
         run = os.getppid()
         self._change(run, state, cluster, optional, breaking)
         ActionModule._has_failed = False
@@ -63,11 +63,11 @@ class ActionModule(Action):
         return {}
 
     def _change(self, run: int, state: str, cluster: str, optional: bool, breaking: str) -> None:
-        # The run deletes this directory when it ends.
+        # Ansible deletes its local temporary directory when the run ends.
         names = (quote(name, safe="") for name in (f"lock-{run}-{cluster}", self._task.delegate_to))
         lease = lock.Lease(self.raw_command, lock.Run.of(run), Path(constants.DEFAULT_LOCAL_TMP, *names))
         if lease.is_taken():
-            # The node's own tasks report the failure, and its lease expires.
+            # Ignore an unreachable node: its own tasks report the failure, and its lease expires.
             with suppress(*_NODE_FAILURES):
                 if state == "released":
                     lease.release()

@@ -16,7 +16,7 @@ class ActionModule(Action):
     """Renders templates on the controller, and writes them on the node."""
 
     def act(self, *, files: list[dict[str, Any]], record: str, program: dict[str, str] | None = None) -> dict[str, Any]:
-        """Return the result of the module `files`.
+        """Render and write the files, and return the result of the module `files`.
 
         :param files: the entries of a role's file list, whose keys `rendered` describes
         :param record: the role under which the node's record lists the files
@@ -33,12 +33,13 @@ class ActionModule(Action):
             result["diff"] = _naming_new_files(result["diff"])
         paths = {*(each["path"] for each in (*declared.files, *options.get("programs", ()))), *declared.absent}
         drift = self.variables.get(f"__{record}_plan", {}).get("drift", {})
-        # Only a task that has changed something notifies its handlers.
+        # An interrupted run may have written a file without running its handlers. Report a change, so that they run
+        # now.
         return {**result, "changed": True} if paths.intersection(drift.get("unloaded", ())) else result
 
 
 def _naming_new_files(diff: list[dict[str, str]]) -> list[dict[str, str]]:
-    """Return the diff with one list of names in place of the new files."""
+    """Return the diff with the contents of new files replaced by one list of their names."""
     names = "".join(f"{entry['after_header']}\n" for entry in diff if not entry["before"])
     listed = [{"before": "", "after": names, "after_header": "new files of the program"}] if names else []
     return [*listed, *(entry for entry in diff if entry["before"])]
