@@ -30,22 +30,22 @@ from .secret_values import secret_values
 
 # Ansible's argument type for each annotation. Other annotations have the same name in Python and in Ansible.
 _TYPES: dict[object, str] = {Any: "raw", Sequence: "list", Mapping: "dict"}
-# Before ansible-core 2.19, every text is a template unless it is marked. Since then, it is the other way round.
+# Before ansible-core 2.19, every string is templated unless it is marked unsafe. Since then, only trusted ones are.
 _TRUSTS_ALL = tuple(map(int, __version__.split(".")[:2])) < (2, 19)
 _AS_TEMPLATE = {} if _TRUSTS_ALL else {"trusted_as_template": True}
-# Those releases also turn a text that looks like JSON into data.
+# Before ansible-core 2.19, the `template` lookup also converts output that looks like JSON into data.
 _AS_TEXT = {"convert_data": False} if _TRUSTS_ALL else {}
-# A command's output begins after this line. Before it, a banner, a login script or sudo may have said something.
+# Marker line that precedes a command's output. Anything before it is from a banner, a login script or sudo.
 _BEGIN = "cloudvip-output"
-# A terminal receives the line twice, once from each output.
+# The marker is printed to both stdout and stderr, so on a terminal it appears twice.
 _PREAMBLE = re.compile(rf"\A.*?(?:{_BEGIN}\r?\n)+", re.DOTALL)
 _OWN_PYTHON = "{{ ansible_playbook_python }}"
-# A task that waits says so this often, in seconds.
+# Seconds between two progress messages of a waiting task.
 _PROGRESS_INTERVAL = 10
 
 
 class SharedVariables(dict[str, Any]):
-    """Variables whose copies share their values. The lookup `template` would take longer to copy than to render."""
+    """Task variables with a shallow deep-copy. The `template` lookup would spend longer copying than rendering."""
 
     def __deepcopy__(self, _memo: object) -> dict[str, Any]:
         """Return a shallow copy."""
@@ -73,9 +73,10 @@ def _option(annotation: Any) -> dict[str, Any]:
 
 
 def with_own_python(task: Any, variables: dict[str, Any]) -> dict[str, Any]:
-    """Return the variables with which a task that asks for Ansible's own Python gets it.
+    """Return the task's variables, with the controller's own Python enforced if a task on localhost selects it.
 
-    That Python has the clouds' libraries. `-e ansible_python_interpreter` is meant for the nodes, but wins everywhere.
+    That Python has the clouds' SDKs. `-e ansible_python_interpreter` is meant for the nodes, but as an extra variable
+    it would also override the task's choice.
     """
     name = "ansible_python_interpreter"
     if task.delegate_to != "localhost" or task.get_vars().get(name) not in (_OWN_PYTHON, sys.executable):
@@ -120,7 +121,7 @@ class Action(ActionBase):
         return argument_spec(self.act)
 
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Validate the arguments and act. Ansible calls this."""
+        """Validate the arguments, call `act`, and turn its exceptions into a failed result without secrets."""
         result: dict[str, Any] = {**super().run(tmp, task_vars), "changed": False}
         self.variables = task_vars or {}
         try:
@@ -129,12 +130,12 @@ class Action(ActionBase):
         except RefusalError as refusal:
             result |= {"failed": True, "msg": str(refusal)}
         except AnsibleError:
-            # Such as an unreachable node or an undefined variable, which Ansible reports itself.
+            # Ansible reports its own errors, such as an unreachable node or an undefined variable.
             raise
         except Exception as error:
             result |= {"failed": True, "msg": describe(error, secret_values(self.values))}
         if result.get("failed") and self._task.no_log:
-            # Ansible hides the whole result of such a task, including the reason.
+            # With `no_log`, Ansible hides the whole result, so print the redacted reason for the failure here.
             self._display.error(f"{self.node}: {self._redacted(result.get('msg'))}")
         return result
 
@@ -149,7 +150,7 @@ class Action(ActionBase):
 
     @property
     def node(self) -> str:
-        """The node for which the task runs."""
+        """The inventory name of the node for which the task runs."""
         return str(self.variables["inventory_hostname"])
 
     def module_defaults(self, group: str) -> dict[str, Any]:
@@ -160,21 +161,21 @@ class Action(ActionBase):
 
     @property
     def check_mode(self) -> bool:
-        """Whether the task may only say what it would change."""
+        """Whether the task runs in check mode."""
         return bool(self._task.check_mode)
 
     @property
     def hostvars(self) -> Mapping[str, Mapping[str, Any]]:
-        """The variables of each host. Ansible combines them again for each look-up."""
+        """Ansible's `hostvars`. Each look-up of a host is slow, because Ansible merges its variables again."""
         found: Mapping[str, Mapping[str, Any]] = self.variables["hostvars"]
         return found
 
     def in_play(self, nodes: Iterable[str]) -> list[str]:
-        """Return those of the nodes that the play has, and that have not failed."""
+        """Return the given nodes that are in the current play and have not failed."""
         return [node for node in nodes if node in self.variables["ansible_play_hosts"]]
 
     def variable(self, name: str) -> Any:
-        """Return the value of a variable of the task, such as an input of its role. None if it is not set."""
+        """Return the templated value of a task variable, such as a role's input, or None if it is undefined."""
         return self._templar.template(self.variables.get(name))
 
     def list_variable(self, name: str) -> list[Any]:
@@ -191,10 +192,10 @@ class Action(ActionBase):
         self._use({**self.variables, name: wrap_var(value) if _TRUSTS_ALL else value})
 
     def enter(self, role: str) -> None:
-        """Give the rest of this task the defaults, variables and templates of a role, as if it belonged to that."""
+        """Load a role's defaults, variables and template path for the rest of this task, as if the task were in it."""
         path, own = ROLES / role, {}
         for file in (path / "defaults/main.yml", path / "vars/main.yml"):
-            # `unsafe` only spares the loader a copy.
+            # `unsafe=True` only skips the loader's deep copy of the cached data.
             own.update(self._loader.load_from_file(str(file), unsafe=True, **_AS_TEMPLATE))
         self._use({**own, **self.variables, "role_path": str(path), "ansible_search_path": [str(path)]})
 
@@ -202,7 +203,10 @@ class Action(ActionBase):
         self.variables = self._templar.available_variables = variables
 
     def platform(self) -> dict[str, Any]:
-        """Gather the facts of the node's platform unless it has them. The task has to return what this returns."""
+        """Gather the distribution and package manager facts if they are missing.
+
+        The caller must merge the returned dictionary into the task's result, so that Ansible stores the facts.
+        """
         known = self.variables.get("ansible_facts") or {}
         if "pkg_mgr" in known and "os_family" in known:
             return {}
@@ -213,7 +217,7 @@ class Action(ActionBase):
 
     @property
     def values(self) -> Mapping[str, Any]:
-        """The variables of the task, each worked out when it is read."""
+        """The task's variables as a mapping that templates each value when it is read."""
         return _Values(self.variables, self.variable)
 
     def variable_of(self, host: str, name: str, default: Any = None) -> Any:
@@ -222,14 +226,14 @@ class Action(ActionBase):
 
     def becomes_on(self, host: str) -> bool:
         """Return whether a task that is delegated to a host should use `become`: as configured, but never locally."""
-        # Ansible gives a host that the inventory lacks the variables of `all`, which this node has too.
+        # A host that is not in the inventory gets the variables of the group `all`. This node has those too.
         known = self.hostvars[host if host in self.hostvars else self.node]
         if host in LOCALHOST or str(known.get("ansible_connection")).rpartition(".")[2] == "local":
             return False
         return bool(boolean(known.get("ansible_become", self._task.become), strict=False))
 
     def render(self, template: str, more: Mapping[str, Any] | None = None) -> str:
-        """Return the text of a template of the role, rendered with the task's variables and with more."""
+        """Render a template of the current role with the task's variables, and with the extra variables in `more`."""
         lookups = self._shared_loader_obj.lookup_loader
         lookup = lookups.get("ansible.builtin.template", loader=self._loader, templar=self._templar)
         text: str = lookup.run([template], SharedVariables({**self.variables, **(more or {})}), **_AS_TEXT)[0]
@@ -238,7 +242,7 @@ class Action(ActionBase):
     def module(self, name: str, arguments: Mapping[str, Any], check_mode: bool | None = None) -> dict[str, Any]:
         """Run a module on the node, and return its result, also if it has failed.
 
-        :param check_mode: whether the module only predicts its change; by default as the task does
+        :param check_mode: whether to run the module in check mode; by default the task's setting
         """
         of_task = self._task.check_mode
         self._task.check_mode = of_task if check_mode is None else check_mode
@@ -251,7 +255,7 @@ class Action(ActionBase):
             reason = getattr(getattr(result.get("exception"), "event", None), "msg", "it gave no reason")
             result["msg"] = f"The module {name} failed: {self._redacted(reason)}"
         elif str(result.get("msg")).startswith(UNEXPECTED):
-            # A module knows only its own arguments, but the controller knows all secrets of the inventory.
+            # A module can redact only its own arguments, so redact the inventory's other secrets here.
             result["msg"] = self._redacted(result["msg"])
         return result
 
@@ -265,12 +269,12 @@ class Action(ActionBase):
     def command(self, argv: Sequence[str]) -> dict[str, Any]:
         """Run a command on the node, and return `rc`, `stdout` and `stderr`. It also runs in check mode."""
         if self._pipes():
-            # SSH then uses no terminal, which would mix the two outputs. So the node need not start Python.
+            # With pipelining, SSH uses no terminal and keeps stdout and stderr apart. So skip the slower module.
             return self.raw_command(argv)
         return _outputs(self.module("ansible.builtin.command", {"argv": list(argv)}, check_mode=False))
 
     def raw_command(self, argv: Sequence[str]) -> dict[str, Any]:
-        """Run a command as `command` does, but never as a module. Without pipelining, `stdout` may include errors."""
+        """Run a command over the connection, without a module. Without pipelining, `stdout` may include stderr."""
         line = f"echo {_BEGIN}; echo {_BEGIN} >&2; {self._compute_environment_string()} {shlex.join(argv)}"
         return _outputs(self._low_level_execute_command(line, in_data=b"\n" if self._pipes() else None))
 
@@ -278,7 +282,7 @@ class Action(ActionBase):
         return bool(self._connection.transport == "ssh" and self._is_pipelining_enabled("new"))
 
     def mute(self) -> None:
-        """Keep a process that outlives its task from sending output to the run, whose queue it could block."""
+        """Disable Ansible's output in a background process, which outlives its task and could block the run's queue."""
         self._display.verbosity = 0
         self._display.set_queue(None)
 
@@ -294,11 +298,14 @@ class Action(ActionBase):
             return {"msg": error.message, "unreachable": isinstance(error, AnsibleConnectionFailure)}
 
     def progress(self, line: str) -> None:
-        """Tell the user what a task that takes long is waiting for."""
+        """Print a progress message with the node's name."""
         self.display(f"{self.node}: {line}")
 
     def wait(self, awaited: Callable[[], str], timeout: float, pause: float = 1) -> None:
-        """Call `awaited` until it returns no text or the time is up, and tell the user what it says meanwhile."""
+        """Poll `awaited` every `pause` seconds until it returns an empty string or `timeout` expires.
+
+        `awaited` returns the reason for waiting, which is printed as progress. A timeout raises no error.
+        """
         began, told = time.monotonic(), -_PROGRESS_INTERVAL
         while (reason := awaited()) and (waited := int(time.monotonic() - began)) < timeout:
             if waited - told >= _PROGRESS_INTERVAL:

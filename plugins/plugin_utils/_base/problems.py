@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Collect the problems of an inventory, and describe them all in the same way."""
+"""Validate inventory values, and collect the error messages in one uniform format."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ NAME = re.compile(r"[a-z][a-z0-9-]{0,31}")
 NAME_EXPECTED = "a lower-case letter, then up to 31 lower-case letters, digits or '-'"
 PLACEHOLDER = re.compile(r"(?<![a-z])(change|replace)[_-]?me(?![a-z])|^<[^<>]+>$", re.IGNORECASE)
 
-# The longest lists of a cluster: see docs/inventory.md, 'Limits'.
+# The maximum number of entries in each list of a cluster. See docs/inventory.md, 'Limits'.
 MOST_ENTRIES = {
     "cloudvip_vips": 1000,
     "cloudvip_pods": 256,
@@ -29,44 +29,42 @@ MOST_ENTRIES = {
     "networks": 2000,
 }
 
-# The name of each entry in messages, and the entry.
+# The entries of an inventory list, each as (label for error messages, value).
 Entries = list[tuple[str, Any]]
 
 
 class Problems:
-    """Collects all problems, so that a user sees them at once."""
+    """Collects validation errors, so that the user sees all of them in one run."""
 
     def __init__(self) -> None:
-        """Start without problems."""
         self.messages: list[str] = []
 
     def add(self, variable: str, value: object, expectation: str) -> None:
-        """Add a problem with the variable, its value without secrets, and what was expected."""
+        """Add the error "VARIABLE = VALUE: expected EXPECTATION", with secrets in the value masked."""
         value = masked(variable, value)
         self.say(f"{variable} {'is not set' if value is None else f'= {shown(value)}'}: expected {expectation}")
 
     def say(self, message: str) -> None:
-        """Add a problem that does not belong to a single variable."""
+        """Add a free-form error message, unless it is already in the list."""
         if message not in self.messages:
             self.messages.append(message)
 
 
 class RefusalError(ValueError):
-    """Fails the task or the filter with a message for the user."""
+    """An expected error. It fails the task or the filter with its message, and without a traceback."""
 
 
 class ModelError(RefusalError):
-    """The input cannot be used. The text lists every problem, one per line."""
+    """The inventory is invalid. The message lists every problem, one per line."""
 
     def __init__(self, problems: Sequence[str]) -> None:
-        """Build the text from the collected problems."""
         self.problems = list(problems)
         count = f"{len(self.problems)} problem" + ("s" if len(self.problems) > 1 else "")
         super().__init__("\n".join([f"{count} in the inventory, nothing was touched:", *(f"- {p}" for p in problems)]))
 
 
 def suggest(word: object, known: Iterable[str]) -> str:
-    """Suggest the known word that the user probably meant, as the end of a message."""
+    """Return " (did you mean 'X'?)" for the known word that is closest to `word`, or an empty string."""
     return "".join(f" (did you mean '{close}'?)" for close in _close(word, known))
 
 
@@ -75,12 +73,12 @@ def _close(word: object, known: Iterable[str]) -> list[str]:
 
 
 def expected_choice(value: object, choices: Collection[str]) -> str:
-    """Describe the choices, and which of them the user probably meant."""
+    """Return "a or b" for an error message, with a suggestion if `value` is close to one of the choices."""
     return f"{' or '.join(choices)}{suggest(value, choices)}"
 
 
 def read_choice(variable: str, value: object, choices: Collection[str], problems: Problems) -> str | None:
-    """Return the choice that the user means, or report the value."""
+    """Return the choice that matches `value`, ignoring case. Otherwise add a problem and return None."""
     choice = one_of(value, choices)
     if choice is None:
         problems.add(variable, value, expected_choice(value, choices))
@@ -88,7 +86,7 @@ def read_choice(variable: str, value: object, choices: Collection[str], problems
 
 
 def read_name(variable: str, value: object, problems: Problems) -> str | None:
-    """Return a name in lower case, as clusters need it."""
+    """Return `value` in lower case if it is a valid name (see `NAME`). Otherwise add a problem and return None."""
     name = read_text(variable, value, problems)
     if name is None or NAME.fullmatch(name.lower()):
         return name and name.lower()
@@ -99,7 +97,7 @@ def read_name(variable: str, value: object, problems: Problems) -> str | None:
 
 
 def read_text(variable: str, value: object, problems: Problems) -> str | None:
-    """Return a text, or report an empty one or one that YAML has turned into something else."""
+    """Return `value` as a string. Add a problem and return None if it is empty, or YAML parsed it as another type."""
     read = text(value)
     if read:
         return read
@@ -110,15 +108,16 @@ def read_text(variable: str, value: object, problems: Problems) -> str | None:
 
 
 def read_entries(variable: str, value: object, keys: Iterable[str], expectation: str, problems: Problems) -> Entries:
-    """Return the entries of a list, each with its name in messages. A list that is too long has none.
+    """Return the entries of an inventory list, each with its label for error messages.
 
-    The entries may also be in a mapping, by name, and a single entry needs no list.
+    The user may also write a mapping by name, or one entry without a list. A list that is too long adds a problem and
+    returns no entries.
     """
     value = structure(value)
     if isinstance(value, (list, Mapping)) and (found := too_long(variable, len(value))):
         problems.say(*found)
         return []
-    # Templates turn an empty value into a text.
+    # Before ansible-core 2.19, a template turns null into an empty string.
     if value in (None, ""):
         return []
     if isinstance(value, list):
@@ -139,13 +138,13 @@ def read_entries(variable: str, value: object, keys: Iterable[str], expectation:
 
 
 def too_long(variable: str, count: int) -> list[str]:
-    """Return the problem of a list with so many entries, if it has one."""
+    """Return an error message in a list if `count` exceeds the variable's limit in `MOST_ENTRIES`, otherwise []."""
     most = MOST_ENTRIES.get(variable.rpartition(".")[2], count)
     return [f"{variable} has {count} entries: expected at most {most}"] if count > most else []
 
 
 def check_placeholders(values: object, problems: Problems, path: str = "") -> None:
-    """Report placeholders of the example inventory at any depth."""
+    """Add a problem for each placeholder of the example inventory, such as CHANGE_ME, at any depth of `values`."""
     if isinstance(values, Mapping):
         for key, value in values.items():
             check_placeholders(value, problems, f"{path}.{masked_key(path, key)}" if path else str(key))
@@ -159,7 +158,7 @@ def check_placeholders(values: object, problems: Problems, path: str = "") -> No
 def check_keys(
     entry: Mapping[Any, Any], label: str, keys: Sequence[str], required: Mapping[str, str], problems: Problems
 ) -> None:
-    """Report unknown keys and missing ones.
+    """Add a problem for each unknown key and each missing required key of an entry.
 
     :param required: required key -> the expected value, for messages
     """
@@ -180,7 +179,10 @@ def check_keys(
 def given_values(
     entry: Mapping[Any, Any], label: str, keys: Sequence[str], required: Mapping[str, str], problems: Problems
 ) -> tuple[str, dict[str, Any]]:
-    """Check the keys of an entry. Return its label with its name, and the keys that need more checks."""
+    """Check an entry's keys, and return its label extended by its name, and its values that remain to be validated.
+
+    Unknown keys, null values and placeholders are left out.
+    """
     if label.endswith("]") and text(entry.get("name")):
         label = f"{label} ({masked_key(label, entry['name'])})"
     check_keys(entry, label, keys, required, problems)

@@ -1,22 +1,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Time the rounds of a wait for several nodes.
+"""Compute the back-off for playbooks that poll several nodes in rounds.
 
-An action cannot see the result of another node in mid-task, so a playbook asks the nodes in rounds. Ansible needs the
-number of rounds in advance. The pauses grow, so that even a long wait has few.
+An action cannot see another node's result during a task, so a playbook loops over the polling tasks. Ansible needs the
+length of a loop in advance. The pauses grow, so that even a long wait needs few rounds.
 """
 
 from __future__ import annotations
 
 
 def pause(waited: float, shortest: float) -> float:
-    """Return the seconds until the next round."""
+    """Return the seconds to sleep before the next polling round: an eighth of the time waited, at least `shortest`."""
     return max(shortest, waited / 8)
 
 
 def rounds(limit: float, shortest: float) -> list[int]:
-    """Return the numbers of the rounds after the first. The last one begins when `limit` seconds have passed."""
+    """Return the loop items [2, 3, ...] for as many further polling rounds as are needed to wait `limit` seconds."""
     waited, numbers = 0.0, list[int]()
     while waited < limit:
         waited += pause(waited, shortest)

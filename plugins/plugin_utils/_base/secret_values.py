@@ -13,16 +13,16 @@ from ...module_utils._redaction import SECRET_NAME
 from ...module_utils._secrets import may_be_secret, secrets_in
 from .values import structure
 
-# Ansible's short names for passwords, keys, and the usual prefix of the variables in a vault.
+# More names of secret variables: Ansible's `*_pass`, keys, and the usual prefix `vault_`.
 _MORE_NAMES = re.compile(r"_(pass|authkey|private_key)$|^vault_")
 
 
 def secret_values(variables: Mapping[str, object]) -> set[str]:
-    """Return the texts that may be secrets, whole and in parts."""
+    """Return the strings among the variables' values that may be secrets, and the secret parts of those strings."""
     found: set[str] = set()
     for name in variables:
         if SECRET_NAME.search(name) or _MORE_NAMES.search(name) or may_be_secret(name):
-            # Reading a variable evaluates the user's template, which may raise anything. Such a variable has no value.
+            # Reading a variable evaluates the user's template, which may raise anything. Skip such a variable.
             with contextlib.suppress(Exception):
                 value = structure(variables[name]) if may_be_secret(name) else variables[name]
                 found.update(secrets_in("password" if _MORE_NAMES.search(name) else name, value))

@@ -16,12 +16,12 @@ from typing import Any, NamedTuple
 
 
 class Setting(NamedTuple):
-    """A row of the table.
+    """The definition of one cluster setting.
 
-    :param default: its type, a text, a whole number or a switch, is the type of the setting
+    :param default: the default value, whose type (str, int or bool) is also the type of the setting
     :param description: for the reference, in Ansible's markup
-    :param choices: the values that a text may have; any if there are none
-    :param has_parser: whether code of its own in `_model` checks the value and puts it into the model
+    :param choices: the allowed values of a string; empty allows any
+    :param has_parser: whether a dedicated parser in `_model` validates the value and adds it to the model
     :param per_node: whether each node may have a value of its own
     """
 
@@ -35,7 +35,7 @@ class Setting(NamedTuple):
 def setting(
     default: Any, description: str, choices: tuple[str, ...] = (), has_parser: bool = False, per_node: bool = False
 ) -> Any:
-    """Return a field of `Settings` that is a row of the table."""
+    """Return a dataclass field of `Settings` that carries the setting's definition for `TABLE`."""
     row = Setting(default, description, choices, has_parser, per_node)
     return field(default_factory=lambda: copy.copy(default), metadata={"row": row})
 
@@ -45,7 +45,7 @@ class Settings:
     """The inputs of a cluster besides ``cloudvip_vips``.
 
     :param vnics: node -> ``cloudvip_vnic`` fact; None checks only what can be checked without connecting to a node.
-    :param predicted: whether nodes may lack the interface of a POD, as in check mode. PODs without any are left out
+    :param predicted: whether a POD's interface may not exist yet, as in check mode. A POD with none is left out
     :param settings: further variables, by name, that are searched for placeholders
     :param differing: for each setting in which the nodes differ, the value of each node
     """
@@ -204,7 +204,7 @@ class Settings:
         return {node: self.differing.get(name, {}).get(node, getattr(self, name)) for node in self.nodes}
 
     def label(self, name: str, node: str) -> str:
-        """Return what messages call a node's value of a setting."""
+        """Return the setting's name for error messages, with the node's name if the nodes have different values."""
         return f"cloudvip_{name} of {node}" if name in self.differing else f"cloudvip_{name}"
 
 

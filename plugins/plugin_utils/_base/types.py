@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The model of a cluster, which `_model.build` makes and every role reads.
+"""The types of a cluster's model, which `_model.build` creates and every role reads.
 
 These are dictionaries, because Ansible passes them from task to task, and templates and released filters read them.
 """
@@ -16,7 +16,7 @@ class Binding(TypedDict):
 
     interface: str
     mac: str
-    # What the cloud calls it, and its own address.
+    # The cloud's ID of the interface, and the interface's primary address.
     vnic_id: str
     primary: str
 
@@ -38,52 +38,55 @@ class ModelVip(TypedDict, total=False):
     group: str
     display_name: str
     tags: dict[str, str]
-    # By namespace, and only if there are any.
+    # Oracle's defined tags by namespace. The key is missing if the VIP has none.
     defined_tags: dict[str, dict[str, str]]
     public_ip: bool | None
     subnet_id: str | None
     routes: list[Route]
-    # By node.
+    # The VIP's interface on each node, by node name.
     bindings: dict[str, Binding]
-    # Its interface, only if the address is in none of the nodes' subnets.
+    # The interface of a VIP that is outside all of the nodes' subnets. Other VIPs lack this key.
     routed_to: str
-    # Its objects, once the model is complete. Only the cloud's own code reads more of this than `id`.
+    # The VIP's cloud objects, which `complete` adds. Code that is not cloud-specific reads only `id`.
     cloud: dict[str, Any]
 
 
 class Group(TypedDict, total=False):
-    """VIPs that are always on the same node."""
+    """A VIP group: VIPs that are always on the same node and fail over together."""
 
     name: str
     preferred_node: str | None
     virtual_router_id: int
     vips: list[ModelVip]
-    # A fingerprint of the addresses and their objects, once the model is complete.
+    # A fingerprint of the group's addresses and their cloud objects, which `complete` adds.
     revision: str
 
 
 class Subnet(TypedDict):
-    """What a router does in the subnet of a VIP."""
+    """A router's settings for the subnet of one VIP: SNAT, isolation, and the networks behind that subnet."""
 
     vip: str
     snat: bool
     isolated: bool
-    # Each has `name`, `destination` and perhaps `via`.
+    # The networks that are routed through this subnet. Each has `name`, `destination` and optionally `via`.
     networks: list[dict[str, str]]
 
 
 class Routing(TypedDict, total=False):
-    """What routers do beyond forwarding."""
+    """The routers' configuration beyond plain forwarding: routes, SNAT, isolation and connection sync."""
 
     subnets: list[Subnet]
-    # Empty if the nodes share no connections.
+    # The VIP group whose holder replicates its connections with conntrackd. Empty without connection sync.
     synced_group: str
-    # The nodes' own addresses that stand for a routed VIP on the internet.
+    # For each routed VIP with a public IP, the nodes' private addresses to which the cloud maps that public IP.
     aliases: list[dict[str, Any]]
 
 
 class Model(TypedDict, total=False):
-    """A cluster. It has the keys of a feature only if it uses that. Dictionaries are by node."""
+    """The validated description of a cluster.
+
+    The keys of an unused feature are missing. Most dictionaries are keyed by node name.
+    """
 
     cluster: str
     cloud: str
@@ -92,19 +95,19 @@ class Model(TypedDict, total=False):
     profile: str
 
     nodes: list[str]
-    # Of each node's first interface.
+    # The address and the name of each node's first interface.
     addresses: dict[str, str]
     interfaces: dict[str, str]
-    # What every node remembers of all, for a run in which some are down.
+    # The facts about each node that all nodes store, so that a run can go on while some nodes are down.
     members: dict[str, dict[str, Any]]
 
     groups: list[Group]
     absent: list[ModelVip]
-    # PODs in whose subnet no node has an interface yet. Their addresses may exist in the cloud all the same.
+    # PODs in whose subnet no node has an interface yet. Their addresses may already exist in the cloud.
     unattached: list[ModelVip]
     checks: list[dict[str, Any]]
     services: list[dict[str, Any]]
-    # Only the kinds of the hooks, because their addresses are secrets.
+    # Only the kinds of the notification hooks, because their URLs and commands are secrets.
     notify: list[str]
 
     give_way: bool

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Read a value however a person has written it: in YAML, in INI, on the command line or with spaces around it.
+"""Parse inventory values leniently, whether they come from YAML, INI or the command line.
 
-A function returns None if a value has no meaning of the wanted kind, or several.
+The parsers return None for a value that is invalid or ambiguous.
 """
 
 from __future__ import annotations
@@ -22,8 +22,8 @@ _AROUND = re.compile(rf"\A{_INVISIBLE}|{_INVISIBLE}\Z")
 
 
 def tidy(value: object) -> Any:
-    """Return the value without spaces and invisible characters around its texts, at any depth."""
-    # Before ansible-core 2.19, a value from a vault is no text yet.
+    """Strip whitespace and invisible characters from both ends of every string in a nested value."""
+    # Before ansible-core 2.19, a vault-encrypted value is not a `str` until it is converted.
     if isinstance(value, str) or getattr(value, "__ENCRYPTED__", False):
         return _AROUND.sub("", str(value))
     if isinstance(value, Mapping):
@@ -34,25 +34,25 @@ def tidy(value: object) -> Any:
 
 
 def structure(value: object) -> Any:
-    """Return a list or mapping, tidied, even if it is written as text. Return other values as they are.
+    """Return a value after `tidy`. A string that contains a YAML or JSON list or mapping is parsed.
 
-    INI inventories and ``-e name=value`` turn it into text unless it is written as in Python. YAML can read JSON too.
+    INI inventories and ``-e name=value`` pass a list or mapping as a string, unless it is a Python literal.
     """
     value = tidy(value)
     if not isinstance(value, str):
         return value
     try:
         read = tidy(yaml.safe_load(value))
-    # PyYAML has errors of many types for a value that does not fit its tag, and an anchor may contain itself.
+    # PyYAML raises many error types for a value that does not fit its tag, and an anchor may be recursive.
     except (yaml.YAMLError, ValueError, LookupError, AttributeError, RecursionError):
         return value
     return read if isinstance(read, (list, dict)) else value
 
 
 def text(value: object) -> str | None:
-    """Return the text that the user means, or None if YAML has changed it and the original is unknown.
+    """Return a string, integer or date as a string. Return None if YAML's parsing has lost the original spelling.
 
-    YAML changes ``yes``, ``1.10`` and times of the day.
+    That happens to ``yes``, ``1.10`` and timestamps, for example.
     """
     if isinstance(value, str):
         return value
@@ -64,16 +64,16 @@ def text(value: object) -> str | None:
 
 
 def whole(value: object, low: int, high: int) -> int | None:
-    """Return the value as a number, or None if it is none or out of bounds. Templates turn numbers into text."""
+    """Return a number or numeric string as an integer from `low` to `high`, or None if it is not such an integer."""
     written = str(int(value)) if isinstance(value, float) and value.is_integer() else str(value)
-    # Python refuses to read a number with thousands of digits.
+    # Python's `int` raises an error for a string with thousands of digits.
     if not written.isdecimal() or len(written) > 100 or not low <= int(written) <= high:
         return None
     return int(written)
 
 
 def switch(value: object) -> bool | None:
-    """Return the value as a boolean. Accepts all words that Ansible knows."""
+    """Return the value as a boolean by Ansible's rules (yes, on, 1, ...), or None if it is not a boolean."""
     try:
         return bool(boolean(value))
     except TypeError:
@@ -81,13 +81,13 @@ def switch(value: object) -> bool | None:
 
 
 def one_of(value: object, known: Iterable[str]) -> str | None:
-    """Return the known word that the value means, in any case."""
+    """Return the word in `known` that equals the value, ignoring case, or None."""
     words = {word.lower(): word for word in known}
     return words.get(value.lower()) if isinstance(value, str) else None
 
 
 def node(value: object, nodes: Iterable[str]) -> str | None:
-    """Return the node that the value means by its full or short name, in any case."""
+    """Return the node whose full or short host name matches the value, ignoring case. None unless exactly one does."""
     nodes, wanted = list(nodes), text(value)
     if wanted is None or wanted in nodes:
         return wanted
@@ -103,7 +103,7 @@ def node(value: object, nodes: Iterable[str]) -> str | None:
 
 
 def shown(value: object) -> str:
-    """Return the value as a person would write it in an inventory."""
+    """Format a value for an error message, in the YAML syntax of an inventory."""
     if value is None or isinstance(value, bool):
         return {None: "null", True: "true", False: "false"}[value]
     if isinstance(value, str):
@@ -116,5 +116,5 @@ def shown(value: object) -> str:
 
 
 def quoted(value: object) -> str:
-    """Return the value in quotes that keep YAML from changing it."""
+    """Format a value in quotes, to show the user how to keep YAML from parsing it as another type."""
     return repr("" if value is None else str(value) if text(value) else shown(value))
