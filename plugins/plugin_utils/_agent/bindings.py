@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Find the VIPs that a node can have, and its interfaces for them."""
+"""Look up in the model which interface a node uses for each VIP."""
 
 from __future__ import annotations
 
@@ -14,21 +14,21 @@ from .._model.interfaces import Key, interfaces
 
 
 def bound(group: Mapping[str, Any], node: str) -> list[tuple[Mapping[str, Any], Mapping[str, Any]]]:
-    """Return the VIPs of a group, each with the node's interface. Leave out new PODs in check mode, which have none."""
+    """Return (VIP, the node's interface for it) for a group's VIPs. Skip new PODs that have no interface yet."""
     return [(vip, vip["bindings"][node]) for vip in group["vips"] if node in vip["bindings"]]
 
 
 def vip_interfaces(model: Model, node: str) -> list[str]:
-    """Return the interfaces on which a node can have VIPs."""
+    """Return the names of the node's interfaces that can carry VIPs."""
     return sorted({binding["interface"] for group in model["groups"] for _vip, binding in bound(group, node)})
 
 
 def configured_interfaces(
     model: Model, node: str, vnics: Sequence[Mapping[str, Any]], kept: Collection[str] = ()
 ) -> dict[str, Any]:
-    """Return how the node's program configures the interfaces for the VIPs of the model.
+    """Return the part of config.json that tells the agent how to configure the interfaces that carry VIPs.
 
-    :param kept: the MAC addresses of interfaces that it goes on configuring without a VIP
+    :param kept: the MAC addresses of interfaces that the agent keeps configuring although they have no VIP
     """
     vips: dict[Key, list[str]] = {
         (each["vnic_id"], each["interface"]): [] for each in vnics if each["mac"] in kept and each["interface"]
@@ -40,7 +40,7 @@ def configured_interfaces(
 
 
 def neighbours(model: Model, node: str) -> dict[str, dict[str, str]]:
-    """Return the other nodes' interfaces on the link of each of a node's own, by the addresses of both."""
+    """Map the address of each of the node's VIP interfaces to the other nodes on that link: {address: interface ID}."""
     found: dict[str, dict[str, str]] = {}
     for group in model["groups"]:
         for vip, own in bound(group, node):

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Compare what health checks gave on the nodes of a cluster, and refuse those that would keep it from failing over.
+"""Review the nodes' trial runs of health checks, and refuse checks that would prevent a failover.
 
-The reports come from the package `cloudvip_check_trial` beside the nodes' program, by the node's name.
+The package `cloudvip_check_trial` runs on each node and returns a report. `reports` maps node names to these.
 """
 
 from __future__ import annotations
@@ -36,12 +36,12 @@ _WAY = "Move it from cloudvip_checks to the service in cloudvip_services, where 
 
 @dataclass
 class Review:
-    """What follows from the reports.
+    """The conclusions from the nodes' trial reports.
 
-    :param pending: whether a service has a check that is not in force on every node
-    :param outdated: files of checks to take out of force, because they may keep their service from starting, or
-        because another engine runs them from now on
-    :param files: files of checks that have passed, for the module `files`
+    :param pending: whether a service has a check that is not yet installed on every node
+    :param outdated: the files of service checks to delete, because they may keep their service from starting, or
+        because they passed under another engine
+    :param files: the files of service checks that have passed and are to be installed, for the module `files`
     """
 
     refusals: list[str] = field(default_factory=list)
@@ -52,7 +52,7 @@ class Review:
 
 
 def archive() -> bytes:
-    """Return the part of the nodes' program that a trial needs, as a zip file."""
+    """Return a zip file with the modules of the agent that the trial needs, so that it runs before the installation."""
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w") as target:
         for name in _MODULES:
@@ -61,7 +61,7 @@ def archive() -> bytes:
 
 
 def request(model: Model) -> dict[str, Any]:
-    """Return what a node is to try."""
+    """Return the input of a node's trial: the health checks, the user who runs them, and the services."""
     addresses = {group["name"]: [vip["address"] for vip in group["vips"]] for group in model.get("groups", ())}
     return {
         "user": engine_of(model).check_user,
@@ -79,7 +79,7 @@ def request(model: Model) -> dict[str, Any]:
 
 
 def new_checks(model: Model, in_force: Mapping[str, Any]) -> list[str]:
-    """Return the checks that a node does not have, and all of them if another user runs them from now on."""
+    """Return the names of the health checks that are new or changed on a node; all of them if their user changes."""
     known = in_force.get("checks", []) if in_force.get("user", "root") == request(model)["user"] else []
     return [check["name"] for check in model.get("checks", ()) if check not in known]
 
@@ -89,13 +89,13 @@ def _units(model: Model) -> dict[str, Mapping[str, Any]]:
 
 
 def _own_check(model: Model, service: Mapping[str, Any]) -> dict[str, Any] | None:
-    """The engines run a check with different rights, so it has passed only for one of them."""
+    """Return a service's check with the engine's name, because engines run checks with different privileges."""
     check = service.get("check")
     return {"name": service["name"], "engine": model.get("engine"), **check} if check else None
 
 
 def before(model: Model, reports: Reports) -> Review:
-    """Judge the checks before the run changes anything."""
+    """Review the trial that runs all checks before the run has changed anything."""
     review = Review(refusals=[*_unsafe(model, reports), *_locked_out(reports)])
     if review.refusals:
         return review
@@ -124,7 +124,7 @@ def before(model: Model, reports: Reports) -> Review:
 
 
 def without_services(model: Model, reports: Reports) -> Review:
-    """Judge the checks of the cluster after the nodes have stopped the new services that are not to run on them."""
+    """Refuse health checks that fail once a standby has stopped the services that are to run only on the holder."""
     review = Review()
     for check in model.get("checks", ()):
         node = next((node for node, report in reports.items() if check["name"] in report["broken"]), None)
@@ -141,7 +141,7 @@ def without_services(model: Model, reports: Reports) -> Review:
 
 
 def by_engine(model: Model, reports: Reports) -> Review:
-    """Judge the checks of services after the engine has run them where the services are."""
+    """Review the services' checks after the engine has run each on the node where its service runs."""
     review = Review()
     for unit, service in _units(model).items():
         check = _own_check(model, service)
@@ -192,7 +192,7 @@ def _locked_out(reports: Reports) -> Iterator[str]:
 
 
 def _trap(model: Model, check: Mapping[str, Any], reports: Reports) -> str:
-    """Refuse a check that passes now, but only thanks to what a standby will not have."""
+    """Return a refusal if a check passes only because of a VIP or a service that a standby will not have."""
     name, units = check["name"], _units(model)
     vips = {ipaddress.ip_address(vip["address"]) for group in model["groups"] for vip in group["vips"]}
     for node, report in reports.items():
@@ -216,7 +216,7 @@ def _trap(model: Model, check: Mapping[str, Any], reports: Reports) -> str:
 
 
 def _failure(model: Model, check: Mapping[str, Any], reports: Reports) -> str:
-    """Refuse a new check that fails on a holder, or that waits on all nodes for what the cluster has to start."""
+    """Return a refusal if a new check fails on a holder, or fails on all nodes of a cluster with services."""
     name = check["name"]
     failures = {node: why for node, report in reports.items() if (why := _new_failures(report).get(name))}
     holders = [node for node in failures if reports[node]["serves"]]
@@ -237,7 +237,7 @@ def _failure(model: Model, check: Mapping[str, Any], reports: Reports) -> str:
 
 
 def _no_standby(model: Model, reports: Reports) -> list[str]:
-    """Refuse new checks that leave one node able to serve. A sick standby beside a healthy one is no reason."""
+    """Return refusals if the new checks pass only on the holder, so that no standby could take over."""
     able = [node for node, report in reports.items() if not _new_failures(report)]
     if len(able) != 1 or not reports[able[0]]["serves"]:
         return []
@@ -245,7 +245,7 @@ def _no_standby(model: Model, reports: Reports) -> list[str]:
     for check in model.get("checks", ()):
         name = check["name"]
         failures = [f"{node}: {why}" for node, report in reports.items() if (why := _new_failures(report).get(name))]
-        # A node that joins with a check that the cluster has already takes nothing away.
+        # If the holder has this check already, it fails only on a joining node, and the cluster loses no standby.
         if failures and name in reports[able[0]]["new_checks"]:
             refusals.append(
                 f"cloudvip_checks: {name} passes on {able[0]}, which serves the VIPs, and fails on "
@@ -256,7 +256,7 @@ def _no_standby(model: Model, reports: Reports) -> list[str]:
 
 
 def _hint(model: Model, check: Mapping[str, Any], always: bool = False) -> str:
-    """Show how the check would be a service's own."""
+    """Return advice that shows how to rewrite a node's health check as the check of a service."""
     units = list(_units(model).values())
     if not units and not always:
         return ""

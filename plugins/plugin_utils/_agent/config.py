@@ -22,7 +22,7 @@ from .site import site
 
 
 def _completed(model: Model, private_ips: Mapping[str, Mapping[str, Any]] | None, predicted: bool) -> Model:
-    """Return the model with the VIPs' private IPs, which the caller may also pass separately."""
+    """Return the model, completed with Oracle's `private_ips` if a caller of a released filter passes them."""
     if private_ips is None:
         return model
 
@@ -48,7 +48,7 @@ def agent_config(
 ) -> dict[str, Any]:
     """Return the content of a node's ``/etc/cloudvip/config.json``.
 
-    :param known: the generations that the cluster's nodes have, or have heard of
+    :param known: the configuration generations that the cluster's nodes have, or have received from peers
     """
     if node not in model["nodes"]:
         raise RefusalError(f"node {node!r}: expected one of the model's nodes, {model['nodes']}")
@@ -70,7 +70,7 @@ def agent_config(
         "groups": groups,
         **({"routing": routing.of_node(model, node, vnics)} if "routing" in model else {}),
         **({"routed_groups": model["routed_groups"]} if "routed_groups" in model else {}),
-        # An external elector can neither carry the nodes' health nor act on it.
+        # With an external elector, the nodes cannot exchange their health or move a group because of it.
         **({"watches_health": True} if engine_of(model).control is not None else {}),
         **({"peer_traffic": traffic} if (traffic := _peer_traffic(model)) else {}),
         **({"engine_objects": objects} if (objects := engine_of(model).objects(model)) else {}),
@@ -79,22 +79,23 @@ def agent_config(
         **elector.of_node(model, node),
         **({"fence_agents": model["fence_agents"]} if "fence_agents" in model else {}),
         "site": site(model, node),
-        # Write it for both engines: a node gets this file before the previous engine has stopped.
+        # Write the VRRP IDs with every engine: during an engine change, keepalived still runs with the new file.
         "vrrp": {group["name"]: group["virtual_router_id"] for group in model["groups"]},
-        # Names for messages, because the cloud knows the holder of a VIP only by its interface.
+        # Node names by interface ID, for messages. The cloud identifies a VIP's holder only by its interface.
         "nodes": {
             binding["vnic_id"]: name
             for group in model["groups"]
             for vip in group["vips"]
             for name, binding in vip["bindings"].items()
         },
-        # An ordinary host may change its MAC addresses, but answers for its own address with the new one.
+        # On a plain network MAC addresses may change, so the agent resolves its peers' current ones from their
+        # addresses.
         **({} if CLOUDS[cloud].has_ports else {"neighbours": neighbours(model, node)}),
     }
 
 
 def with_former_groups(config: Mapping[str, Any], former: Mapping[str, Sequence[str]]) -> dict[str, Any]:
-    """Return a configuration with which the engine can still start the groups as it knows them.
+    """Add `former_groups` to a configuration, so that the engine can start its old VIP groups until it is updated.
 
     :param former: the addresses that have left each of these groups
     """
@@ -114,7 +115,7 @@ def with_former_groups(config: Mapping[str, Any], former: Mapping[str, Sequence[
 
 
 def _peer_traffic(model: Model) -> list[dict[str, Any]]:
-    """Return what the nodes send to each other, each with its first port."""
+    """Return the name, protocol and first port of each kind of traffic between the nodes."""
     return [
         {"name": name, "protocol": protocol, "port": int(ports.partition("-")[0]) if ports else 0}
         for protocol, ports, name in traffic_of(model)
@@ -122,7 +123,7 @@ def _peer_traffic(model: Model) -> list[dict[str, Any]]:
 
 
 def _services(model: Model) -> dict[str, list[dict[str, Any]]]:
-    """Return the units that follow each VIP group, in their order. With keepalived, the node's program runs them."""
+    """Return the systemd units of each VIP group in start order. With keepalived, the agent starts and stops them."""
     found: dict[str, list[dict[str, Any]]] = {}
     for service in model.get("services", ()):
         if service["unit"]:
@@ -131,17 +132,17 @@ def _services(model: Model) -> dict[str, list[dict[str, Any]]]:
 
 
 def notify_hooks(value: object) -> list[dict[str, Any]]:
-    """Return the hooks of ``cloudvip_notify``, for the nodes. The model was refused if they cannot be used."""
+    """Parse ``cloudvip_notify`` for the nodes. Ignore errors, which building the model has already reported."""
     return parse_hooks(value, None, Problems())
 
 
 def _fencing(model: Model) -> dict[str, Any]:
-    """Return what a node needs to know to fence the others: the instance of each."""
+    """Return the cloud settings for fencing: each node's instance ID. Empty if the model has none."""
     return {"instances": model["instances"]} if "instances" in model else {}
 
 
 def _groups(model: Model, node: str, cloud: str) -> dict[str, Any]:
-    """Return the VIP groups, as one node serves them."""
+    """Return the `groups` of config.json: each group's revision, and its VIPs with this node's interfaces."""
     on_node = CLOUDS[cloud].on_node or (lambda _vip, _binding: {})
     return {
         group["name"]: {

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Number the configurations of a cluster, so that a node can tell that it has missed a change.
+"""Number the versions of a cluster's configuration, so that a node can detect that its own is stale.
 
-The order comes from the nodes alone: it needs no clock, and no state on the controller.
+The next number is derived from the nodes' numbers, so it needs no clock and no state on the controller.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from .._base.types import Model
 from .._clouds import cloud_of
 from .bindings import bound
 
-# The keys of the model, beside the groups, without whose latest value a node would take over or serve wrongly.
+# The model's keys that go into the digest besides the groups. With stale values, a node would fail over wrongly.
 _SERVING = (
     *("engine", "nodes", "addresses", "quorum_device", "fencing", "fence_agents", "instances"),
     *("services", "checks", "router", "routed_groups", "routing"),
@@ -27,8 +27,8 @@ _SERVING = (
 class Generation(TypedDict):
     """One version of a cluster's configuration.
 
-    :param number: rises with each change of the digest
-    :param digest: a fingerprint of all that matters for serving, which is the same for every node
+    :param number: increases whenever the digest changes
+    :param digest: a fingerprint of the settings that affect serving and failover, the same on every node
     """
 
     number: int
@@ -36,9 +36,9 @@ class Generation(TypedDict):
 
 
 def next_generation(model: Model, known: Iterable[Generation]) -> Generation:
-    """Return the generation of a complete model.
+    """Return the generation for a completed model: the highest known one if nothing changed, otherwise the next.
 
-    :param known: the generations that the nodes have, or have heard of
+    :param known: the generations that the nodes have, or have received from peers
     """
     digest, known = _digest(model), list(known)
     highest = max((each["number"] for each in known), default=0)
@@ -58,7 +58,7 @@ def _digest(model: Model) -> str:
         group["name"]: {
             "revision": group["revision"],
             "virtual_router_id": group["virtual_router_id"],
-            # All nodes move the same objects of the cloud, so one node's view is enough.
+            # All nodes move the same cloud objects, so the first node's bindings are enough.
             "vips": {vip["address"]: [vip["prefix"], on_node(vip, at)] for vip, at in bound(group, model["nodes"][0])},
         }
         for group in model["groups"]

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Find out whether a node could run the programs of its hooks."""
+"""Check that a node can run the programs of the notification hooks in ``cloudvip_notify``."""
 
 from __future__ import annotations
 
@@ -13,7 +13,8 @@ from .._model.notify import parse_hooks
 
 USER = "cloudvip-notify"
 
-# Prints a word for each program. Before the first run the user does not exist, and will have the rights of nobody.
+# Prints `missing`, `runs` or `forbidden` for each program. Before the first run has created the hooks' user, the script
+# tests as `nobody`, who has the same rights.
 _LOOK = f"""
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
 id {USER} >/dev/null 2>&1 && user={USER} || user=nobody
@@ -38,12 +39,12 @@ def programs(notify: object) -> list[str]:
 
 
 def command(paths: Sequence[str]) -> list[str]:
-    """Return the command that looks for the programs on a node."""
+    """Return the command that tests on a node whether the hooks' user can execute each of the programs."""
     return ["/bin/sh", "-c", _LOOK, "sh", *paths]
 
 
 def problems(node: str, paths: Sequence[str], output: str) -> list[str]:
-    """Return why programs would not run, from the output of `command`."""
+    """Return an error message for each program that could not run, given the output of `command`."""
     found = Problems()
     for path, word in zip(paths, output.split(), strict=True):
         verdict = "temporary" if word == "runs" and path.startswith(("/tmp/", "/var/tmp/")) else word

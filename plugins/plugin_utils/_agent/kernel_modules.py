@@ -9,8 +9,8 @@ from collections.abc import Sequence
 
 from .._base.types import Routing
 
-# Prints the kernel's release, and each module that can neither be found nor loaded. Loads none. In a container, which
-# has no directory of modules, that cannot be known.
+# Prints the kernel's release, then each module that is neither loaded nor loadable. It loads nothing. A container has
+# no /lib/modules to check, so there it reports no module.
 _LOOK = r"""
 PATH=$PATH:/usr/sbin:/sbin
 root=$1 release=$(uname -r); shift; echo "$release"
@@ -24,7 +24,10 @@ done
 
 
 def needed(routing: Routing) -> list[str]:
-    """Return the modules for the agent's nftables table (core/router/rules.py), its gate and conntrackd."""
+    """Return the kernel modules that the router needs: for nftables, its xfrm policies and conntrackd.
+
+    The agent's `core/router/rules.py` and `gate.py` have the rules.
+    """
     subnets = routing.get("subnets", ())
     modules = ["nf_tables"]
     if any(subnet["isolated"] for subnet in subnets):
@@ -44,7 +47,7 @@ def command(modules: Sequence[str], root: str = "") -> list[str]:
 
 
 def problem(node: str, output: str) -> str:
-    """Return what the node lacks and how to install it, from the output of `command`. Empty if it lacks nothing."""
+    """Return an error that names the missing modules and their package, given the output of `command`; else ""."""
     release, *missing = output.split() or [""]
     if not missing:
         return ""

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Plan how a node's network managers are kept from removing VIPs."""
+"""Plan the settings that keep NetworkManager and systemd-networkd from removing a node's VIPs."""
 
 from __future__ import annotations
 
@@ -27,13 +27,16 @@ def retired(model: Model, node: str, vnic: Mapping[str, Any]) -> set[str]:
 
 
 def new_interfaces(model: Model, node: str, vnic: Mapping[str, Any]) -> list[str]:
-    """Return the interfaces that cloudvip begins to configure on a node that may serve already."""
+    """Return the interfaces that cloudvip starts to configure in this run, on a node that is already set up."""
     macs = _configured(model, node, vnic) if vnic.get("site") else set()
     return [each["interface"] for each in vnic["vnics"] if each["mac"] in macs and not each["owned"]]
 
 
 def former_groups(model: Model, vnic: Mapping[str, Any]) -> dict[str, list[str]]:
-    """Return the addresses that have left each group that the node knows: all of them if it was renamed."""
+    """Return, for each VIP group on the node, the addresses that the inventory has removed from that group.
+
+    For a renamed group, these are all of its addresses.
+    """
     wanted = {group["name"]: {vip["address"] for vip in group["vips"]} for group in model["groups"]}
     return {
         name: left
@@ -43,25 +46,26 @@ def former_groups(model: Model, vnic: Mapping[str, Any]) -> dict[str, list[str]]
 
 
 def until_released(config: Mapping[str, Any], model: Model, node: str, vnic: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a configuration that keeps the groups and interfaces which the engine needs until it is switched.
+    """Return a transitional config.json that keeps the removed groups and interfaces until the engine is updated.
 
-    keepalived tracks the interface of a removed VIP until then. If a boot left that down, it would stay in FAULT.
+    Until then, keepalived tracks the interface of a removed VIP. If a reboot left that interface down, keepalived would
+    stay in the state FAULT.
     """
     interfaces = configured_interfaces(model, node, vnic["vnics"], retired(model, node, vnic))
     return with_former_groups({**config, **interfaces}, former_groups(model, vnic))
 
 
 def has_leftovers(model: Model, node: str, vnic: Mapping[str, Any]) -> bool:
-    """Tell whether the inventory has dropped VIPs, groups or interfaces that the node had before this run."""
+    """Return whether the node needs a cleanup, because the inventory has removed VIPs, groups or interfaces."""
     wanted = {vip["address"] for group in model["groups"] for vip in group["vips"]}
     dropped = set(vnic.get("vips", ())) - wanted
     return bool(dropped or model["absent"] or former_groups(model, vnic) or retired(model, node, vnic))
 
 
 def plan(model: Model, node: str, vnic: Mapping[str, Any], keep_retired: bool) -> dict[str, Any]:
-    """Return the interfaces that network managers have to ignore, and those on which they have to leave VIPs alone.
+    """Return the interfaces that network managers must ignore, and the drop-ins that protect VIPs on the others.
 
-    :param keep_retired: whether interfaces that no VIP needs stay ours, because the cluster still has VIPs there
+    :param keep_retired: whether interfaces of removed VIPs stay unmanaged, because the engine still serves those VIPs
     """
     unneeded = retired(model, node, vnic)
     unmanaged = _configured(model, node, vnic) | (unneeded if keep_retired else set())
@@ -69,7 +73,7 @@ def plan(model: Model, node: str, vnic: Mapping[str, Any], keep_retired: bool) -
     theirs = [interface["network_file"] for interface in vnic["vnics"] if interface["mac"] not in unmanaged]
     return {
         "unmanaged": sorted(unmanaged),
-        # NetworkManager knows an interface only by its original MAC address.
+        # NetworkManager matches only the permanent MAC address, so list interfaces with another MAC by name.
         "unmanaged_names": [own["interface"] for own in ours if own["interface"] and not own["permanent"]],
         "managers": list(vnic["network_managers"]) if unmanaged else [],
         "drop_ins": [f"/etc/systemd/network/{posixpath.basename(file)}.d/90-cloudvip.conf" for file in theirs if file],

@@ -20,7 +20,7 @@ _DROP_IN = "/etc/systemd/system/{}.service.d/50-cloudvip.conf"
 
 
 def features(model: Model, vnic: Mapping[str, Any], inputs: Inputs) -> dict[str, Any]:
-    """Return what follows from the cluster's cloud, checks and hooks.
+    """Return the flags and values by which the role picks its files for the cloud, fencing, checks and hooks.
 
     :param vnic: the node's ``cloudvip_vnic`` fact
     """
@@ -40,14 +40,14 @@ def features(model: Model, vnic: Mapping[str, Any], inputs: Inputs) -> dict[str,
         "has_checks": bool(model.get("checks")),
         "has_new_checks": bool(new_checks(model, vnic.get("health_checks", {}))),
         "has_hooks": bool(kinds),
-        # A node that had hooks gets an empty list, with which it discards the events that it has queued.
+        # When the last hook is removed, write an empty list, so that the agent discards its queued events.
         "writes_hooks": bool(kinds or site.get("notify")),
         "topic_settings": topic,
     }
 
 
 def services(model: Model, vnic: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the units that follow VIP groups, their files, and the files of those that go back to systemd."""
+    """Return the services' units with their drop-ins, and the obsolete files of removed services and checks."""
     following = [service for service in model.get("services", []) if service["unit"]]
     units = of_services(following)
     retired = [unit for unit in vnic.get("site", {}).get("units", []) if unit not in units]

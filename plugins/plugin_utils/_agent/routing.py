@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""What one router needs to know: its routes, and the nodes with which it shares connections."""
+"""Build a router's part of config.json: its routes, and its peers for connection sync."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from .._base.types import Model
 from .bindings import bound
 
 Vnics = Sequence[Mapping[str, Any]]
-# By its number: nft knows the name only from /etc/protocols.
+# VRRP by its protocol number, because nft can resolve the name only if /etc/protocols exists.
 _VRRP = {"protocol": "112"}
 
 
 def peers(model: Model, node: str) -> list[dict[str, Any]]:
-    """Return the nodes with which a node shares connections. Each has a port of its own, the same at both ends."""
+    """Return the node's conntrackd peers. Each pair of nodes uses its own port, the same at both ends."""
     if not model.get("routing", {}).get("synced_group"):
         return []
     ports, own = CONNTRACKD_PORTS[1:], model["nodes"].index(node)
@@ -31,7 +31,7 @@ def peers(model: Model, node: str) -> list[dict[str, Any]]:
 
 
 def _subnets(model: Model, node: str, vnics: Vnics) -> Iterator[tuple[dict[str, Any], str]]:
-    """Yield each subnet with the router of each of its networks, and its interface."""
+    """Yield (subnet, the node's interface in it). A network without `via` gets the subnet's gateway as next hop."""
     gateways = {(vnic["vnic_id"], vnic["interface"]): vnic["virtual_router_ip"] for vnic in vnics}
     bindings = {vip["address"]: binding for group in model["groups"] for vip, binding in bound(group, node)}
     for subnet in model["routing"]["subnets"]:
@@ -42,7 +42,7 @@ def _subnets(model: Model, node: str, vnics: Vnics) -> Iterator[tuple[dict[str, 
 
 
 def of_node(model: Model, node: str, vnics: Vnics) -> dict[str, Any]:
-    """Return the part `routing` of a node's configuration."""
+    """Return the section `routing` of a node's config.json."""
     sync = {
         "group": model["routing"]["synced_group"],
         "address": model["addresses"][node],
@@ -54,7 +54,7 @@ def of_node(model: Model, node: str, vnics: Vnics) -> dict[str, Any]:
     aliases = [
         {"vip": alias["vip"], "address": alias["addresses"][node], "inside": alias["inside"]}
         for alias in model["routing"].get("aliases", ())
-        # Check mode does not know those of a new VIP.
+        # In check mode, the alias addresses of a new VIP do not exist yet.
         if node in alias["addresses"]
     ]
     return {
@@ -64,16 +64,16 @@ def of_node(model: Model, node: str, vnics: Vnics) -> dict[str, Any]:
         "cluster": {
             "interface": model["interfaces"][node],
             "addresses": [address for address in model["addresses"].values() if ":" not in address],
-            # Those of both engines, because they overlap when a cluster changes its engine.
+            # Include the traffic of both engines, because both run during an engine change.
             "traffic": [_VRRP, *({"protocol": each.protocol, "ports": each.ports} for each in (COROSYNC, PCS))],
         },
     }
 
 
 def cut_off(model: Model, node: str, vnics: Vnics, needed: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return the networks whose routes would lead the node another way to something that it needs.
+    """Return an error for each network whose route would divert the node's traffic to an address that it needs.
 
-    :param needed: the `paths` of the module `path_info`
+    :param needed: the current routes to the controller, the name servers and the cloud's API, from `path_info`
     """
     ways = {
         (subnet["vip"], each["destination"]): (each["via"], interface)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""What a node remembers of the settings that only the site playbook applies, and how they differ from a model."""
+"""Build the section `site` of config.json, which stores the applied settings, and compare it with a new model."""
 
 from __future__ import annotations
 
@@ -16,28 +16,28 @@ from .._base.types import Model
 from .._model.settings import VARIABLES
 from .bindings import vip_interfaces
 
-# The keys of the model that are no settings for `site_changes` to compare. Every other key is one that only the site
-# playbook applies, so vips.yml refuses a change of a new setting until it is listed here.
+# The model's keys that `site_changes` does not compare as settings. Every other key can be applied only by site.yml, so
+# vips.yml refuses to change a new setting until it is listed here.
 _NOT_OF_SITE = (
-    # vips.yml applies these.
+    # vips.yml can apply changes of these keys.
     *("groups", "absent", "router", "routing", "services", "notify", "members", "lingering", "strict_arp"),
-    # These are compared in a way of their own, or follow from others.
+    # These keys are compared separately, or are derived from other keys.
     *("nodes", "addresses", "checks", "exclusive", "routed_groups", "has_routes"),
-    # These are facts of the nodes, which they may change at a boot.
+    # Interface names are facts of the nodes, and may change at a reboot.
     "interfaces",
 )
-# What `site` notes beside the settings.
+# The keys that the section `site` stores in addition to the settings.
 _NOTED = ("program", "units", "behind", "agents", "generations")
 
 
 def _of_site(values: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the settings that only the site playbook applies, of a model or of what a node has noted."""
+    """Return the settings that only site.yml can apply, from a model or from a node's stored section `site`."""
     return {key: value for key, value in values.items() if key not in (*_NOT_OF_SITE, *_NOTED)}
 
 
 @functools.cache
 def program() -> str:
-    """Return a fingerprint of the program that the role installs."""
+    """Return a fingerprint of the agent's sources and templates, which identifies the agent's version."""
     role = ROLES / "vip_agent"
     digest = hashlib.sha256()
     for part in ("files/lib", "templates"):
@@ -48,7 +48,7 @@ def program() -> str:
 
 
 def site(model: Model, node: str) -> dict[str, Any]:
-    """Return what the site playbook has configured beyond the VIPs, for `site_changes`."""
+    """Return the section `site` of a node's config.json: the applied settings, which later runs compare."""
     return {
         "program": program(),
         **_of_site(model),
@@ -67,12 +67,12 @@ def site(model: Model, node: str) -> dict[str, Any]:
 
 
 def agents(model: Model) -> list[str]:
-    """Return the names of the services that are no units."""
+    """Return the names of the services that use an OCF resource agent instead of a systemd unit."""
     return [service["name"] for service in model.get("services", ()) if not service["unit"]]
 
 
 def behind(model: Model) -> dict[str, list[str]]:
-    """Return the networks that routers reach, and the VIPs with SNAT and with isolation."""
+    """Summarize the routing for later comparison: the routed networks, and the VIPs with SNAT or isolation."""
     subnets = model.get("routing", {}).get("subnets", ())
     return {
         "places": [f"{each['name']} {subnet['vip']}" for subnet in subnets for each in subnet["networks"]],
@@ -82,14 +82,14 @@ def behind(model: Model) -> dict[str, list[str]]:
 
 
 def site_changes(model: Model, nodes: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """Return what a cluster's inventory asks for that only the site playbook can do."""
+    """Describe each difference between the inventory and the nodes that only site.yml can apply."""
     changes = []
     for name in model["nodes"]:
         known = nodes[name].get("site") or {}
         if not known:
             changes.append(f"{name} is new, or an earlier version of the playbook has configured it")
             continue
-        # What another version has not noted is no difference; that it is another version is said below.
+        # Ignore keys that another version of the agent did not store. The version itself is reported below.
         keys = {**_of_site(known), **(_of_site(model) if known.get("program") == program() else {})}
         changes += [
             _change(name, key, model.get(key), known.get(key)) for key in keys if known.get(key) != model.get(key)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Plan the trial of a node's new program and configuration, and read its result."""
+"""Stage a new agent and configuration for a trial run beside the installed ones, and parse the trial's result."""
 
 from __future__ import annotations
 
@@ -11,20 +11,20 @@ from collections.abc import Iterable, Mapping
 from pathlib import PurePosixPath
 from typing import Any
 
-# In memory and for root alone, because the candidate has the credential for fencing.
+# The staging directory is in memory and readable only by root, because the files include the fencing credential.
 DIRECTORY = "/run/cloudvip/trial"
 ARCHIVE = f"{DIRECTORY}/cloudvip.zip"
 CONFIG_IN_FORCE = "/etc/cloudvip/config.json"
-# What the first line of a script can name.
+# A valid interpreter path for a shebang line: absolute, short, and without spaces.
 INTERPRETER = re.compile(r"/\S{1,120}")
 _ARCHIVE_IN_FORCE = "/usr/lib/cloudvip/cloudvip.zip"
 _AUTHORITY_IN_FORCE = "/etc/cloudvip/fencing-ca.pem"
 
 
 def candidate(files: Iterable[Mapping[str, Any]], has_program: bool = True) -> list[dict[str, str]]:
-    """Return the files as they are put beside those in force: in one directory, and naming only each other.
+    """Return the files for the staging directory, with references to installed files redirected to that directory.
 
-    :param has_program: whether a new program is among them; else they use the one in force
+    :param has_program: whether a new archive of the agent is staged too; otherwise the installed one is used
     """
     replaced = [_AUTHORITY_IN_FORCE, *([_ARCHIVE_IN_FORCE] if has_program else [])]
     staged = []
@@ -41,7 +41,7 @@ def _beside(path: str) -> str:
 
 
 def broken(reason: str) -> dict[str, Any]:
-    """Return the failure of a program that does not even start."""
+    """Return a failure in the format of `cloudvip trial`, for an agent that cannot even start."""
     remedy = "check vip_agent_python, and whether this version of cloudvip was changed or copied only in part"
     text = reason.strip()
     return {
@@ -55,7 +55,7 @@ def broken(reason: str) -> dict[str, Any]:
 
 
 def failures(answer: Mapping[str, Any]) -> list[dict[str, Any]]:
-    """Return what `cloudvip trial` has found. Anything but a clear answer is a failure."""
+    """Return the failures that `cloudvip trial` printed. Unparsable output or a wrong exit status is a failure too."""
     try:
         found = json.loads(answer["stdout"])
     except ValueError:
