@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The clouds by name. Only the code in this directory compares these names."""
+"""The registry of clouds. Only `_clouds` may compare a cloud's name; other code reads its `Cloud` record."""
 
 from __future__ import annotations
 
@@ -16,18 +16,18 @@ CLOUDS: Mapping[str, Cloud] = {
     "oci": oci.CLOUD,
     "openstack": openstack.CLOUD,
     "aws": aws.CLOUD,
-    # The devices of a plain network send packets for an address to the node that has announced it last.
+    # A plain network has no API: its switches and routers deliver an address to the node that announced it last.
     "none": Cloud("a plain network"),
 }
 
 
 def cloud_name(written: object) -> str:
-    """Return the name of the cloud that a person means by a value of ``cloudvip_cloud``."""
+    """Normalize a value of ``cloudvip_cloud``: lower case, and the default if it is empty."""
     return str(written or TABLE["cloud"].default).strip().lower()
 
 
 def cloud_named(written: object) -> Cloud:
-    """Return the record of a cloud. A misspelt one, which the model refuses, has that of a plain network."""
+    """Return a cloud's record. An unknown name, which the model refuses later, gets the record of a plain network."""
     return CLOUDS.get(cloud_name(written), CLOUDS["none"])
 
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""What the rest of the collection knows about a cloud."""
+"""The dataclass `Cloud`, through which code that is not cloud-specific learns a cloud's properties."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from .._base.problems import Problems
 from .._base.settings import Settings
 from .._base.types import Model
 
-# Returns the value of a variable by its name.
+# A function that returns the value of an Ansible variable, given its name.
 Inputs = Callable[[str], Any]
 Data = Mapping[str, Any]
 # The tags of each VIP that is present, by the VIP's name.
@@ -22,38 +22,38 @@ Tags = Mapping[str, Mapping[str, str]]
 
 @dataclass(frozen=True)
 class Cloud:
-    """A network in which addresses can move. The defaults are those of a plain network.
+    """The properties and hooks of one cloud. The defaults describe a plain network without an API.
 
-    :param title: its name in a sentence
+    :param title: the cloud's name in messages
     :param role: the role that manages its objects; empty if there are none. See CONTRIBUTING.md, 'Add a cloud'
-    :param variables: what an inventory may set for it, without the prefix `cloudvip_`
-    :param switches: more such variables, which are on or off
-    :param exclusive: whether it delivers an address to one node only, whatever several nodes believe
+    :param variables: the cloud's inventory variables, without the prefix `cloudvip_`
+    :param switches: the cloud's boolean inventory variables, likewise
+    :param exclusive: whether it delivers an address to one node only, even if several have configured it
     :param has_ports: whether it gives a node its interfaces, each with a MAC address that stays and one subnet. It then
         delivers no address outside of these subnets
     :param routes_addresses: whether it can route an address outside of these subnets to a node all the same
-    :param route_table: what the ID of a route table begins with
+    :param route_table: the prefix of route table IDs
     :param vip_keys: the keys of ``cloudvip_vips`` that only some clouds have
     :param pods: whether the playbook can attach interfaces for ``cloudvip_pods``
     :param most_vips: how many VIPs an interface can hold, by the version of IP
-    :param check: reports the settings that are wrong for it. Every cloud is asked about every cluster
-    :param identity: returns the module from which a node learns who it is, and the module's arguments
-    :param on_node: returns what a node needs to know about a VIP's object; None if VIPs are no objects
-    :param node_settings: returns what a node needs to reach the cloud, from the inputs and its ``cloudvip_vnic`` fact
-    :param topic_settings: returns what more it needs to publish to a topic; None if there are no topics
+    :param check: validates the cloud's settings. It is also called for clusters in other clouds
+    :param identity: returns the module that gathers the fact ``cloudvip_vnic``, and the module's arguments
+    :param on_node: returns a VIP's cloud-specific keys for config.json; None if VIPs have no cloud objects
+    :param node_settings: returns a node's API settings, from the inputs and its ``cloudvip_vnic`` fact
+    :param topic_settings: returns the further settings for notification topics; None if the cloud has no topics
     :param node_files: returns further files for a node with this fact, as entries of the role `vip_agent`
     :param units: the units that run on every node
     :param time_server: the address of its NTP server, which needs no way to the internet
     :param fences: whether nodes can fence each other
     :param fencing_credential: whether they need the fact `NAME_fencing_credential` of the cloud's role for that
-    :param standby_is_blind: whether only the controller can see what a standby lacks in the cloud
+    :param standby_is_blind: whether a standby cannot check its own cloud setup, so that the controller must
     :param checks_removal: whether the role has the entry points `members` and `removable`, which may refuse the removal
         of a node and a teardown
     :param tries_assumptions: whether the role has the entry point `assumptions`, which a drill may play
-    :param objects: what teardown deletes there, for the person who confirms it; `{cluster}` is the cluster's name
+    :param objects: the cloud objects that a teardown deletes, for its prompt; `{cluster}` is the cluster's name
     :param kinds: the kinds of objects that its role makes or changes. The contract suite tries each
-    :param of_vips: returns the model, and what the nodes need of each VIP's objects by address, from the model and the
-        result of the module `NAME_cluster`
+    :param of_vips: given the model and the result of the module `NAME_cluster`, returns the updated model and each
+        VIP's cloud objects by address
     """
 
     title: str

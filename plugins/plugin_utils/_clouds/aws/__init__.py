@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The record of AWS."""
+"""The `Cloud` record of AWS: its variables, its capabilities, and the settings and files for its nodes."""
 
 from __future__ import annotations
 
@@ -42,9 +42,12 @@ def _on_node(vip: Mapping[str, Any], binding: Mapping[str, Any]) -> dict[str, An
 
 
 def _node_files(vnic: Mapping[str, Any]) -> list[dict[str, Any]]:
-    """Keep the programs of AWS's images from putting a released VIP back, which stays on the network interface."""
+    """Return the drop-ins that keep the network tools of AWS images from re-adding a released VIP.
+
+    A released VIP stays assigned to the network interface in AWS until another node claims it.
+    """
     names = [each["interface"] for each in vnic["vnics"] if each["interface"]]
-    # The number with which amazon-ec2-net-utils begins the name of its file depends on who has packaged it.
+    # The numeric prefix of the .network file that amazon-ec2-net-utils writes depends on the distribution.
     used = {posixpath.basename(each.get("network_file") or "") for each in vnic["vnics"]}
     files = {f"70-{name}.network" for name in names} | {
         file for file in used if file.partition("-")[2].removesuffix(".network") in names
@@ -55,7 +58,7 @@ def _node_files(vnic: Mapping[str, Any]) -> list[dict[str, Any]]:
             for file in sorted(files)
         ),
         {"src": "aws-nm-cloud-setup.conf.j2", "dest": "/etc/systemd/system/nm-cloud-setup.service.d/50-cloudvip.conf"},
-        # The same setting would keep cloud-init from configuring further interfaces.
+        # Only with one interface, because this setting would also keep cloud-init from configuring further ones.
         {"src": "aws-cloud-init.cfg.j2", "dest": "/etc/cloud/cloud.cfg.d/90-cloudvip.cfg", "wanted": len(names) == 1},
     ]
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Tell the nodes what leads to each VIP in AWS."""
+"""Add each VIP's AWS objects (routes, Elastic IP, anchors) to the model, so that the nodes can move them."""
 
 from __future__ import annotations
 
@@ -13,12 +13,16 @@ from ipaddress import IPv4Network, collapse_addresses
 from ..._base.types import Model, Routing
 from ..record import Data
 
-# What a VPC reaches without its internet gateway.
+# The private address ranges, which a VPC reaches without its internet gateway.
 _PRIVATE = ("10.0.0.0/8", "100.64.0.0/10", "169.254.0.0/16", "172.16.0.0/12", "192.168.0.0/16")
 
 
 def of_vips(model: Model, result: Data) -> tuple[Model, Mapping[str, Data]]:
-    """Return the model with the anchors that stand for routed VIPs on the internet, and the objects of each VIP."""
+    """Return the model with `routing.aliases`, and the AWS objects of each VIP by address.
+
+    An Elastic IP cannot point at a routed VIP, so each node has an anchor: a private address that stands in for the
+    VIP. The aliases map each such VIP to its anchors.
+    """
     objects = {address: {**own, "id": _fingerprint(own)} for address, own in result["objects"].items()}
     inside = [str(each) for each in collapse_addresses(map(IPv4Network, [*result["ranges"], *_PRIVATE]))]
     aliases = [
@@ -36,6 +40,6 @@ def of_vips(model: Model, result: Data) -> tuple[Model, Mapping[str, Data]]:
 
 
 def _fingerprint(own: Data) -> str:
-    """When it changes, the holder claims the VIP again."""
+    """Return a fingerprint of a VIP's subnet, routes and Elastic IP. A change makes the holder claim the VIP again."""
     moved = json.dumps([own[key] for key in ("subnet_id", "routes", "allocation_id")], sort_keys=True)
     return hashlib.sha256(moved.encode()).hexdigest()[:12]

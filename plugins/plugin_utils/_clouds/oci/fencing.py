@@ -11,14 +11,15 @@ from ..._base.problems import Problems
 from ..._base.settings import Settings
 from ..record import Tags
 
-# A defined tag, as policies name it. A quote would end the value in the statement.
+# A defined tag as NAMESPACE.KEY=VALUE. The value excludes quotes, which would end it in the policy statement.
 TAG = re.compile(r"([A-Za-z0-9_-]+)\.([A-Za-z0-9_-]+)=([^'\"{},]+)")
-# Oracle Cloud permits 10 free-form tags. One names the cluster, and one decides which node of a pair fences the other.
+# The free-form tags left for the user. Oracle Cloud permits 10: one names the cluster, and one is the tie-breaker that
+# decides which node of a pair fences the other.
 _OWN_TAGS = 8
 
 
 def check(settings: Settings, tags: Tags, problems: Problems) -> None:
-    """Report a wrong tag, and a pair that has no VIP with room for the tag that decides which node fences."""
+    """Add a problem for an invalid fencing tag, and for a two-node cluster with no room for the tie-breaker tag."""
     tag = settings.fencing_tag
     if settings.fencing != "oci":
         if tag:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""What the model and the nodes know about the private IP of each VIP."""
+"""Add the OCIDs of each VIP's private IP to the model and to the nodes' configuration."""
 
 from __future__ import annotations
 
@@ -10,14 +10,14 @@ from typing import Any
 
 from ..._base.types import Model
 
-# The id of an object that check mode only predicts.
+# Placeholder for the OCID of an object that does not exist yet in check mode.
 _PREDICTED = "known after creation"
 
 
 def objects(
     vips: Iterable[Mapping[str, Any]], private_ips: Mapping[str, Mapping[str, Any]], predicted: bool
 ) -> dict[str, dict[str, str | None]]:
-    """Return what the nodes need to know about each VIP's private IP, by the VIP's address.
+    """Return the `id` and `subnet_id` of each VIP's private IP, by the VIP's address.
 
     :param private_ips: by address, as ``cloudvip.ha.oci_private_ip`` returns them
     :param predicted: whether private IPs may be missing, as in check mode
@@ -33,14 +33,14 @@ def objects(
 
 
 def of_vips(model: Model, result: Mapping[str, Any]) -> tuple[Model, dict[str, Any]]:
-    """Return the model, and `objects` for what the module `oci_cluster` has found or predicts."""
+    """Return the unchanged model, and the VIPs' private IPs from the result of the module `oci_cluster`."""
     return model, objects((vip for group in model["groups"] for vip in group["vips"]), result["vips"], predicted=True)
 
 
 def on_node(vip: Mapping[str, Any], binding: Mapping[str, Any]) -> dict[str, str]:
-    """Return what a node needs to move a VIP to itself.
+    """Return the OCIDs with which a node moves a VIP to itself: its VNIC, the private IP and the subnet.
 
-    :raises ValueError: if the model lacks it
+    :raises ValueError: if the model lacks the private IP
     """
     own = vip.get("cloud") or {}
     return {

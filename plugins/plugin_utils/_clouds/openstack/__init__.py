@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The record of OpenStack. Neutron reserves the addresses, and a node takes one over by announcing it."""
+"""The `Cloud` record of OpenStack. Neutron reserves the VIPs, and a node takes one over with gratuitous ARP."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ CLOUD = Cloud(
     vip_keys=("display_name", "tags", "public_ip"),
     check=_check_fencing,
     identity=_identity,
-    # Nodes that only announce an address need not know its object.
+    # A node only announces a VIP and makes no API call, so it needs no ID of the VIP's port.
     on_node=lambda _vip, _binding: {},
     fences=True,
     fencing_credential=True,
