@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Have the module of a cloud's role do one step of a run, and tell the role what came of it."""
+"""Run the module `CLOUD_cluster` for one step of a cloud's role, and build the step's result."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ from .._engines import traffic_of
 from .._model import complete
 
 Result = dict[str, Any]
-# Runs a module with options, and returns its result. With True, the module may only read. Raises RefusalError.
+# Runs a module: (name, options, read_only) -> result. Raises RefusalError if the module fails.
 Run = Callable[[str, Data, bool], Result]
 
-# What each step hands on to the next one.
+# The keys of the previous step's result that a step without work returns unchanged.
 _KEPT = ("pending", "vips", "fingerprint", "found", "completed_model", "new", "brought", "said")
-# What the module of every cloud returns beside the result of its plan.
+# The result keys that all clouds' modules share. The other keys go into `found`.
 _OF_MODULE = ("changed", "diff", "cloud_changes", "pending", "notes", "new", "brought", "invocation", "warnings")
 
 
@@ -53,7 +53,8 @@ class Request:
             for name, member in fact.get("site", {}).get("members", {}).items()
             if member.get("instance_id") and member["instance_id"] not in own
         }
-        # A machine is replaced when another one has its name. Copies of all nodes would seem to replace them too.
+        # A machine counts as replaced if another instance has its node name. That needs one original member to remain:
+        # if all nodes are clones of another cluster, they must not treat its machines as replaced.
         is_same = any(own & set(_instances(fact)) for fact in self.facts.values())
         replaced = [instance for instance, name in gone.items() if is_same and name in self.facts]
         former = {*self.former, *replaced, *(instance for instance, name in gone.items() if name in self.former)}
@@ -71,7 +72,7 @@ class Request:
 
     @property
     def fingerprint(self) -> str:
-        """Tell requests apart, except for what a step adds to the model."""
+        """A hash of the desired state, without the cloud objects that the steps add to the model."""
         vips = [[{**vip, "cloud": None} for vip in group["vips"]] for group in self.model["groups"]]
         wanted = [self.model["cluster"], vips, self.model["absent"], self.settings]
         return hashlib.sha256(json.dumps(wanted, sort_keys=True).encode()).hexdigest()
@@ -145,7 +146,7 @@ class CloudObjects:
 def _outcome(request: Request, result: Result, earlier: Data) -> Result:
     """Return a step's result: the module's result, the completed model, and in `said` the notes for the user."""
     new = [*result["new"], *earlier.get("new", ())]
-    # Once a step has marked an object, the plans of later steps no longer list it.
+    # Carry `brought` (objects that the user created) forward: once a step has tagged one, later plans omit it.
     brought = list(dict.fromkeys([*earlier.get("brought", ()), *result["brought"]]))
     found = {key: value for key, value in result.items() if key not in _OF_MODULE}
     return {
@@ -175,7 +176,7 @@ def _public(model: Model, public: Mapping[str, str | None], new: Collection[str]
 
 
 def _brought(subjects: Sequence[str]) -> list[str]:
-    """A run cannot tell a user's objects from those whose tags were removed, so the note has to fit both."""
+    """Return the note on untagged objects. Its wording also fits the cluster's own objects whose tags were removed."""
     if not subjects:
         return []
     return [

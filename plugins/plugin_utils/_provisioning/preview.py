@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""How a plan finds out what a cloud's modules would do."""
+"""Run a cloud's modules in check mode, so that a plan can use their predictions."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ Result = dict[str, Any]
 
 @dataclass
 class Preview:
-    """Runs modules in check mode, and collects what they refuse.
+    """Runs modules in check mode, and collects the problems that they report.
 
     :param run: returns the result of a module of the collection for these options, also if the module has failed
     :param assume_drift: whether to plan every request, even those that would change nothing
-    :param problems: why the run must not go on
+    :param problems: the collected problems, which will fail the task
     """
 
     run: Callable[[str, Mapping[str, Any]], Result]
@@ -28,17 +28,20 @@ class Preview:
     problems: list[str] = field(default_factory=list)
 
     def ask(self, module: str, **options: Any) -> Result:
-        """Return a result without which the plan cannot go on. Raises RefusalError."""
+        """Run a module in check mode, and return its result. Raises RefusalError if the module fails."""
         return succeeded(self.run(module, options))
 
     def check(self, module: str, **options: Any) -> Result:
-        """Return a module's result; an empty one if it has found problems, which are noted. Raises RefusalError."""
+        """Run a module in check mode, and return its result. If it reports `problems`, collect them and return {}.
+
+        Raises RefusalError if the module fails for another reason.
+        """
         result = self.run(module, options)
         self.problems += result.get("problems", [])
         return {} if result.get("problems") else succeeded(result)
 
     def differs(self, result: Mapping[str, Any]) -> bool:
-        """Tell whether the module with this result has work to do."""
+        """Return whether a module's check mode result predicts a change."""
         return bool(result) and (self.assume_drift or result["diff"]["before"] != result["diff"]["after"])
 
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Find out which permissions the nodes lack."""
+"""Find the IAM permissions that the nodes lack in Oracle Cloud."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from .inputs import Inputs
 
 
 def plan_permissions(given: Inputs, cloud: Preview) -> Result:
-    """Return the permissions that refused calls need and no policy grants. The cloud does not tell a node which."""
+    """Return the permissions that the nodes' denied calls need and no policy grants. Oracle's errors omit them."""
     needed = sorted({permission for failure in given.failures for permission in failure["permissions"]})
     if not needed:
         return {}
@@ -40,7 +40,7 @@ def plan_permissions(given: Inputs, cloud: Preview) -> Result:
 
 
 def plan_administrator(given: Inputs) -> Result:
-    """Tell whether an administrator has to see the statements: a node was refused, or needs new permissions."""
+    """Return in `is_needed` whether to show the IAM statements: a node was denied, or needs new permissions."""
     is_refused = any(failure["permissions"] for failure in given.failures)
     sites = (fact.get("site") for fact in given.vnics.values())
     is_new = given.model is not None and any(not site or _needs_more(given, given.model, site) for site in sites)
@@ -48,13 +48,13 @@ def plan_administrator(given: Inputs) -> Result:
 
 
 def _needs_more(given: Inputs, model: Mapping[str, Any], site: Mapping[str, Any]) -> bool:
-    """Tell whether the model needs a permission that a node's installed configuration, `site`, does not."""
+    """Return whether the model needs a permission that the node's installed configuration, `site`, did not need."""
     addresses = [address for group in site.get("groups", {}).values() for address in group]
     installed = {
         "groups": [{"vips": [{"address": address} for address in addresses]}],
         "absent": model["absent"],
         "fencing": site.get("fencing") if site.get("fencing_tag") == model.get("fencing_tag") else None,
-        # A node notes only whether it has hooks.
+        # A node stores only whether it has notification hooks, not their kinds, so assume that the kinds are unchanged.
         "notify": model.get("notify", ()) if site.get("notify") else (),
     }
     compartments = {address: each["compartment_id"] for address, each in (given.private_ips or {}).items()}

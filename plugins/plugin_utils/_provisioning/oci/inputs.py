@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""What the role tells a plan."""
+"""The input of the plans for Oracle's PODs and permissions."""
 
 from __future__ import annotations
 

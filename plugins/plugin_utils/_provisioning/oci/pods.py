@@ -25,7 +25,7 @@ def plan_pods(given: Inputs, cloud: Preview) -> Result:
     wanted = oci_new_addresses(pods, given.cluster, given.vnics)
     planned = cloud.ask("oci_private_ip", cluster=given.cluster, private_ips=wanted)["private_ips"] if wanted else {}
     return {
-        # An existing address keeps its name here: only the cluster's plan knows whether a person has brought it.
+        # Do not rename an existing private IP here: only the cluster's plan knows whether the user created it.
         "private_ips": [{**each, "display_name": None} if planned[each["address"]]["id"] else each for each in wanted],
         "attachments": oci_new_vnics(pods, given.cluster, given.vnics),
     }

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The functions behind released filters that the plans do not need."""
+"""The implementations of released filters for Oracle Cloud that the roles no longer use."""
 
 from __future__ import annotations
 
@@ -46,24 +46,24 @@ def oci_statements(
 
 
 def oci_is_own(found: Mapping[str, Any], description: str) -> bool:
-    """Tell whether the role may change a dynamic group or a policy."""
+    """Return whether a dynamic group or policy belongs to this cluster, so that the role may change it."""
     return is_own(found, description)
 
 
 def oci_foreign_group(
     found: Mapping[str, Any], name: str, description: str, instances: Mapping[str, str], compartment_id: str
 ) -> list[str]:
-    """Say why a cluster cannot use a dynamic group that somebody else has made."""
+    """Return the reasons why the cluster cannot use an existing dynamic group that it did not create."""
     return group_problems(found, name, description, instances, compartment_id)
 
 
 def oci_foreign_policy(missing: Iterable[str], name: str, statements: Iterable[str]) -> list[str]:
-    """Say why a cluster cannot use a policy that somebody else has made."""
+    """Return the reasons why the cluster cannot use an existing policy that it did not create."""
     return policy_problems(name, statements, list(missing))
 
 
 def oci_foreign_members(diff: Mapping[str, Mapping[str, Any]], name: str) -> list[str]:
-    """List the members that a network security group of somebody else would lose."""
+    """Return errors for the members that a change would remove from a network security group of another owner."""
     return security_problems(name, diff["before"], diff["after"])
 
 
@@ -72,7 +72,7 @@ def oci_foreign_routes(
     private_ips: Mapping[str, Mapping[str, Any]],
     tables: Mapping[str, Mapping[str, Mapping[str, Any]]],
 ) -> list[str]:
-    """List the route rules of somebody else that a VIP would replace."""
+    """Return errors for the route rules of another owner that the routes of a VIP would replace."""
     return route_problems(vips_of(model), private_ips, tables)
 
 

@@ -56,7 +56,7 @@ def oci_public_ip_requests(
     model: Model, private_ips: Mapping[str, Mapping[str, Any]], state: str
 ) -> list[dict[str, Any]]:
     """Return the option `public_ips` of `cloudvip.ha.oci_public_ip` for VIPs with the key `public_ip`."""
-    # Find a public IP to delete by its private IP, because others may have the same name.
+    # Identify a public IP to delete by its private IP, because other public IPs may have the same name.
     return [
         {
             "private_ip_id": _object_id(vip, private_ips),
@@ -93,9 +93,9 @@ def oci_route_rules(
 
 
 def oci_foreign_references(model: Model, private_ips: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """Return a message for each absent VIP with a reference that is not deleted with it."""
+    """Return an error for each absent VIP that is still the target of a route or public IP that the run would keep."""
     problems = []
-    # In check mode, a route that will get another VIP as its next hop still has this one.
+    # Ignore the model's own routes: in check mode, a route that moves to another VIP still points at the absent one.
     own = {(route["route_table_id"], route["destination"]) for vip in vips_of(model) for route in vip["routes"]}
     for vip in vips_of(model, "absent"):
         others = [
@@ -115,7 +115,7 @@ def oci_foreign_references(model: Model, private_ips: Mapping[str, Mapping[str, 
 def oci_unlisted_vips(
     private_ips: Mapping[str, Mapping[str, Any]], cluster: str, vnics: Iterable[Mapping[str, Any]]
 ) -> list[str]:
-    """Return a line for `cloudvip_vips` that deletes each of the private IPs."""
+    """Return for each private IP a `cloudvip_vips` line with `state: absent`, with which the user can delete it."""
     own = [Port.from_fact(vnic) for vnic in vnics] if private_ips else []
     lines = []
     for address, found in private_ips.items():
@@ -127,7 +127,7 @@ def oci_unlisted_vips(
 
 
 def vips_of(model: Model, state: str | None = None) -> list[Mapping[str, Any]]:
-    """Return the VIPs of a model that have a state, or all of them."""
+    """Return the model's VIPs with the given `state` (present or absent), or all of them for None."""
     vips = [vip for group in model["groups"] for vip in group["vips"]] + list(model["absent"])
     return [vip for vip in vips if state in (None, vip["state"])]
 
@@ -140,7 +140,7 @@ def _object_id(vip: Mapping[str, Any], private_ips: Mapping[str, Mapping[str, An
 
 
 def oci_forwarding_vnics(model: Model) -> list[str]:
-    """Return the VNICs that must forward packets: those that can carry a router's VIPs, on every node."""
+    """Return the OCIDs of the VNICs that must forward packets: on every router, those that can carry a VIP."""
     if not model["router"]:
         return []
     return sorted({b["vnic_id"] for vip in vips_of(model, "present") for b in vip["bindings"].values()})

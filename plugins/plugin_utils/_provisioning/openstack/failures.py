@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Say what each node lacks in the cloud."""
+"""Report the allowed address pairs and security groups that the nodes' ports lack in OpenStack."""
 
 from __future__ import annotations
 
@@ -16,16 +16,16 @@ Vnics = Mapping[str, Mapping[str, Any]]
 
 
 def partial_model(vips: object, cluster: str, engine: str, vnics: Vnics) -> Model:
-    """Return as much of the model as the nodes that answer allow."""
+    """Build a partial model from the facts of the reachable nodes only."""
     return build_part(vips, Settings(cluster=cluster, nodes=list(vnics), engine=engine, cloud="openstack", vnics=vnics))
 
 
 def openstack_failures(
     pairs: Mapping[str, Any], security: Mapping[str, Any], vnics: Vnics
 ) -> dict[str, list[dict[str, Any]]]:
-    """Return what each node lacks in the cloud, in the form in which `cloudvip doctor` describes failures."""
+    """Return each node's missing address pairs and security group, as failures in the format of `cloudvip doctor`."""
     failures: dict[str, list[dict[str, Any]]] = {node: [] for node in vnics}
-    # If the cloud cannot be asked, that is no problem of a single node. The first one reports it.
+    # An API error concerns no single node, so it is reported under the first node.
     unknown = list(dict.fromkeys(found["msg"] for found in (pairs, security) if found.get("msg")))
     failures[next(iter(vnics))] += [_failure("OpenStack", text, "") for text in unknown]
     lacking = []
@@ -43,7 +43,7 @@ def openstack_failures(
 
 
 def _is_of(port: Mapping[str, Any], fact: Mapping[str, Any]) -> bool:
-    """Tell whether a port is that of a node. Nodes that do not know their instance are found by their addresses."""
+    """Return whether a Neutron port belongs to a node. Without the node's instance ID, only addresses are compared."""
     own = {vnic["private_ip"] for vnic in fact.get("vnics", [])}
     return fact.get("instance_id") in ("", port["instance_id"]) and not own.isdisjoint(port["addresses"])
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The functions behind released filters that the plans do not need."""
+"""The implementations of released filters for OpenStack that the roles no longer use."""
 
 from __future__ import annotations
 
@@ -50,18 +50,18 @@ def openstack_requests(
         "pairs": [_pair(vip, vnics) for vip in vips],
         "floating_ips": [_floating_ip(vip, ports or {}) for vip in vips if vip["public_ip"] is not None],
         "rules": peer_rules(traffic_of(model)),
-        # The nodes talk to each other through their first interface.
+        # The nodes' cluster traffic uses their first interface, so only that port joins the security group.
         "members": [_port(fact, fact["vnics"][0]) for fact in (vnics[node] for node in model["nodes"])],
     }
 
 
 def openstack_needed(vips: object, cluster: str, engine: str, vnics: Vnics) -> dict[str, Any]:
-    """Return the same for the nodes that answer, when some do not and the model cannot be built."""
+    """Return `openstack_requests` for the reachable nodes only, when the full model cannot be built."""
     return openstack_requests(partial_model(vips, cluster, engine, vnics), vnics)
 
 
 def _vip(model: Model, vip: Mapping[str, Any], vnics: Vnics) -> dict[str, Any]:
-    # A port that a person has made keeps its name, unless the inventory has one.
+    # A port that the user created keeps its name, unless the inventory sets a `display_name`.
     named = vip["display_name"] != f"{model['cluster']}-{vip['name']}"
     return {
         **_pair(vip, vnics),
@@ -96,12 +96,12 @@ def _floating_ip(vip: Mapping[str, Any], ports: Mapping[str, Mapping[str, Any]])
 
 
 def _port(fact: Mapping[str, Any], vnic: Mapping[str, Any]) -> dict[str, Any]:
-    """Return how to find the Neutron port of a node's interface."""
+    """Return the instance ID, address and MAC address by which a module finds the Neutron port of an interface."""
     return {"instance_id": fact["instance_id"], "address": vnic["private_ip"], "mac_address": vnic["mac"]}
 
 
 def openstack_unlisted_vips(ports: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """Return a line for `cloudvip_vips` that deletes each of the ports."""
+    """Return for each port a `cloudvip_vips` line with `state: absent`, with which the user can delete it."""
     return [
         f"- {{name: {port['name']}, address: {address!r}, prefix: {ip_network(port['cidr']).prefixlen}, state: absent}}"
         for address, port in ports.items()
