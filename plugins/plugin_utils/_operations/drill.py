@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Plan a drill, and judge what it has measured."""
+"""Plan a failover drill, and evaluate its measurements."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from .move import PROGRAM, can_move
 
 Answers = Mapping[str, Mapping[str, Any]]
 
-# What is done to the holder; for the report, and as the filter's documentation lists it.
+# The kinds of drill, each with its description for the report.
 _WHAT = {
     "move": "group {group} moved off {holder}",
     "stop": "{engine} stopped on {holder}",
@@ -31,7 +31,7 @@ _WHAT = {
     "assumptions": "group {group} moved off {holder}",
 }
 _MOVES = ("move", "assumptions")
-# Seconds until a node mends by itself what was done to it. The most tolerant profile notices a silent node after 22.
+# Seconds until a timer on the holder undoes a move or a fault. The profile `tolerant` detects a dead node after 22.
 _MOVED, _BROKEN = 10, 30
 _MOST_CONNECTIONS = 10_000
 
@@ -47,7 +47,7 @@ def drill_plan(
     connections: int = 0,
     server: str = "",
 ) -> dict[str, Any]:
-    """Return what a drill will do, or as ``problems`` why there will be none."""
+    """Return the plan of a drill, or only `problems` if the drill is refused."""
     clusters = sorted({str(hostvars[host]["cloudvip_cluster"]) for host in hosts})
     if len(clusters) > 1:
         return {"problems": [f"expected one cluster, not {', '.join(clusters)}: choose with --limit {clusters[0]}"]}
@@ -99,7 +99,7 @@ def drill_plan(
 
 
 def _unfit(cluster: Cluster, kind: str, group: str, holder: str) -> list[str]:
-    """Return why the drill might leave a group on no node, or on an unfit one."""
+    """Return the reasons to refuse the drill because no node, or a node that cannot serve, might get the group."""
     others = [node for node in cluster.nodes if node != holder]
     # The other kinds of drill stop the engine, which moves all of the holder's groups.
     moved, occasion = (group, Occasion.MOVE) if kind in _MOVES else ("", Occasion.DEPARTURE)
@@ -108,7 +108,7 @@ def _unfit(cluster: Cluster, kind: str, group: str, holder: str) -> list[str]:
         return [". ".join([heading, *refusals(cluster, others, moved, occasion)])]
     if kind in _MOVES and can_move(cluster.statuses[holder]):
         return []
-    # Only `cloudvip move` avoids an unfit node. Here the engine chooses.
+    # Only `cloudvip move` skips nodes that cannot serve. Here the engine chooses, so every candidate must be able to.
     return refusals(cluster, (node for node in others if is_electable(cluster, node)), moved, occasion)
 
 
@@ -138,9 +138,9 @@ def _cluster(hosts: Sequence[str], hostvars: Answers, answers: str) -> Cluster:
 
 
 def _command(kind: str, control: Control, group: str, has_move: bool) -> str:
-    """Return the shell command that says the time and disturbs the holder.
+    """Return the shell command that prints a timestamp and then causes the drill's move or fault on the holder.
 
-    What mends it is left to the node beforehand, because nobody may be able to reach the node afterwards.
+    The command first starts a systemd timer that undoes the fault, because the node may be unreachable afterwards.
     """
 
     def later(seconds: int, command: str) -> str:
@@ -153,7 +153,7 @@ def _command(kind: str, control: Control, group: str, has_move: bool) -> str:
         thaw = later(_BROKEN, f"systemctl kill --signal=CONT {units}")
         return f"{thaw} && {now} && systemctl kill --signal=STOP {units}"
     if kind == "reboot":
-        # The answer has to get out first.
+        # Delay the reboot by a second, so that the command's output reaches the controller.
         return f"{later(1, 'systemctl reboot')} && {now} --date='1 second'"
     if has_move:
         return f"{now} && {PROGRAM} move {group}"
@@ -171,13 +171,13 @@ def drill_result(
     began: float,
     survival: Mapping[str, Any] | None = None,
 ) -> dict[str, Any]:
-    """Return the verdict of a drill, its problems, and its page."""
+    """Return a drill's `verdict`, its `problems`, whether all went `well`, and the HTML `page`."""
 
     def ms(at: float) -> float:
         return (at - began) * 1000
 
     def taken(at: float) -> float:
-        """Return when a node had the group that says so at this time: it answers a moment before."""
+        """Return the real takeover time for a claim logged at `at`: the end of an outage up to a second earlier."""
         ends = [stop for outages in measured["outages"].values() for _start, stop in outages if stop is not None]
         return max((stop for stop in ends if at - 1 < stop <= at), default=at)
 
@@ -232,10 +232,10 @@ def drill_result(
 
 
 def _lines(host: str, journal: Mapping[str, Any]) -> Iterator[tuple[float, str, str, str]]:
-    """Return the lines of ``journalctl --output=json`` on a node: when, where, by whom, and what."""
+    """Parse a node's ``journalctl --output=json``, and yield (time, host, program, message) for each line."""
     for text in str(journal.get("stdout", "")).splitlines():
         line = json.loads(text)
-        # What is not UTF-8 comes as a list of numbers.
+        # journalctl prints a message that is not UTF-8 as a list of bytes. Skip such messages.
         if isinstance(line.get("MESSAGE"), str):
             at = int(line["__REALTIME_TIMESTAMP"]) / 1_000_000
             yield at, host, str(line.get("SYSLOG_IDENTIFIER", "")), line["MESSAGE"]

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Plan how a node leaves service, and decide whether other nodes have taken over what it served."""
+"""Plan how a node leaves service, and check whether other nodes have taken over its VIP groups and services."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ from .move import PROGRAM, can_move
 Groups = Mapping[str, Mapping[str, Any]]
 Seen = Mapping[str, Mapping[str, Any]]
 
-# Seconds for which the wait goes on while nothing is starting or stopping within its time.
+# Timeout of a handover without progress, in seconds. A start or stop within its own timeout counts as progress.
 PATIENCE = 60
-# Seconds after which it ends in any case: enough for a stop and a start of units that have no time limit.
+# Overall timeout of a handover, in seconds: enough to stop and start units that have no timeout of their own.
 LONGEST = 3 * ENDLESS
 _SHORTEST_PAUSE = 1
-# For so long the run waits for `cloudvip move`. After that, its rounds say which service takes so long.
+# Seconds to wait for `cloudvip move`. After that, the polling rounds report which service is slow.
 _MOVE_SECONDS = 15
 ROUNDS = rounds(LONGEST, _SHORTEST_PAUSE)
 _VERBS = {"start": "starting", "stop": "stopping", "promote": "being promoted", "demote": "being demoted"}
@@ -33,11 +33,11 @@ _RUNNING = ("active", "reloading")
 
 
 class Round(NamedTuple):
-    """The result of one look at all nodes.
+    """The result of one polling round of a handover.
 
-    :param awaited: what has not happened yet
-    :param overdue: why the wait ends without success, or empty
-    :param clock: what the next round needs to know
+    :param awaited: descriptions of the conditions that are still awaited; empty when the handover is done
+    :param overdue: the error message if the handover has timed out, otherwise empty
+    :param clock: the timestamps to pass to the next round
     :param pause: seconds until the next round
     """
 
@@ -48,7 +48,7 @@ class Round(NamedTuple):
 
 
 def control_of(node: str, status: Mapping[str, Any]) -> Control:
-    """Return the commands of the engine that a node's status names. Raises RefusalError if there are none."""
+    """Return the control commands of the node's engine. Raises RefusalError if playbooks cannot control that engine."""
     control = engine_of(status).control
     if control is None:
         raise RefusalError(f"{node} has no engine that could hand its VIPs over. Run cloudvip doctor there.")
@@ -58,16 +58,16 @@ def control_of(node: str, status: Mapping[str, Any]) -> Control:
 def plan(
     node: str, order: Sequence[str], status: Mapping[str, Any], units: Mapping[str, Any], reason: str
 ) -> dict[str, Any]:
-    """Return the commands with which a node leaves service, stops its engine and returns.
+    """Return the commands with which a node leaves service, stops its engine, and returns to service.
 
     :param order: the nodes of its cluster, in the order in which they leave service
-    :param units: what ``node_info`` says of the engine's daemons
-    :param reason: of the node's maintenance
+    :param units: the result of ``node_info`` for the engine's daemons
+    :param reason: the maintenance reason to store on the node
     """
     control = control_of(node, status)
     if reason == maintenance.UPDATE and maintenance.reason_of(status) not in (None, reason):
         raise RefusalError(f"Somebody has put {node} into maintenance meanwhile, so it was not updated.")
-    # The cluster might choose a node whose turn is still to come, and the group would have to move again.
+    # Prefer the first node, which is already done. Otherwise the group might land on a node that leaves later.
     target = order[0] if control.steers and node not in (order[0], order[-1]) else ""
     running = [unit for unit, state in units["states"].items() if state == "active"]
     enabled = list(units["started"])
@@ -78,13 +78,14 @@ def plan(
         "has_cib": control.has_cib,
         "stop": _systemctl(disable=enabled, stop=running),
         "by_steps": not maintenance.has_command(status),
-        # A node that is in maintenance already has nothing to hand over, and may have no engine to ask.
+        # A node that is already in maintenance and holds no group has nothing to hand over, and its engine may be down.
         "awaits": held or not status.get("maintenance"),
     }
     if not planned["by_steps"]:
         leave = [*maintenance.on(reason), *(["--prefer", target] if target else [])]
         return {**planned, "move": [], "leave": leave, "resume": list(maintenance.OFF), "by_hand": _BY_HAND}
-    # The first version cannot even move a group. The engine then does that when the node leaves.
+    # An older agent has no maintenance command, so use the engine's commands. The oldest agent also lacks `cloudvip
+    # move`; the engine then moves the groups when the node leaves.
     move = [PROGRAM, "move", *(["--to", target] if target else []), "--wait", str(_MOVE_SECONDS)]
     resume = filled(control.resume, node=node)
     by_hand = [["systemctl", "enable", "--now", *enabled], resume] if enabled else [resume]
@@ -106,11 +107,11 @@ def _systemctl(**verbs: Sequence[str]) -> list[list[str]]:
 
 
 def judge(node: str, before: Groups, seen: Seen, clock: Mapping[str, Any], now: float) -> Round:
-    """Judge the hand-over of a node. Each start and stop gets as much time as the cluster gives it.
+    """Evaluate one polling round of a node's handover. Each start and stop may take as long as its own timeout.
 
     :param before: the groups in the node's status from before it left service
     :param seen: node -> the result of ``handover_info``, which may be a failure
-    :param clock: that of the round before, or empty
+    :param clock: the `clock` of the previous round; empty in the first round
     """
     began, moved = clock.get("began", now), clock.get("moved", now)
     since = dict(clock.get("since", {}))
@@ -118,7 +119,7 @@ def judge(node: str, before: Groups, seen: Seen, clock: Mapping[str, Any], now: 
     for name, look in seen.items():
         for busy in look.get("busy", ()):
             what = f"{busy['name']} is {_VERBS[busy['operation']]} on {name}"
-            # To Pacemaker, a bare number is seconds.
+            # Pacemaker's timeouts without a unit are in seconds.
             limit = seconds(busy["timeout"] + ("s" if busy["timeout"].isdigit() else ""))
             spent = now - since.setdefault(what, now)
             awaited.append(f"{what} ({spent:.0f} s of at most {limit} s)")
@@ -136,7 +137,7 @@ def judge(node: str, before: Groups, seen: Seen, clock: Mapping[str, Any], now: 
 
 
 def _missing(node: str, before: Groups, seen: Seen) -> Iterator[str]:
-    """Return what is not yet as it has to be, while nothing starts or stops."""
+    """Yield the unmet conditions of a handover: unreachable nodes, unserved groups, and services on the wrong node."""
     for name, look in seen.items():
         if "groups" not in look:
             yield f"{name} does not answer ({look.get('msg', 'no reason given')})"

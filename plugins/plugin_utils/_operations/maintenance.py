@@ -15,15 +15,15 @@ from .._reports.takeover import Occasion, fit, is_excused, refusals
 from .move import PROGRAM
 
 OFF = (PROGRAM, "maintenance", "off")
-# The reason by which update.yml recognises a node that an interrupted run has left in maintenance.
+# The maintenance reason that update.yml sets. By it, update.yml recognises a node that an interrupted update left.
 UPDATE = "update.yml"
-# The limit of the node's command.
+# The longest reason that `cloudvip maintenance on` accepts, in characters.
 _LONGEST_REASON = 200
 _EXAMPLE = """-e maintenance_node=NAME -e maintenance_state=on -e "maintenance_reason='new disk'\""""
 
 
 def has_command(status: Status) -> bool:
-    """Tell whether a node's program has the command `maintenance`, by the key of its status that came with it."""
+    """Return whether a node's agent has `cloudvip maintenance`. Older agents lack the status key `maintenance`."""
     return "maintenance" in status
 
 
@@ -33,12 +33,12 @@ def reason_of(status: Status) -> str | None:
 
 
 def on(reason: str = "") -> list[str]:
-    """Return the command that enters maintenance. Without a reason, it keeps the one that the node has."""
+    """Return the command that puts a node into maintenance. Without `reason`, a stored reason is kept."""
     return [PROGRAM, "maintenance", "on", *([f"--reason={reason}"] if reason else [])]
 
 
 def request(variables: Mapping[str, Any], nodes: Sequence[str], check_mode: bool) -> dict[str, Any]:
-    """Return the `node`, whether the state `is_on`, and the `command`. Raises RefusalError."""
+    """Validate the `maintenance_*` variables, and return the `node`, `is_on` and the `command`. Raises RefusalError."""
     node, state, reason = (variables.get(f"maintenance_{name}") for name in ("node", "state", "reason"))
     node, reason = ("" if value is None else str(value).strip() for value in (node, reason))
     is_on = None if state in (None, "") else switch(state)
@@ -55,7 +55,7 @@ def request(variables: Mapping[str, Any], nodes: Sequence[str], check_mode: bool
 
 
 def check(cluster: Cluster, node: str, is_on: bool) -> None:
-    """Refuse what the node cannot do, and to take out the last node that can serve a group. Raises RefusalError."""
+    """Raise RefusalError if the node is unreachable or too old, or is the last one that could serve a VIP group."""
     if node not in cluster.statuses:
         raise RefusalError(
             f"{node} does not answer: {cluster.silent[node]}. A node stores its maintenance state itself; to work "
@@ -64,7 +64,7 @@ def check(cluster: Cluster, node: str, is_on: bool) -> None:
     if not has_command(cluster.statuses[node]):
         raise RefusalError(f"{node} has a cloudvip without maintenance. Run site.yml first. Nothing was touched.")
     others = [name for name in cluster.nodes if name != node]
-    # The node decides about the rest, and about a run that --limit has narrowed to it.
+    # The node's own command makes all other checks, and also this one if --limit leaves no other node in the run.
     for group in cluster.statuses[node]["groups"] if is_on and others and not is_excused(cluster, node) else ():
         if not fit(cluster, others, group, Occasion.FAILOVER):
             heading = f"No other node than {node} could serve group {group}. Nothing was touched."

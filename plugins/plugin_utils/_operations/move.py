@@ -18,7 +18,7 @@ PROGRAM = "/usr/sbin/cloudvip"
 
 
 def can_move(status: Mapping[str, Any]) -> bool:
-    """Tell whether a node's program has the command `move`, by a key of its status that came with it."""
+    """Return whether a node's agent has `cloudvip move`. The status key `lingering` came with the same version."""
     return all("lingering" in group for group in status["groups"].values())
 
 
@@ -69,7 +69,7 @@ def _target(cluster: Cluster, group: str, holder: str, wanted: str, force: bool)
 
 
 def _move(cluster: Cluster, group: str, holder: str, target: str, force: bool) -> dict[str, Any]:
-    """Return one move, with its command and the nodes that have to stand aside."""
+    """Return one move: its command, and in `aside` the nodes that must not take the group if the engine chooses."""
     statuses = cluster.statuses
     control = engine_of(statuses[holder]).control
     if control is None:

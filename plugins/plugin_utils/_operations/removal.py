@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Decide whether a node may leave its cluster, and say what the removal of a node or a cluster does."""
+"""Decide whether a node may be removed from its cluster, and summarize the removal of a node or a cluster."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from .._reports.takeover import Occasion
 def without_vips(model: Model, node: str = "") -> Model:
     """Return the model of a cluster that is to be removed, in which every VIP is absent.
 
-    :param node: a node that leaves the cluster. The model is then that of a cluster of its own.
+    :param node: a node that leaves the cluster. The model then has only this node, no engine and no VIPs
     """
     if node:
         return {
@@ -40,7 +40,7 @@ def without_vips(model: Model, node: str = "") -> Model:
 
 
 def belongings(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) -> str:
-    """Return what belongs to each cluster, for the person who removes one."""
+    """List each cluster's VIPs, nodes and cloud objects, for the confirmation prompt of a teardown."""
     lines: dict[str, list[str]] = {}
     for host in hosts:
         own = hostvars[host]
@@ -61,9 +61,9 @@ def belongings(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) 
 def teardown_summary(
     cluster: str, model: Model, left: Mapping[str, Sequence[str] | None], check_mode: bool
 ) -> list[str]:
-    """Return the lines that say what stays of a cluster.
+    """Return the summary lines of a teardown, which list the things that remain on the nodes.
 
-    :param left: node -> what stays there; None if the node was absent
+    :param left: node -> descriptions of the things that remain there; None if the node was absent
     """
     lines = [
         f"Cluster '{cluster}' {'would be' if check_mode else 'is'} removed. These stay:",
@@ -80,7 +80,7 @@ def teardown_summary(
 
 
 def removal_summary(cluster: str, node: str, remaining: Sequence[str], answers: bool, check_mode: bool) -> str:
-    """Say what became of a removed node, and what is left to do.
+    """Return the summary of a node's removal, with the steps that are left to the user.
 
     :param answers: whether the run could reach the node
     """
@@ -96,10 +96,10 @@ def removal_summary(cluster: str, node: str, remaining: Sequence[str], answers: 
 def removal_plan(
     nodes: Sequence[str], node: str, present: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], register: str
 ) -> dict[str, Any]:
-    """Return how a node leaves its cluster, or as ``problems`` why it may not.
+    """Return the plan for removing a node. Its `problems` has the reasons to refuse the removal, if any.
 
-    :param present: the nodes that the run does not leave out
-    :param register: the variable with what ``cloudvip status --json`` has said on each node
+    :param present: the nodes that are not listed as absent
+    :param register: the variable in which each node has the result of ``cloudvip status --json``
     """
     problems = Problems()
     answers = {name: hostvars[name][register] for name in nodes}
@@ -138,6 +138,6 @@ def _unfit(cluster: Cluster, node: str, others: Sequence[str]) -> list[str]:
         if not takeover.fit(cluster, others, group):
             return takeover.refusals(cluster, others, group)
     in_service = (name for name in others if not takeover.is_excused(cluster, name))
-    # The removal ends with site.yml, which brings an out-of-date node up to date.
+    # A stale configuration is no obstacle: the removal ends with site.yml, which updates it.
     broken = (name for name in in_service if takeover.kinds(cluster, name) - {takeover.OUT_OF_DATE})
     return takeover.refusals(cluster, broken, occasion=Occasion.FAILOVER)

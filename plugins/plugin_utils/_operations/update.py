@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Decide whether a cluster can be updated and in which order, and say what became of it."""
+"""Decide whether a cluster can have a rolling update and in which order, and summarize the result."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from .maintenance import UPDATE, reason_of
 
 
 def plan(cluster: str, node: str, answers: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
-    """Return when a node has its turn. Raises RefusalError if its cluster cannot be updated.
+    """Return the update `order` and the node's `turn` in it. Raises RefusalError if the cluster cannot spare a node.
 
     :param answers: node -> the result of ``cloudvip status --json``, for all nodes of the cluster
     """
@@ -31,9 +31,9 @@ def plan(cluster: str, node: str, answers: Mapping[str, Mapping[str, Any]]) -> d
                 "elects it, and update one node after the other by hand. Nothing was touched."
             )
     interrupted = [name for name, status in statuses.items() if reason_of(status) == UPDATE][:1]
-    # A node whose engine has stopped takes no further vote with it.
+    # If the interrupted node's engine is already stopped, updating that node costs the quorum no further vote.
     has_left = any(NO_MEMBER in kinds(asked, name) for name in interrupted)
-    # Each node serves while another one is updated.
+    # Every other node must be able to take over, because each has to serve while another one is updated.
     others = [name for name in asked.nodes if name not in interrupted]
     if unfit := refusals(asked, others, occasion=Occasion.MOVE if has_left else Occasion.DEPARTURE):
         heading = f"Cluster '{cluster}' cannot spare a node for an update. Nothing was touched."
@@ -52,7 +52,7 @@ def plan(cluster: str, node: str, answers: Mapping[str, Mapping[str, Any]]) -> d
 
 
 def summary(cluster: str, updates: Mapping[str, Mapping[str, Any]], check_mode: bool) -> list[str]:
-    """Return the lines that say what became of a cluster.
+    """Return the summary lines of a cluster's update: which nodes got new packages, and which rebooted.
 
     :param updates: node -> whether it got `new_packages`, and the `reboot_reason`
     """
