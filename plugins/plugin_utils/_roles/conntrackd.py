@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Decide which packages, files and units the role `router` gives a node."""
+"""Plan the conntrackd instances of a router, one for each peer."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ _FILE = "/etc/cloudvip/conntrackd/{}.conf"
 
 
 def plan(model: Model, node: str, configured: Iterable[str]) -> dict[str, Any]:
-    """Return the node's conntrackd for each other node.
+    """Return a conntrackd unit and file for each peer, those of former peers to remove, and the nodes' IPv4 addresses.
 
-    :param configured: the files that it has for these now
+    :param configured: the names of the conntrackd configuration files that the node has now
     """
     others = [
         {**peer, "unit": _UNIT.format(peer["name"]), "file": _FILE.format(peer["name"])} for peer in peers(model, node)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Render the files that a role declares, and compare what it declares with what a node has."""
+"""Render the files that a role declares, and detect drift between the declaration and a node."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _KEYS = ("src", "dest", "mode", "wanted", "when", "vars", "hidden_keys")
 
 
 class Files(NamedTuple):
-    """Files as the module `files` takes them: those to write, and the paths of those to delete."""
+    """The input of the module `files`: the files to write, and the paths to delete."""
 
     files: list[dict[str, Any]]
     absent: list[str]
@@ -53,9 +53,9 @@ def rendered(entries: Iterable[Mapping[str, Any]], render: Callable[..., str]) -
 
 
 def differing(files: Iterable[Mapping[str, str]], checksums: Mapping[str, Mapping[str, Any] | None]) -> list[str]:
-    """Return the paths at which a node does not have what is declared.
+    """Return the paths of the declared files that are missing on the node, or differ in content or mode.
 
-    :param checksums: what the module `node_info` has found
+    :param checksums: the checksum and mode of each path, from the module `node_info`
     """
     wanted = {
         file["path"]: {"sha256": hashlib.sha256(file["content"].encode()).hexdigest(), "mode": int(file["mode"], 8)}
@@ -65,7 +65,7 @@ def differing(files: Iterable[Mapping[str, str]], checksums: Mapping[str, Mappin
 
 
 def differences(declared: Mapping[str, Any], found: Mapping[str, Any]) -> Iterator[str]:
-    """Name the packages, units, users and kernel settings that a node does not have as they are declared.
+    """Yield a description of each package, user, unit or sysctl setting in which a node differs from a declaration.
 
     :param found: the result of the module `node_info`
     """
@@ -82,7 +82,7 @@ def differences(declared: Mapping[str, Any], found: Mapping[str, Any]) -> Iterat
 
 
 def has_old_lists(age: int | None, oldest: int | None) -> bool:
-    """Tell whether apt has to fetch its package lists."""
+    """Return whether apt's package lists are missing or older than `oldest` seconds. False if there is no limit."""
     return oldest is not None and (age is None or age > oldest)
 
 

@@ -44,12 +44,12 @@ def _uncommented(source: str) -> str:
 
 
 def sources(package: str) -> dict[str, str]:
-    """Return the text of each file of a Python package, by its path in the archive of a program."""
+    """Return the source of each file in a Python package, by its path within the zip archive that nodes run."""
     return {file["path"]: file["content"] for file in file_tree(package, Path(package).name)}
 
 
 def is_written(files: Iterable[Mapping[str, Any]], found: Mapping[str, Any], absent: Iterable[str] = ()) -> bool:
-    """Tell whether the module `node_info` has found the files as the module `files` would leave them."""
+    """Return whether `node_info` has found the `files` up to date and the `absent` paths gone."""
     texts = found.get("files", {})
     return all(path in texts and texts[path] is None for path in absent) and all(
         file.get("mode", "0644") == "0644" and texts.get(file["path"]) == file["content"] for file in files

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Decide what the firewall of a node has to let through."""
+"""Decide which peers, ports and forwarding a node's firewall has to allow."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ from .._engines import ENGINES, traffic_of
 
 
 class Opening(NamedTuple):
-    """What a firewall lets through. The role stores it on the node as JSON.
+    """The traffic that a node's firewall allows. The role stores it on the node as JSON.
 
     :param services: the protocols and ports that are open to the peers
-    :param interfaces: a router forwards between these, or between any with `forwards_all`
+    :param interfaces: the interfaces between which a router forwards; with `forwards_all`, it forwards between any
     """
 
     peers: Sequence[str] = ()
@@ -31,7 +31,7 @@ class Opening(NamedTuple):
     forwards_all: bool = False
 
     def union(self, other: Opening) -> Opening:
-        """Return an opening that lets through what either does. It equals this one if the other adds nothing."""
+        """Return an opening that allows the traffic of both. The result equals `self` if `other` adds nothing."""
         return Opening(
             [*self.peers, *(peer for peer in other.peers if peer not in self.peers)],
             [*self.services, *(service for service in other.services if service not in self.services)],
@@ -42,13 +42,13 @@ class Opening(NamedTuple):
 
 
 def plan(model: Model, node: str, states: Mapping[str, str], pcs: bool, kept: Opening | None = None) -> dict[str, Any]:
-    """Return the fields of the node's `Opening`, also as `opening`, and whether the model alone needs less.
+    """Return the node's `Opening`, both flat and as `opening`. `closes_later` is true if it must be narrowed later.
 
     :param states: the state of each engine's units on the node
-    :param pcs: whether pcs commands the other nodes
-    :param kept: what stays open, whether the model needs it or not
+    :param pcs: whether to open the port of pcsd, so that pcs can administer the other nodes
+    :param kept: an opening to keep for now, even if the model no longer needs it
     """
-    # A previous engine counts while it still runs: until it stops, its nodes must hear each other.
+    # Keep the ports of a previous engine open while it still runs, because its nodes need their heartbeats.
     engines = [
         engine
         for name, engine in ENGINES.items()
@@ -72,10 +72,10 @@ def plan(model: Model, node: str, states: Mapping[str, str], pcs: bool, kept: Op
 
 
 def in_force(stored: str, fact: Mapping[str, Any], node: str) -> Opening:
-    """Return what the firewall of a node lets through now.
+    """Return the `Opening` that a node's firewall has now.
 
-    :param stored: the JSON of its `Opening`. Older versions have stored none
-    :param fact: its `cloudvip_vnic`, with the settings that the node runs with
+    :param stored: the JSON of the node's `Opening`. Older versions stored none, so it is then derived from `fact`
+    :param fact: the node's `cloudvip_vnic`, which includes its applied settings
     """
     with suppress(ValueError, TypeError):
         return Opening(**json.loads(stored))
@@ -99,10 +99,10 @@ def _services(traffic: Iterable[Traffic]) -> list[dict[str, str]]:
 
 
 def _routed(model: Model, node: str) -> list[str]:
-    """Return the interfaces with VIPs, and the first one if routes of the cloud may lead to what is behind that."""
+    """Return the interfaces to forward between: those with VIPs, and the first interface if VIPs have cloud routes."""
     return sorted({*vip_interfaces(model, node), *([model["interfaces"][node]] if model.get("has_routes") else [])})
 
 
 def rich_rules(policy: str) -> list[str]:
-    """Return the rules of a firewalld policy's file in the language of firewall-cmd."""
+    """Parse the XML of a firewalld policy, and return its rich rules in the syntax of firewall-cmd."""
     return list(_firewalld.read(policy).rules)

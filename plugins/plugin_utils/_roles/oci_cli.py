@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Decide how the role `oci_cli` installs Oracle's CLI, and what prevents it."""
+"""Plan how the role `oci_cli` installs Oracle's CLI, and run the preflight checks for that."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ from .._base.action import Action
 from .._base.problems import RefusalError
 
 _DEFAULT_PYTHON = "/usr/bin/python3"
-# The role recognises the defaults that it has written by these words.
+# The marker in a CLI defaults file that shows that this role has written the file.
 _MARK = b"oci_cli of cloudvip"
-# Prints a node's interpreter, its processor, and the free space in MiB.
+# A Python script that prints the node's interpreter version, CPU architecture, and free MiB in /opt.
 QUESTION = """\
 import os, sys
 disk = os.statvfs("/opt")
@@ -32,7 +32,7 @@ Options = Mapping[str, Any]
 
 
 def input_problems(given: Options) -> list[str]:
-    """Return what is wrong with the source of the wheels."""
+    """Return errors if the wheel directory is missing, or if both a directory and an index are set."""
     problems, directory = [], given["wheel_dir"]
     if directory and not Path(directory).expanduser().is_dir():
         problems.append(f"oci_cli_wheel_dir = '{directory}': expected a directory on the controller")
@@ -42,8 +42,8 @@ def input_problems(given: Options) -> list[str]:
 
 
 def installation(given: Options) -> dict[str, Any]:
-    """Return where the CLI comes from, where it goes, and how to call it."""
-    # A platform's package is the default. Whoever sets the source of the wheels, or their interpreter, gets wheels.
+    """Return the installation plan: the `provider` (package or wheels), the program's path, and pip's command."""
+    # Prefer the distribution's package, unless the user has set a source or an interpreter for the wheels.
     wants_wheels = given["wheel_dir"] or given["has_index"] or given["python"] != _DEFAULT_PYTHON
     provider = "package" if given["package"] and not wants_wheels else "wheels"
     (version,) = re.findall(r"^oci-cli==(\S+)", given["wheels"], re.MULTILINE)
@@ -71,15 +71,15 @@ def installation(given: Options) -> dict[str, Any]:
 
 
 def defaults_problems(given: Options, content: bytes) -> list[str]:
-    """Refuse to overwrite root's defaults if somebody else has written them."""
+    """Return an error if root's CLI defaults file was not written by this role, so that it is not overwritten."""
     return [] if _MARK in content else [f"{given['defaults']}: expected none, or the one of this role; move it away"]
 
 
 def node_problems(given: Options, link: Mapping[str, Any], answer: str) -> list[str]:
-    """Return why a node cannot run the wheels.
+    """Return the reasons why the wheels cannot be installed on a node.
 
-    :param link: what the module `stat` says about the command
-    :param answer: what QUESTION has printed
+    :param link: the result of the module `stat` for the path of the command `oci`
+    :param answer: the output of the script `QUESTION`
     """
     python, machine, free = answer.splitlines()
     problems = []
