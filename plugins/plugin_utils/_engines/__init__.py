@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The engines by name. Only the code in this directory compares these names."""
+"""The registry of engines. Only `_engines` may compare an engine's name; other code reads its `Engine` record."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ ENGINES: Mapping[str, Engine] = {
 
 
 def engine_name(written: object) -> str:
-    """Return the name of the engine that a person means by a value of ``cloudvip_engine``."""
+    """Normalize a value of ``cloudvip_engine``: lower case, and the default if it is empty."""
     return str(written or TABLE["engine"].default).strip().lower()
 
 
 def engine_named(name: object) -> Engine:
-    """Return the record of an engine. A misspelt one, and a cluster that is being removed, have an empty record."""
+    """Return an engine's record. An unknown name, such as `none` during a teardown, gets an empty record."""
     return ENGINES.get(str(name), Engine())
 
 
@@ -37,6 +37,6 @@ def engine_of(values: Mapping[str, Any]) -> Engine:
 
 
 def traffic_of(model: Model, engine: object = None) -> tuple[Traffic, ...]:
-    """Return what the nodes of a cluster send to each other, with the engine of the model or with a given one."""
+    """Return the protocols and ports that the nodes use between them. `engine` overrides the model's engine."""
     shared = [CONNTRACKD] if model.get("sync_connections") else []
     return (*engine_named(engine or model.get("engine")).traffic, *shared)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The record of an election by another program, such as Patroni. Its owner opens the ports that it needs."""
+"""The `Engine` record for leader election by another program, such as Patroni. The user opens that program's ports."""
 
 from .record import Engine
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""What the rest of the collection knows about an engine."""
+"""The dataclass `Engine`, through which code that is not engine-specific learns an engine's properties."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from .._base.types import Model
 
 
 class Range(NamedTuple):
-    """The values that a timer may have: the limits of the engine, or those beyond which a value has the wrong unit."""
+    """The valid range of a timer: the engine's own limits, or limits that catch a value in the wrong unit."""
 
     low: float
     high: float
@@ -23,17 +23,17 @@ class Range(NamedTuple):
 
 @dataclass(frozen=True)
 class Control:
-    """The commands with which a playbook makes an engine move VIP groups. They may name `{node}` and `{group}`.
+    """The commands with which playbooks make an engine move VIP groups. They may contain `{node}` and `{group}`.
 
     :param leave: takes the node out of service, so that others take over its groups
     :param resume: puts it back into service
     :param daemons: the units that may still run on a node that is out of service
     :param drilled: the units that a drill stops or freezes
-    :param move: moves the group off a node whose program is too old for `cloudvip move`
-    :param unpin: lets the engine place the group again after that; empty if it leaves nothing behind
-    :param joined: succeeds once a node whose daemons have started may resume; empty if it may at once
-    :param steers: whether `cloudvip move` can tell it to which of several nodes a group is to go
-    :param has_cib: whether the CIB says what is starting or stopping and how long it may take; otherwise systemd does
+    :param move: moves the group off a node whose agent is too old for `cloudvip move`
+    :param unpin: removes the constraint that `move` has left; empty if `move` leaves none
+    :param joined: succeeds once a restarted node has rejoined and may `resume`; empty if it need not wait
+    :param steers: whether `cloudvip move --to` can choose the target node
+    :param has_cib: whether pending starts and stops and their timeouts are read from the CIB, and not from systemd
     """
 
     leave: tuple[str, ...]
@@ -48,22 +48,22 @@ class Control:
 
 
 def filled(command: tuple[str, ...], **names: str) -> list[str]:
-    """Return a command of `Control` with the names of the node and the group."""
+    """Return a `Control` command with `{node}` and `{group}` filled in."""
     return [word.format(**names) for word in command]
 
 
 @dataclass(frozen=True)
 class Engine:
-    """A program that decides which node serves a VIP group. Its role has its name.
+    """The properties of a cluster manager that decides which node serves a VIP group. Its role has the same name.
 
-    :param units: the units that run while it is in charge. The first one is that which talks to the other nodes
-    :param traffic: what its nodes send to each other
-    :param preflights: the roles whose entry point `preflight` may refuse a run, its own and those that it replaces
-    :param timers: the inputs of its role that are times
+    :param units: the engine's systemd units. The first one exchanges the heartbeats with the other nodes
+    :param traffic: the protocols and ports that the engine uses between nodes
+    :param preflights: the roles whose entry point `preflight` must run: this engine's, and those it may replace
+    :param timers: the valid range of each timer among the role's inputs
     :param control: how a playbook makes it move VIP groups; None if no playbook can
-    :param objects: returns the ids of what it is given for a model, for the nodes to look for
+    :param objects: returns the IDs of the engine's objects for a model, so that nodes can detect missing ones
     :param check_user: the user that runs the health checks
-    :param fences: whether it can switch off a silent node, and so run services that must not run twice
+    :param fences: whether it can fence an unresponsive node, and so run services that must never run twice
     :param has_quorum: whether it can use a quorum device
     :param has_pcs: whether pcs can administer it from another node
     :param has_virtual_routers: whether each VIP group is a VRRP instance

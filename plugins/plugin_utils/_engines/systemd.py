@@ -1,25 +1,25 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Understand what ``systemctl show`` says of the units that follow a VIP group."""
+"""Parse ``systemctl show`` for the units of `cloudvip_services`, validate them, and derive their timeouts."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
 
-# Seconds that an operation may take beyond the unit's own limit, and the limit of a unit that has none.
+# In seconds: MARGIN is added to a unit's own timeouts, and ENDLESS replaces an infinite or longer timeout.
 MARGIN = 10
 ENDLESS = 3600
 _SECONDS = {"us": 1e-6, "ms": 1e-3, "s": 1, "min": 60, "h": 3600, "d": 86400, "w": 604800}
-# The program of a unit that only starts and stops others.
+# Matches the ExecStart of a wrapper unit, which runs no program and only starts and stops other units.
 _NOTHING = re.compile(r"(/usr)?/bin/true|true")
 
 Units = dict[str, dict[str, str]]
 
 
 def command(units: Iterable[str]) -> list[str]:
-    """Return the command that shows what this module needs to know of the units."""
+    """Return the ``systemctl show`` command whose output `parse` reads."""
     properties = "Names,Id,LoadState,Type,RemainAfterExit,ExecStart,TimeoutStartUSec,TimeoutStopUSec"
     return ["systemctl", "show", f"--property={properties}", *(f"{unit}.service" for unit in units)]
 
@@ -29,7 +29,7 @@ def parse(shown: str) -> Units:
     units = {}
     for block in shown.strip().split("\n\n"):
         properties = dict(line.split("=", 1) for line in block.splitlines() if "=" in line)
-        # Each command has a line of its own.
+        # systemctl prints one ExecStart line for each command, so collect all of them.
         if programs := re.findall(r"^ExecStart=\{ path=(.*?) ; ", block, re.MULTILINE):
             properties["ExecStart"] = "\n".join(programs)
         for name in properties.get("Names", properties.get("Id", "")).split():
@@ -38,14 +38,14 @@ def parse(shown: str) -> Units:
 
 
 def seconds(span: str) -> int:
-    """Return a time span as systemd writes it, ``1min 30s``, in whole seconds."""
+    """Convert a systemd time span such as ``1min 30s`` to seconds, at most ENDLESS. Zero and infinity give ENDLESS."""
     parts = re.findall(r"([0-9]{1,20}(?:\.[0-9]+)?)\s*([a-z]+)", span)
     total = sum(float(number) * _SECONDS.get(unit, 0) for number, unit in parts)
     return min(ENDLESS, int(total) if parts and total else ENDLESS)
 
 
 def problems(node: str, wanted: Iterable[str], units: Units) -> list[str]:
-    """Say why units cannot follow a VIP group to a node."""
+    """Return an error for each wanted unit that is missing on the node, is an alias, or keeps no process or state."""
     found = []
     for name in wanted:
         unit = units.get(name, {})
@@ -74,7 +74,7 @@ def problems(node: str, wanted: Iterable[str], units: Units) -> list[str]:
 
 
 def unwatched(services: Iterable[Mapping[str, object]], units: Units) -> list[str]:
-    """Warn of the services whose failure nobody would notice."""
+    """Return a warning for each service with Type=oneshot and no check, because nothing would detect its failure."""
     return [
         f"cloudvip_services: {service['name']} follows its VIPs, but systemd cannot watch {service['unit']}: it counts "
         "as running once it has started (Type=oneshot). Give the service a check, so that the cluster notices a failure"
@@ -84,7 +84,7 @@ def unwatched(services: Iterable[Mapping[str, object]], units: Units) -> list[st
 
 
 def timeouts(nodes: Iterable[Units]) -> dict[str, dict[str, int]]:
-    """Return for each unit how many seconds the cluster has to give it for a start and a stop, on the slowest node."""
+    """Return each unit's start and stop timeouts for the cluster, in seconds: the longest on any node, plus MARGIN."""
     found: dict[str, dict[str, int]] = {}
     for units in nodes:
         for name, unit in units.items():
@@ -95,5 +95,5 @@ def timeouts(nodes: Iterable[Units]) -> dict[str, dict[str, int]]:
 
 
 def of_services(services: Iterable[Mapping[str, object]]) -> list[str]:
-    """Return the units among the services of a model."""
+    """Return the systemd unit names of the model's services, skipping services that use an OCF agent."""
     return [str(service["unit"]) for service in services if service["unit"]]

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The record of keepalived."""
+"""The `Engine` record of keepalived."""
 
 from ....module_utils._peers import VRRP
 from ..record import Control, Engine, Range
@@ -12,7 +12,7 @@ ENGINE = Engine(
     preflights=("keepalived", "pacemaker"),
     timers={
         "keepalived_advert_int": Range(0.01, 40.95, "seconds"),
-        # With 1, each advert that is late makes a second master.
+        # At least 2: with 1, every late advert would cause a split brain.
         "keepalived_down_timer_adverts": Range(2, 100, "adverts"),
         "keepalived_startup_delay": Range(0, 900, "seconds"),
         "keepalived_preempt_delay": Range(0, 1000, "seconds"),
@@ -21,7 +21,8 @@ ENGINE = Engine(
         leave=("systemctl", "disable", "--now", "keepalived.service"),
         resume=("systemctl", "enable", "--now", "keepalived.service"),
         daemons=("cloudvip-vrrp.service",),
-        # Not the service that reads what keepalived says: systemd would restart it, and it would claim the group back.
+        # A drill spares cloudvip-vrrp.service, which reads keepalived's state changes: systemd would restart it, and it
+        # would claim the group back.
         drilled=("keepalived",),
         move=("systemctl", "restart", "keepalived"),
     ),

@@ -12,11 +12,11 @@ from typing import Any
 from ..._base.problems import RefusalError
 from ..._base.types import Model
 
-# The priority of a group's first node, and the largest step to the next one.
+# VRRP priorities: the highest one, the largest step between two nodes, and the range that all nodes share.
 _HIGHEST = 240
 _STEP = 80
 _SPAN = 200
-# RFC 5798: the others replace a master after three intervals, unless keepalived has a setting for it.
+# RFC 5798: backups replace a master after three missed adverts, unless keepalived supports `down_timer_adverts`.
 _RFC_ADVERTS = 3
 
 
@@ -31,9 +31,9 @@ def keepalived_instances(
     """Return the VRRP instance of each VIP group on one node.
 
     :param advert_int: seconds between two adverts of a master
-    :param down_timer_adverts: after how many missing adverts the others replace it
+    :param down_timer_adverts: after how many missed adverts the backups replace the master
     :param preempt_delay: seconds after which a node takes a group back from a less preferred one; None for never
-    :param known: for each node, the optional keywords that its keepalived knows
+    :param known: for each node, the optional keywords that its keepalived supports
     """
     if node not in model["nodes"]:
         raise RefusalError(f"node {node!r}: expected one of the model's nodes, {model['nodes']}")
@@ -49,8 +49,8 @@ def keepalived_instances(
     if "down_timer_adverts" in common:
         shared.update(advert_int=interval, down_timer_adverts=adverts)
     else:
-        # An advert contains its interval in steps of 10 ms. The inner rounding is for 0.1 * 12, which is slightly too
-        # large.
+        # Stretch the interval to get the same timeout, rounded up to VRRP's steps of 10 ms. The inner `round` removes
+        # floating-point error, as in 0.1 * 12.
         hundredths = math.ceil(round(interval * adverts / _RFC_ADVERTS * 100, 6))
         shared.update(advert_int=hundredths / 100, down_timer_adverts=None)
     return [_instance(model, group, node, shared) for group in model["groups"]]
@@ -60,7 +60,7 @@ def _instance(model: Model, group: Mapping[str, Any], node: str, shared: Mapping
     # In check mode, the interfaces of new PODs are missing.
     bound = [vip["bindings"][node] for vip in group["vips"] if node in vip["bindings"]]
     interfaces = dict.fromkeys(binding["interface"] for binding in bound)
-    # A master also needs these interfaces. keepalived always tracks the one on which it sends adverts.
+    # Track the VIPs' interfaces, except the interface that sends the adverts, which keepalived always tracks.
     tracked = [interface for interface in interfaces if interface != shared["interface"]]
     definitions = _definitions(model, node)
     return {
@@ -78,7 +78,7 @@ def _instance(model: Model, group: Mapping[str, Any], node: str, shared: Mapping
 
 
 def _definitions(model: Model, node: str) -> dict[str, str]:
-    """Return what the configuration calls each interface with VIPs, so that it is found again under another name."""
+    """Return a keepalived variable for each VIP interface, named by MAC or IP address so that it survives a rename."""
     vips = (vip for group in model["groups"] for vip in group["vips"] if node in vip["bindings"])
     bound = {vip["bindings"][node]["interface"]: vip["bindings"][node] for vip in vips}
     macs = [binding["mac"] for binding in bound.values()]
@@ -92,14 +92,14 @@ def _definitions(model: Model, node: str) -> dict[str, str]:
 
 
 def _priorities(nodes: Sequence[str], preferred: str | None) -> dict[str, int]:
-    """Return priorities that are far apart, because a node with a higher one also takes over sooner."""
+    """Return each node's VRRP priority. The gaps are wide, because a higher priority also takes over sooner."""
     order = sorted(nodes, key=lambda node: node != preferred)
     step = min(_STEP, _SPAN // (len(nodes) - 1))
     return {node: _HIGHEST - index * step for index, node in enumerate(order)}
 
 
 def keepalived_first_groups(model: Model, node: str, statuses: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """Return the groups that get their first master on a node.
+    """Return the VIP groups for which this node has to become the first master when keepalived starts.
 
     These are the groups that the node holds. If keepalived runs on no node yet, they include groups that no node holds
     and that prefer this one.

@@ -1,22 +1,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""What marks a ``keepalived.conf`` of the role, and which lines any version of the role has written into it."""
+"""Recognize the role's ``keepalived.conf``, and find lines in it that a user has added."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
 
-# Separates the first line of a block from the lines in it.
+# Joins a line to the opening lines of its enclosing blocks, as in "global_defs { > vrrp_version 3".
 _WITHIN = " > "
 _VALUE = f"(?:(?!{_WITHIN}).)+"
 
-# A setting, not a comment, so no change of wording loses it.
+# The line that identifies the role's keepalived.conf. It is a setting, so that rewording comments cannot lose it.
 MARK = "vrrp_script cloudvip_consumer {"
 
-# Add each new line of the template, and never delete one: nodes still have what an older version wrote.
-# {{}} stands for any value.
+# Every line that any version of the template has written; {{}} matches any value. Add each new line of the template,
+# and never delete one, because nodes still have files from older versions.
 EVER_WRITTEN = """
 {{}}={{}}
 include /run/cloudvip/interfaces.conf
@@ -98,11 +98,11 @@ def keepalived_own_lines(configurations: Mapping[str, str], template: str) -> li
 
     Values may differ from the inventory. Only lines that no version of the role has written count.
 
-    :param configurations: for each node the text of its ``keepalived.conf``; one that is not from the role has no such
-        lines
+    :param configurations: for each node the text of its ``keepalived.conf``; files that the role did not write are
+        skipped
     :param template: the text of the role's template
     """
-    # The template's line that says who manages the file becomes comments.
+    # Drop Jinja statements, and `ansible_managed`, which renders only comments.
     written = re.sub(r"{%.*?%}|{{ ansible_managed .*?}}", "", EVER_WRITTEN + template)
     known = [
         re.compile(_VALUE.join(map(re.escape, re.split(r"{{.*?}}", _WITHIN.join(line))))) for line in _lines(written)
@@ -122,7 +122,7 @@ def keepalived_own_lines(configurations: Mapping[str, str], template: str) -> li
 
 
 def _lines(text: str) -> Iterator[tuple[str, ...]]:
-    """Return each line except comments and empty ones, after the first lines of the blocks that contain it."""
+    """Yield each line as a tuple: the opening lines of its enclosing blocks, then the line. Skip comments."""
     blocks: list[str] = []
     for line in (line.strip() for line in text.splitlines()):
         if line == "}":

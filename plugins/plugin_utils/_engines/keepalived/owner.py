@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Refuse to replace a ``keepalived.conf`` that somebody else has written, or lines that a person has added to ours."""
+"""Refuse to overwrite a ``keepalived.conf`` that the role did not write, or lines that a user has added to it."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ from .lines import MARK, keepalived_own_lines
 
 
 def is_marked(conf: str) -> bool:
-    """Tell whether the role has written a configuration."""
+    """Return whether the role has written this ``keepalived.conf``."""
     return MARK in conf.splitlines()
 
 
 def check_foreign(found: Mapping[str, Any]) -> None:
-    """Refuse a keepalived of somebody else that is at work.
+    """Raise RefusalError if the node has an active keepalived that this role did not set up.
 
     :param found: the result of the module `keepalived_info`
     """
@@ -37,7 +37,7 @@ def check_foreign(found: Mapping[str, Any]) -> None:
 
 
 def check_added_lines(node: str, conf: str, template: str) -> None:
-    """Refuse a configuration of ours with lines that the next one would not have."""
+    """Raise RefusalError if a user has added lines to the role's ``keepalived.conf``, which the run would remove."""
     if added := keepalived_own_lines({node: conf}, template):
         lines = [
             "/etc/keepalived/keepalived.conf has lines that are not from this playbook, and that it would remove. "

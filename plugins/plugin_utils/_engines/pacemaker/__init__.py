@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""The record of Pacemaker."""
+"""The `Engine` record of Pacemaker."""
 
 from ....module_utils._peers import COROSYNC
 from ..record import Control, Engine, Range
@@ -15,7 +15,7 @@ ENGINE = Engine(
     preflights=("pacemaker",),
     timers={
         "pacemaker_token": Range(200, 300_000, "milliseconds"),
-        # corosync's own join timeout is 50 ms.
+        # `consensus` must exceed corosync's join timeout, which is 50 ms.
         "pacemaker_consensus": Range(51, 360_000, "milliseconds"),
         "pacemaker_dc_deadtime": Range(1, 900, "seconds"),
     },
@@ -26,7 +26,7 @@ ENGINE = Engine(
         drilled=("corosync", "pacemaker"),
         move=(*_RESOURCE, "--move", "--lifetime=PT10M"),
         unpin=(*_RESOURCE, "--clear"),
-        # Before that, a node changes only its own copy of the CIB, which the cluster's replaces.
+        # Until a node has joined, it changes only its local copy of the CIB, which the cluster's copy then overwrites.
         joined=("cibadmin", "--query", "--xpath", "//node_state[@uname='{node}'][@join='member']"),
         steers=True,
         has_cib=True,
@@ -36,7 +36,7 @@ ENGINE = Engine(
     has_quorum=True,
     has_pcs=True,
     packages=("corosync", "pacemaker", "pcs"),
-    # Not the CIB, which has the parameters of the user's resources.
+    # A bug report omits the CIB, because the parameters of the user's resources may contain secrets.
     config_files=("/etc/corosync/corosync.conf",),
     state_commands=(("crm_mon", "--one-shot", "--inactive", "--failcounts", "--show-node-attributes"),),
 )

@@ -14,13 +14,13 @@ DIRECTORY = "/usr/lib/ocf/resource.d"
 
 
 def paths(services: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return the file of each agent among the services."""
+    """Return the path of the OCF resource agent of each service that uses one."""
     agents = [service["agent"] for service in services if service.get("agent")]
     return ["/".join([DIRECTORY, *agent.split(":")[1:]]) for agent in agents]
 
 
 def need_packages(node: str, missing: Sequence[str], has_packages: bool) -> bool:
-    """Tell whether the distribution's packages may bring the missing agents. Raises RefusalError if they cannot."""
+    """Return whether to install the distribution's resource agents. Raises RefusalError if that would not help."""
     lost = [path for path in missing if has_packages or not path.startswith(f"{DIRECTORY}/heartbeat/")]
     if lost:
         raise RefusalError(

@@ -3,7 +3,7 @@
 # This plugin util is PRIVATE to the collection.
 """Refuse changes of the members and of the quorum device that need two runs.
 
-corosync forgets a leaving node at once only if nothing else changes. A new node or device first needs packages, keys
+corosync drops a leaving node at once only if nothing else changes. A new node or device first needs packages, keys
 and open ports, and for those minutes the remaining nodes have no vote to spare. A device that changes together with
 the members has no vote until its daemons have restarted.
 """
@@ -19,16 +19,17 @@ _DEVICE = re.compile(r"^quorum\.device\.net\.host .*= (.+)$", re.MULTILINE)
 
 
 def refusals(running: Collection[str], addresses: Mapping[str, str], device: str) -> Iterator[str]:
-    """Return the refusal of a combined change.
+    """Yield a refusal, with the steps to take instead, if one run would make several changes of members or device.
 
     :param running: the settings of each member's corosync, as corosync-cmapctl prints them
     :param addresses: node -> its address, for the nodes that the cluster is to have
-    :param device: the address of the quorum device that it is to have, if any
+    :param device: the address of the wanted quorum device, if any
     """
     members = {node for text in running for node in corosync.in_force(text)}
     online = {number for text in running for number in corosync.online(text)}
     known, up = {node.name for node in members}, {node.name for node in members if node.number in online}
-    # Such a cluster has no failover to lose, and the state between two runs would cost it the quorum.
+    # Allow it if at most half of the nodes are up: such a cluster cannot fail over anyway, and the state between two
+    # runs would cost it the quorum.
     if len(up) <= len(known) // 2:
         return
     # A node that keeps its name or its address stays the same node.
@@ -39,7 +40,7 @@ def refusals(running: Collection[str], addresses: Mapping[str, str], device: str
     addition = [f"add {', '.join(added)} to hosts.yml, and run site.yml"] if added else []
     steps = [*addition, *removal] if up.intersection(removed) else [*removal, *addition]
     devices = {host for text in running for host in _DEVICE.findall(text)}
-    # An odd number of nodes cannot have a device, and the number is odd between a removal and an addition.
+    # A quorum device needs an even number of nodes, and the number is odd between a removal and an addition.
     if devices and (not device or len(steps) > 1):
         steps.insert(0, "delete cloudvip_quorum_device, and run site.yml with the present nodes")
         devices = set()

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Read what the nodes of a corosync cluster know about each other, and find nodes that the others have removed."""
+"""Parse corosync's node lists, and detect nodes that the other nodes have removed from the cluster."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ..._base.values import whole
 
 
 class Member(NamedTuple):
-    """A node of a cluster, as corosync knows it."""
+    """An entry of corosync's node list: name, node ID and ring address."""
 
     name: str
     number: int
@@ -37,13 +37,13 @@ def in_file(text: str) -> list[Member]:
     return [
         _member("corosync.conf", node)
         for node in nodes
-        # The distribution's package starts a cluster of one node at 127.0.0.1, which nobody can join.
+        # Skip the distribution's default configuration: a one-node cluster at 127.0.0.1, which no node can join.
         if {"name", "nodeid"} <= node.keys() and not node.get("ring0_addr", "").startswith("127.")
     ]
 
 
 def in_force(text: str) -> list[Member]:
-    """Return the nodes that a running corosync counts.
+    """Return the node list that a running corosync uses.
 
     :param text: the output of ``corosync-cmapctl nodelist.``
     """
@@ -54,7 +54,7 @@ def in_force(text: str) -> list[Member]:
 
 
 def online(text: str) -> set[int]:
-    """Return the ids of the nodes with which a running corosync is in touch.
+    """Return the IDs of the nodes that are currently joined to a running corosync's membership.
 
     :param text: the output of ``corosync-cmapctl runtime.members.``
     """
@@ -70,12 +70,12 @@ def cluster_name(conf: str) -> str:
 
 
 def outdated(views: Mapping[str, Sequence[Member]], addresses: Mapping[str, str]) -> list[str]:
-    """Return the nodes that the others have removed from the cluster: they know nodes that do not know them.
+    """Return the nodes with a stale node list: they list other nodes that no longer list them.
 
-    Nodes that know each other, directly or through others, belong together. If every such part was removed by another
-    one, nobody can tell which one is right, and the result is empty.
+    Nodes that list each other, directly or transitively, form a partition. If every partition was removed by another
+    one, the right one cannot be determined, and the result is empty.
 
-    :param views: node -> the nodes that it knows as members of its cluster
+    :param views: node -> its node list
     :param addresses: node -> its address, which identifies it, because names change
     """
     known = {node: {member.address for member in view} for node, view in views.items()}
@@ -89,7 +89,7 @@ def outdated(views: Mapping[str, Sequence[Member]], addresses: Mapping[str, str]
 
 
 def _part(node: str, knows: Mapping[str, Collection[str]]) -> set[str]:
-    """Return a node and all nodes that belong together with it."""
+    """Return the node's partition: the nodes that it is connected to by mutual listing, directly or transitively."""
     part, new = {node}, {node}
     while new:
         new = {other for one in new for other in knows[one] if one in knows[other]} - part

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Judge what the fence devices have answered to a node."""
+"""Turn the results of a node's test of the fence devices into error messages."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from ..._base.problems import suggest
 
 
 def problems(node: str, agents: Mapping[str, str], answers: Mapping[str, Mapping[str, Any]]) -> Iterator[str]:
-    """Say why a node could not fence the others, which all run.
+    """Yield the reasons why `node` could not fence the other nodes, all of which are known to be powered on.
 
-    :param answers: what the module `fence_device_info` has found, by the node that a device switches
+    :param answers: the results of the module `fence_device_info`, by the node that each device fences
     """
     for other, answer in answers.items():
         agent, label = agents[other], f"cloudvip_fence_device of {other}"

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""List the cluster's objects for fencing."""
+"""Build Pacemaker's fence device, and the cluster properties and meta attributes for fencing."""
 
 from __future__ import annotations
 
@@ -10,18 +10,19 @@ from typing import Any
 from ..._base.types import Model
 
 AGENT = "stonith:fence_cloudvip"
-# How long a node may take to be off. The agent itself gives up after 150 s, so that it can say why.
+# Pacemaker's timeout for fencing a node. The fence agent gives up earlier, after 150 s, so that it can log the cause.
 TIMEOUT = "180s"
-# When two nodes lose sight of each other, both want to switch off the other one. The one that is worth less waits.
+# `priority-fencing-delay`: when two nodes try to fence each other, the node with the lower resource priority waits.
 DELAY = "10s"
-# Above this load of the processors, the cluster does one thing at a time, and a VIP would wait for the whole fencing.
-# So this is one that no node reaches.
+# `load-threshold`, set so high that no node reaches it. Above the threshold, Pacemaker runs one action at a time, and a
+# VIP would wait until the fencing has finished.
 LOAD = "10000%"
-# After so many failures, Pacemaker only tries again every 15 minutes. An attempt takes 150 s while the API is down, so
-# these last four hours. There is a limit because the agent refuses a node in maintenance at once.
+# `stonith-max-attempts`: after this many failures, Pacemaker retries only every 15 minutes. An attempt takes 150 s
+# while the API is down, so the attempts last four hours. They are limited because the agent refuses at once to fence a
+# node in maintenance.
 ATTEMPTS = "100"
-# The first VIP group is worth more than all the others together, and so on for the first ten. So two nodes with groups
-# are never equal. The cluster's numbers end at a million, so all further groups are worth the same.
+# Resource priorities: the first VIP group gets WORTH, and each of the first RANKS groups half of the previous one, so
+# two nodes that hold groups never tie. Pacemaker's scores end at a million, so all further groups get 1.
 WORTH, RANKS = 262144, 10
 
 
@@ -30,7 +31,8 @@ def device(model: Model) -> dict[str, Any]:
     if not is_on(model):
         return {"state": "absent"}
     instances = model.get("instances") or {node: node for node in model["nodes"]}
-    # Without a VIP group that runs, neither node would wait. A cloud then still knows which request came first.
+    # If no VIP group runs, the device's priority breaks the tie between two nodes. Cloud fencing needs none, because
+    # the cloud orders the requests.
     worth = {"priority": "1"} if "fence_agents" in model else {}
     return {
         "state": "present",
@@ -40,8 +42,8 @@ def device(model: Model) -> dict[str, Any]:
             "pcmk_reboot_timeout": TIMEOUT,
             "pcmk_off_timeout": TIMEOUT,
         },
-        # The cloud may have failed on all nodes, and the cluster would not look again by itself.
-        # The device need not move whenever a node comes back.
+        # Expire failures: after a cloud outage the device may have failed on all nodes, and Pacemaker would not retry
+        # it. The stickiness keeps the device from moving whenever a node returns.
         "meta": {"failure-timeout": "60s", "resource-stickiness": "100", **worth},
         "operations": [_operation("start", "0s"), _operation("monitor", "600s")],
     }
@@ -54,25 +56,25 @@ def _operation(name: str, interval: str) -> dict[str, Any]:
 def meta(model: Model, index: int) -> dict[str, str]:
     """Return the meta attributes that a VIP group needs because of the fencing.
 
-    :param index: the place of the group in the model
+    :param index: the group's position in the model, which decides its priority
     """
     if not is_on(model):
         return {}
-    # VIPs alone need not wait until the old holder is off. Oracle Cloud delivers each to one node only. In OpenStack,
-    # both nodes may answer for it until then, as they would without fencing.
+    # `requires=quorum` lets VIPs start before the old holder is fenced. Oracle Cloud delivers a VIP to one node only.
+    # In OpenStack, both nodes may answer for it until then, as they would without fencing.
     return {"requires": "quorum", "priority": str(WORTH >> index if index < RANKS else 1)}
 
 
 def properties(model: Model) -> dict[str, str]:
-    """Return the cluster properties for the fencing, besides the one that switches it on."""
+    """Return the cluster properties for fencing, other than `stonith-enabled`."""
     if not is_on(model):
         return {}
-    # With three and more nodes, only the majority can fence, and the cluster ignores the delay. With a quorum device,
-    # only one of two nodes can.
+    # The delay matters only for two nodes without a quorum device. With a device, only one of the two can fence. With
+    # three or more nodes, only the majority can, and Pacemaker ignores the delay.
     delay = "0s" if model.get("quorum_device") else DELAY
     return {"priority-fencing-delay": delay, "load-threshold": LOAD, "stonith-max-attempts": ATTEMPTS}
 
 
 def is_on(model: Model) -> bool:
-    """Return whether the cluster switches off silent nodes."""
+    """Return whether the cluster uses fencing."""
     return bool(model.get("fencing", "none") != "none")

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Compare what the nodes of a Pacemaker cluster know about it."""
+"""Determine the members of a Pacemaker cluster from the nodes' states, and refuse unsafe membership changes."""
 
 from __future__ import annotations
 
@@ -21,7 +21,10 @@ Look = Mapping[str, Any]
 def pacemaker_membership(
     looks: Mapping[str, Look], model: Model, mark: str, leaving: str = "", device: str = ""
 ) -> dict[str, Any]:
-    """Return the members, the nodes that they have removed, those that Pacemaker controls, and reasons to refuse a run.
+    """Classify the nodes, and return the `problems` for which to refuse the run.
+
+    `members` are the current members, and `outdated` the nodes that the members have removed. `own` are the nodes whose
+    cluster this role has built, and `deciding` those on which Pacemaker manages the VIPs.
 
     :param looks: node -> the result of ``pacemaker_info``
     :param mark: a text in every ``corosync.conf`` that the role has written
@@ -33,7 +36,7 @@ def pacemaker_membership(
     keyed = {node: look for node, look in looks.items() if look["key"]}
     if model["engine"] != "pacemaker":
         return _answer(keyed, [], own, deciding, _without_keeper(deciding, model["engine"]))
-    # Alone, because the advice for the other problems would destroy such a cluster.
+    # Report a foreign cluster and nothing else, because the advice for the other problems would destroy that cluster.
     if foreign := list(owner.refusals(looks, mark, model["cluster"])):
         return _answer({}, [], own, deciding, foreign)
     views = {node: _view(look) for node, look in keyed.items()}
@@ -75,13 +78,13 @@ def _answer(
 
 
 def _settings(members: Mapping[str, Look]) -> dict[str, dict[str, str]]:
-    """Return what ``corosync_ids`` needs to know of the members that have a ``corosync.conf``."""
+    """Return the arguments `files` and `running` of ``corosync_ids``, for the members with a ``corosync.conf``."""
     files = {node: look["conf"] for node, look in members.items() if look["conf"]}
     return {"files": files, "running": {node: members[node]["running"] for node in files}}
 
 
 def _view(look: Look) -> list[corosync.Member]:
-    """Return the nodes that a node knows as members of its cluster."""
+    """Return a node's corosync node list: the running one, or else the one in its ``corosync.conf``."""
     return corosync.in_force(look["running"]) or corosync.in_file(look["conf"])
 
 
@@ -94,16 +97,16 @@ def _others(look: Look) -> list[str]:
 
 
 def _decides(look: Look) -> bool:
-    """Tell whether Pacemaker has VIP groups on a node, and runs or starts at boot."""
+    """Return whether the node's CIB has cloudvip's resources, and any unit in `services` is running or enabled."""
     states = look["services"].values()
     return bool(_ours(look)) and any(s["enabled"] or s["state"] in ("active", "activating") for s in states)
 
 
 def _without_keeper(deciding: Mapping[str, Look], engine: str) -> Iterator[str]:
-    """Return resources that nothing would watch after Pacemaker has stopped."""
+    """Yield a refusal if Pacemaker is to stop but has resources of the user, which nothing would manage any more."""
     lost = {name: None for look in deciding.values() for name in _others(look)}
     if engine == "none":
-        # The services of the inventory go with their cluster.
+        # In a teardown, the resources of `cloudvip_services` are meant to be removed with the cluster.
         lost = {name: None for name in lost if not name.startswith(PREFIX)}
     if lost:
         wish = f"cloudvip_engine = '{engine}': expected 'pacemaker', as " if engine != "none" else ""
@@ -127,10 +130,10 @@ def _different_keys(members: Mapping[str, Look]) -> Iterator[str]:
 
 
 def _of_somebody_else(looks: Mapping[str, Look], mark: str) -> Iterator[str]:
-    """Return resources of a cluster that somebody else has built.
+    """Yield a refusal if a node's CIB has resources and belongs to a cluster that this role did not build.
 
-    pcs also gives its clusters a key, and removes the mark from a file that it changes. So a cluster with a key counts
-    as ours if it has VIPs of ours.
+    pcs also creates an authkey, and removes the role's marker from a file that it edits. So an unmarked cluster with a
+    key counts as the role's own only if it has cloudvip's resources.
     """
     found = {
         name: None
@@ -147,7 +150,7 @@ def _of_somebody_else(looks: Mapping[str, Look], mark: str) -> Iterator[str]:
 
 
 def _new_names(current: Mapping[str, Look], model: Model, mark: str) -> Iterator[str]:
-    """Return members and clusters whose name would change."""
+    """Yield a refusal for each rename of the cluster or of a member, which a run cannot apply."""
     marked = [look["conf"] for look in current.values() if owner.is_marked(look, mark)]
     for name in dict.fromkeys(map(corosync.cluster_name, marked)):
         if name != model["cluster"]:
@@ -167,7 +170,7 @@ def _new_names(current: Mapping[str, Look], model: Model, mark: str) -> Iterator
 
 
 def _new_addresses(current: Mapping[str, Look], addresses: Mapping[str, str]) -> Iterator[str]:
-    """Return new addresses that a reload of corosync could not apply.
+    """Yield a refusal for each changed node address that a reload of corosync could not apply.
 
     corosync cannot change the address of a node id. A node with a new address is outdated, and joins with a new id
     like a machine that replaces a dead one. That needs a member which has kept its address.
@@ -192,11 +195,11 @@ def _new_addresses(current: Mapping[str, Look], addresses: Mapping[str, str]) ->
 
 
 def _forgotten(current: Mapping[str, Look], addresses: Mapping[str, str], leaving: str) -> Iterator[str]:
-    """Return members that still run, and would go on as a cluster of their own if the others forgot them."""
+    """Yield a refusal for each running member that the inventory omits. It would go on as a cluster of its own."""
     running = {node.number: node for look in current.values() for node in corosync.in_force(look["running"])}
     online = {number for look in current.values() for number in corosync.online(look["running"])}
     for number, node in sorted(running.items()):
-        # One at a known address is to get another name, which is refused above.
+        # A member whose address is still in the inventory is being renamed, which `_new_names` refuses.
         if number in online and node.name not in (*addresses, leaving) and node.address not in addresses.values():
             yield (
                 f"node '{node.name}' at {node.address} is not in the inventory, but still runs in the cluster, and "
@@ -206,7 +209,7 @@ def _forgotten(current: Mapping[str, Look], addresses: Mapping[str, str], leavin
 
 
 def _lost_references(current: Mapping[str, Look], model: Model) -> Iterator[str]:
-    """Return constraints that a person has written for a VIP group that is to be removed."""
+    """Yield a refusal if removing a VIP group would delete constraints of the user that refer to it."""
     staying = {f"cloudvip-{group['name']}" for group in model["groups"]}
     for resource in dict.fromkeys(
         resource["id"] for look in current.values() for resource in look["resources"] if resource["agent"] == AGENT
@@ -216,7 +219,7 @@ def _lost_references(current: Mapping[str, Look], model: Model) -> Iterator[str]
             for look in current.values()
             for reference in look["references"]
             if resource in reference["resources"]
-            # Constraints of commands such as crm_resource --move, and of this collection.
+            # Ignore the constraints of commands such as `crm_resource --move`, and this collection's own.
             and not reference["id"].startswith(("cli-", PREFIX))
             and reference["id"] != f"{resource}-prefers"
         }

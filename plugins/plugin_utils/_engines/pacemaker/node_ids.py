@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Give each node of a cluster its id in corosync."""
+"""Assign corosync's node IDs, and refuse node additions that would cost the quorum."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def corosync_ids(
             )
         for name, (_name, number, address) in known.items():
             if address != wanted.get(name, address) == own.get(name, wanted.get(name)):
-                # Of the machine that had the name before.
+                # This entry is from the replaced machine of the same name. Reserve its ID, but do not reuse it.
                 names.setdefault(number, name)
                 continue
             known_id, known_name = ids.setdefault(name, number), names.setdefault(number, name)
@@ -53,7 +53,7 @@ def corosync_ids(
                     f"{RESIGN} on the node whose corosync does not run with the others"
                 )
     counted = {member: [node.name for node in corosync.in_force(text)] for member, text in running.items()}
-    # A new device has no vote before its daemons have started.
+    # A new quorum device has no vote until its daemons have started.
     voteless = device and not any("quorum.device." in text for text in running.values())
     _check_quorum(nodes, counted, voteless)
     for name in nodes:
@@ -67,7 +67,7 @@ def _check_quorum(nodes: Sequence[str], counted: Mapping[str, Sequence[str]], vo
     """Refuse new nodes that would cost the running ones their quorum, because corosync counts new nodes at once."""
     up = [member for member in nodes if counted.get(member)]
     known = {name for names in counted.values() for name in names}
-    # Count leaving nodes as running, because nobody asks them.
+    # Assume that leaving nodes are running, because the run does not query them.
     if _quorate({*up, *known.difference(nodes)}, known) and not _quorate(up, nodes, voteless):
         raise RefusalError(
             f"corosync runs on {up}: expected that to be more than half of the nodes {list(nodes)}, or the VIPs stop "

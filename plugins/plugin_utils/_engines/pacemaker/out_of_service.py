@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Find the members that a person has taken out of service. A run neither starts their daemons nor waits for them."""
+"""Find the members that a user has taken out of service. A run neither starts their daemons nor waits for them."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ Look = Mapping[str, Any]
 
 
 def runs(look: Look) -> bool:
-    """Tell whether Pacemaker runs on a node."""
+    """Return whether Pacemaker is active on a node, given its result of ``pacemaker_info``."""
     return bool(look["services"]["pacemaker"]["state"] == "active")
 
 
@@ -25,21 +25,24 @@ def out_of_service(members: Mapping[str, Look]) -> list[str]:
 
     :param members: node -> the result of ``pacemaker_info``
     """
-    # A change of the engine disables Pacemaker on all nodes.
+    # If Pacemaker runs on no node, an engine change may have disabled it, so a disabled unit means nothing.
     is_in_charge = any(map(runs, members.values()))
     return [node for node, look in members.items() if look.get("maintenance") or (is_in_charge and _is_disabled(look))]
 
 
 def _is_disabled(look: Look) -> bool:
     services = look["services"]
-    # A new node's unit may be disabled too, but its CIB has no VIP group yet.
+    # A new node's unit may be disabled too. It differs in that its CIB has no VIP group yet.
     has_served = any(resource["agent"] == AGENT for resource in look["resources"])
     is_off = services["pacemaker"]["state"] == "inactive" and not services["pacemaker"]["enabled"]
     return has_served and is_off and not services["cloudvip-vrrp"]["installed"]
 
 
 def problems(members: Mapping[str, Look], stopped: Sequence[str], model: Model) -> Iterator[str]:
-    """Refuse to add votes while a member is stopped: the running ones could lose their quorum."""
+    """Yield a refusal if the run adds a node or changes the quorum device while a member is stopped.
+
+    The running members could lose their quorum.
+    """
     running = next((look["running"] for look in members.values() if runs(look)), "")
     if stopped and running:
         adds_nodes = len(model["nodes"]) > len(corosync.in_force(running))

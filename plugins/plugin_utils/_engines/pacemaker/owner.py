@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Decide whose corosync and Pacemaker a node has, from the result of the module ``pacemaker_info``."""
+"""Decide from the result of ``pacemaker_info`` whether this role or somebody else has set up a node's cluster."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from . import corosync
 
 Look = Mapping[str, Any]
 
-# Files from before the mark existed have this comment in its place.
+# Identifies a corosync.conf from older versions of the role, which wrote this comment and no marker.
 _FORMER_MARK = "A node that dies silently is given up after token + consensus"
 _DAEMONS = ("corosync", "pacemaker")
 _ADDRESS = re.compile(r"^[^#\n]*\b(?:ring\d_addr|bindnetaddr|memberaddr|mcastaddr)\b[^:=\n]*[:=]\s*(\S+)", re.MULTILINE)
@@ -21,15 +21,16 @@ _LOOPBACK = re.compile(r"127\.[\d.]+|::1|localhost")
 
 
 def is_marked(look: Look, mark: str) -> bool:
-    """Tell whether the role has written the node's ``corosync.conf``."""
+    """Return whether the node's ``corosync.conf`` has the marker that shows that the role has written it."""
     return mark in look["conf"] or _FORMER_MARK in look["conf"]
 
 
 def is_own(look: Look, mark: str, cluster: str) -> bool:
-    """Tell whether the role has built the node's cluster.
+    """Return whether the role has built the node's cluster.
 
-    pcs drops all comments from a file that it changes, so VIP groups in the CIB are a proof too. But a CIB stays on
-    disk after a change of the engine, and says nothing about a corosync that somebody has set up since.
+    pcs drops all comments, including the marker, from a file that it edits, so VIP groups in the CIB count as proof
+    too. But a stale CIB stays on disk after an engine change, so Pacemaker must also be in use, or the cluster's name
+    must match.
     """
     if is_marked(look, mark):
         return True
@@ -38,7 +39,7 @@ def is_own(look: Look, mark: str, cluster: str) -> bool:
 
 
 def refusals(looks: Mapping[str, Look], mark: str, cluster: str) -> Iterator[str]:
-    """Name each cluster of somebody else that is at work on the nodes, and say how to go on."""
+    """Yield a refusal, with advice, for each active cluster on the nodes that this role did not build."""
     found: dict[str, list[str]] = {}
     for node, look in looks.items():
         if not is_own(look, mark, cluster) and _is_in_use(look):
@@ -59,7 +60,7 @@ def _is_at_work(look: Look, daemon: str) -> bool:
 
 
 def _is_in_use(look: Look) -> bool:
-    """Tell a cluster at work from the one that Debian's packages start: that has one node at 127.0.0.1, and no work."""
+    """Return whether the node has a real, active cluster, and not just Debian's default: one idle node at 127.0.0.1."""
     return any(_is_at_work(look, daemon) for daemon in _DAEMONS) and bool(_addresses(look) or look["resources"])
 
 

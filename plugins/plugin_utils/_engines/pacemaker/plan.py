@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # This plugin util is PRIVATE to the collection.
-"""Decide what the role `pacemaker` has to do on a node, from what the module `pacemaker_info` has found on all."""
+"""Plan the work of the role `pacemaker` on one node, from the results of `pacemaker_info` on all nodes."""
 
 from __future__ import annotations
 
@@ -15,15 +15,15 @@ from . import corosync, out_of_service
 from .membership import Look, pacemaker_membership
 from .node_ids import corosync_ids
 
-# The settings that a running corosync shows, and the same in its file.
+# Extract the same settings from corosync-cmapctl and from corosync.conf, to detect a missed reload.
 _IN_FORCE = re.compile(r"(?:totem.token|totem.consensus|ring0_addr|quorum.device.net.host) .* = (.+)")
 _IN_FILE = re.compile(r"^ +(?:token|consensus|ring0_addr|host): (.+)", re.MULTILINE)
-# The addresses of the nodes and of the quorum device, in either form.
+# Extracts the addresses of the nodes and the quorum device, from corosync.conf or from corosync-cmapctl.
 _PEERS = re.compile(r"\b(?:ring0_addr|host)(?::| \(str\) =) (.+)")
 
 
 class Cluster:
-    """The present nodes of a cluster.
+    """The Pacemaker and corosync state of a cluster's reachable nodes, from which each node's work is planned.
 
     :param states: node -> the result of ``pacemaker_info``
     :param mark: a text in every ``corosync.conf`` that the role has written
@@ -34,7 +34,7 @@ class Cluster:
     def __init__(
         self, model: Model, states: Mapping[str, Look], mark: str, leaving: str = "", device: str = ""
     ) -> None:
-        """Compare the nodes."""
+        """Determine the membership, and collect in `problems` the reasons to refuse the run."""
         self._model, self._states, self._leaving = model, states, leaving
         self._membership = pacemaker_membership(states, model, mark, leaving, device)
         self.problems: list[str] = self._membership["problems"]
@@ -45,7 +45,7 @@ class Cluster:
             self.problems += out_of_service.problems(members, self._stopped, model)
 
     def place_of(self, node: str) -> dict[str, Any]:
-        """Return whose cluster a node has, and what it needs to be a member."""
+        """Return a node's membership state: who owns its cluster, and whether the authkey must be distributed."""
         members, own = self._membership["members"], node in self._membership["own"]
         return {
             "is_own": own,
@@ -62,7 +62,7 @@ class Cluster:
         }
 
     def check_left(self) -> None:
-        """Refuse to forget a node that still runs: it would go on as a cluster of its own."""
+        """Raise RefusalError if the leaving node is still online, because it would go on as a separate cluster."""
         for running in (state["running"] for state in self._states.values()):
             online = corosync.online(running)
             if any(node.name == self._leaving and node.number in online for node in corosync.in_force(running)):
@@ -78,9 +78,9 @@ class Cluster:
         return corosync_ids(model["nodes"], device=device, addresses=model["addresses"], **self._membership["corosync"])
 
     def work_on(self, node: str, conf: str) -> dict[str, Any]:
-        """Return what a node has to do besides its packages, files and units, if its corosync.conf is to be this."""
+        """Return the node's work besides packages, files and units, given its new corosync.conf in `conf`."""
         state = self._states[node]
-        # An earlier run may have failed between the file and the reload.
+        # An earlier run may have been interrupted after writing corosync.conf and before reloading corosync.
         missed_reload = state["running"] != "" and (
             set(_IN_FORCE.findall(state["running"])) != set(_IN_FILE.findall(state["conf"]))
         )
@@ -93,7 +93,7 @@ class Cluster:
         }
         return {
             "missed_reload": missed_reload,
-            # A reload also restarts the daemon of the quorum device, so a changed comment causes none.
+            # Ignore changed comments, because a reload also restarts corosync-qdevice.
             "needs_reload": missed_reload or _settings(conf) != _settings(state["conf"]),
             "only_forgets": all(self._only_forgets(each["running"], conf) for each in self._states.values()),
             "asks_device": asks_device,
@@ -102,13 +102,13 @@ class Cluster:
         }
 
     def _only_forgets(self, running: str, conf: str) -> bool:
-        """Tell whether a corosync keeps all peers but the leaving node. A new one would need keys and open ports."""
+        """Return whether the new `conf` only removes the leaving node. A new peer would need keys and ports first."""
         leaving = {node.address for node in corosync.in_force(running) if node.name == self._leaving}
         return bool(leaving) and set(_PEERS.findall(running)) - leaving == set(_PEERS.findall(conf))
 
 
 def without_pacemaker(model: Model) -> Model:
-    """Return the model by which to judge the end of Pacemaker: if no other engine follows, the cluster is removed."""
+    """Return the model for checking whether Pacemaker may stop. If it names no new engine, this is a teardown."""
     return {**model, "engine": "none"} if model["engine"] == "pacemaker" else model
 
 
@@ -117,7 +117,7 @@ def _settings(conf: str) -> list[str]:
 
 
 def check_shell(shell: str, shells: Sequence[str], has_password: bool, distribution: str) -> None:
-    """Refuse a shell that the platform does not have, or that is of no use with a password for pcs."""
+    """Raise RefusalError if the platform lacks `pacemaker_shell`, or a pcs password is set for another shell."""
     if shell == "pcs" or (shell in shells and not has_password):
         return
     why, lines = "as pacemaker_pcs_password is set", "one of the two lines"
@@ -130,7 +130,7 @@ def check_shell(shell: str, shells: Sequence[str], has_password: bool, distribut
 
 
 def check_absent(absent: Sequence[str], listed: str) -> None:
-    """Refuse to leave out a member that is online: it would learn of changes, but have no configuration for them.
+    """Raise RefusalError if a node that is listed as absent is online. It would get the new CIB but no new config.json.
 
     :param listed: the output of ``crm_node --list``
     """

@@ -12,7 +12,7 @@ from typing import Any
 from ..._base.problems import RefusalError
 
 _DNF = ("env", "LC_ALL=C", "dnf", "--quiet")
-# ULN puts it into the middle of a name, and OS Management Hub at its end.
+# The architecture in a repository's ID. Oracle's ULN has it in the middle, and OS Management Hub at the end.
 _ARCHITECTURE = re.compile(r"[_-](x86_64|aarch64)")
 _NOT_INSTALLED = re.compile(r"^package (\S+) is not installed", re.MULTILINE)
 
@@ -20,14 +20,14 @@ Run = Callable[[Sequence[str]], Mapping[str, Any]]
 
 
 def to_enable(system: str, usual: Sequence[str], run: Run) -> list[str]:
-    """Return the repositories that the node needs and has not enabled. Raises RefusalError if it has none.
+    """Return the dnf repositories to enable for Pacemaker. Raises RefusalError if no repository offers Pacemaker.
 
     :param system: the node and its distribution, for the message
-    :param usual: the names that the distribution gives them
+    :param usual: the repository IDs under which the distribution ships Pacemaker
     """
     listed = run([*_DNF, "repolist", "--all"])
     if listed["rc"] != 0:
-        # The installation says best what is wrong with dnf.
+        # If dnf is broken, go on: the installation task will fail with a better error message.
         return list(usual)
     rows = [line.split() for line in listed["stdout"].splitlines() if line.strip()]
     states = {row[0]: row[-1] for row in rows if _ARCHITECTURE.sub("", row[0]) in usual}
@@ -37,7 +37,7 @@ def to_enable(system: str, usual: Sequence[str], run: Run) -> list[str]:
     if "pacemaker" in offered["stdout"].split():
         return []
     if states:
-        # A managed node keeps the public repository beside its own, and may not reach it.
+        # Prefer the longest ID, the managed repository. A managed node also lists the public one, but may not reach it.
         return [max(states, key=len)]
     raise RefusalError(
         f"cloudvip_engine = 'pacemaker': expected a repository with Pacemaker; {system} has none. Enable one, on RHEL "
@@ -47,7 +47,7 @@ def to_enable(system: str, usual: Sequence[str], run: Run) -> list[str]:
 
 
 def check_offered(system: str, packages: Sequence[str], enabling: Sequence[str], run: Run) -> None:
-    """Raise RefusalError unless each package is installed or in a repository, which may lack it for an architecture.
+    """Raise RefusalError unless each package is installed, or is offered by a repository for the node's architecture.
 
     :param enabling: the repositories that the run will enable
     """

@@ -15,20 +15,18 @@ from . import fencing, services
 
 AGENT = "ocf:cloudvip:vips"
 FENCE = "cloudvip-fence"
-# The preference is below the stickiness: it decides where a group starts, but never moves a running one.
+# A preferred node's score is below the stickiness, so it decides where a group starts, but never moves a running one.
 STICKINESS = "100"
 PREFERENCE = "50"
-# Likewise for nodes that can serve a group, over one that says that it cannot. It outweighs the preference.
+# The score of healthy nodes over an unhealthy one: above the preference, and also below the stickiness.
 HEALTH = "75"
-# One failure moves a group, so that it leaves a broken node at once. If the cloud has failed, every node fails in turn.
-# The first node must be allowed to try again by then. Otherwise no node would try, and the VIPs would stay away
-# although the cloud is back. The stickiness keeps a running group from moving back.
+# One failure moves a group, so in a cloud outage the group fails on every node in turn. Failures must expire quickly,
+# or no node would retry once the cloud is back. The stickiness keeps a running group from moving back.
 FAILURE_TIMEOUT = "5s"
-# A node that froze may wake up after another one has taken over. The cloud then delivers to only one of them, and
-# Pacemaker cannot know to which. So it stops both and starts one, which claims the VIPs again. That takes less than a
-# second.
+# A frozen node may wake up after another one has taken over. The cloud delivers to only one of them, and Pacemaker
+# cannot know which. So it stops both and starts one, which claims the VIPs again in less than a second.
 MULTIPLE_ACTIVE = "stop_start"
-# Tells the nodes that another one was lost or fenced, or is back.
+# The Pacemaker alert that triggers notifications when a node is lost, is fenced, or returns.
 ALERT = {"id": "cloudvip.lost", "path": "/usr/lib/cloudvip/alert", "events": ["nodes", "fencing"]}
 
 
@@ -37,8 +35,8 @@ def pacemaker_resources(model: Model, revisions: Mapping[str, str], units: Seque
 
     Without services and notifications, the cluster gets nothing but these groups.
 
-    :param revisions: group name -> revision of its addresses; a new one has the holder take them up by a reload
-    :param units: what ``systemctl show`` says on each node of the units that follow VIP groups
+    :param revisions: group name -> revision of its addresses; a new revision makes the holder reload the group
+    :param units: each node's output of ``systemctl show`` for the services' units
     """
     groups = {group["name"]: group for group in model["groups"]}
     lost = sorted(groups.keys() - revisions.keys())
@@ -59,8 +57,8 @@ def pacemaker_resources(model: Model, revisions: Mapping[str, str], units: Seque
         "alerts": [ALERT] if model.get("notify") else [],
         "locations": [_location(name, groups[name]["preferred_node"]) for name in groups],
         "last_choices": [_last_choice(name) for name in groups],
-        # The nodes have no configuration for a removed group. Its resource would fail for ever, or keep addresses that
-        # belong to another group now.
+        # Delete the resources of removed groups. The nodes have no configuration for them, so they would fail for ever,
+        # or keep addresses that now belong to another group.
         "purge_agent": AGENT,
     }
 
@@ -73,7 +71,7 @@ def object_ids(model: Model) -> list[str]:
 
 
 def unit_problems(shown: str, node: str, model: Model) -> list[str]:
-    """Say why the units among a model's services cannot run on a node."""
+    """Return the errors of the services' units on a node, given its output of ``systemctl show``."""
     return systemd.problems(node, systemd.of_services(model.get("services", ())), systemd.parse(shown))
 
 
@@ -97,9 +95,9 @@ def _present(group: str, revision: str, meta: Mapping[str, str]) -> dict[str, An
             _operation("start", "0s", "60s"),
             _operation("stop", "0s", "20s"),
             _operation("reload-agent", "0s", "60s"),
-            # Checks the interfaces and their carrier. Runs often, and does not ask the cloud.
+            # The frequent monitor checks the interfaces and their carrier, and makes no cloud API call.
             _operation("monitor", "5s", "20s"),
-            # Asks the cloud whether it still delivers the addresses to this node. Runs rarely.
+            # The rare, deep monitor calls the cloud's API to check that the VIPs are still assigned to this node.
             _operation("monitor", "60s", "30s", OCF_CHECK_LEVEL="10"),
         ],
     }

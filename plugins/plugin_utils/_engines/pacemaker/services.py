@@ -8,13 +8,14 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-# No VIP group's resource begins with it, because a group's name has no full stop.
+# The ID prefix of the services' objects. It cannot collide with a VIP group's ID, which never contains a dot.
 PREFIX = "cloudvip."
 UNIT_AGENT = "ocf:cloudvip:unit"
-# One restart in place, then another node. A service that is broken on all nodes moves the VIPs twice in ten minutes.
+# Restart a failed service once in place, then fail over. If it is broken on all nodes, the VIPs move twice in ten
+# minutes.
 META = {"migration-threshold": "2", "failure-timeout": "10min"}
 _AGENT_SECONDS = {"start": 120, "stop": 120}
-# Before the nodes have been asked, as in check mode on a new one: systemd's default, and a margin.
+# Timeouts for a unit whose own are unknown, as in check mode on a new node: systemd's default plus a margin.
 _UNIT_SECONDS = {"start": 100, "stop": 100}
 
 
@@ -23,12 +24,12 @@ def plan(
 ) -> dict[str, Any]:
     """Return the options of ``pacemaker_cib`` for the services of a model.
 
-    Essential services of a VIP group are one group beside its resource: they start after it in their order, and a
-    change of the VIPs restarts none. The others stand alone, because a failure in a group moves all of it.
+    The essential services of a VIP group form a Pacemaker group that is colocated with the VIPs and starts after them,
+    so a change of the VIPs restarts no service. The others are single resources, because a failure moves a whole group.
 
     :param timeouts: unit -> seconds that its start and its stop may take
-    :param is_fencing: whether the cluster switches off silent nodes. Groups with an agent then wait for that, VIPs
-        included, because these stop after their services.
+    :param is_fencing: whether the cluster uses fencing. A VIP group with an OCF agent then waits for the fencing, and
+        so do its VIPs, because they stop after their services.
     """
     guarded = {service["group"] for service in services if service["agent"]}
     groups: dict[str, list[str]] = {}
@@ -69,7 +70,7 @@ def _resource(
 ) -> dict[str, Any]:
     unit = service["unit"]
     times = timeouts.get(unit, _UNIT_SECONDS) if unit else _AGENT_SECONDS
-    # A start ends when the service's own check passes.
+    # A start is complete only when the service's check passes, so add the check's time to the start timeout.
     check = service.get("check")
     waiting = check["start_period"] + 2 * check["timeout"] if check else 0
     return {
@@ -77,7 +78,8 @@ def _resource(
         "state": "present",
         "agent": UNIT_AGENT if unit else service["agent"],
         "params": {"unit": unit} if unit else dict(service["options"]),
-        # Written for both, because the module leaves meta attributes that it is not given.
+        # Always set `critical`, also to its default, because `pacemaker_cib` keeps meta attributes that it is not
+        # given.
         "meta": {**META, "critical": str(service["essential"]).lower(), **requires},
         "operations": [
             _operation("start", "0s", times["start"] + waiting),
