@@ -162,7 +162,7 @@ def test_a_node_that_may_not_speak_to_its_neighbours_says_so(net: Network) -> No
     assert net.agent("n1", "start", *bound) == RUNNING
     assert net.audit("n1", *bound) == RUNNING
 
-    assert "its neighbours cannot be told: [Errno 1] Operation not permitted" in net.log("n1")
+    assert "its VIPs cannot be announced: [Errno 1] Operation not permitted" in net.log("n1")
     assert "the neighbours cannot be asked: [Errno 1] Operation not permitted" in net.log("n1")
 
 

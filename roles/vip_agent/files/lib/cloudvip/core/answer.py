@@ -82,7 +82,7 @@ def ask(mover: Mover, claim: Claim, deadline: Deadline) -> Answer:
         reason = str(error)
     except Exception as error:
         reason = crash.report(error)
-    unknown = Location(Presence.UNKNOWN, f"the cloud cannot be asked: {reason}")
+    unknown = Location(Presence.UNKNOWN, f"the cloud cannot be queried: {reason}")
     return Answer(None, {vip.address: unknown for vip in claim.vips})
 
 

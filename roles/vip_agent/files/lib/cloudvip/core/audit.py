@@ -256,7 +256,7 @@ class _Repair:
         try:
             mover.state.write(AUDITED + name, seen)
         except OSError as error:
-            mover.log.warning(f"audit {name}: cannot be stored: {error}")
+            mover.log.warning(f"audit {name}: the result cannot be stored: {error}")
         return result
 
 

@@ -62,7 +62,7 @@ class Fencing:
         except NetdevError:
             return
         if lost and (lost.new or not self.mover.state.claimed_groups()):
-            raise CloudError(ErrorKind.FATAL, f"{lost}, so it switches off no other node")
+            raise CloudError(ErrorKind.FATAL, f"{lost}, so it does not fence other nodes")
 
     def switch_on(self, instance_id: str) -> None:
         """Start an instance, and wait until it runs."""
@@ -91,7 +91,7 @@ class Fencing:
         except CloudError as error:
             log.warning(f"fencing {name}: not known to be off: {error}")
             raise CloudError(error.kind, f"not known to be off: {error}") from error
-        log.info(f"fencing {name}: it is off")
+        log.info(f"fencing {name}: the node is off")
         with contextlib.suppress(OSError):
             self.mover.state.write(HAS_FENCED, {"at": self.mover.clock.now()})
         is_booting = start and may_start() and self._start(instance_id, name)
@@ -130,7 +130,7 @@ class Fencing:
         """Log a warning if the instance never reaches the running state: a cloud may accept a start and abort it."""
         problem = self._power.failed_start(instance_id, self.within(_BOOT_SECONDS))
         if problem:
-            self.mover.log.warning(f"fencing {name}: it was started and does not run, start it yourself: {problem}")
+            self.mover.log.warning(f"fencing {name}: the node did not boot, start it yourself: {problem}")
 
     def _take_back(self, instance_id: str, state: str) -> None:
         """Take back the VIPs that the node being fenced has taken from this node. state: that node's power state.
@@ -171,7 +171,7 @@ class Fencing:
             return ""
         state = self._power.state(self._driver.own, deadline)
         is_leaving = state in self._power.off.done + self._power.off.under_way
-        return f"this node is {state} itself, so it switches off no other" if is_leaving else ""
+        return f"this node is {state} itself, so it does not fence other nodes" if is_leaving else ""
 
     def within(self, seconds: float) -> Deadline:
         """Return a deadline `seconds` from now."""

@@ -215,7 +215,7 @@ class Mover:
         try:
             self.cloud(config).announce(claim.vips, held, seconds)
         except OSError as error:
-            self.log.warning(f"{name} is served, but its neighbours cannot be told: {error}")
+            self.log.warning(f"{name} is served, but its VIPs cannot be announced: {error}")
 
     def release(self, name: str, planned: bool = False) -> Result:
         """Remove the group's VIPs from this node's interfaces. This needs neither the network nor the configuration.
@@ -405,7 +405,7 @@ class Mover:
             return Result(decision.outcome, decision.reason)
         deaf = "" if held else isolation_reason(config, interfaces, self.state, self.clock)
         if deaf and not is_abandoned(self.cloud(config), group.vips, self.clock):
-            return Result(Outcome.FAILED, f"{deaf}, so it may not hear a node that serves the group")
+            return Result(Outcome.FAILED, f"{deaf}, so it cannot detect whether another node serves the group")
         if held is None:
             # Write an incomplete claim first, so that a release knows which addresses to remove if this process dies.
             # Keep an existing complete claim: a monitor may read it, and a release finds new VIPs in the configuration.

@@ -24,7 +24,7 @@ class PowerOn(Damping):
         if not until:
             return ""
         count, left = len(self.times()), duration(until - self._mover.clock.now())
-        return f"it was fenced and restarted {count} times within a day; for {left}, a fencing leaves it off"
+        return f"it was fenced and restarted {count} times within a day; for {left}, it stays off after a fencing"
 
     def forget(self) -> None:
         """Reset the count of restarts. Raises OSError."""

@@ -37,7 +37,7 @@ class Conntrackd:
         """Return the daemon's connection counts, parsed from `conntrackd -s`."""
         found = re.findall(r"(?:current active connections|connections (?:created|updated)):\s+(\d+)", self._run("-s"))
         if len(found) != 6:
-            raise process.ProcessError("the statistics of conntrackd are not understood")
+            raise process.ProcessError("the statistics of conntrackd cannot be parsed")
         own, _own_created, _own_updated, cached, created, updated = map(int, found)
         return Counts(own, cached, created + updated)
 

@@ -40,7 +40,7 @@ class External(Engine):
         if answer == SILENT:
             # Show the URL without its query string, which may contain a secret.
             text = f"the elector does not answer at {config.elector.partition('?')[0]}"
-            return EngineStatus(self.name, (Obstacle(text, "does it run, and is that its address?", SILENT),))
+            return EngineStatus(self.name, (Obstacle(text, "check the elector and its URL", SILENT),))
         return EngineStatus(self.name, master_of=tuple(config.groups) if answer == CHOSEN else ())
 
     def manual_move_warning(self, group: str, consequence: str) -> str:
@@ -74,7 +74,7 @@ class External(Engine):
         if new.refusal:
             yield failure("elector", f"TLS fails: {new.refusal}", _TLS)
         elif (old != SILENT and new.result == SILENT) or (old == CHOSEN and new.result != CHOSEN):
-            text = f"its answer is '{new.result}' at the new URL, but '{old}' at the one in force"
+            text = f"its answer is '{new.result}' at the new URL, but '{old}' at the current URL"
             yield failure("elector", text, "correct cloudvip_elector or cloudvip_elector_tls")
         elif others and (old, new.result) == (NOT_CHOSEN, CHOSEN):
             text = f"the new URL answers 200 here, although {node.config.holder(others[0])} leads"

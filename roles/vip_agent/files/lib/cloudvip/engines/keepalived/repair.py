@@ -29,4 +29,4 @@ def repair(mover: Mover, run: Systemctl = systemctl) -> None:
             mover.log.warning(f"vrrp: reloading keepalived, because {why}")
             run(["reload", "--no-block", "keepalived.service"], _ANSWER)
     except (ConfigError, NetdevError, OSError, ProcessError) as error:
-        mover.log.warning(f"vrrp: keepalived's interfaces cannot be looked at: {error}")
+        mover.log.warning(f"vrrp: keepalived's interfaces cannot be checked: {error}")

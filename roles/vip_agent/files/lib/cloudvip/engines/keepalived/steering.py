@@ -66,7 +66,7 @@ class VrrpSteering(Steering):
         if self._elected == self.source:
             failure = "no other node has become master: does keepalived run there, and do its checks pass?"
         elif last_state(state, group) == "MASTER":
-            failure = f"{self._elected} has become master and given up; journalctl -t cloudvip says there why"
+            failure = f"{self._elected} has become master and given up; see journalctl -t cloudvip there"
         else:
             return Progress(master)
         return Progress(self.source if claim and claim.complete else master, failure)
@@ -85,7 +85,7 @@ def stand_aside(mover: Mover, config: Config, group: str, ready: Callable[[], No
     router = config.vrrp[group]
     master = listen([router], _LISTEN).heard.get(router)
     if master is None:
-        raise MoveError(f"this node hears no other one that is master of group {group}")
+        raise MoveError(f"this node receives no VRRP adverts from a master of group {group}")
     deadline = Deadline(mover.clock, _ASIDE)
     try:
         mover.state.write(WEIGHT + group, FAULT)

@@ -39,7 +39,7 @@ class VrrpWithdrawal(Withdrawal):
         """
         router = self._config.vrrp[group]
         if not (self._mover.state.has_claim(group) or router in listen([router], election_seconds()).heard):
-            raise MoveError("this node hears no master")
+            raise MoveError("this node receives no VRRP adverts from a master")
         return list(nodes)
 
     def withdraw(self) -> None:

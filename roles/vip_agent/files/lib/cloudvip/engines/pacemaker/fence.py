@@ -134,10 +134,10 @@ def _in_maintenance(name: str = "") -> bool:
 def _refuse_in_maintenance(name: str, by_cluster: bool) -> None:
     """Raise CloudError if the target is in maintenance, or if the cluster fences from a node in maintenance."""
     if _in_maintenance(name):
-        raise CloudError(ErrorKind.FATAL, "it is in maintenance, so the cluster is to leave it alone")
+        raise CloudError(ErrorKind.FATAL, "it is in maintenance, so it must not be fenced")
     # A node in maintenance would fence the holder and then serve nothing itself. Only manual fencing is allowed.
     if by_cluster and _in_maintenance():
-        raise CloudError(ErrorKind.FATAL, "this node is in maintenance, so it switches off no other")
+        raise CloudError(ErrorKind.FATAL, "this node is in maintenance, so it does not fence other nodes")
 
 
 def _parameters(data: TextIO) -> Dict[str, str]:

@@ -23,7 +23,7 @@ The addresses are listed in /etc/cloudvip/config.json.
     </parameter>
     <parameter name="revision" unique="0" required="0" reloadable="1">
       <longdesc lang="en">
-A fingerprint of the group's addresses. Changing it has the holder take up an added or removed address by a reload.
+A fingerprint of the group's addresses. Changing it triggers a reload, which applies added and removed addresses.
       </longdesc>
       <shortdesc lang="en">Fingerprint of the group's addresses</shortdesc>
       <content type="string" default=""/>
@@ -47,7 +47,7 @@ UNIT = """<?xml version="1.0"?>
 <resource-agent name="unit" version="{version}">
   <version>1.1</version>
   <longdesc lang="en">
-Starts and stops a systemd service. It answers as soon as systemd has done so.
+Starts and stops a systemd service. Each action returns as soon as systemd has completed it.
   </longdesc>
   <shortdesc lang="en">Runs a systemd service</shortdesc>
   <parameters>
@@ -84,7 +84,7 @@ cloudvip_fencing: devices, it runs the fence agents that /etc/cloudvip/fence-dev
     <parameter name="plug" unique="0" required="0">
       <getopt mixed="-n, --plug=[id]"/>
       <content type="string"/>
-      <shortdesc lang="en">The ID of the instance; pcmk_host_map tells the cluster that of each node</shortdesc>
+      <shortdesc lang="en">The ID of the instance; pcmk_host_map maps each node to its instance</shortdesc>
     </parameter>
   </parameters>
   <actions>
