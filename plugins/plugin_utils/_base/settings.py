@@ -69,7 +69,7 @@ class Settings:
     )
     profile: str = setting(
         "balanced",
-        "How quickly the other nodes replace a silent one.",
+        "How quickly the cluster fails over when a node stops responding.",
         choices=("fast", "balanced", "tolerant"),
     )
     linger: bool = setting(
@@ -89,7 +89,7 @@ class Settings:
     )
     forwarding: str = setting(
         "auto",
-        "What the firewall of routers is opened for. V(routed) is IPv4 between the routed interfaces, and "
+        "The traffic that the firewall of routers forwards. V(routed) is IPv4 between the routed interfaces, and "
         "V(all) is everything that a node forwards. V(auto) keeps what the routers have, which is V(all) if version "
         "0.2.0 or an earlier one has set them up, and gives new routers V(routed).",
         choices=("auto", "routed", "all"),
@@ -120,7 +120,7 @@ class Settings:
     )
     fence_device: object = setting(
         {},
-        "What switches this node off, with C(cloudvip_fencing=devices). C(agent) is a fence agent, such as "
+        "The fence device of this node, with C(cloudvip_fencing=devices). C(agent) is a fence agent, such as "
         "C(fence_ipmilan), and C(options) are its parameters. Set C(cloudvip_fence_device) in the inventory, so that "
         "each node has its own.",
         has_parser=True,
@@ -175,7 +175,7 @@ class Settings:
     )
     notify: object = setting(
         [],
-        "Whom the nodes tell of VIPs that have moved. Each entry has C(command), an absolute path with arguments, "
+        "Notification hooks for events such as a VIP move. Each entry has C(command), an absolute path with arguments, "
         "C(url), to which the node sends JSON, or C(topic), the OCID of a topic of OCI Notifications. C(on) lists "
         "the events, some of C(moved), C(released), C(let_go), C(stayed), C(taken), C(missing), C(restored), C(lost), "
         "C(left), C(fenced), C(returned), C(maintenance_on) and C(maintenance_off). By default all but C(released), "
@@ -184,7 +184,7 @@ class Settings:
     )
     services: object = setting(
         [],
-        "What runs on the node that serves a VIP group. The services start in this order after the VIPs, and stop "
+        "Services that run on the holder of a VIP group. They start in this order after the VIPs, and stop "
         "in the reverse before them. Each has a C(name) and a C(unit) of systemd. With fencing, an OCF C(agent) "
         "with C(options) can take the place of a unit. C(group) is the VIP group, by default C(main). With "
         "C(essential=false), the VIPs stay where they are if the service fails. A unit may have a C(check), a "

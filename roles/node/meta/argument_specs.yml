@@ -36,7 +36,7 @@ argument_specs:
           default: "oci"
         node_profile:
           description: >-
-            How quickly the other nodes replace a silent one. One of V(fast), V(balanced), V(tolerant).
+            How quickly the cluster fails over when a node stops responding. One of V(fast), V(balanced), V(tolerant).
           type: str
           default: "balanced"
         node_linger:
@@ -58,9 +58,9 @@ argument_specs:
           default: false
         node_forwarding:
           description: >-
-            What the firewall of routers is opened for. V(routed) is IPv4 between the routed interfaces, and V(all) is everything that a node
-            forwards. V(auto) keeps what the routers have, which is V(all) if version 0.2.0 or an earlier one has set them up, and gives new
-            routers V(routed). One of V(auto), V(routed), V(all).
+            The traffic that the firewall of routers forwards. V(routed) is IPv4 between the routed interfaces, and V(all) is everything that
+            a node forwards. V(auto) keeps what the routers have, which is V(all) if version 0.2.0 or an earlier one has set them up, and
+            gives new routers V(routed). One of V(auto), V(routed), V(all).
           type: str
           default: "auto"
         node_pods:
@@ -88,8 +88,8 @@ argument_specs:
           default: "none"
         node_fence_device:
           description: >-
-            What switches this node off, with C(cloudvip_fencing=devices). C(agent) is a fence agent, such as C(fence_ipmilan), and C(options)
-            are its parameters. Set C(cloudvip_fence_device) in the inventory, so that each node has its own.
+            The fence device of this node, with C(cloudvip_fencing=devices). C(agent) is a fence agent, such as C(fence_ipmilan), and
+            C(options) are its parameters. Set C(cloudvip_fence_device) in the inventory, so that each node has its own.
           type: raw
           default: {}
         node_fencing_cloud:
@@ -136,18 +136,18 @@ argument_specs:
           default: []
         node_notify:
           description: >-
-            Whom the nodes tell of VIPs that have moved. Each entry has C(command), an absolute path with arguments, C(url), to which the node
-            sends JSON, or C(topic), the OCID of a topic of OCI Notifications. C(on) lists the events, some of C(moved), C(released),
+            Notification hooks for events such as a VIP move. Each entry has C(command), an absolute path with arguments, C(url), to which the
+            node sends JSON, or C(topic), the OCID of a topic of OCI Notifications. C(on) lists the events, some of C(moved), C(released),
             C(let_go), C(stayed), C(taken), C(missing), C(restored), C(lost), C(left), C(fenced), C(returned), C(maintenance_on) and
             C(maintenance_off). By default all but C(released), C(let_go) and the last two.
           type: raw
           default: []
         node_services:
           description: >-
-            What runs on the node that serves a VIP group. The services start in this order after the VIPs, and stop in the reverse before
-            them. Each has a C(name) and a C(unit) of systemd. With fencing, an OCF C(agent) with C(options) can take the place of a unit.
-            C(group) is the VIP group, by default C(main). With C(essential=false), the VIPs stay where they are if the service fails. A unit
-            may have a C(check), a health check that counts only where the service runs.
+            Services that run on the holder of a VIP group. They start in this order after the VIPs, and stop in the reverse before them. Each
+            has a C(name) and a C(unit) of systemd. With fencing, an OCF C(agent) with C(options) can take the place of a unit. C(group) is
+            the VIP group, by default C(main). With C(essential=false), the VIPs stay where they are if the service fails. A unit may have a
+            C(check), a health check that counts only where the service runs.
           type: raw
           default: []
         node_virtual_router_ids:
