@@ -9,6 +9,7 @@ from pathlib import PurePosixPath
 from typing import Any
 
 import pytest
+from ansible_collections.cloudvip.ha.plugins.module_utils._record.marks import MARKS
 
 from tests.unit.interpreter import ROOT
 from tests.unit.sources import parse_yaml
@@ -133,3 +134,12 @@ def test_a_role_is_removed_by_its_record_and_never_by_a_search(role: str) -> Non
 
     assert {"role": role, "state": "absent"} in [options for _, _, options in removal]
     assert [name for name, module, _ in removal if module in searching] == []
+
+
+@pytest.mark.parametrize("role", MARKS)
+def test_the_templates_keep_the_marks_by_which_their_files_are_recognised(role: str) -> None:
+    """Some marks are comments, which are easy to reword by mistake."""
+    sources = [*ROOT.glob(f"templates/{role}/*"), ROOT / f"roles/{role}/vars/main.yml"]
+    text = "".join(path.read_text() for path in sources)
+
+    assert [mark for mark in MARKS[role].values() if mark.rstrip("/") not in text] == []
