@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: The cloudvip authors
-  description: The program on the nodes that moves VIPs
+  description: The agent that moves VIPs between the nodes
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   platforms:
