@@ -1,12 +1,12 @@
 ---
-# The cluster has released them.
-- name: Absent | Delete what the inventory does not want any more
+# Run this after the cluster has released the absent VIPs.
+- name: Absent | Delete the cloud objects that the inventory no longer wants
   ansible.builtin.import_tasks: step.yml
   vars:
-    __aws_title: Delete what the inventory does not want any more
+    __aws_title: Delete the cloud objects that the inventory no longer wants
     __aws_function: delete_absent_cloud_objects
 
-- name: Absent | Say what a person has to know
+- name: Absent | Show the VIPs' public addresses, and any objects left in the cloud
   ansible.builtin.debug:
     msg: "{{ __aws_done.said }}"
   when: inventory_hostname == __aws_first_node and __aws_done.said | length > 0

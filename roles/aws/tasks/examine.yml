@@ -1,11 +1,11 @@
 ---
-- name: Examine | Compare
+- name: Examine | Run the read-only comparison with the cloud
   ansible.builtin.import_tasks: step.yml
   vars:
     __aws_function: examine_cloud
-    __aws_title: Look in the cloud for all that clients and a failover need
+    __aws_title: Check that the cloud has all objects that clients and a failover need
 
-- name: Examine | Store what the cloud lacks
+- name: Examine | Store the result of the cloud check for status.yml
   ansible.builtin.set_fact:
     aws_examined: "{{ __aws_done.examined }}"
   when: __aws_done is not skipped

@@ -1,11 +1,11 @@
 ---
-- name: Compare the cluster with the cloud, and refuse what the cloud would not allow
+- name: Plan the cloud changes, and refuse changes that the cloud would reject
   ansible.builtin.import_tasks: step.yml
   vars:
-    __aws_title: Compare the cluster with the cloud, and refuse what the cloud would not allow
+    __aws_title: Plan the cloud changes, and refuse changes that the cloud would reject
     __aws_function: plan_cloud_objects
 
-- name: Refuse a VIP that two clusters have
+- name: Refuse a VIP address that two clusters of this run both use
   cloudvip.ha.call:
     function: refuse_shared_addresses
     plan: __aws_done
@@ -13,13 +13,13 @@
   when: inventory_hostname == __aws_first_node
   run_once: true
 
-- name: Create what the cloud lacks
+- name: Create the missing cloud objects
   ansible.builtin.import_tasks: step.yml
   vars:
-    __aws_title: Create what the cloud lacks
+    __aws_title: Create the missing cloud objects
     __aws_function: create_cloud_objects
 
-- name: Store the completed model and the nodes' policy
+- name: Store the model with the cloud's IDs, and the nodes' IAM policy
   ansible.builtin.set_fact:
     aws_completed_model: "{{ __aws_done.completed_model }}"
     aws_statements: "{{ __aws_done.found.statements }}"

@@ -1,6 +1,6 @@
 ---
-- name: Members | Refuse machines that are not the cluster's
+- name: Members | Check that the nodes are the cluster's members as recorded in the cloud
   ansible.builtin.import_tasks: step.yml
   vars:
-    __aws_title: Refuse machines that are not the cluster's
+    __aws_title: Check that the nodes are the cluster's members as recorded in the cloud
     __aws_function: check_cloud_members

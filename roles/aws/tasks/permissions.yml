@@ -1,6 +1,6 @@
 ---
-# A node finds out by itself what it may not do. If the playbook does not write the policy, a person needs its text.
-- name: Permissions | Show the policy that the nodes' role needs
+# The nodes detect missing permissions themselves. If the playbook does not manage IAM, an administrator needs the policy's text.
+- name: Permissions | Show the policy that the nodes' IAM role needs
   ansible.builtin.debug:
     msg:
       Version: "2012-10-17"

@@ -1,7 +1,7 @@
 ---
-# Routes and new Elastic IPs exist since `main`, because the nodes move them.
-- name: References | Lead Elastic IPs to the VIPs
+# The entry point `main` has already created the routes and new Elastic IPs, because the nodes move them with the VIPs.
+- name: References | Associate the Elastic IPs with the VIPs
   ansible.builtin.import_tasks: step.yml
   vars:
-    __aws_title: Lead Elastic IPs to the VIPs
+    __aws_title: Associate the Elastic IPs with the VIPs
     __aws_function: create_cloud_references

@@ -1,6 +1,6 @@
 ---
-- name: Removable | Refuse a teardown that would harm others
+- name: Removable | Refuse a teardown that would delete cloud objects that others still use
   ansible.builtin.import_tasks: step.yml
   vars:
-    __aws_title: Refuse a teardown that would harm others
+    __aws_title: Refuse a teardown that would delete cloud objects that others still use
     __aws_function: check_cloud_teardown

@@ -1,5 +1,5 @@
 ---
-# The controller works once for the cluster.
+# Calls the cloud API from the controller, once per cluster.
 - name: "Step | {{ __aws_title }}"
   cloudvip.ha.call:
     function: "{{ __aws_function }}"
@@ -14,6 +14,6 @@
   when: inventory_hostname == __aws_first_node
   delegate_to: localhost
   vars:
-    # Not the keyword `become`: a variable of the inventory would override it.
+    # Set the variable, because an `ansible_become` in the inventory would override the keyword `become`.
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"

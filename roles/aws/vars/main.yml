@@ -1,5 +1,5 @@
 ---
-# The controller works for the cluster on behalf of the first node that is not listed as absent.
+# The first node that is not listed as absent. The API calls run once per cluster, delegated from this node to the controller.
 __aws_first_node: "{{ aws_nodes | reject('in', aws_absent_nodes) | first }}"
 
 __aws_connection:
