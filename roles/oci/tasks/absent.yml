@@ -1,11 +1,11 @@
 ---
-- name: Absent | Take away
+- name: Absent | Delete the cloud objects that the inventory no longer wants
   ansible.builtin.import_tasks: step.yml
   vars:
     __oci_function: delete_absent_cloud_objects
-    __oci_title: Delete or give back what the inventory does not want any more
+    __oci_title: Delete the cloud objects that the inventory no longer wants, or untag adopted ones
 
-- name: Absent | Say which public addresses the VIPs have, and what stays in the cloud
+- name: Absent | Show the VIPs' public addresses, and any objects left in the cloud
   ansible.builtin.debug:
     msg: "{{ __oci_done.said }}"
   when: __oci_done.said | default([]) | length > 0

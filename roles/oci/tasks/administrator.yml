@@ -1,5 +1,5 @@
 ---
-- name: Administrator | Work for the node that has planned the cloud's objects, if IAM is left to an administrator
+- name: Administrator | Show the IAM setup for an administrator, if the playbook does not manage IAM
   when: __oci_done.found.for_administrator is defined
   block:
     - name: Administrator | Find out whether the nodes lack permissions
@@ -11,7 +11,7 @@
         private_ips: "{{ __oci_done.vips }}"
       register: __oci_administrator
 
-    - name: Administrator | Show the dynamic group's rule and the statements
+    - name: Administrator | Show the dynamic group's rule and the policy statements
       ansible.builtin.debug:
         msg: "{{ __oci_done.found.for_administrator }}"
       when: __oci_administrator.is_needed

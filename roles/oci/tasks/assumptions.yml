@@ -1,23 +1,23 @@
 ---
-- name: Assumptions | Work on the controller, once for the cluster
+- name: Assumptions | Call the cloud API from the controller, once per cluster
   when: inventory_hostname == oci_nodes | first
   delegate_to: localhost
   vars:
-    # Not the keyword `become`: a variable of the inventory would override it.
+    # Set the variable, because an `ansible_become` in the inventory would override the keyword `become`.
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   module_defaults:
     group/cloudvip.ha.oci: "{{ __oci_connection }}"
   block:
-    - name: Assumptions | Move an address between two nodes
+    - name: Assumptions | Move an unused test address between two nodes
       cloudvip.ha.oci_assumptions:
         vnic_ids: "{{ oci_nodes[:2] | map('extract', hostvars, ['ansible_facts', 'cloudvip_vnic', 'vnics', 0, 'vnic_id']) | list }}"
         address: "{{ oci_free_address }}"
       register: __oci_tried
-      # The module deletes the address again.
+      # The module deletes its test address, so nothing has changed afterwards.
       changed_when: false
 
-    - name: Assumptions | Report which assumptions hold
+    - name: Assumptions | Report whether the cloud API behaves as cloudvip assumes
       ansible.builtin.assert:
         that: __oci_wrong | length == 0
         success_msg: "{{ __oci_said }}"

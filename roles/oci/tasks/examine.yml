@@ -1,11 +1,11 @@
 ---
-- name: Examine | Compare
+- name: Examine | Run the read-only comparison with the cloud
   ansible.builtin.import_tasks: step.yml
   vars:
     __oci_function: examine_cloud
-    __oci_title: Look in the cloud for all that clients and a failover need
+    __oci_title: Check that the cloud has all objects that clients and a failover need
 
-- name: Examine | Store what the cloud lacks
+- name: Examine | Store the result of the cloud check for status.yml
   ansible.builtin.set_fact:
     oci_examined: "{{ __oci_done.examined }}"
   when: __oci_done is not skipped

@@ -1,29 +1,29 @@
 ---
-- name: Plan
+- name: Plan the cloud changes
   ansible.builtin.import_tasks: step.yml
   vars:
     __oci_function: plan_cloud_objects
-    __oci_title: Compare the cluster with the cloud, and refuse to change what belongs to others
+    __oci_title: Plan the cloud changes, and refuse to change objects that the cluster does not own
 
-- name: Refuse a VIP that two clusters have
+- name: Refuse a VIP address that two clusters of this run both use
   cloudvip.ha.call:
     function: refuse_shared_addresses
     plan: __oci_done
     objects: vips
   run_once: true
 
-- name: Add
+- name: Create the missing cloud objects
   ansible.builtin.import_tasks: step.yml
   vars:
     __oci_function: create_cloud_objects
     __oci_title: Reserve the addresses, and permit the nodes to move them and to reach each other
 
-- name: Show new permissions
+- name: Show the permissions that an administrator has to grant
   ansible.builtin.import_tasks: administrator.yml
   vars:
     __oci_wanted_model: "{{ oci_model }}"
 
-- name: Store the private IPs and the completed model
+- name: Store the private IPs, and the model with the cloud's IDs
   ansible.builtin.set_fact:
     oci_private_ips: "{{ __oci_done.vips }}"
     oci_completed_model: "{{ __oci_done.completed_model }}"

@@ -1,6 +1,6 @@
 ---
-- name: Members | Check
+- name: Members | Check that the nodes are the cluster's members as recorded in the cloud
   ansible.builtin.import_tasks: step.yml
   vars:
     __oci_function: check_cloud_members
-    __oci_title: Refuse machines that are not the cluster's
+    __oci_title: Check that the nodes are the cluster's members as recorded in the cloud

@@ -1,10 +1,10 @@
 ---
-# The cloud gives a node the same answer whichever permission it lacks. So look for the needed ones in the policies.
-- name: Permissions | Work on the controller, once for the nodes that answer
+# OCI returns the same error for every missing permission, so search the policies to find out which permission is missing.
+- name: Permissions | Read the policies from the controller, once for all reachable nodes
   when: inventory_hostname == __oci_answering_nodes | first and oci_iam | bool
   delegate_to: localhost
   vars:
-    # Not the keyword `become`: a variable of the inventory would override it.
+    # Set the variable, because an `ansible_become` in the inventory would override the keyword `become`.
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     __oci_answering_nodes: "{{ __oci_present_nodes | select('in', ansible_play_hosts) | list }}"
@@ -26,7 +26,7 @@
         oci_missing_permissions: "{{ __oci_permissions.missing_permissions }}"
       when: __oci_permissions.missing_permissions is defined
   rescue:
-    # Do not fail: the run goes on to report what the nodes have found.
+    # Do not fail here, because the run still has to report the failures that the nodes have found.
     - name: Permissions | Report why the policies cannot be read
       ansible.builtin.debug:
         msg: "{{ ansible_failed_result.msg }}"

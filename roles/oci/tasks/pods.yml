@@ -1,9 +1,9 @@
 ---
-- name: Pods | Work on the controller, once for the cluster
+- name: Pods | Call the cloud API from the controller, once per cluster
   when: inventory_hostname == __oci_present_nodes | first
   delegate_to: localhost
   vars:
-    # Not the keyword `become`: a variable of the inventory would override it.
+    # Set the variable, because an `ansible_become` in the inventory would override the keyword `become`.
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   module_defaults:
@@ -19,7 +19,7 @@
         generated_pods: "{{ oci_generated_pods }}"
       register: __oci_new_pods
 
-    # Otherwise the cloud might give a VIP's address to one of the new VNICs.
+    # Reserve the VIP addresses first, or OCI might assign one as the primary address of a new VNIC.
     - name: Pods | Reserve the addresses of new PODs
       cloudvip.ha.oci_private_ip:
         cluster: "{{ oci_cluster }}"

@@ -1,6 +1,6 @@
 ---
-- name: References | Lead to the VIPs
+- name: References | Create the VIPs' public IPs and route rules
   ansible.builtin.import_tasks: step.yml
   vars:
     __oci_function: create_cloud_references
-    __oci_title: Give the VIPs their public IPs and route rules
+    __oci_title: Create the VIPs' public IPs and route rules

@@ -1,6 +1,6 @@
 ---
-- name: Removable | Check
+- name: Removable | Refuse a teardown that would delete cloud objects that others still use
   ansible.builtin.import_tasks: step.yml
   vars:
     __oci_function: check_cloud_teardown
-    __oci_title: Refuse to delete what something else needs
+    __oci_title: Refuse a teardown that would delete cloud objects that others still use

@@ -1,11 +1,11 @@
 ---
-- name: Remove | Take away
+- name: Remove | Delete the cluster's cloud objects
   ansible.builtin.import_tasks: step.yml
   vars:
     __oci_function: delete_all_cloud_objects
-    __oci_title: Delete the cluster's objects, and give back those that it has only used
+    __oci_title: Delete the cluster's cloud objects, and untag the adopted ones
 
-- name: Remove | Say what stays in the cloud
+- name: Remove | Show the objects that the teardown has left in the cloud
   ansible.builtin.debug:
     msg: "{{ __oci_done.said }}"
   when: __oci_done.said | default([]) | length > 0

@@ -1,8 +1,8 @@
 ---
-# The nodes that are not listed as absent. The controller works for the cluster on behalf of the first one.
+# The nodes that are not listed as absent. The API calls run once per cluster, delegated from the first of these nodes to the controller.
 __oci_present_nodes: "{{ oci_nodes | reject('in', oci_absent_nodes) | list }}"
 
-# What the metadata service has told the first node that answers.
+# The instance metadata of the first node that has reported any.
 __oci_metadata: "{{ __oci_present_nodes | map('extract', hostvars, ['ansible_facts', 'cloudvip_vnic']) | select('defined') | first }}"
 
 __oci_connection:
