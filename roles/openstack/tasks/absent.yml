@@ -1,11 +1,11 @@
 ---
-- name: Absent | Delete what the cluster does not need any more
+- name: Absent | Delete the cloud objects that the cluster no longer needs
   ansible.builtin.import_tasks: step.yml
   vars:
     __openstack_function: delete_absent_cloud_objects
-    __openstack_title: Delete what the cluster does not need any more
+    __openstack_title: Delete the cloud objects that the cluster no longer needs
 
-- name: Absent | Say what is in the cloud
+- name: Absent | Show the VIPs' public addresses, and any objects left in the cloud
   ansible.builtin.debug:
     msg: "{{ __openstack_done.said }}"
   when: __openstack_done.said | default([]) | length > 0

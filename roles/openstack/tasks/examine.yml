@@ -1,11 +1,11 @@
 ---
-- name: Examine | Compare
+- name: Examine | Run the read-only comparison with the cloud
   ansible.builtin.import_tasks: step.yml
   vars:
     __openstack_function: examine_cloud
-    __openstack_title: Look in the cloud for all that clients and a failover need
+    __openstack_title: Check that the cloud has all objects that clients and a failover need
 
-- name: Examine | Store what the cloud lacks
+- name: Examine | Store the result of the cloud check for status.yml
   ansible.builtin.set_fact:
     openstack_examined: "{{ __openstack_done.examined }}"
   when: __openstack_done is not skipped

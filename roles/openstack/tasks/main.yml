@@ -1,5 +1,5 @@
 ---
-# A task of its own keeps the secret out of the plan, which reports its problems.
+# This is a separate task so that the planning task never sees the secret, and can report problems with it without `no_log`.
 - name: Read the fencing credential for the nodes
   cloudvip.ha.openstack_credential_info:
     cloud: "{{ openstack_fencing_cloud }}"
@@ -17,7 +17,7 @@
     - openstack_model.fencing | default('none') == 'openstack'
   delegate_to: localhost
   vars:
-    # Not the keyword `become`: a variable of the inventory would override it.
+    # Set the variable, because an `ansible_become` in the inventory would override the keyword `become`.
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
@@ -26,13 +26,13 @@
     msg: "{{ __openstack_credential.msg }}"
   when: __openstack_credential.msg is defined and __openstack_credential.problems is undefined
 
-- name: Compare the cluster with the cloud, and refuse what the cloud would not allow
+- name: Plan the cloud changes, and refuse changes that the cloud would reject
   ansible.builtin.import_tasks: step.yml
   vars:
     __openstack_function: plan_cloud_objects
-    __openstack_title: Compare the cluster with the cloud, and refuse what the cloud would not allow
+    __openstack_title: Plan the cloud changes, and refuse changes that the cloud would reject
 
-- name: Refuse a VIP that two clusters have
+- name: Refuse a VIP address that two clusters of this run both use
   cloudvip.ha.call:
     function: refuse_shared_addresses
     plan: __openstack_done
@@ -44,13 +44,13 @@
     msg: "{{ __openstack_done.found.notices }}"
   when: __openstack_done.found.notices | default([]) | length > 0
 
-- name: Create what the cloud lacks
+- name: Create the missing cloud objects
   ansible.builtin.import_tasks: step.yml
   vars:
     __openstack_function: create_cloud_objects
-    __openstack_title: Create what the cloud lacks
+    __openstack_title: Create the missing cloud objects
 
-- name: Store the ports and the completed model
+- name: Store the VIPs' Neutron ports, and the model with the cloud's IDs
   ansible.builtin.set_fact:
     openstack_ports: "{{ __openstack_done.vips }}"
     openstack_completed_model: "{{ __openstack_done.completed_model }}"

@@ -1,6 +1,6 @@
 ---
-- name: Members | Refuse machines that are not the cluster's
+- name: Members | Check that the nodes are the cluster's members as recorded in the cloud
   ansible.builtin.import_tasks: step.yml
   vars:
     __openstack_function: check_cloud_members
-    __openstack_title: Refuse machines that are not the cluster's
+    __openstack_title: Check that the nodes are the cluster's members as recorded in the cloud

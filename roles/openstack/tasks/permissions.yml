@@ -1,10 +1,10 @@
 ---
-# A standby cannot see that Neutron would drop its packets. So compare the nodes' ports with what the cluster needs.
-- name: Permissions | Work on the controller, once for the nodes that answer
+# A standby cannot detect that Neutron would drop its packets after a takeover, so check the nodes' ports through the API.
+- name: Permissions | Check the ports from the controller, once for all reachable nodes
   when: inventory_hostname == __openstack_answering_nodes | first
   delegate_to: localhost
   vars:
-    # Not the keyword `become`: a variable of the inventory would override it.
+    # Set the variable, because an `ansible_become` in the inventory would override the keyword `become`.
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     __openstack_answering_nodes: "{{ __openstack_present_nodes | select('in', ansible_play_hosts) | list }}"
@@ -24,6 +24,6 @@
         msg: "{{ __openstack_permissions.notices }}"
       when: __openstack_permissions.notices | length > 0
 
-    - name: Permissions | Store what each node lacks
+    - name: Permissions | Store the failed port checks of each node
       ansible.builtin.set_fact:
         openstack_failures: "{{ __openstack_permissions.failures }}"

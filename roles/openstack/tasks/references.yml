@@ -1,6 +1,6 @@
 ---
-- name: References | Give the VIPs their floating IPs
+- name: References | Create the VIPs' floating IPs
   ansible.builtin.import_tasks: step.yml
   vars:
     __openstack_function: create_cloud_references
-    __openstack_title: Give the VIPs their floating IPs
+    __openstack_title: Create the VIPs' floating IPs

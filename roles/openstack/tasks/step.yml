@@ -13,7 +13,7 @@
   when: inventory_hostname == __openstack_present_nodes | first
   delegate_to: localhost
   vars:
-    # Not the keyword `become`: a variable of the inventory would override it.
+    # Set the variable, because an `ansible_become` in the inventory would override the keyword `become`.
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     __openstack_more:

@@ -1,5 +1,5 @@
 ---
-# The nodes that are not listed as absent. The controller works for the cluster on behalf of the first one.
+# The nodes that are not listed as absent. The API calls run once per cluster, delegated from the first of these nodes to the controller.
 __openstack_present_nodes: "{{ openstack_nodes | reject('in', openstack_absent_nodes) | list }}"
 
 __openstack_connection:
