@@ -1,5 +1,5 @@
 ---
-- name: Absent | Remove the command, its environment and root's defaults, and restore what they replaced
+- name: Absent | Remove the oci command, its virtual environment and root's oci_cli_rc, and restore replaced files
   cloudvip.ha.record:
     role: oci_cli
     state: absent

@@ -5,12 +5,12 @@
   when: __oci_cli_packages | length > 0
 
 # An earlier run may have failed half-way, or an upgrade may have removed the environment's Python.
-- name: Build | Remove a broken environment
+- name: Build | Remove a broken virtual environment
   ansible.builtin.file:
     path: "{{ __oci_cli_directory }}"
     state: absent
 
-- name: Build | Create the directory
+- name: Build | Create the parent directory of the virtual environment
   ansible.builtin.file:
     path: "{{ __oci_cli_home }}"
     state: directory
@@ -37,7 +37,7 @@
     argv: "{{ __oci_cli_planned.install_command }}"
     stdin: "{{ ('--index-url ' ~ oci_cli_index_url ~ '\n') if oci_cli_index_url else '' }}{{ __oci_cli_wheels }}"
     creates: "{{ __oci_cli_directory }}/bin/oci"
-  # The address of the index may contain a password. So pip reads it from its standard input: every user can read arguments.
+  # The index URL may contain a password. pip reads the URL from standard input, because every user can read a command line.
   no_log: "{{ oci_cli_secure_logging | bool and oci_cli_index_url | length > 0 }}"
 
 - name: Build | Remove the copied wheels

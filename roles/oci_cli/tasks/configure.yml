@@ -1,10 +1,10 @@
 ---
-- name: Configure | Add root's defaults and their directory to the node's record
+- name: Configure | Record root's oci_cli_rc and its directory for teardown
   cloudvip.ha.record:
     role: oci_cli
     files: ["{{ __oci_cli_defaults }}"]
 
-- name: Configure | Create the directory of root's defaults
+- name: Configure | Create the directory of root's oci_cli_rc
   ansible.builtin.file:
     path: "{{ __oci_cli_defaults | dirname }}"
     state: directory
@@ -12,7 +12,7 @@
     group: root
     mode: "0700"
 
-- name: Configure | Write root's defaults
+- name: Configure | Write root's CLI defaults to oci_cli_rc
   cloudvip.ha.templates:
     record: oci_cli
     files:

@@ -1,16 +1,16 @@
 ---
-- name: Install | Add the environment and the command to the node's record
+- name: Install | Record the virtual environment and the oci command for teardown
   cloudvip.ha.record:
     role: oci_cli
     trees: ["{{ __oci_cli_home }}"]
     files: ["{{ __oci_cli_link }}"]
 
-- name: Install | Build the environment
+- name: Install | Build the virtual environment
   ansible.builtin.include_tasks: build.yml
   when: __oci_cli_planned.outdated
 
-# Replaces the link in one step, so that the command always works.
-- name: Install | Link the command to the new environment
+# The link is replaced atomically, so that the oci command works throughout an upgrade.
+- name: Install | Link the oci command to the new virtual environment
   ansible.builtin.file:
     path: "{{ __oci_cli_link }}"
     src: "{{ __oci_cli_directory }}/bin/oci"
@@ -19,7 +19,7 @@
     group: root
   when: not (ansible_check_mode and __oci_cli_planned.outdated)
 
-- name: Install | Look for earlier releases
+- name: Install | Find the virtual environments of earlier CLI releases
   ansible.builtin.find:
     paths: "{{ __oci_cli_home }}"
     file_type: directory
@@ -27,7 +27,7 @@
   register: __oci_cli_earlier
   when: not (ansible_check_mode and __oci_cli_planned.outdated)
 
-- name: Install | Remove earlier releases
+- name: Install | Remove the virtual environments of earlier CLI releases
   ansible.builtin.file:
     path: "{{ __oci_cli_old.path }}"
     state: absent

@@ -1,5 +1,5 @@
 ---
-- name: Check the input and the node
+- name: Run the preflight checks of the variables and the node
   ansible.builtin.import_tasks: preflight.yml
 
 - name: Install the CLI

@@ -4,7 +4,7 @@
     gather_subset: ["!all", "!min", distribution, pkg_mgr]
   when: ansible_facts['pkg_mgr'] is not defined or ansible_facts['os_family'] is not defined
 
-- name: Preflight | Plan the installation, and refuse what would prevent it
+- name: Preflight | Plan the installation, and refuse if a prerequisite is missing
   cloudvip.ha.call:
     function: plan_oci_cli
     state: "{{ oci_cli_state }}"

@@ -1,21 +1,21 @@
 ---
-- name: Verify | Look for the program
+- name: Verify | Check whether the CLI is installed
   ansible.builtin.stat:
     path: "{{ __oci_cli_planned.program }}"
   register: __oci_cli_installed
 
-# It is missing only in check mode, which has installed nothing.
-- name: Verify | Run the program
+# The CLI is missing only in check mode, which has installed nothing.
+- name: Verify | Run the installed CLI
   when: __oci_cli_installed.stat.exists
   block:
-    - name: Verify | Ask for its version
+    - name: Verify | Check that the CLI starts and prints its version
       ansible.builtin.command:
         argv: ["{{ __oci_cli_planned.program }}", --version]
       changed_when: false
       check_mode: false
 
-    # The cheapest call that the cluster's policy permits. It names no identity, so the CLI takes that from root's defaults.
-    - name: Verify | List the private IPs of a VNIC as the instance
+    # This is the cheapest call that the cluster's policy permits. It has no `--auth`, so it also tests root's oci_cli_rc.
+    - name: Verify | List the private IPs of a VNIC as the instance principal
       ansible.builtin.command:
         argv:
           - "{{ __oci_cli_planned.program }}"

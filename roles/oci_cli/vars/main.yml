@@ -6,7 +6,7 @@ __oci_cli_package_by_platform:
   default: {name: ""}
 __oci_cli_package: "{{ __oci_cli_package_by_platform | cloudvip.ha.for_platform(ansible_facts) }}"
 
-# What the module venv needs.
+# The packages that Python's venv module needs.
 __oci_cli_packages_by_platform:
   Debian: [python3-venv]
   default: []
@@ -26,9 +26,9 @@ __oci_cli_home: /opt/cloudvip-oci-cli
 __oci_cli_directory: "{{ __oci_cli_home }}/{{ __oci_cli_planned.release }}"
 __oci_cli_link: /usr/local/bin/oci
 
-# The environment takes 806 MiB with bytecode. Copied wheels and downloads may need the same disk.
+# Required free disk space. The virtual environment takes 806 MiB with bytecode, and copied or downloaded wheels may be on the same disk.
 __oci_cli_megabytes: 1200
 
-# The interpreters and processors for which the list has wheels.
+# The interpreters and CPU architectures for which files/requirements.txt has wheels.
 __oci_cli_pythons: [cpython 3.9, cpython 3.10, cpython 3.11, cpython 3.12, cpython 3.13]
 __oci_cli_machines: [x86_64, aarch64]
