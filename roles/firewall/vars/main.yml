@@ -1,12 +1,12 @@
 ---
-# What the role puts on a node. The comparison in main.yml and the tasks both read these lists.
+# The packages, files and units that the role installs. Both drift detection and the tasks read these lists.
 
-# Only a node with firewalld gets these.
+# These policy files are written only on a node with firewalld.
 __firewall_files:
   - {src: cloudvip-peers.xml.j2, dest: /etc/firewalld/policies/cloudvip-peers.xml, when: "{{ __firewall_has_firewalld }}"}
   - {src: cloudvip-forward.xml.j2, dest: /etc/firewalld/policies/cloudvip-forward.xml, when: "{{ __firewall_has_firewalld }}"}
 
-# With `auto`, firewalld runs already, and its package and service stay as they are.
+# The provider `auto` uses firewalld only if it is running already, so its package and service are left alone.
 __firewall_packages: "{{ ['firewalld'] if firewall_provider == 'firewalld' else [] }}"
 __firewall_units: "{{ ['firewalld.service'] if firewall_provider == 'firewalld' else [] }}"
 
@@ -14,12 +14,12 @@ __firewall_ufw_files:
   - {src: cloudvip-ufw.service.j2, dest: /etc/systemd/system/cloudvip-ufw.service, when: "{{ __firewall_has_ufw }}"}
 __firewall_ufw_units: "{{ ['cloudvip-ufw.service'] if __firewall_has_ufw else [] }}"
 
-# What the firewall lets through. A later run reads it to keep that open until the cluster has switched.
-# It is not in /etc/cloudvip: this role would then create that directory, which the role vip_agent has to remove.
+# This file lists the open peers, ports and interfaces. A later run keeps them open until the cluster uses its new configuration. The file is not in
+# /etc/cloudvip, because this role would then create a directory that the role vip_agent has to remove.
 __firewall_opening_path: &opening_path /etc/cloudvip-firewall.json
 __firewall_opening_file: {src: firewall.json.j2, dest: *opening_path, when: "{{ __firewall_plan.provider != 'none' }}"}
 
-# The firewall that the node has.
+# The firewalls that were detected on the node.
 __firewall_has_firewalld: "{{ __firewall_plan.provider == 'firewalld' }}"
 __firewall_has_ufw: "{{ __firewall_plan.has_ufw }}"
 
@@ -27,7 +27,7 @@ __firewall_policies:
   cloudvip-peers: "{{ lookup('cloudvip.ha.template', 'cloudvip-peers.xml.j2') }}"
   cloudvip-forward: "{{ lookup('cloudvip.ha.template', 'cloudvip-forward.xml.j2') }}"
 
-# All that a run compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
+# The state that drift detection compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
 __firewall_declared:
   packages: "{{ __firewall_packages }}"
   files: "{{ __firewall_files + __firewall_ufw_files + [__firewall_opening_file] }}"

@@ -9,5 +9,5 @@ keepalived_advert_int: "{{ __keepalived_profiles[keepalived_profile].advert_int 
 keepalived_down_timer_adverts: "{{ __keepalived_profiles[keepalived_profile].down_timer_adverts }}"
 
 keepalived_startup_delay: 2
-# Null: a node that returns does not take its groups back.
+# Seconds after which a preferred node takes its groups back. Null turns this preemption off.
 keepalived_preempt_delay:

@@ -1,5 +1,5 @@
 ---
-# What the role puts on a node. The comparison in main.yml and the tasks both read these lists.
+# The packages, files and units that the role installs. Both drift detection and the tasks read these lists.
 
 __keepalived_packages: [keepalived]
 
@@ -7,26 +7,26 @@ __keepalived_conf: {src: keepalived.conf.j2, dest: /etc/keepalived/keepalived.co
 
 __keepalived_consumer_unit: &consumer /etc/systemd/system/cloudvip-vrrp.service
 
-# Each has `src`, a template in templates/keepalived, `dest`, and perhaps `mode`.
+# Each entry has `src` (a template in templates/keepalived), `dest` and optionally `mode`.
 __keepalived_files:
   - {src: cloudvip-vrrp.service.j2, dest: *consumer}
   - {src: cloudvip.conf.j2, dest: /etc/systemd/system/keepalived.service.d/cloudvip.conf}
-  # One file in each directory for people's own lines, because keepalived complains about an include that matches nothing.
+  # A placeholder in each directory for user configuration, because keepalived complains about an include that matches no file.
   - {src: own.conf.j2, dest: "{{ __keepalived_plan.own_files }}"}
 
-# It runs the health checks.
+# The unprivileged user that runs the health checks.
 __keepalived_user: keepalived_script
 
-# The consumer claims and releases the VIPs as keepalived tells it. systemd starts it together with keepalived.
+# The consumer reads keepalived's state changes from a FIFO, and claims or releases the VIPs. systemd starts it together with keepalived.
 __keepalived_consumer: cloudvip-vrrp.service
 __keepalived_units: [keepalived.service]
 
 __keepalived_selinux: /var/lib/selinux/*/active/modules/400/cloudvip_keepalived
 
-# The keywords that only some releases of keepalived know.
+# Configuration keywords that only some keepalived versions support.
 __keepalived_keywords: [down_timer_adverts]
 
-# advert_int in seconds.
+# The VRRP timers of each profile. advert_int is in seconds.
 __keepalived_profiles:
   # For one availability domain or a lab, where the network loses no packets.
   fast: {advert_int: 0.1, down_timer_adverts: 5}
@@ -35,12 +35,12 @@ __keepalived_profiles:
   # Tolerates most interruptions by maintenance between availability domains.
   tolerant: {advert_int: 1, down_timer_adverts: 20}
 
-# The nodes that the run has.
+# The nodes that are not listed as absent.
 __keepalived_present_nodes: "{{ keepalived_nodes | reject('in', keepalived_absent_nodes) | list }}"
-# The instances that keepalived.conf gets.
+# The VRRP instances to write into keepalived.conf.
 __keepalived_instances: "{{ __keepalived_plan.instances }}"
 
-# All that a run compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
+# The state that drift detection compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
 __keepalived_declared:
   packages: "{{ __keepalived_packages }}"
   files: "{{ [__keepalived_conf] + __keepalived_files }}"

@@ -1,9 +1,9 @@
 ---
 node_cluster: "{{ cloudvip_cluster }}"
 node_nodes: "{{ cloudvip_nodes }}"
-# Nodes of the cluster that are down, and that the run leaves out.
+# Cluster members that are down. The run skips them.
 node_absent_nodes: "{{ cloudvip_absent_nodes | default('', true) | regex_findall('[A-Za-z0-9_.-]+') }}"
-# A node that the same run removes from the cluster.
+# The node that this run removes from the cluster, if any.
 node_leaving_node: ""
 node_vips: "{{ cloudvip_vips | default([] if cloudvip_pods is defined else none) }}"
 
@@ -31,7 +31,7 @@ node_services: "{{ cloudvip_services | default([]) }}"
 node_virtual_router_ids: "{{ cloudvip_virtual_router_ids | default({}) }}"
 # end of what `make reference` writes
 
-# The entry point `model` builds it.
+# The validated model of the cluster, which the entry point `model` builds.
 node_model: "{{ cloudvip_model }}"
 
 node_metadata_url: "{{ cloudvip_oci_metadata_url | default('http://169.254.169.254/opc/v2') }}"
@@ -41,5 +41,5 @@ node_packages: "{{ __node_base_packages_of | cloudvip.ha.for_platform(ansible_fa
 
 node_keep_settings: false
 
-# The cloud refuses requests when the node's clock is off by five minutes.
+# Whether to set up time synchronisation. The cloud API rejects requests from a node whose clock is off by five minutes.
 node_time_sync: true

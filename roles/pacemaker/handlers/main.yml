@@ -3,14 +3,14 @@
   ansible.builtin.systemd_service:
     daemon_reload: true
 
-# One command makes every member read its own file. Only one node gives it: each reload delays the token, and several in a row could lose it.
-# That node is the first one that has a new file and runs corosync.
-- name: Pacemaker | Ask whether corosync runs
+# `corosync-cfgtool -R` reloads corosync.conf on all members. Each reload delays the totem token, and several in a row could lose it, so only one node
+# runs the command: the first one that has a new file and a running corosync.
+- name: Pacemaker | Check whether corosync is running
   ansible.builtin.command:
     argv: [systemctl, is-active, corosync.service]
   register: __pacemaker_corosync
   changed_when: false
-  # 3: it does not run; 4: the unit does not exist yet
+  # Exit status 3: the unit is not active. 4: the unit does not exist yet.
   failed_when: __pacemaker_corosync.rc not in [0, 3, 4]
   check_mode: false
   listen: Pacemaker | Reload corosync
@@ -26,7 +26,7 @@
   when: inventory_hostname == __pacemaker_reload_nodes | first | default('')
   listen: Pacemaker | Reload corosync
 
-# It reads its settings only when it starts. Meanwhile, the nodes have a quorum by themselves.
+# corosync-qdevice reads its settings only at start. During the restart, the nodes have quorum without its vote.
 - name: Pacemaker | Restart the daemon of the quorum device
   ansible.builtin.systemd_service:
     name: corosync-qdevice.service

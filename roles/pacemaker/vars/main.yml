@@ -1,12 +1,12 @@
 ---
-# What the role puts on a node. The comparison in main.yml and the tasks both read these lists.
+# The packages, files and units that the role installs. Both drift detection and the tasks read these lists.
 # Besides these, a node gets /etc/corosync/authkey (key.yml), a first CIB (start.yml), and for a quorum device the package
 # corosync-qdevice and a certificate (quorum_server.yml).
 
-# resource-agents and the shell are for operators; the VIPs need neither. The shells need pacemaker-cli-utils.
+# resource-agents and the cluster shell are for operators; the VIPs need neither. Both shells need pacemaker-cli-utils.
 __pacemaker_packages_of:
   default: [corosync, pacemaker, pacemaker-cli-utils, resource-agents]
-  # Since 24.04 there is no package that has all agents.
+  # Since Ubuntu 24.04, no single package has all resource agents.
   Ubuntu: [corosync, pacemaker, pacemaker-cli-utils, resource-agents-base]
   RedHat: [corosync, pacemaker, resource-agents]
 __pacemaker_packages: >-
@@ -14,27 +14,27 @@ __pacemaker_packages: >-
 
 __pacemaker_corosync_conf: {src: corosync.conf.j2, dest: /etc/corosync/corosync.conf}
 
-# Each has `src`, a template in templates/pacemaker, `dest`, and perhaps `mode`.
+# Each entry has `src` (a template in templates/pacemaker), `dest` and optionally `mode`.
 __pacemaker_files:
-  # If the node has no address yet, the distributions' unit fails for good, and so does Pacemaker. With this file, systemd tries again.
+  # If the node has no IP address yet at boot, corosync fails, and Pacemaker with it. This drop-in makes systemd retry.
   - {src: corosync.service.conf.j2, dest: /etc/systemd/system/corosync.service.d/cloudvip.conf}
   - {src: pacemaker.service.conf.j2, dest: /etc/systemd/system/pacemaker.service.d/cloudvip.conf}
 
 # systemd starts corosync first, because Pacemaker's unit requires it.
 __pacemaker_units: [pacemaker.service, corosync.service]
 
-# What else differs between platforms.
+# Other differences between platforms.
 
-# The packages with all agents ocf:heartbeat:*. A node gets them if a service needs one.
+# The packages with all ocf:heartbeat:* agents. They are installed only if a service needs such an agent.
 __pacemaker_agent_packages_of:
   default: [resource-agents]
   Ubuntu: [resource-agents-base, resource-agents-extra]
 __pacemaker_agent_packages: "{{ __pacemaker_agent_packages_of | cloudvip.ha.for_platform(ansible_facts) }}"
 
-# The packages with the fence agents. A node gets them if it lacks the agent of another node's device.
+# The packages with the fence agents. They are installed if a node lacks the agent for another node's fence device.
 __pacemaker_fence_packages_of:
   default: [fence-agents, ipmitool]
-  # Each agent has a package of its own, which dnf finds by the program.
+  # Each fence agent has its own package, which dnf finds by the path of the agent.
   RedHat: "{{ __pacemaker_devices.missing | default([]) }}"
 
 __pacemaker_shells_of:
@@ -42,7 +42,7 @@ __pacemaker_shells_of:
   RedHat: [pcs]
 __pacemaker_shells: "{{ __pacemaker_shells_of | cloudvip.ha.for_platform(ansible_facts) }}"
 
-# The repositories with the packages, where a platform does not enable them itself.
+# The repositories with Pacemaker's packages, on platforms that do not enable them by default.
 __pacemaker_repositories_of:
   default: []
   AlmaLinux: [highavailability]
@@ -53,14 +53,14 @@ __pacemaker_repositories_of:
   Rocky: [highavailability]
   Rocky 8: [ha]
 __pacemaker_usual_repositories: "{{ __pacemaker_repositories_of | cloudvip.ha.for_platform(__pacemaker_platform) }}"
-# Those that the node has yet to enable, by the names that they have there.
+# The repositories that are still disabled on this node, under the IDs that the node uses.
 __pacemaker_repositories: "{{ __pacemaker_plan.repositories | default(__pacemaker_usual_repositories) }}"
-# The facts of the host that gets a package. That of the quorum device may have another platform than the nodes.
+# The facts of the host on which a package is installed. The quorum server may run another distribution than the nodes.
 __pacemaker_platform: "{{ ansible_facts }}"
 
 # The cluster's settings.
 
-# token in milliseconds, dc_deadtime in seconds.
+# The timers of each profile. token is in milliseconds, dc_deadtime in seconds.
 __pacemaker_profiles:
   # For one availability domain or a lab, where the network loses no packets.
   fast: {token: 1000, dc_deadtime: 5}
@@ -75,28 +75,28 @@ __pacemaker_properties:
   no-quorum-policy: stop
   symmetric-cluster: true
   dc-deadtime: "{{ pacemaker_dc_deadtime }}s"
-  # Without a delay, the coordinator often decides before the CIB has its last changes, and then sleeps for a second.
+  # Without a delay, the DC (Pacemaker's coordinator) often schedules before the CIB has its last changes, and then sleeps for a second.
   transition-delay: 50ms
 
-# A corosync.conf with this text was written by this role. Never change it.
+# This marker identifies a corosync.conf that this role has written. Never change it, or existing clusters count as foreign.
 __pacemaker_mark: "managed-by: cloudvip.ha.pacemaker"
 
 # Short names for inputs and results.
 
 __pacemaker_present_nodes: "{{ pacemaker_model.nodes | reject('in', pacemaker_absent_nodes) | list }}"
-# The node that makes the changes that concern the whole cluster. A node that is out of service may have Pacemaker stopped.
+# The node that makes the cluster-wide changes. Nodes that are out of service are skipped, because their Pacemaker may be stopped.
 __pacemaker_first_node: "{{ __pacemaker_plan.serving | default(__pacemaker_present_nodes) | first }}"
 __pacemaker_ids: "{{ __pacemaker_plan.ids }}"
-# Empty if the cluster has none.
+# The inventory name of the quorum server, or empty if the cluster has no quorum device.
 __pacemaker_quorum_device: "{{ pacemaker_model.quorum_device | default('') }}"
-# A node has this file if it has a certificate for this cluster from the present server of the quorum device.
+# This marker file exists once the node has a certificate for this cluster from the current quorum server.
 __pacemaker_certified: >-
   /etc/corosync/qdevice/net/cloudvip-{{ (pacemaker_model.cluster ~ hostvars[__pacemaker_first_node].__pacemaker_authority.content | default(''))
   | hash('sha256') | truncate(16, true, '') }}
-# Always a text, also if the inventory has a number or nothing.
+# The password as a string, even if the inventory has a number or null.
 __pacemaker_pcs_password: "{{ pacemaker_pcs_password | default('', true) | string }}"
 
-# All that a run compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
+# The state that drift detection compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
 __pacemaker_declared:
   packages: "{{ __pacemaker_packages }}"
   files: "{{ [__pacemaker_corosync_conf] + __pacemaker_files }}"

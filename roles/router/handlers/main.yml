@@ -3,7 +3,7 @@
   ansible.builtin.systemd_service:
     daemon_reload: true
 
-# Routes, rules and connections stay in the kernel meanwhile, and the nodes then send each other all connections again.
+# Routes, rules and conntrack entries stay in the kernel during the restart. The nodes then resynchronise all connections.
 - name: Router | Restart its services
   ansible.builtin.command:
     argv: "{{ ['systemctl', 'try-restart'] + __router_units }}"

@@ -1,5 +1,5 @@
 ---
-# What the role puts on a node. The comparison in main.yml and the tasks both read these lists.
+# The packages, files and units that the role installs. Both drift detection and the tasks read these lists.
 
 __router_shares: "{{ __router_plan.peers | length > 0 }}"
 
@@ -16,11 +16,11 @@ __router_unit_files:
   - {dest: "{{ __router_plan.old_files }}", wanted: false}
 __router_files: "{{ __router_unit_files + __router_plan.files }}"
 
-# The first one loads the table that protects the ports of the others.
+# cloudvip-router.service starts first, because it loads the nftables table that protects the ports of conntrackd.
 __router_units: "{{ ['cloudvip-router.service'] + (__router_plan.units + ['cloudvip-sync.service'] if __router_shares else []) }}"
 __router_old_units: "{{ __router_plan.old_units + (['cloudvip-sync.service'] if __router_plan.old_units and not __router_shares else []) }}"
 
-# All that a run compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
+# The state that drift detection compares with the node: see Declaration in plugins/plugin_utils/_roles/role.py.
 __router_declared:
   packages: "{{ __router_packages }}"
   files: "{{ __router_files }}"

@@ -8,13 +8,13 @@
   ansible.builtin.systemd_service:
     daemon_reload: true
 
-# With keepalived, the consumer runs all the time. On a reload it starts its new version and keeps its VIPs.
+# With keepalived, cloudvip-vrrp.service is a long-running process. A reload executes the new version of the agent, and keeps the VIPs.
 - name: Vip_agent | Reload cloudvip-vrrp.service
   ansible.builtin.shell:
     cmd: "! systemctl is-active --quiet cloudvip-vrrp.service || systemctl reload cloudvip-vrrp.service"
     removes: /etc/systemd/system/cloudvip-vrrp.service
 
-# The elector service keeps its VIPs when restarted. One whose unit has just been removed cannot start again, and ends by itself.
+# A restart of the elector service keeps the VIPs. If its unit has just been removed, skip the restart: the service exits by itself.
 - name: Vip_agent | Restart the elector service
   listen: Vip_agent | Reload cloudvip-vrrp.service
   ansible.builtin.shell:
@@ -27,14 +27,14 @@
     argv: [systemctl, try-restart, cloudvip-health.service]
     removes: /etc/systemd/system/multi-user.target.wants/cloudvip-health.service
 
-# Routes, rules and connections stay in the kernel meanwhile.
+# Routes, rules and conntrack entries stay in the kernel during the restart.
 - name: Vip_agent | Restart the services of a router
   listen: Vip_agent | Reload cloudvip-vrrp.service
   ansible.builtin.command:
     argv: [systemctl, try-restart, cloudvip-router.service, cloudvip-sync*.service]
     removes: /etc/systemd/system/cloudvip-router.service
 
-# It may still be retrying a hook's old URL.
+# The running notifier may still be retrying the old URL of a hook.
 - name: Vip_agent | Restart the notifier
   ansible.builtin.command:
     argv: [systemctl, try-restart, cloudvip-notify.service]
@@ -46,8 +46,8 @@
   changed_when: true
   when: "'NetworkManager' in vip_agent_vnic.network_managers"
 
-# Restart, not reload: with these files, a restart removes no address. A reload would configure interfaces with a new drop-in
-# again. They would lose their addresses for a moment and, with systemd 247, their VIPs for good.
+# Restart instead of reloading: with this role's network files, a restart removes no address. A reload would reconfigure each interface that has a new
+# drop-in, which removes its addresses for a moment and, with systemd 247, its VIPs permanently.
 - name: Vip_agent | Restart systemd-networkd
   ansible.builtin.systemd_service:
     name: systemd-networkd.service
