@@ -1,15 +1,15 @@
 ---
-- name: Configure | Note that ocid has to be restarted, in case the run breaks off
+- name: Configure | Record that ocid needs a restart, in case this run is interrupted
   cloudvip.ha.record:
     role: node
     writing: ["{{ __node_ocid_file }}"]
   when: __node_ocid_file in __node_plan.drift.paths
 
-- name: Configure | Keep automatic updates from the engines and ocid from the VIPs, and name a time server
+- name: Configure | Exclude the engines from automatic updates, keep ocid from configuring VIPs, and set the time server
   cloudvip.ha.templates:
     record: node
     files: "{{ __node_files }}"
 
-- name: Configure | Let ocid read its configuration
+- name: Configure | Restart Oracle's ocid daemon if its configuration has changed
   ansible.builtin.include_tasks: ocid.yml
   when: __node_ocid_file in __node_plan.drift.writing

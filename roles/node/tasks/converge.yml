@@ -1,19 +1,19 @@
 ---
-# The package may replace another time service, so a removal leaves this one running.
-- name: Converge | Note the state of the time service
+# The chrony package may replace another time service, so teardown leaves chrony running.
+- name: Converge | Record the state of the time service before changing it
   cloudvip.ha.record:
     role: node
     lasting_units: "{{ __node_units }}"
   when: __node_units | length > 0
 
-# First, because Debian starts chrony when it installs it.
-- name: Converge | Configure automatic updates and the time
+# Configure before installing, because Debian starts chrony as soon as it is installed.
+- name: Converge | Configure automatic updates and time synchronisation
   ansible.builtin.import_tasks: configure.yml
 
 - name: Converge | Install packages
   ansible.builtin.import_tasks: install.yml
 
-- name: Converge | Configure forwarding
+- name: Converge | Configure the sysctls for VIPs and forwarding
   ansible.builtin.import_tasks: forwarding.yml
 
 - name: Converge | Note that this version of the role has run

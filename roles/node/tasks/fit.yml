@@ -1,5 +1,5 @@
 ---
-- name: Fit | Refuse a cluster if a node is unreachable, or runs although the run leaves it out
+- name: Fit | Refuse a cluster if a node is unreachable, or is listed as absent but is running
   cloudvip.ha.call:
     function: compare_nodes
   register: __node_cluster_nodes
@@ -9,16 +9,16 @@
   ansible.builtin.meta: end_host
   when: inventory_hostname in node_absent_nodes or __node_present_nodes is not subset(ansible_play_hosts)
 
-# The playbook attaches the interfaces of PODs next, so find all other mistakes now.
-- name: Fit | Refuse VIPs that do not fit the nodes or the other clusters
+# The playbook's next step attaches the interfaces of PODs, which changes the cloud. Find all other input errors before that.
+- name: Fit | Validate the VIPs against the nodes' interfaces and the other clusters
   cloudvip.ha.call:
     function: predict_model
   register: __node_review
   when: inventory_hostname == __node_first_node
   any_errors_fatal: true
 
-# With PODs, the entry point `model` builds it again when they have their interfaces.
-- name: Fit | Store the model, and what the nodes remember of absent ones
+# With PODs, the entry point `model` rebuilds the model after their interfaces are attached.
+- name: Fit | Store the model, and the facts that the other nodes have cached about absent nodes
   ansible.builtin.set_fact:
     node_built_model: "{{ __node_review.model }}"
     node_remembered: "{{ __node_cluster_nodes.remembered }}"

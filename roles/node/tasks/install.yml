@@ -1,7 +1,7 @@
 ---
-# A fresh image has no package lists, but apt judges their age by the date of the empty directory.
-# Check mode needs the lists too, to know which packages exist.
-- name: Install | Fetch package lists
+# A fresh image has no package lists, but `cache_valid_time` would take the date of the empty directory for their age. Check mode needs the lists too,
+# to know which packages exist.
+- name: Install | Fetch apt's package lists if the node has none
   ansible.builtin.apt:
     update_cache: true
     lock_timeout: 300
@@ -27,8 +27,8 @@
   register: __node_installed
   failed_when: __node_installed is failed and 'Failed to update apt cache' not in __node_installed.msg | default('')
 
-# A repository that does not answer must not stop the run if the node has all packages or can still get them.
-- name: Install | Install the base packages with the old lists
+# An unreachable repository must not stop the run if the packages are installed already or are still available.
+- name: Install | Install the base packages from the cached lists if apt's update has failed
   ansible.builtin.apt:
     name: "{{ __node_packages }}"
     install_recommends: false

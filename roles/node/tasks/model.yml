@@ -1,5 +1,5 @@
 ---
-- name: Model | Refuse VIPs that do not fit the interfaces of new PODs
+- name: Model | Validate the VIPs against the interfaces of new PODs, and build the model
   cloudvip.ha.call:
     function: build_model
   register: __node_review

@@ -1,5 +1,5 @@
 ---
-- name: Only VIPs | Refuse what needs the site playbook
+- name: Only VIPs | Refuse changes other than VIPs, which need site.yml
   ansible.builtin.fail:
     msg: |-
       Not only VIPs have changed in cluster '{{ node_cluster }}'. Run site.yml, which does everything. Nothing was touched.

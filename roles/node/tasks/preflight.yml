@@ -1,15 +1,15 @@
 ---
-- name: Preflight | Refuse bad input before any connection
+- name: Preflight | Validate the inventory before connecting to any node
   cloudvip.ha.call:
     function: check_cluster_input
-  # A mistake in the inventory stops the run for all clusters, a node that does not answer only for its own.
+  # An inventory error stops the run for all clusters, whereas an unreachable node stops only its own cluster.
   any_errors_fatal: true
 
-- name: Preflight | Learn the interfaces
+- name: Preflight | Gather the node's identity and network interfaces
   cloudvip.ha.call:
     function: identify_node
   register: __node_asked
-  # `fit` reports the nodes that did not answer.
+  # The entry point `fit` reports unreachable nodes.
   any_errors_fatal: false
   ignore_unreachable: true
   ignore_errors: "{{ inventory_hostname in node_absent_nodes }}"

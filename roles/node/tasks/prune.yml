@@ -1,5 +1,5 @@
 ---
-- name: Prune | Remove the kernel settings that only the previous configuration needed
+- name: Prune | Remove the sysctls that only the previous configuration needed
   ansible.builtin.include_tasks: forwarding.yml
   vars:
     __node_is_pruning: true

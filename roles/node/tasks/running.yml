@@ -1,5 +1,5 @@
 ---
-- name: Running | Learn the interfaces
+- name: Running | Gather the node's identity and network interfaces
   cloudvip.ha.call:
     function: identify_node
   failed_when: false
@@ -7,7 +7,7 @@
   become: true
   when: inventory_hostname not in node_absent_nodes
 
-- name: Running | Build the model of what the nodes have been given
+- name: Running | Build the model of the VIPs that are currently configured on the nodes
   cloudvip.ha.call:
     function: build_running_model
   register: node_running

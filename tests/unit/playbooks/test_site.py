@@ -192,7 +192,7 @@ def test_new_pods_get_their_interfaces_after_all_refusals_of_the_first_play(tmp_
     assert "Refuse" not in after
 
 
-@pytest.mark.parametrize("task", ["Plan the run", "cloudvip.ha.node : Preflight | Learn the interfaces", "Keep the *"])
+@pytest.mark.parametrize("task", ["Plan the run", "cloudvip.ha.node : Model | Store the model", "Keep the *"])
 def test_a_start_in_the_middle_is_refused(tmp_path: Path, task: str) -> None:
     played = play(tmp_path, ROOT / "site.yml", inventory(tmp_path), "--start-at-task", task)
 
