@@ -1,5 +1,5 @@
 ---
-- name: Vips | Let the holder apply changes of its groups
+- name: Vips | Apply VIP changes to the groups that this node holds
   ansible.builtin.command:
     argv: [/usr/sbin/cloudvip, apply]
   register: __external_applied
