@@ -1,5 +1,5 @@
 ---
-- name: Close what only the previous configuration needed
+- name: Remove the firewall rules that only the previous configuration needed
   ansible.builtin.include_tasks: main.yml
   vars:
     __firewall_is_closing: true

@@ -7,7 +7,7 @@
   ansible.builtin.include_tasks: ufw.yml
   when: __firewall_has_ufw
 
-- name: Converge | Store what the firewall lets through
+- name: Converge | Store the list of open peers, ports and interfaces on the node
   cloudvip.ha.templates:
     record: firewall
     files: ["{{ __firewall_opening_file }}"]

@@ -1,10 +1,10 @@
 ---
-- name: Firewalld | Check whether its start would block SSH
+- name: Firewalld | Check whether starting firewalld would block SSH
   ansible.builtin.include_tasks: ssh.yml
   when: not __firewall_plan.firewalld_runs
 
-# A removal leaves firewalld running, because the node may have come to rely on it.
-- name: Firewalld | Note its state
+# Teardown leaves firewalld running, because the node may rely on it by then.
+- name: Firewalld | Record the state of firewalld before changing it
   cloudvip.ha.record:
     role: firewall
     lasting_units: "{{ __firewall_units }}"
@@ -12,15 +12,15 @@
   vars:
     __firewall_zones: {/etc/firewalld/zones: the interfaces of the VIPs stay in the default zone}
 
-# Installing the package starts firewalld. With the policies there already, it never blocks the cluster's nodes.
+# Installing the package starts firewalld. Write the policies first, so that it never blocks the cluster's traffic.
 - name: Firewalld | Write the policies
   cloudvip.ha.templates:
     record: firewall
     files: "{{ __firewall_files }}"
   register: __firewall_written
 
-# No policy_rc_d here, so that D-Bus reloads and learns of polkit. Otherwise firewalld, which asks polkit while it starts, would hang
-# for minutes with no rule loaded.
+# Do not set policy_rc_d here: the installation has to reload D-Bus so that it finds polkit. Otherwise firewalld, which calls polkit at start, would
+# hang for minutes with no rules loaded.
 - name: Firewalld | Install the package
   ansible.builtin.package:
     name: "{{ __firewall_packages }}"
@@ -44,10 +44,10 @@
     loop_var: __firewall_unit
   when: not (ansible_check_mode and __firewall_installed is changed)
 
-- name: Firewalld | Name the zones of a router, which only a running firewalld knows
+- name: Firewalld | Add a router's zones to the policies, now that firewalld is running and can report them
   when: firewall_model.router and not ansible_check_mode
   block:
-    - name: Firewalld | Ask for the zones
+    - name: Firewalld | Read the zones of the routed interfaces
       ansible.builtin.include_tasks: plan.yml
 
     - name: Firewalld | Write the policies with the zones

@@ -1,5 +1,5 @@
 ---
-- name: Compare the node with what the role declares
+- name: Check the node for drift from the role's declared state
   ansible.builtin.import_tasks: plan.yml
 
 - name: Add rules to iptables, nftables or ufw
@@ -11,8 +11,8 @@
     interfaces: "{{ __firewall_plan.routed }}"
   when: __firewall_plan.lacks_rules
 
-# The text is the same on all nodes, so that the summary of the run shows it once.
-- name: Say which ports the role could not open
+# The message is the same on all nodes, so that the summary of the run shows it only once.
+- name: Show which ports to open by hand if no supported firewall was found
   ansible.builtin.debug:
     msg: >-
       This node has no firewall that the playbook knows how to open: neither firewalld nor ufw, nor iptables or nftables with rules that a
@@ -22,21 +22,21 @@
   when:
     - firewall_provider == 'auto' and __firewall_plan.provider == 'none'
     - __firewall_plan.services | length > 0
-    # The role runs again when the cluster has switched, and then names only the ports that stay.
+    # If rules are still to be closed, the role runs again after the switch. Show the message then, with only the ports that stay open.
     - not __firewall_plan.closes_later
 
-- name: Install, configure and start what the firewall needs, if the node has drifted
+- name: Install the firewall's packages, files and units, if the node has drifted
   ansible.builtin.include_tasks: converge.yml
   when: __firewall_plan.drift.found
 
-# Runs each time: an earlier run may have written the files and then failed. Check mode cannot ask a firewalld that it did not start.
-- name: Load the policies of firewalld that are not in force
+# Runs even without drift, because an earlier run may have written the files and then failed. Check mode skips a firewalld that is not running yet.
+- name: Load the firewalld policies that differ from the running configuration
   cloudvip.ha.firewalld_policies:
     policies: "{{ __firewall_policies }}"
     interfaces: "{{ __firewall_plan.interfaces }}"
   when: __firewall_has_firewalld and (__firewall_plan.firewalld_runs or not ansible_check_mode)
 
-- name: Say how to narrow what routers forward
+- name: Warn that the firewall allows all forwarded traffic, and show how to restrict it
   ansible.builtin.debug:
     msg: >-
       The firewall lets everything through that this router forwards, also to VPNs and containers. Set cloudvip_forwarding to routed to open it

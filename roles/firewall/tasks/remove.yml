@@ -1,11 +1,11 @@
 ---
-# Look in every firewall: the node may have used another one when the role added its rules.
-- name: Remove | Delete the rules
+# Search all supported firewalls, because the node may have used a different one when the role added its rules.
+- name: Remove | Delete the role's rules from iptables, nftables and ufw
   cloudvip.ha.packet_filter:
     state: absent
   register: __firewall_filter
 
-- name: Remove | Delete the policies of firewalld, and the unit for ufw
+- name: Remove | Delete the firewalld policies and cloudvip-ufw.service
   cloudvip.ha.record:
     role: firewall
     state: absent

@@ -1,19 +1,19 @@
 ---
-# Ansible's own port does not tell: it can be set in many places, and a gateway may translate it.
-- name: SSH | Ask on which port the node receives SSH
+# Ansible's port setting is not reliable here: it can be set in many places, and a gateway may translate the port.
+- name: SSH | Read the port on which the node receives this SSH connection
   ansible.builtin.command:
     argv: [printenv, SSH_CONNECTION]
   register: __firewall_ssh
   changed_when: false
   check_mode: false
-  # 1: the connection does not use SSH.
+  # Exit status 1: the variable is not set, so the connection does not use SSH.
   failed_when: __firewall_ssh.rc not in [0, 1]
   vars:
-    # sudo does not pass this variable on.
+    # sudo removes SSH_CONNECTION from the environment.
     ansible_become: false
 
-# A starting firewalld would block SSH on any other port.
-- name: SSH | Refuse to start it unless SSH uses port 22
+# firewalld's default zone allows SSH only on port 22, so starting it would lock Ansible out on any other port.
+- name: SSH | Refuse to start firewalld unless SSH uses port 22
   ansible.builtin.assert:
     that: __firewall_ssh_port | int == 22
     fail_msg: >-

@@ -1,18 +1,18 @@
 ---
-- name: Ufw | Note which files change, in case the run breaks off before they are loaded
+- name: Ufw | Record which files will change, so that the next run reloads them if this run is interrupted
   cloudvip.ha.record:
     role: firewall
     writing: "{{ __firewall_plan.drift.writing }}"
   when: __firewall_plan.drift.writing is truthy
 
-- name: Ufw | Write the unit that opens the cluster's ports in front of ufw
+- name: Ufw | Write the unit that accepts the cluster's traffic ahead of ufw's chains
   cloudvip.ha.templates:
     record: firewall
     files: "{{ __firewall_ufw_files }}"
   register: __firewall_ufw_written
 
-# ufw's own chains have the same rules, so a restart closes nothing.
-- name: Ufw | Start it
+# ufw's own chains have the same rules, so restarting this unit blocks no traffic.
+- name: Ufw | Start cloudvip-ufw.service, or restart it if its rules have changed
   ansible.builtin.systemd_service:
     name: cloudvip-ufw.service
     enabled: true
