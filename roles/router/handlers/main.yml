@@ -4,7 +4,7 @@
     daemon_reload: true
 
 # Routes, rules and conntrack entries stay in the kernel during the restart. The nodes then resynchronise all connections.
-- name: Router | Restart its services
+- name: Router | Restart the router services
   ansible.builtin.command:
     argv: "{{ ['systemctl', 'try-restart'] + __router_units }}"
   changed_when: true

@@ -1,6 +1,6 @@
 ---
-# The service would switch forwarding on again. Status 2 is that of a program from before this command.
-- name: Close | Stop forwarding what needs SNAT or isolation
+# Stop cloudvip-router.service first, or it would enable forwarding again. An older agent without `router close` exits with status 2.
+- name: Close | Stop forwarding traffic that needs SNAT or isolation
   ansible.builtin.shell:
     cmd: |
       set -e

@@ -2,7 +2,7 @@
 - name: Converge | Install nftables and conntrackd
   ansible.builtin.import_tasks: install.yml
 
-- name: Converge | Stop sharing connections with nodes that do not get them any more
+- name: Converge | Stop the connection sync units that are no longer needed
   ansible.builtin.systemd_service:
     name: "{{ __router_unit }}"
     enabled: false
@@ -11,22 +11,22 @@
   loop_control:
     loop_var: __router_unit
 
-- name: Converge | Note which files change, in case the run breaks off before their handlers
+- name: Converge | Record which files will change, so that the next run reloads them if this run is interrupted
   cloudvip.ha.record:
     role: router
     writing: "{{ __router_plan.drift.writing }}"
   when: __router_plan.drift.writing is truthy
 
-- name: Converge | Write the units, and the configuration of conntrackd
+- name: Converge | Write the router's units and the conntrackd configuration
   cloudvip.ha.templates:
     record: router
     files: "{{ __router_files }}"
   register: __router_written
   notify:
     - Router | Reload systemd
-    - Router | Restart its services
+    - Router | Restart the router services
 
-- name: Converge | Restart what has changed
+- name: Converge | Restart the router services if their files have changed
   ansible.builtin.meta: flush_handlers
 
 - name: Converge | Start the services

@@ -1,5 +1,5 @@
 ---
-- name: Install | Look for conntrackd
+- name: Install | Check whether conntrackd is already installed
   ansible.builtin.stat:
     path: /usr/sbin/conntrackd
   register: __router_had
@@ -11,14 +11,14 @@
     ansible.builtin.apt:
       install_recommends: false
       lock_timeout: 300
-      # Debian's nftables.service would delete all rules of the node.
+      # Do not start the services: Debian's nftables.service would flush all rules on the node.
       policy_rc_d: 101
     ansible.builtin.dnf:
       install_weak_deps: false
       lock_timeout: 300
 
-# On Debian, it would log every connection to a file from the next boot on.
-- name: Install | Disable the service that the package of conntrackd has just brought
+# On Debian, the packaged conntrackd.service would log every connection to a file after the next boot.
+- name: Install | Disable conntrackd.service if this run has just installed it
   ansible.builtin.systemd_service:
     name: conntrackd.service
     enabled: false

@@ -1,11 +1,11 @@
 ---
-- name: Remove | Look for the service of a router
+- name: Remove | Check whether cloudvip-router.service is installed
   ansible.builtin.stat:
     path: /etc/systemd/system/cloudvip-router.service
   register: __router_service
 
-# Stopping the services first keeps them from putting everything back.
-- name: Remove | Stop the services, and delete the routes and the table of nftables
+# Stop the services first, or they would restore the routes and the table.
+- name: Remove | Stop the router services, and delete the routes and the nftables table
   ansible.builtin.shell:
     cmd: |
       set -e
@@ -15,7 +15,7 @@
     removes: /usr/sbin/cloudvip
   when: __router_service.stat.exists
 
-- name: Remove | Delete the units and the configuration of conntrackd
+- name: Remove | Delete the router's units and the conntrackd configuration
   cloudvip.ha.record:
     role: router
     state: absent
