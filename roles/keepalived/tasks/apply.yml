@@ -1,6 +1,6 @@
 ---
-# Pacemaker tells a holder that its group has changed. keepalived cannot, so the playbook does.
-- name: Apply | Let the holders apply changes of their groups
+# Pacemaker notifies the holder when a group's VIPs change. keepalived cannot do that, so the playbook runs `cloudvip apply`.
+- name: Apply | Apply VIP changes to the groups that this node holds
   ansible.builtin.command:
     argv: [/usr/sbin/cloudvip, apply]
   register: __keepalived_applied

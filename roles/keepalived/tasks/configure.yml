@@ -1,5 +1,6 @@
 ---
-# The file holds no secret. The trap is for keepalived 2.2.7, which sends itself a SIGTERM when it tests a configuration with checks.
+# The file contains no secret, so it is world-readable. `validate` ignores SIGTERM, which keepalived 2.2.7 sends to itself when it tests a
+# configuration with check scripts.
 - name: Configure | Write keepalived.conf
   ansible.builtin.template:
     src: "{{ __keepalived_conf.src }}"
@@ -11,5 +12,5 @@
   register: __keepalived_written
   changed_when: __keepalived_written is changed or __keepalived_conf.dest in __keepalived_plan.drift.unloaded
   notify: Keepalived | Reload keepalived
-  # A file that this role has not written may hold a password.
+  # Show no diff of a file that this role has not written, because it may contain a password.
   diff: "{{ ansible_diff_mode and not __keepalived_owner.is_foreign | default(false) }}"

@@ -1,11 +1,11 @@
 ---
-- name: Groups | Note which files change, in case the run breaks off before their handlers
+- name: Groups | Record which files will change, so that the next run reloads them if this run is interrupted
   cloudvip.ha.record:
     role: keepalived
     writing: "{{ __keepalived_plan.drift.writing }}"
   when: __keepalived_plan.drift.writing is truthy
 
-- name: Groups | Write the units, and the directories for people's own lines
+- name: Groups | Write the systemd units, and the conf.d directories for user configuration
   cloudvip.ha.templates:
     record: keepalived
     files: "{{ __keepalived_files }}"
@@ -14,7 +14,7 @@
 - name: Groups | Configure keepalived
   ansible.builtin.import_tasks: start.yml
 
-- name: Groups | Note what the role declares now
+- name: Groups | Record the role's current list of files, units and users
   cloudvip.ha.record:
     role: keepalived
     declared: "{{ __keepalived_plan.drift.declared }}"

@@ -1,5 +1,5 @@
 ---
-- name: Install | Note the state of keepalived's service, and which files change
+- name: Install | Record the state of keepalived.service, and which files will change
   cloudvip.ha.record:
     role: keepalived
     units: "{{ __keepalived_units }}"
@@ -19,8 +19,8 @@
       lock_timeout: 300
   register: __keepalived_installed
 
-# After the package, which may bring a configuration.
-- name: Install | Save what the role replaces, for teardown
+# Back up after installing the package, which may ship its own keepalived.conf.
+- name: Install | Back up the files that the role will replace, for teardown
   cloudvip.ha.record:
     role: keepalived
     files:
@@ -29,7 +29,7 @@
     users: ["{{ __keepalived_user }}"]
   register: __keepalived_noted
 
-# The health checks need no privileges. This user owns no file, because only root may change what keepalived runs.
+# The health checks run unprivileged. This user owns no file, because only root may be able to change the scripts that keepalived runs.
 - name: Install | Create the user that runs the health checks
   ansible.builtin.user:
     name: "{{ __keepalived_user }}"
@@ -40,22 +40,22 @@
     shell: /usr/sbin/nologin
   when: __keepalived_noted.missing_users | length > 0
 
-- name: Install | Write the units, and the directories for people's own lines
+- name: Install | Write the systemd units, and the conf.d directories for user configuration
   cloudvip.ha.templates:
     record: keepalived
     files: "{{ __keepalived_files }}"
   notify: Keepalived | Reload systemd
 
-- name: Install | Save a configuration that this role has not written
+- name: Install | Copy a keepalived.conf that this role has not written to keepalived.conf.dist
   ansible.builtin.copy:
     src: /etc/keepalived/keepalived.conf
     dest: /etc/keepalived/keepalived.conf.dist
     remote_src: true
-    # Keep an earlier copy too.
+    # Do not lose an existing keepalived.conf.dist.
     backup: true
     owner: root
     group: root
-    # It may hold a password.
+    # The original keepalived.conf may contain a password.
     mode: "0600"
   when: __keepalived_owner.is_foreign
 

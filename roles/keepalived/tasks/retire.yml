@@ -4,6 +4,6 @@
     path: /etc/systemd/system/cloudvip-vrrp.service
   register: __keepalived_consumer_file
 
-- name: Retire | Stop keepalived if it is in charge
+- name: Retire | Stop keepalived if it currently manages the VIPs
   ansible.builtin.include_tasks: stop.yml
   when: __keepalived_consumer_file.stat.exists

@@ -1,7 +1,7 @@
 ---
-# On Enterprise Linux, SELinux forbids keepalived to write to the consumer's FIFO and to ask systemd about the consumer. Health checks may need
-# anything. So SELinux logs what keepalived does against its policy, but permits it. All other programs stay confined.
-- name: SELinux | Do not confine keepalived
+# On Enterprise Linux, SELinux forbids keepalived to write to the FIFO of cloudvip-vrrp.service and to query systemd, and health checks may need any
+# permission. So make keepalived_t permissive: violations are logged, but allowed. All other programs stay confined.
+- name: SELinux | Make keepalived's SELinux domain permissive
   ansible.builtin.shell:
     cmd: >-
       directory=$(mktemp --directory) && trap 'rm -r "$directory"' EXIT

@@ -2,12 +2,12 @@
 - name: Start | Write the configuration
   ansible.builtin.import_tasks: configure.yml
 
-# Reload the running masters before a new node starts, so that they know it.
+# Reload the running nodes before a new node starts, so that they have it among their unicast peers.
 - name: Start | Reload keepalived if its configuration has changed
   ansible.builtin.meta: flush_handlers
 
-# systemd starts the consumer only together with keepalived. If somebody has stopped it since, a master would serve nothing.
-- name: Start | Start the consumer
+# systemd starts cloudvip-vrrp.service only together with keepalived. If it was stopped since then, a master would claim no VIPs.
+- name: Start | Start cloudvip-vrrp.service, which claims and releases the VIPs
   ansible.builtin.systemd_service:
     name: "{{ __keepalived_consumer }}"
     state: started

@@ -1,11 +1,11 @@
 ---
-- name: Work out the node's configuration
+- name: Plan the node's keepalived configuration
   ansible.builtin.import_tasks: plan.yml
 
-# keepalived does not know the VIPs of a group.
-- name: Give keepalived the groups, if they have changed
+# keepalived.conf lists the groups but not their VIPs, so adding a VIP to an existing group does not change it.
+- name: Reconfigure keepalived if the VIP groups have changed
   ansible.builtin.include_tasks: groups.yml
   when: __keepalived_present_nodes | map('extract', hostvars, ['__keepalived_plan', 'drift', 'found']) is any
 
-- name: Let the holders apply changes of their groups
+- name: Apply VIP changes to the groups that this node holds
   ansible.builtin.import_tasks: apply.yml
