@@ -1,5 +1,5 @@
 ---
-- name: Configure | Save a corosync.conf that this role has not written
+- name: Configure | Copy a corosync.conf that this role has not written to corosync.conf.dist
   ansible.builtin.copy:
     src: /etc/corosync/corosync.conf
     dest: /etc/corosync/corosync.conf.dist
@@ -7,19 +7,19 @@
     force: false
     owner: root
     group: root
-    # The file may hold a key.
+    # The original corosync.conf may contain a key.
     mode: "0600"
   when: __pacemaker_plan.has_foreign_conf
 
 - name: Configure | Write corosync.conf
   ansible.builtin.import_tasks: corosync.yml
 
-- name: Configure | Write the other files
+- name: Configure | Write the systemd drop-ins for corosync and Pacemaker
   cloudvip.ha.templates:
     record: pacemaker
     files: "{{ __pacemaker_files }}"
   notify: Pacemaker | Reload systemd
 
-# Tell the running members about a new node before it starts.
+# Reload the running members before a new node starts, so that they have it in their node list.
 - name: Configure | Reload corosync if its configuration has changed
   ansible.builtin.meta: flush_handlers

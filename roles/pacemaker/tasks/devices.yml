@@ -1,5 +1,5 @@
 ---
-- name: Devices | Read the power of the other nodes, if the node has the fence agents
+- name: Devices | Test the fence devices by reading the other nodes' power state, if the fence agents are installed
   cloudvip.ha.call:
     function: try_fence_devices
     model: "{{ pacemaker_model }}"
@@ -7,15 +7,15 @@
     may_install: true
   register: __pacemaker_devices
 
-- name: Devices | Install the fence agents first
+- name: Devices | Install the missing fence agents, and then test the devices
   when: __pacemaker_devices.missing | length > 0
   block:
-    - name: Devices | Gather the facts of the platform
+    - name: Devices | Gather facts about the distribution
       ansible.builtin.setup:
         gather_subset: ["!all", "!min", distribution, pkg_mgr]
       when: ansible_facts['pkg_mgr'] is not defined or ansible_facts['os_family'] is not defined
 
-    - name: Devices | Install their packages
+    - name: Devices | Install the packages with the fence agents
       ansible.builtin.package:
         name: "{{ __pacemaker_fence_packages_of | cloudvip.ha.for_platform(ansible_facts) }}"
       module_defaults:
@@ -23,14 +23,14 @@
           cache_valid_time: 86400
           install_recommends: false
           lock_timeout: 300
-          # Do not start the daemons that come with them.
+          # Do not start the daemons that these packages contain.
           policy_rc_d: 101
         ansible.builtin.dnf:
           enablerepo: "{{ __pacemaker_repositories }}"
           install_weak_deps: false
           lock_timeout: 300
 
-    - name: Devices | Read the power of the other nodes
+    - name: Devices | Test the fence devices by reading the other nodes' power state
       cloudvip.ha.call:
         function: try_fence_devices
         model: "{{ pacemaker_model }}"

@@ -14,8 +14,9 @@
       lock_timeout: 300
   register: __pacemaker_installed
 
-# pcsd opens a port that only a system user's password protects. Whoever needs it can enable it later: the role stops it only after an installation.
-- name: Install | Stop the daemon of pcs
+# pcsd opens a port that only a system user's password protects. The role stops it only right after the installation, so operators can enable it
+# later.
+- name: Install | Stop and disable pcsd
   ansible.builtin.systemd_service:
     name: pcsd.service
     enabled: false
@@ -26,7 +27,7 @@
     - __pacemaker_installed is changed
     - not ansible_check_mode
 
-- name: Install | Say that fencing is off
+- name: Install | Warn that fencing is off
   ansible.builtin.debug:
     msg: >-
       Fencing is off (stonith-enabled=false), as cloudvip_fencing is 'none': a node that does not answer is not switched off. That is sound for

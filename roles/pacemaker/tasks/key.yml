@@ -1,15 +1,15 @@
 ---
-# A node without the key is no member yet. But its package may have started a cluster with the default configuration.
+# A node without the authkey is not a member yet, but the package may have started a cluster with the default configuration.
 - name: Key | Stop a cluster that the package has started
   ansible.builtin.command:
     argv: [systemctl, stop, pacemaker.service, corosync.service]
   register: __pacemaker_stop
   changed_when: __pacemaker_stop.rc == 0
-  # 5: the units do not exist yet
+  # Exit status 5: the units do not exist yet.
   failed_when: __pacemaker_stop.rc not in [0, 5]
   when: __pacemaker_state.key == ''
 
-# If an old CIB has seen more changes than the cluster's, it would replace the cluster's.
+# An old CIB with a higher epoch would overwrite the cluster's CIB when the node joins.
 - name: Key | Delete an old CIB of the new node
   ansible.builtin.command:
     argv: [find, /var/lib/pacemaker/cib, -type, f, -delete]
@@ -19,7 +19,7 @@
     - __pacemaker_state.key == ''
     - __pacemaker_plan.members | length > 0
 
-- name: Key | Create the directory of the key
+- name: Key | Create the directory of the corosync authkey
   ansible.builtin.file:
     path: /etc/corosync
     state: directory
@@ -28,8 +28,8 @@
     mode: "0755"
   when: __pacemaker_state.key == ''
 
-# The key never appears on a command line, and nobody but root can ever read the file.
-- name: Key | Create a key if no node has one
+# The key never appears on a command line, and the file is readable only by root from the moment it is created.
+- name: Key | Create the corosync authkey if no node has one
   ansible.builtin.shell:
     cmd: set -o pipefail; head --bytes=256 /dev/urandom | install --mode=0400 /dev/stdin /etc/corosync/authkey
     executable: /bin/bash
@@ -38,7 +38,7 @@
     - inventory_hostname == __pacemaker_first_node
     - __pacemaker_plan.members | length == 0
 
-- name: Key | Read the key
+- name: Key | Read the corosync authkey from a node that has it
   ansible.builtin.slurp:
     src: /etc/corosync/authkey
   register: __pacemaker_key
@@ -47,7 +47,7 @@
     - inventory_hostname == __pacemaker_plan.key_source
     - not ansible_check_mode
 
-- name: Key | Copy the key to the nodes that lack it
+- name: Key | Copy the corosync authkey to the nodes that lack it
   ansible.builtin.shell:
     cmd: set -o pipefail; base64 --decode | install --mode=0400 /dev/stdin /etc/corosync/authkey
     executable: /bin/bash
@@ -59,8 +59,8 @@
     - __pacemaker_state.key == ''
     - inventory_hostname != __pacemaker_plan.key_source
 
-# A removal deletes this key, and no other.
-- name: Key | Note the key that the role has written
+# Teardown deletes the authkey only if this role has written it.
+- name: Key | Record that the role has written the authkey
   cloudvip.ha.record:
     role: pacemaker
     written:

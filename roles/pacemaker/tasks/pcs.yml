@@ -1,13 +1,13 @@
 ---
-- name: Pcs | Note what pcs changes
+- name: Pcs | Record the state of pcsd and its tokens for teardown
   cloudvip.ha.record:
     role: pacemaker
     units: [pcsd.service]
     watched:
       /var/lib/pcsd: the tokens with which the nodes command each other. The user hacluster also keeps its password
 
-# `chpasswd` gets a hash on its standard input. The password itself is only in this shell, whose `printf` starts no process.
-- name: Pcs | Give the user hacluster the password
+# `chpasswd` gets only a hash. The password never appears on a command line, because `printf` is a shell builtin.
+- name: Pcs | Set the password of the user hacluster
   ansible.builtin.shell:
     cmd: |
       set -o pipefail
@@ -28,14 +28,14 @@
   check_mode: false
   no_log: "{{ pacemaker_secure_logging | bool }}"
 
-- name: Pcs | Start the daemon of pcs
+- name: Pcs | Start pcsd
   ansible.builtin.systemd_service:
     name: pcsd.service
     enabled: true
     state: started
   when: not (ansible_check_mode and __pacemaker_installed | default({}) is changed)
 
-- name: Pcs | Ask whether the node may command the others
+- name: Pcs | Check whether pcs is already authenticated to the other nodes
   ansible.builtin.command:
     argv: [pcs, status, pcsd]
   register: __pacemaker_commands
@@ -43,23 +43,23 @@
   failed_when: false
   check_mode: false
 
-# The first node tells the others whom to accept.
-- name: Pcs | Have the nodes accept each other's commands
+# Only the first node authenticates, because pcs distributes the tokens to the other nodes.
+- name: Pcs | Authenticate pcs to all nodes with pcs host auth
   ansible.builtin.command:
     argv: "{{ ['pcs', 'host', 'auth', '-u', 'hacluster'] + __pacemaker_plan.pcs_hosts }}"
     stdin: "{{ __pacemaker_pcs_password }}"
-    # Lets check mode report the change.
+    # With `removes`, check mode reports this command as a change instead of skipping it.
     removes: /etc
   register: __pacemaker_accepted
   changed_when: true
-  # The next task shows why, without the password.
+  # `no_log` would hide the error, so the next task reports it, without the password.
   failed_when: false
   no_log: "{{ pacemaker_secure_logging | bool }}"
   when:
     - inventory_hostname == __pacemaker_first_node
     - __pacemaker_present_nodes | map('extract', hostvars) | map(attribute='__pacemaker_commands.rc', default=1) | select | length > 0
 
-- name: Pcs | Fail if they do not
+- name: Pcs | Fail if pcs host auth has failed
   ansible.builtin.assert:
     that: __pacemaker_accepted.rc | default(0) == 0
     fail_msg: >-

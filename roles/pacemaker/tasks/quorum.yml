@@ -1,19 +1,19 @@
 ---
-# What the nodes need before corosync.conf names the quorum device. A private key never leaves its machine.
+# Prepares the quorum server and the nodes' certificates before corosync.conf refers to the device. Private keys never leave their hosts.
 
-- name: Quorum | Read the certificate of the server
+- name: Quorum | Read the CA certificate of the quorum server
   ansible.builtin.slurp:
     src: /etc/corosync/qnetd/nssdb/qnetd-cacert.crt
   delegate_to: "{{ __pacemaker_quorum_device }}"
   become: true
   register: __pacemaker_authority
-  # It may not be installed yet.
+  # corosync-qnetd may not be installed yet.
   failed_when: false
   ignore_unreachable: true
   when: inventory_hostname == __pacemaker_first_node
 
-# A cluster that uses the device already can be changed without it.
-- name: Quorum | Refuse a device that cannot be set up
+# A cluster that already uses the quorum device can be reconfigured while the server is unreachable.
+- name: Quorum | Refuse to add a quorum device whose server is unreachable
   ansible.builtin.assert:
     that: __pacemaker_authority.unreachable is not defined or 'quorum.device.' in __pacemaker_state.running
     fail_msg: >-
@@ -22,8 +22,8 @@
     quiet: true
   when: inventory_hostname == __pacemaker_first_node
 
-# The server knows a cluster by its name alone, and would take the nodes of two for those of one.
-- name: Quorum | Ask the server who uses it under the name of this cluster
+# corosync-qnetd identifies a cluster only by its name, and would treat two clusters with the same name as one.
+- name: Quorum | List the nodes that use the quorum server under this cluster's name
   ansible.builtin.command:
     argv: [corosync-qnetd-tool, -l, -c, "{{ pacemaker_model.cluster }}"]
   delegate_to: "{{ __pacemaker_quorum_device }}"
@@ -31,14 +31,14 @@
   register: __pacemaker_namesake
   changed_when: false
   check_mode: false
-  # It may not run yet.
+  # corosync-qnetd may not be running yet.
   failed_when: false
   when:
     - inventory_hostname == __pacemaker_first_node
     - __pacemaker_authority.content is defined
     - not __pacemaker_plan.uses_device
 
-- name: Quorum | Refuse a server that another cluster uses under this name
+- name: Quorum | Refuse a quorum server that another cluster with the same name uses
   ansible.builtin.assert:
     that: "'Node ID' not in __pacemaker_namesake.stdout | default('')"
     fail_msg: >-
@@ -51,6 +51,6 @@
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
-- name: Quorum | Set up the server and the nodes' certificates
+- name: Quorum | Set up the quorum server and the nodes' certificates
   ansible.builtin.include_tasks: quorum_server.yml
   when: hostvars[__pacemaker_first_node].__pacemaker_authority.unreachable is not defined

@@ -1,18 +1,18 @@
 ---
-- name: Quorum server | Install and start it
+- name: Quorum server | Install and start corosync-qnetd
   delegate_to: "{{ __pacemaker_quorum_device }}"
   become: true
   # Several clusters of a run may share the server.
   throttle: 1
   when: inventory_hostname == __pacemaker_first_node
   block:
-    - name: Quorum server | Learn its distribution
+    - name: Quorum server | Gather facts about the server's distribution
       ansible.builtin.setup:
         gather_subset: ["!all", "!min", distribution, pkg_mgr]
       delegate_facts: true
       when: __pacemaker_authority.content is not defined
 
-    - name: Quorum server | Install the package
+    - name: Quorum server | Install the package corosync-qnetd
       ansible.builtin.package:
         name: corosync-qnetd
       module_defaults:
@@ -28,8 +28,8 @@
         __pacemaker_platform: "{{ hostvars[__pacemaker_quorum_device].ansible_facts }}"
       when: __pacemaker_authority.content is not defined
 
-    # Debian's package has done this.
-    - name: Quorum server | Create the keys
+    # Debian's package creates the CA itself, so this task changes nothing there.
+    - name: Quorum server | Create the server's CA and keys
       ansible.builtin.command:
         argv: [corosync-qnetd-certutil, -i]
         creates: /etc/corosync/qnetd/nssdb/qnetd-cacert.crt
@@ -41,13 +41,13 @@
         state: started
       when: not ansible_check_mode or __pacemaker_authority.content is defined
 
-    - name: Quorum server | Read the certificate
+    - name: Quorum server | Read the server's CA certificate
       ansible.builtin.slurp:
         src: /etc/corosync/qnetd/nssdb/qnetd-cacert.crt
       register: __pacemaker_authority
       when: not ansible_check_mode or __pacemaker_authority.content is defined
 
-- name: Quorum server | Install the daemon of the nodes
+- name: Quorum server | Install corosync-qdevice on the nodes
   ansible.builtin.package:
     name: corosync-qdevice
   module_defaults:
@@ -70,7 +70,7 @@
       {{ inventory_hostname }} cannot reach the quorum device '{{ __pacemaker_quorum_device }}' at {{ pacemaker_quorum_address }}, TCP port 5403.
       Open the port there and in the cloud's security group, or set pacemaker_quorum_address. The cluster was not changed.
 
-- name: Quorum server | Create a key on each node
+- name: Quorum server | Create a key and a certificate request on each node
   ansible.builtin.shell:
     cmd: |
       set -eu
@@ -85,8 +85,8 @@
     stdin: "{{ hostvars[__pacemaker_first_node].__pacemaker_authority.content | default('') }}"
   register: __pacemaker_request
 
-# The server has one file for the certificates of a cluster, and keeps the last one.
-- name: Quorum server | Sign the keys
+# corosync-qnetd-certutil writes all certificates of a cluster to the same file, so the nodes take a lock while theirs is signed and read.
+- name: Quorum server | Sign the nodes' certificate requests
   ansible.builtin.shell:
     cmd: |
       set -eu
@@ -106,8 +106,8 @@
     - __pacemaker_request is changed
     - not ansible_check_mode
 
-# The import leaves a file with the key and without a password.
-- name: Quorum server | Give the nodes their certificates
+# The import leaves a .p12 file with the private key and no password, so delete that file.
+- name: Quorum server | Import the signed certificates on the nodes
   ansible.builtin.shell:
     cmd: |
       set -eu

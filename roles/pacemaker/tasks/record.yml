@@ -1,5 +1,5 @@
 ---
-- name: Record | Save what the role replaces, for teardown
+- name: Record | Back up the files that the role will replace, for teardown
   cloudvip.ha.record:
     role: pacemaker
     files:

@@ -3,14 +3,14 @@
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
-- name: Resources | Set the properties and VIP groups in one transaction
+- name: Resources | Write the cluster properties and VIP groups to the CIB in one transaction
   cloudvip.ha.call:
     function: apply_cib
   register: __pacemaker_applied
   when: inventory_hostname == __pacemaker_first_node
 
-# Each node remembers them, and would add them again once it coordinates the cluster. A busy node may miss the command, so retry.
-- name: Resources | Have all nodes forget those that have left
+# Each node caches the removed nodes, and would add them to the CIB again when it becomes the DC. A busy node may miss the command, so retry.
+- name: Resources | Purge removed nodes from the node cache of every member
   ansible.builtin.shell:
     cmd: |
       for node in {{ __pacemaker_departed | join(' ') }}; do

@@ -1,13 +1,13 @@
 ---
-- name: Start | Stop keepalived if it is in charge
+- name: Start | Stop keepalived if it currently manages the VIPs
   ansible.builtin.include_role:
     name: cloudvip.ha.keepalived
     tasks_from: retire
     rolespec_validate: false
   when: __pacemaker_state.services['cloudvip-vrrp'].installed
 
-# A starting node looks for a coordinator for 20 s, unless the CIB sets another time. A new cluster has no coordinator to find.
-- name: Start | Let a new cluster elect its coordinator at once
+# A starting node waits 20 s for an existing DC (Pacemaker's coordinator), unless the CIB sets dc-deadtime. A new cluster has no DC to wait for.
+- name: Start | Create an initial CIB with a short dc-deadtime, so that a new cluster elects its DC at once
   ansible.builtin.shell:
     cmd: >-
       file=$(mktemp) && trap 'rm "$file"' EXIT && cibadmin --empty >"$file"
@@ -28,7 +28,7 @@
     - not __pacemaker_plan.is_out_of_service
     - not (ansible_check_mode and __pacemaker_installed is changed)
 
-- name: Start | Let the nodes of a new cluster ask the quorum device
+- name: Start | Start or stop corosync-qdevice on the newly started nodes
   ansible.builtin.include_tasks: quorum_daemon.yml
   when:
     - not __pacemaker_plan.is_out_of_service

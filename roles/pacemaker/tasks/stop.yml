@@ -1,5 +1,5 @@
 ---
-# `reboot` limits the maintenance mode to this run of Pacemaker. A cluster-wide mode would still be on when the cluster starts again some day.
+# `--lifetime reboot` ends the maintenance mode when Pacemaker stops. The cluster-wide mode would still be on if the cluster were started again.
 - name: Stop | Put the node into maintenance, so that the stop moves nothing
   ansible.builtin.command:
     argv: [crm_attribute, --name, maintenance, --lifetime, reboot, --update, "true"]
@@ -18,26 +18,26 @@
     - not ansible_check_mode
     - __pacemaker_state.services['pacemaker'].state == 'active'
 
-# A node that is not in maintenance would take the VIPs of those that stop.
+# A failed node may not be in maintenance, and would take over the VIPs when Pacemaker stops on the other nodes.
 - name: Stop | Skip clusters with a failed node
   ansible.builtin.meta: end_host
   when: __pacemaker_present_nodes is not subset(ansible_play_hosts)
 
-- name: Stop | Stop Pacemaker and keep it from starting
+- name: Stop | Stop and disable Pacemaker
   ansible.builtin.systemd_service:
     name: pacemaker.service
     enabled: false
     state: stopped
 
-# Ansible gets here when Pacemaker has stopped on all nodes.
-- name: Stop | Stop corosync and keep it from starting
+# The linear strategy ensures that Pacemaker has stopped on all nodes before corosync stops on any.
+- name: Stop | Stop and disable corosync
   ansible.builtin.systemd_service:
     name: corosync.service
     enabled: false
     state: stopped
 
-# It would start corosync again at the next boot.
-- name: Stop | Keep the daemon of the quorum device from starting
+# corosync-qdevice would start corosync again at the next boot.
+- name: Stop | Stop and disable corosync-qdevice
   ansible.builtin.systemd_service:
     name: corosync-qdevice.service
     enabled: false

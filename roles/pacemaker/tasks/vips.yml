@@ -1,7 +1,7 @@
 ---
-- name: Install the agents that services need
+- name: Install the resource agents that the services need
   ansible.builtin.include_tasks: agents.yml
   when: __pacemaker_plan.lacks_agents | default(false)
 
-- name: Give the cluster its VIP groups
+- name: Write the VIP groups to the CIB
   ansible.builtin.import_tasks: resources.yml
