@@ -1,5 +1,5 @@
 ---
-- name: Addresses | Set addresses, routing tables and rules
+- name: Addresses | Apply the interfaces' addresses, routing tables and policy routing rules
   ansible.builtin.command:
     argv: [/usr/sbin/cloudvip, interfaces, apply]
   register: __vip_agent_applied

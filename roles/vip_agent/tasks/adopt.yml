@@ -1,6 +1,6 @@
 ---
-# Another program may have put VIPs on this node. The cluster would stop and restart a group that is not claimed; a claimed one stays.
-- name: Adopt | Claim the groups that this node serves already
+# Another program may have put VIPs on this node. Claim them before the engine starts, or it would stop and restart their group.
+- name: Adopt | Claim the VIP groups whose addresses are already on this node
   ansible.builtin.command:
     argv: [/usr/sbin/cloudvip, adopt]
   register: __vip_agent_adopted

@@ -1,13 +1,13 @@
 ---
-# The playbook has usually tried them already. On a new node, it could not see whether keepalived's user may start the program.
-- name: Configure | Try new health checks
+# The playbook has usually tested the checks already. But on a new node, it could not test whether keepalived's user may run the agent.
+- name: Configure | Test new health checks before configuring them
   ansible.builtin.include_tasks: try.yml
   when:
     - not ansible_check_mode
     - __vip_agent_plan.has_new_checks or __vip_agent_plan.services.have_checks
     - __vip_agent_tried.report is not defined or (__vip_agent_plan.checks.user != 'root' and not __vip_agent_tried.report.installed)
 
-- name: Configure | Let services follow their VIPs
+- name: Configure | Configure the services that run on the holder of their VIP group
   ansible.builtin.include_tasks: services.yml
   when: (__vip_agent_plan.services.following or __vip_agent_plan.services.old_files) is truthy
 
@@ -19,8 +19,8 @@
   ansible.builtin.include_tasks: new_interfaces.yml
   when: __vip_agent_plan.new_interfaces is truthy and not ansible_check_mode
 
-# Every node gets its configuration before the cluster learns of a change. The cluster then tells the holder to reload it.
-- name: Configure | Write config.json, the health checks and the credential for fencing
+# Every node gets its configuration before the engine is updated. That update then makes the holder apply the change.
+- name: Configure | Write config.json, the health checks and the fencing credential
   cloudvip.ha.templates:
     record: vip_agent
     files: "{{ __vip_agent_fencing_files + __vip_agent_config_files }}"

@@ -1,16 +1,16 @@
 ---
-- name: Fence | Gather the facts of the platform
+- name: Fence | Gather facts about the distribution
   ansible.builtin.setup:
     gather_subset: ["!all", "!min", distribution, pkg_mgr]
   when: ansible_facts['pkg_mgr'] is not defined or ansible_facts['os_family'] is not defined
 
-- name: Fence | Look for the configuration of a cluster
+- name: Fence | Check whether the node belongs to a cloudvip cluster
   ansible.builtin.stat:
     path: /etc/cloudvip/config.json
     get_checksum: false
   register: __vip_agent_configured
 
-# It would get another version of its program without a trial.
+# On a node of a cloudvip cluster, this entry point would replace the agent without testing the new version first.
 - name: Fence | Refuse a node of a cloudvip cluster
   ansible.builtin.fail:
     msg: >-
@@ -18,7 +18,7 @@
       instead, or leave the node out with --limit. Nothing was touched on it.
   when: __vip_agent_configured.stat.exists
 
-- name: Fence | Install the program with the fence agent alone
+- name: Fence | Install the agent's archive with fence_cloudvip as its only entry point
   cloudvip.ha.templates:
     record: vip_agent
     program: "{{ __vip_agent_program }}"
@@ -28,5 +28,5 @@
     - Vip_agent | Reload systemd
     - Vip_agent | Reload cloudvip-vrrp.service
 
-- name: Fence | Reload what has changed
+- name: Fence | Reload systemd and the agent's services if their files have changed
   ansible.builtin.meta: flush_handlers

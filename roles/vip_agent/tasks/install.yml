@@ -1,12 +1,12 @@
 ---
-- name: Install | Stop the timer for metrics before its unit is deleted
+- name: Install | Stop cloudvip-metrics.timer before its unit is deleted
   ansible.builtin.systemd_service:
     name: cloudvip-metrics.timer
     enabled: false
     state: stopped
   when: not vip_agent_metrics | bool and '/etc/systemd/system/cloudvip-metrics.timer' in __vip_agent_plan.drift.paths
 
-- name: Install | Write the program, its entry points and units
+- name: Install | Write the agent's archive, entry points and units
   cloudvip.ha.templates:
     record: vip_agent
     program: "{{ __vip_agent_program }}"
@@ -17,6 +17,7 @@
     - Vip_agent | Reload systemd
     - Vip_agent | Reload cloudvip-vrrp.service
 
-# Reload cloudvip-vrrp.service before the new configuration is written: it asks who is master, and keepalived still uses the old configuration.
-- name: Install | Reload what has changed
+# Reload cloudvip-vrrp.service before the new config.json is written. On a reload it looks up the groups of which keepalived is master, and keepalived
+# still has the old configuration.
+- name: Install | Reload systemd and the agent's services if their files have changed
   ansible.builtin.meta: flush_handlers

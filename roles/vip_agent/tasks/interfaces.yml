@@ -1,5 +1,5 @@
 ---
-# Do this first: a network manager that configures one of these interfaces removes its VIPs.
+# Do this first, because a network manager that reconfigures an interface removes its VIPs.
 - name: Interfaces | Keep network managers from removing VIPs
   cloudvip.ha.templates:
     record: vip_agent
@@ -12,10 +12,10 @@
 - name: Interfaces | Reload the network managers if their files have changed
   ansible.builtin.meta: flush_handlers
 
-- name: Interfaces | Set their addresses, routing tables and rules
+- name: Interfaces | Apply the interfaces' addresses, routing tables and policy routing rules
   ansible.builtin.import_tasks: addresses.yml
 
-- name: Interfaces | Keep them configured, and watch the node's health, where the VIPs need that
+- name: Interfaces | Start or stop the interface repair timer and the health service, as the VIPs require
   ansible.builtin.systemd_service:
     name: "{{ __vip_agent_unit.name }}"
     enabled: "{{ __vip_agent_unit.runs }}"

@@ -1,11 +1,11 @@
 ---
-- name: Notify | Note the user that runs the hooks
+- name: Notify | Record the user cloudvip-notify for teardown
   cloudvip.ha.record:
     role: vip_agent
     users: "{{ __vip_agent_users }}"
   register: __vip_agent_noted
 
-# Hooks need no privileges. People can give this user what their commands need.
+# Hooks run unprivileged. Operators can grant this user the permissions that their commands need.
 - name: Notify | Create the user that runs the hooks
   ansible.builtin.user:
     name: cloudvip-notify
@@ -16,11 +16,11 @@
     shell: /usr/sbin/nologin
   when: __vip_agent_noted.missing_users | length > 0
 
-# An empty list discards queued events.
-- name: Notify | Write the hooks for notifications
+# With an empty list of hooks, the notifier discards its queued events.
+- name: Notify | Write the notification hooks to notify.json
   cloudvip.ha.templates:
     record: vip_agent
     files: "{{ __vip_agent_notify_files }}"
-  # The address of a web hook is often all that its sender needs.
+  # The URL of a web hook is often a secret, because it is all that a sender needs.
   no_log: "{{ vip_agent_secure_logging | bool }}"
   notify: Vip_agent | Restart the notifier

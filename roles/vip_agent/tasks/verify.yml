@@ -1,5 +1,5 @@
 ---
-- name: Verify | Wait until every VIP is on one node
+- name: Verify | Wait until the cloud and this node's interfaces agree on where each VIP is
   cloudvip.ha.call:
     function: verify_node
     model: "{{ vip_agent_model }}"
@@ -8,18 +8,18 @@
     timeout: "{{ vip_agent_verify_timeout }}"
   register: __vip_agent_status
 
-# Removed VIPs needed them until the cluster released these.
+# Removed VIPs needed their interfaces until the cluster had released them, so the cleanup comes only now.
 - name: Verify | Remove the configuration of interfaces that no VIP needs
   ansible.builtin.include_tasks: leftovers.yml
   when: __vip_agent_status.has_leftovers
 
-- name: Verify | Compare the answers of all nodes
+- name: Verify | Compare the status of all nodes, and fail if a VIP group has several holders
   cloudvip.ha.call:
     function: compare_statuses
     model: "{{ vip_agent_model }}"
     registered: __vip_agent_status
 
-- name: Verify | Prove new checks of services, and put them into force
+- name: Verify | Test new service checks, and enable them
   ansible.builtin.include_tasks: service_checks.yml
   when:
     - vip_agent_model.services | default([]) | selectattr('check', 'defined') | list | length > 0

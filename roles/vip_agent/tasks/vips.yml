@@ -1,14 +1,14 @@
 ---
-- name: Work out the node's configuration, and compare the node with it
+- name: Plan the node's configuration, and check the node for drift
   ansible.builtin.import_tasks: plan.yml
 
-- name: Prove a new configuration on every node
+- name: Test a new configuration on every node before installing it
   ansible.builtin.import_tasks: trial.yml
 
-- name: Configure the program and the interfaces
+- name: Configure the agent and the interfaces
   ansible.builtin.import_tasks: configure.yml
 
-- name: Note what the role declares now
+- name: Record the role's current list of files, units and users
   cloudvip.ha.record:
     role: vip_agent
     declared: "{{ __vip_agent_plan.drift.declared }}"
