@@ -28,3 +28,4 @@ aws_disposable_instance_store: "{{ cloudvip_aws_disposable_instance_store | defa
 aws_node_endpoint: "{{ cloudvip_aws_node_endpoint | default('', true) }}"
 
 # An unused address that `tasks_from: assumptions` moves between two nodes to test the API. Required there.
+# aws_free_address:

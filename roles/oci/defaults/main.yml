@@ -44,3 +44,4 @@ oci_network_security_group: "cloudvip-{{ oci_model.cluster }}"
 oci_engine: "{{ oci_model.engine }}"
 
 # An unused address in the subnet of the nodes' primary VNICs. `tasks_from: assumptions` moves it to test the API.
+# oci_free_address:
