@@ -31,7 +31,7 @@ GENERATED = re.compile(f"(?<={re.escape(BEGIN)}\n).*(?={re.escape(END)}\n)", re.
 # Type, default and meaning of the variables that no input of a role has, or whose input is described for other readers.
 OWN_WORDS = {
     "aws_metadata_url": "str | `http://169.254.169.254/latest` | Base address of the metadata service of AWS.",
-    "aws_node_endpoint": "str | | The URL of EC2 for the nodes, if not the region's public one.",
+    "aws_node_endpoint": "str | | The EC2 endpoint that the nodes call instead of the region's public one.",
     "checks": "list | `[]` | [Health checks](#health-checks) that a node must pass to hold a VIP group.",
     "cluster": "str | | The cluster's name. By default that of its inventory group.",
     "elector": "str | `http://127.0.0.1:8008/primary` | The URL that [names the leader](external.md).",
@@ -41,7 +41,7 @@ OWN_WORDS = {
     "fencing_tag": "str | `''` | `NAMESPACE.KEY=VALUE`, a tag that [limits fencing](permissions.md#fencing) in OCI.",
     "generated_pods": "list | `[]` | PODs from [Terraform](terraform.md#add-a-vip), in addition to `cloudvip_pods`.",
     "generated_vips": "list | `[]` | VIPs from [Terraform](terraform.md#add-a-vip), in addition to `cloudvip_vips`.",
-    "notify": "list | `[]` | [Hooks](#hooks) that are told when VIPs have moved.",
+    "notify": "list | `[]` | [Hooks](#hooks) that are called when VIPs have moved.",
     "oci_cli": "bool | `false` | Whether to install [Oracle's CLI](../roles/oci_cli/README.md) on the nodes.",
     "oci_whole_verbs": "bool | `false` | Whether to grant [whole verbs](permissions.md#when-a-node-is-refused).",
     "openstack_access_rules": "bool | `true` | Whether the credential for fencing must have access rules.",
@@ -60,13 +60,13 @@ VIP = {
     "interface": "str | | Needed only if a node has several interfaces in the subnet, or none.",
     "state": "str | `present` | `absent` removes the VIP and its objects in the cloud.",
     "display_name": "str | `CLUSTER-NAME` | The name of its object in the cloud.",
-    "tags": "mapping | `{}` | Tags of that object.",
+    "tags": "mapping | `{}` | Tags of its object in the cloud.",
     "defined_tags": "mapping | `{}` | Its defined tags in Oracle Cloud, by namespace. A run removes none.",
-    "public_ip": "bool | | `true` gives it a public IP, `false` deletes that one. Without the key, nothing changes.",
-    "routes": "list | `[]` | [Routes](inventory.md#routes) of the cloud that lead to the VIP.",
+    "public_ip": "bool | | `true` creates a public IP for the VIP, `false` deletes it. If unset, nothing changes.",
+    "routes": "list | `[]` | [Routes](inventory.md#routes) of the cloud whose next hop is the VIP.",
     "networks": "list | `[]` | Networks that [routers](routers.md) reach through the VIP's subnet.",
-    "snat": "bool | `false` | Whether what is forwarded into the subnet gets the VIP as its source.",
-    "isolated": "bool | `false` | Whether the subnet is kept apart from all isolated ones.",
+    "snat": "bool | `false` | Whether packets forwarded into the subnet get the VIP as their source.",
+    "isolated": "bool | `false` | Whether traffic to other isolated subnets is blocked.",
     "subnet_id": "str | | The OCID of the subnet. Required in `cloudvip_pods`, and only known there.",
 }
 ROUTE = {
@@ -76,10 +76,10 @@ ROUTE = {
 NETWORK = {
     "name": "str | *required* | A name, such as the customer's.",
     "destination": "str | *required* | An IPv4 network.",
-    "via": "str | the subnet's gateway | The router that leads there.",
+    "via": "str | the subnet's gateway | The next hop to the network.",
 }
 SERVICE = {
-    "name": "str | *required* | A name of its own.",
+    "name": "str | *required* | A unique name.",
     "unit": "str | | A systemd service that every node has.",
     "agent": "str | | An OCF agent, in place of `unit`. It needs Pacemaker and fencing.",
     "options": "mapping | `{}` | The parameters of the agent.",
@@ -91,22 +91,22 @@ HOOK = {
     "command": "str | | The absolute path of a program, with its arguments.",
     "url": "str | | A URL that gets JSON by `POST`.",
     "topic": "str | | The OCID of a topic of OCI Notifications.",
-    "on": "list | all but `released` and `let_go` | The [events](notifications.md#events) that it is told of.",
+    "on": "list | all but `released` and `let_go` | The [events](notifications.md#events) that trigger the hook.",
 }
 # The model also has the defaults of the checks: type and meaning.
 CHECK = {
-    "name": ("str", "A name of its own."),
+    "name": ("str", "A unique name."),
     "type": ("str", "`tcp`, `http`, `process` or `script`."),
     "port": ("int", "`tcp`: the port that has to accept a connection."),
     "host": ("str", "`tcp`: its host."),
-    "url": ("str", "`http`: a URL with `http://`. No proxy is asked, and no redirect followed."),
+    "url": ("str", "`http`: a URL with `http://`. The check uses no proxy and follows no redirect."),
     "status": ("int", "`http`: the status that a `GET` has to get."),
-    "process": ("str", "`process`: the name of a program that has to run. 15 characters count."),
-    "command": ("str", "`script`: an absolute path with arguments, which has to end with 0. It has no shell."),
+    "process": ("str", "`process`: the name of a program that has to run. Only 15 characters count."),
+    "command": ("str", "`script`: an absolute path with arguments, which has to exit with 0. It runs without a shell."),
     "interval": ("int", "Seconds between two runs."),
     "timeout": ("int", "Seconds that a run may take, DNS included. At most `interval`, or 20 for a service."),
-    "fall": ("int", "So many failures in a row count."),
-    "rise": ("int", "So many passes in a row count."),
+    "fall": ("int", "Consecutive failures after which the check counts as failed."),
+    "rise": ("int", "Consecutive passes after which the check counts as healthy."),
     "start_period": ("int", "Seconds in which the check has to pass after a start."),
 }
 

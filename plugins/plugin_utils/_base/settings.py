@@ -84,14 +84,14 @@ class Settings:
     )
     sync_connections: bool = setting(
         False,
-        "Whether routers share their connections with conntrackd, so that those through SNAT or a stateful firewall "
-        "survive a failover.",
+        "Whether routers synchronise their connection tracking with conntrackd, so that connections through SNAT or a "
+        "stateful firewall survive a failover.",
     )
     forwarding: str = setting(
         "auto",
         "The traffic that the firewall of routers forwards. V(routed) is IPv4 between the routed interfaces, and "
-        "V(all) is everything that a node forwards. V(auto) keeps what the routers have, which is V(all) if version "
-        "0.2.0 or an earlier one has set them up, and gives new routers V(routed).",
+        "V(all) is everything that a node forwards. V(auto) keeps the current mode, which is V(all) if version "
+        "0.2.0 or an earlier one has set the routers up, and gives new routers V(routed).",
         choices=("auto", "routed", "all"),
     )
     pods: object = setting(
@@ -108,12 +108,13 @@ class Settings:
     )
     generated_pods: object = setting(
         [],
-        "PODs that a program has written into the inventory, in addition to O(node_pods) and by the same rule.",
+        "PODs that a program has written into the inventory, in addition to O(node_pods), where an entry with the "
+        "same name or address replaces a generated one.",
         has_parser=True,
     )
     fencing: str = setting(
         "none",
-        "How the cluster switches off a node that does not answer. V(none) is for clusters that serve only VIPs. "
+        "How the cluster fences (powers off) an unresponsive node. V(none) is for clusters that serve only VIPs. "
         "With V(oci), V(openstack) or V(aws), the other nodes stop its instance in that cloud. "
         "With V(devices), they run a fence agent of the distribution, see O(node_fence_device).",
         has_parser=True,
@@ -128,7 +129,7 @@ class Settings:
     )
     fencing_cloud: object = setting(
         "",
-        "The cloud in C(clouds.yaml) with the application credential that the nodes get to switch each other off. "
+        "The cloud in C(clouds.yaml) with the application credential with which the nodes fence each other. "
         "Only with C(cloudvip_fencing=openstack), which needs it.",
         has_parser=True,
     )
@@ -142,22 +143,22 @@ class Settings:
     )
     quorum_device: object = setting(
         "",
-        "A host of the inventory, outside of the cluster, that decides which half goes on when the nodes lose sight "
-        "of each other. Only for clusters with an even number of nodes.",
+        "A host of the inventory, outside of the cluster, that runs corosync-qnetd and decides which half keeps "
+        "quorum in an even split. Only for clusters with an even number of nodes.",
         has_parser=True,
     )
     elector: object = setting(
         "http://127.0.0.1:8008/primary",
         "Only for the engine V(external). A URL that answers 200 on the node that is to serve the VIPs, and "
         "anything else on the others. It has to name the node itself, so each node may have its own. The "
-        "default is Patroni's; in a standby cluster, use C(/leader) in place of C(/primary). Empty if whoever "
-        "elects calls C(cloudvip claim) and C(cloudvip release) on the nodes.",
+        "default is Patroni's; in a standby cluster, use C(/leader) in place of C(/primary). Empty if your own "
+        "program calls C(cloudvip claim) and C(cloudvip release) on the nodes.",
         has_parser=True,
         per_node=True,
     )
     elector_tls: object = setting(
         {},
-        "For an elector with https. C(cafile) has the authority of its certificate, by default those of the system. "
+        "For an elector with https. C(cafile) is the CA bundle that verifies it, by default the system's. "
         "C(certfile) and C(keyfile) are a client certificate. All three are paths on the nodes. C(server_name) is the "
         "name in its certificate, if that is not the host of the URL. Each node may have its own.",
         has_parser=True,

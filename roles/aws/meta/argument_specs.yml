@@ -31,14 +31,14 @@ argument_specs:
         description: The file with the profiles on the controller, if it is not C(~/.aws/config).
         type: path
       aws_ca_bundle: &ca_bundle
-        description: The certificates that the controller trusts, if not those that boto3 finds.
+        description: The CA bundle that the controller trusts, instead of boto3's default.
         type: path
       aws_timeout: &timeout
-        description: For how many seconds a module repeats a call while AWS is busy, and waits until a read shows a change.
+        description: Timeout in seconds for retrying a call while AWS is busy, and for waiting until a change is visible.
         type: int
         default: 60
       aws_route_tables:
-        description: The tables with a route to each VIP outside of the VPC. By default those of the nodes and of the VIP's C(routes).
+        description: The route tables that get a route to each VIP outside of the VPC. By default the nodes' tables, and those in the VIP's C(routes).
         type: list
         elements: str
         default: []
@@ -47,7 +47,7 @@ argument_specs:
         type: bool
         default: true
       aws_iam: &iam
-        description: Whether to write the nodes' policy. If not, a run that finds a permission missing shows the policy.
+        description: Whether to write the nodes' IAM policy. If not, a run that finds a permission missing shows the policy.
         type: bool
         default: true
       aws_disposable_instance_store:
@@ -55,40 +55,40 @@ argument_specs:
         type: bool
         default: false
       aws_node_endpoint:
-        description: The URL of EC2 for the nodes, if not the region's public one. They then need no public address.
+        description: The EC2 endpoint that the nodes call instead of the region's public one. They then need no public address.
         type: str
         default: ""
   references:
-    short_description: Lead Elastic IPs to VIPs whose address or node has changed
+    short_description: Associate Elastic IPs with VIPs whose address or node has changed
     description:
       - Run it after C(tasks_from=main), when the nodes serve the VIPs. Runs on the controller.
     author: The cloudvip authors
     version_added: "0.2.0"
     options: *options
   absent:
-    short_description: Delete what the inventory does not want any more
+    short_description: Delete the cloud objects that the inventory no longer wants
     description:
-      - Run it after C(tasks_from=main), when the cluster has released the absent VIPs. Says which public address each VIP has.
+      - Run it after C(tasks_from=main), when the cluster has released the absent VIPs. Shows each VIP's public address.
     author: The cloudvip authors
     version_added: "0.2.0"
     options: *options
   permissions:
     short_description: Show the policy that the nodes need
     description:
-      - Only if the role does not write it, and after C(tasks_from=main).
+      - Run it after C(tasks_from=main). Shows the policy only if the role does not write it.
     author: The cloudvip authors
     version_added: "0.2.0"
     options:
       aws_iam: *iam
   members:
-    short_description: Refuse machines that are not those of the cluster in the cloud
+    short_description: Check that the nodes are the cluster's members as recorded in the cloud
     description:
       - Changes nothing. Runs on the controller.
     author: The cloudvip authors
     version_added: "0.3.0"
     options: *options
   removable:
-    short_description: Refuse a teardown that could not be finished, or that is another cluster's
+    short_description: Refuse a teardown that could not be finished, or that would delete another cluster's objects
     description:
       - Changes nothing. Runs on the controller.
     author: The cloudvip authors
@@ -102,7 +102,7 @@ argument_specs:
     version_added: "0.2.0"
     options: *options
   assumptions:
-    short_description: Try what cloudvip assumes about the API
+    short_description: Test cloudvip's assumptions about the API
     description:
       - Moves an unused address between two nodes, and deletes it again.
     author: The cloudvip authors
@@ -119,9 +119,9 @@ argument_specs:
         type: str
         required: true
   examine:
-    short_description: Look in the cloud for all that clients and a failover need
+    short_description: Check that the cloud has all objects that clients and a failover need
     description:
-      - Changes nothing, and does not fail without a login. Stores the result in the fact C(aws_examined) of the first node.
+      - Changes nothing, and does not fail without credentials. Stores the result in the fact C(aws_examined) of the first node.
     author: The cloudvip authors
     version_added: "0.3.0"
     options: *options

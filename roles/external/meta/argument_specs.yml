@@ -1,10 +1,10 @@
 ---
 argument_specs:
   main:
-    short_description: Serve each VIP group where somebody else's election says
+    short_description: Keep the VIP groups on the leader of an external election
     description:
-      - Run it on all nodes of a cluster at once. It first stops Pacemaker and keepalived, and keeps the VIPs where they are until whoever
-        elects has been asked.
+      - Run it on all nodes of a cluster at once. It first stops Pacemaker and keepalived, and keeps the VIPs where they are until the elector
+        has been queried.
     author: The cloudvip authors
     version_added: "0.2.0"
     options:
@@ -12,8 +12,8 @@ argument_specs:
         description: The model, see P(cloudvip.ha.vip_model#filter).
         type: dict
   vips:
-    short_description: Let the node that serves changed VIP groups apply the changes
+    short_description: Apply changes of the VIP groups on their holder
     description:
-      - The part of C(main) that VIPs need.
+      - The part of C(main) that a change of VIPs needs.
     author: The cloudvip authors
     version_added: "0.2.0"

@@ -4,7 +4,7 @@ argument_specs:
     short_description: Open the cluster's ports to its nodes
     description:
       - Opens the ports of the cluster's engine. While the other engine still runs on the node, its ports stay open too.
-      - On routers, the firewall also lets through what C(cloudvip_forwarding) says.
+      - On routers, the firewall also allows the forwarded traffic that C(cloudvip_forwarding) selects.
     author: The cloudvip authors
     version_added: "0.1.0"
     options: &options
@@ -27,12 +27,12 @@ argument_specs:
         default: false
         version_added: "0.2.0"
       firewall_keep_open:
-        description: Whether C(main) only opens, and leaves it to C(close) to remove peers, ports and interfaces. The playbooks set it.
+        description: Whether C(main) only adds rules, and leaves it to C(close) to remove peers, ports and interfaces. The playbooks set it.
         type: bool
         default: false
         version_added: "0.4.0"
   close:
-    short_description: Close what only the previous configuration needed
+    short_description: Remove the rules that only the previous configuration needed
     description:
       - Run it after C(main), when the engine has switched. Does nothing if C(main) has kept nothing open.
     author: The cloudvip authors

@@ -21,13 +21,13 @@ argument_specs:
         elements: str
         version_added: "0.2.0"
       keepalived_profile:
-        description: How quickly the others replace a silent node. Sets the two timers below. The model has the default.
+        description: How quickly the cluster fails over when a node stops responding. Sets the two timers below. By default from the model.
         type: str
         choices: [fast, balanced, tolerant]
       keepalived_advert_int:
         description:
           - Time between two adverts of a master, in seconds. From 0.01 to 40.95.
-          - If the keepalived of a node does not know C(down_timer_adverts), all nodes use a third of the time after which a silent master
+          - If the keepalived of a node does not support C(down_timer_adverts), all nodes use a third of the time after which a silent master
             is replaced.
         type: float
       keepalived_down_timer_adverts:
@@ -43,14 +43,14 @@ argument_specs:
           - With null, the group stays until its node fails.
         type: int
   vips:
-    short_description: Give a running keepalived changed VIP groups
+    short_description: Apply changed VIP groups to a running keepalived
     description:
-      - The part of C(main) that VIPs need. Run it on nodes on which C(main) has set keepalived up, after C(preflight).
+      - The part of C(main) that a change of VIPs needs. Run it on nodes on which C(main) has set keepalived up, after C(preflight).
     author: The cloudvip authors
     version_added: "0.2.0"
     options: *main
   preflight:
-    short_description: Refuse to replace a keepalived of somebody else, or lines that a person has added
+    short_description: Refuse to replace an unmanaged keepalived setup, or lines added to keepalived.conf by hand
     description:
       - Run it before anything is changed. It changes nothing itself. The error says what would be lost, and how to go on.
     author: The cloudvip authors
@@ -68,7 +68,7 @@ argument_specs:
   remove:
     short_description: Stop keepalived and remove its configuration
     description:
-      - Every node keeps the VIPs that it serves. Does nothing to a keepalived that this role has not set up. The package stays, and so do people's
-        own lines.
+      - Every node keeps the VIPs that it serves. Does nothing to a keepalived that this role has not set up. The package stays, and so do your
+        files in C(conf.d).
     author: The cloudvip authors
     version_added: "0.2.0"

@@ -1,9 +1,9 @@
 ---
 argument_specs:
   preflight:
-    short_description: Check the inventory and learn the node's interfaces
+    short_description: Check the inventory and gather the node's interfaces
     description:
-      - Checks everything that needs no node before it connects to any.
+      - Validates the inventory before it connects to any node.
     author: The cloudvip authors
     version_added: "0.1.0"
     options:
@@ -53,13 +53,14 @@ argument_specs:
           default: true
         node_sync_connections:
           description: >-
-            Whether routers share their connections with conntrackd, so that those through SNAT or a stateful firewall survive a failover.
+            Whether routers synchronise their connection tracking with conntrackd, so that connections through SNAT or a stateful firewall
+            survive a failover.
           type: bool
           default: false
         node_forwarding:
           description: >-
             The traffic that the firewall of routers forwards. V(routed) is IPv4 between the routed interfaces, and V(all) is everything that
-            a node forwards. V(auto) keeps what the routers have, which is V(all) if version 0.2.0 or an earlier one has set them up, and
+            a node forwards. V(auto) keeps the current mode, which is V(all) if version 0.2.0 or an earlier one has set the routers up, and
             gives new routers V(routed). One of V(auto), V(routed), V(all).
           type: str
           default: "auto"
@@ -76,12 +77,13 @@ argument_specs:
           default: []
         node_generated_pods:
           description: >-
-            PODs that a program has written into the inventory, in addition to O(node_pods) and by the same rule.
+            PODs that a program has written into the inventory, in addition to O(node_pods), where an entry with the same name or address
+            replaces a generated one.
           type: raw
           default: []
         node_fencing:
           description: >-
-            How the cluster switches off a node that does not answer. V(none) is for clusters that serve only VIPs. With V(oci), V(openstack)
+            How the cluster fences (powers off) an unresponsive node. V(none) is for clusters that serve only VIPs. With V(oci), V(openstack)
             or V(aws), the other nodes stop its instance in that cloud. With V(devices), they run a fence agent of the distribution, see
             O(node_fence_device).
           type: str
@@ -94,7 +96,7 @@ argument_specs:
           default: {}
         node_fencing_cloud:
           description: >-
-            The cloud in C(clouds.yaml) with the application credential that the nodes get to switch each other off. Only with
+            The cloud in C(clouds.yaml) with the application credential with which the nodes fence each other. Only with
             C(cloudvip_fencing=openstack), which needs it.
           type: str
           default: ""
@@ -107,22 +109,22 @@ argument_specs:
           default: ""
         node_quorum_device:
           description: >-
-            A host of the inventory, outside of the cluster, that decides which half goes on when the nodes lose sight of each other. Only for
-            clusters with an even number of nodes.
+            A host of the inventory, outside of the cluster, that runs corosync-qnetd and decides which half keeps quorum in an even split.
+            Only for clusters with an even number of nodes.
           type: str
           default: ""
         node_elector:
           description: >-
             Only for the engine V(external). A URL that answers 200 on the node that is to serve the VIPs, and anything else on the others. It
             has to name the node itself, so each node may have its own. The default is Patroni's; in a standby cluster, use C(/leader) in
-            place of C(/primary). Empty if whoever elects calls C(cloudvip claim) and C(cloudvip release) on the nodes.
+            place of C(/primary). Empty if your own program calls C(cloudvip claim) and C(cloudvip release) on the nodes.
           type: str
           default: "http://127.0.0.1:8008/primary"
         node_elector_tls:
           description: >-
-            For an elector with https. C(cafile) has the authority of its certificate, by default those of the system. C(certfile) and
-            C(keyfile) are a client certificate. All three are paths on the nodes. C(server_name) is the name in its certificate, if that is
-            not the host of the URL. Each node may have its own.
+            For an elector with https. C(cafile) is the CA bundle that verifies it, by default the system's. C(certfile) and C(keyfile) are a
+            client certificate. All three are paths on the nodes. C(server_name) is the name in its certificate, if that is not the host of
+            the URL. Each node may have its own.
           type: raw
           default: {}
         node_checks:
@@ -169,7 +171,7 @@ argument_specs:
   fit:
     short_description: Check the VIPs against the nodes' interfaces
     description:
-      - Run it after C(preflight) has asked all nodes, and before anything is changed. Skips PODs that have no VNICs yet.
+      - Run it after C(preflight) has run on all nodes, and before anything is changed. Skips PODs that have no VNICs yet.
       - With the engine keepalived, two clusters of a run may not use the same virtual router id in the same subnet.
       - Stores the model as C(model) does, so a cluster without PODs does not need that entry point.
     author: The cloudvip authors
@@ -205,7 +207,7 @@ argument_specs:
     version_added: "0.1.0"
     options: *checked
   running:
-    short_description: Build the model of the VIPs that the nodes have been given
+    short_description: Build the model of the VIPs that are configured on the nodes
     description:
       - Changes nothing, and does not fail.
       - Registers C(node_running) on the cluster's first node, with C(model), or with the reason why there is none in C(problem).
@@ -215,7 +217,7 @@ argument_specs:
   neighbours:
     short_description: Refuse addresses that another device has in a plain network
     description:
-      - Run it after C(model). The first node asks the network by ARP and neighbour solicitation.
+      - Run it after C(model). The first node probes for the addresses by ARP and neighbour solicitation.
     author: The cloudvip authors
     version_added: "0.1.0"
     options:
@@ -249,7 +251,7 @@ argument_specs:
   main:
     short_description: Install base packages, synchronise the time, enable forwarding, and protect the engines from automatic updates
     description:
-      - Sets up what the other roles need on every node.
+      - Sets up the prerequisites of the other roles on every node.
       - Keeps C(needrestart), C(unattended-upgrades) and C(dnf-automatic) from restarting the engines on all nodes at once.
       - Keeps Oracle's C(ocid) from configuring addresses, unless an interface depends on that.
       - The nodes of a cluster of routers forward packets.

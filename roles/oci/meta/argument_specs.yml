@@ -34,7 +34,7 @@ argument_specs:
         description: The SDK's configuration file on the controller.
         type: path
       oci_config_profile: &config_profile
-        description: The profile in that file.
+        description: The profile in the SDK's configuration file.
         type: str
       oci_auth_type: &auth_type
         description: How the controller authenticates, V(api_key), V(instance_principal), V(security_token) or, in Cloud Shell, V(instance_obo_user).
@@ -49,7 +49,7 @@ argument_specs:
         description: The base URL of the identity service, if it is neither O(oci_endpoint) nor the region's public one.
         type: str
       oci_ca_bundle: &ca_bundle
-        description: A file on the controller with the certificates of the authorities to trust.
+        description: The CA bundle that the controller trusts.
         type: path
       oci_tenancy_id: &tenancy_id
         description: The OCID of the tenancy. By default from the metadata service of the first node.
@@ -72,7 +72,7 @@ argument_specs:
           - The role creates it if it is missing. It does not change a group that somebody else has made, which must contain all nodes.
         type: str
       oci_timeout: &timeout
-        description: For how many seconds a module repeats a call while the API is busy or out of reach.
+        description: Timeout in seconds for retrying a call while the API is busy or unreachable.
         type: int
         default: 120
       oci_domain: &domain
@@ -83,10 +83,10 @@ argument_specs:
         type: bool
         default: true
       oci_network_security_group:
-        description: The name of that group, C(cloudvip-) and the name of the cluster by default.
+        description: The name of the security group, C(cloudvip-) and the name of the cluster by default.
         type: str
       oci_engine:
-        description: The cluster's engine, which determines what the nodes send to each other. The model has the default.
+        description: The cluster's engine, which determines the ports to open between the nodes. By default from the model.
         type: str
         choices: [pacemaker, keepalived, external]
       oci_policy:
@@ -96,7 +96,7 @@ argument_specs:
           - The role does not change a policy that somebody else has made, which must grant what the nodes need.
         type: str
       oci_iam: &iam
-        description: Whether to make the nodes' dynamic group and policy. If not, the run reads nothing in IAM, and shows what they need.
+        description: Whether to make the nodes' dynamic group and policy. If not, the run makes no IAM call, and shows the required rule and statements.
         type: bool
         default: true
       oci_whole_verbs:
@@ -120,7 +120,7 @@ argument_specs:
     description:
       - Run it after the cluster has released the VIPs. Runs on the controller, on behalf of the first node.
       - Deletes route rules that the inventory lacks and the VIP's public IP first, then the private IP, and the VNICs of a POD
-        last. Gives back what a person has brought.
+        last. Objects that the user has brought are untagged, not deleted.
       - Looks for a POD in its subnet if no node has a VNIC for it.
       - After a change of the engine, removes the rules from the network security group that only the previous engine needed.
       - Lists VIPs that were removed from the inventory without C(state=absent), with the lines that delete them.
@@ -150,7 +150,7 @@ argument_specs:
         type: raw
         default: []
       oci_generated_pods:
-        description: Further PODs. An entry of O(oci_pods) with the same name or address replaces one of these.
+        description: Generated PODs, such as Terraform's. An entry of O(oci_pods) with the same name or address replaces one of these.
         type: raw
         default: []
       oci_cluster: *cluster
@@ -202,11 +202,11 @@ argument_specs:
       oci_timeout: *timeout
       oci_nodes: *nodes
       oci_free_address:
-        description: An address that nobody uses, in the subnet of these VNICs.
+        description: An unused address in the subnet of the nodes' primary VNICs.
         type: str
         required: true
   members:
-    short_description: Refuse machines that are not the cluster that the cloud knows by this name
+    short_description: Check that the nodes are the cluster's members as recorded in the cloud
     description:
       - Run it before anything changes. Runs on the controller. Each entry point that reads the model makes the same check.
     author: The cloudvip authors
@@ -223,14 +223,14 @@ argument_specs:
     short_description: Delete everything that the role has made for a cluster
     description:
       - Run it after C(removable), when the nodes have released the VIPs. Runs on the controller.
-      - What a person has brought or changed, and what serves somebody else, stays and is named.
+      - Keeps and lists the objects that the user has brought or changed, or that others use.
     author: The cloudvip authors
     version_added: "0.2.0"
     options: *all
   examine:
-    short_description: Look in the cloud for all that clients and a failover need
+    short_description: Check that the cloud has all objects that clients and a failover need
     description:
-      - Changes nothing, and does not fail without a login. Stores the result in the fact C(oci_examined) of the first node.
+      - Changes nothing, and does not fail without credentials. Stores the result in the fact C(oci_examined) of the first node.
     author: The cloudvip authors
     version_added: "0.3.0"
     options: *all

@@ -26,7 +26,7 @@ argument_specs:
         elements: str
         version_added: "0.2.0"
       openstack_former_nodes: &former_nodes
-        description: The machines that a person has taken out of the cluster, by inventory name or by the ID of the server.
+        description: Machines that have left the cluster for good although they still exist, by inventory name or by the ID of the server.
         type: list
         elements: str
         version_added: "0.3.0"
@@ -43,7 +43,7 @@ argument_specs:
         description: The region, if not that of the cloud's entry in C(clouds.yaml).
         type: str
       openstack_timeout: &timeout
-        description: For how many seconds a module repeats a call while the API is busy or out of reach.
+        description: Timeout in seconds for retrying a call while the API is busy or unreachable.
         type: int
         default: 60
       openstack_security: &security
@@ -51,7 +51,7 @@ argument_specs:
         type: bool
         default: true
       openstack_security_group: &security_group
-        description: The name of that group, C(cloudvip-) and the name of the cluster by default.
+        description: The name of the security group, C(cloudvip-) and the name of the cluster by default.
         type: str
       openstack_fencing_cloud:
         description: The cloud in C(clouds.yaml) with the credential that the nodes get for fencing. Only fencing needs it.
@@ -60,18 +60,18 @@ argument_specs:
         version_added: "0.2.0"
       openstack_access_rules:
         description:
-          - Whether that credential must have access rules.
-          - Set it to V(false) in a cloud that accepts none. The nodes may then do all that the credential's role may do in the project.
+          - Whether the fencing credential must have access rules.
+          - Set it to V(false) in a cloud that rejects such credentials. The nodes then have all permissions of the credential's role in the project.
         type: bool
         default: true
         version_added: "0.2.0"
       openstack_secure_logging:
-        description: Keep this credential out of Ansible's output.
+        description: Keep the fencing credential out of Ansible's output.
         type: bool
         default: true
         version_added: "0.2.0"
       openstack_external_network: &external_network
-        description: The name or ID of the external network of new floating IPs. By default the one to which the router of the VIP's subnet leads.
+        description: The name or ID of the external network of new floating IPs. By default the external network of the router of the VIP's subnet.
         type: str
   references:
     short_description: Give the VIPs floating IPs
@@ -96,14 +96,14 @@ argument_specs:
     short_description: Delete absent VIPs with their address pairs and floating IPs
     description:
       - Run it after the cluster has released the VIPs. Runs on the controller, on behalf of the first node.
-      - Removes the allowed address pairs first and the port that reserves the address last. What a person has made stays.
-      - Takes the address pairs and the security group from former nodes, and removes the rules that only a previous engine needed.
+      - Removes the allowed address pairs first and the port that reserves the address last. Objects that the user has created stay.
+      - Removes the address pairs and the security group from former nodes, and removes the rules that only a previous engine needed.
       - Lists VIPs that were removed from the inventory without C(state=absent), with the lines that delete them.
     author: The cloudvip authors
     version_added: "0.2.0"
     options: *step
   permissions:
-    short_description: Find out what the nodes lack in the cloud
+    short_description: Check the nodes' allowed address pairs and security group
     description:
       - A standby cannot see that Neutron would drop its packets. So this looks for the allowed address pairs and the members of the security group.
       - Runs on the controller, and sets the fact C(openstack_failures) of the first node that is still in the play, with a list for each such node.
@@ -118,7 +118,7 @@ argument_specs:
         type: raw
         default: []
       openstack_engine:
-        description: The cluster's engine, which determines what the nodes send to each other.
+        description: The cluster's engine, which determines the ports to open between the nodes.
         type: str
         default: pacemaker
       openstack_cloud: *cloud
@@ -142,16 +142,16 @@ argument_specs:
     version_added: "0.3.0"
     options: *step
   members:
-    short_description: Refuse machines that are not the cluster's
+    short_description: Check that the nodes are the cluster's members as recorded in the cloud
     description:
-      - Refuses a cluster whose name other machines have, and an inventory that lacks a member. Changes nothing.
+      - Refuses a cluster name that other machines already use, and an inventory that lacks a member. Changes nothing.
     author: The cloudvip authors
     version_added: "0.3.0"
     options: *step
   examine:
-    short_description: Look in the cloud for all that clients and a failover need
+    short_description: Check that the cloud has all objects that clients and a failover need
     description:
-      - Changes nothing, and does not fail without a login. Stores the result in the fact C(openstack_examined) of the first node.
+      - Changes nothing, and does not fail without credentials. Stores the result in the fact C(openstack_examined) of the first node.
     author: The cloudvip authors
     version_added: "0.3.0"
     options: *step

@@ -25,7 +25,7 @@ argument_specs:
         version_added: "0.2.0"
       pacemaker_shell: &shell
         description:
-          - The shell that the role installs to administer the cluster. Either one reads and changes what the role has configured.
+          - The shell that the role installs to administer the cluster. Both can read and change the role's configuration.
           - V(crmsh) is for Debian and Ubuntu. A shell that is on the nodes already stays there.
         type: str
         choices: [pcs, crmsh]
@@ -33,7 +33,7 @@ argument_specs:
         version_added: "0.2.0"
       pacemaker_pcs_password: &pcs_password
         description:
-          - Password for the system user C(hacluster). If it is set, C(pcs) on each node may command the others, as C(pcs cluster stop --all) does.
+          - Password for the system user C(hacluster). If it is set, C(pcs) on each node can control the other nodes, as C(pcs cluster stop --all) does.
           - The role then starts C(pcsd) on TCP port 2224, and the role P(cloudvip.ha.firewall#role) opens the port between the nodes.
         type: str
         default: ""
@@ -42,7 +42,7 @@ argument_specs:
       pacemaker_quorum_address: &quorum_address
         description:
           - The address at which the nodes reach the quorum device, on TCP port 5403. By default its C(ansible_host).
-          - The model names the device.
+          - C(cloudvip_quorum_device) selects the host.
         type: str
         version_added: "0.2.0"
   rejoin:
@@ -68,7 +68,7 @@ argument_specs:
       pacemaker_consensus: &consensus
         description: >-
           Time in milliseconds in which the others agree on a new membership.
-          A silent node is replaced after the token and this time. From 51 to 360000.
+          A dead node is replaced after the token timeout plus this time. From 51 to 360000.
         type: int
       pacemaker_secure_logging:
         description: Keep the cluster's key out of Ansible's output.
@@ -82,16 +82,16 @@ argument_specs:
           elements: str
         pacemaker_absent_nodes: *absent_nodes
         pacemaker_revisions:
-          description: The revision of each VIP group's addresses. When it changes, the holder applies the new addresses. The model has the default.
+          description: The revision of each VIP group's addresses. When it changes, the holder applies the new addresses. By default from the model.
           type: dict
         pacemaker_profile: &profile
-          description: How quickly the others replace a silent node. Sets the timers below. The model has the default.
+          description: How quickly the cluster fails over when a node stops responding. Sets the timers below. By default from the model.
           type: str
           choices: [fast, balanced, tolerant]
         pacemaker_fencing:
           description:
-            - How the cluster switches off a node that does not answer. V(none) is for clusters that serve only VIPs. The model has the default.
-            - With the name of a cloud, the model names the instances.
+            - How the cluster fences an unresponsive node. V(none) is for clusters that serve only VIPs. By default from the model.
+            - With the name of a cloud, the IDs of the instances come from the model.
           type: str
           choices: [none, oci, openstack, aws, devices]
         pacemaker_dc_deadtime:
@@ -110,14 +110,14 @@ argument_specs:
           type: int
           default: 120
   vips:
-    short_description: Give a running cluster changed VIP groups
+    short_description: Apply changed VIP groups to a running cluster
     description:
-      - The part of C(main) that VIPs need. Run it on a cluster that C(main) has built, after C(preflight).
+      - The part of C(main) that a change of VIPs needs. Run it on a cluster that C(main) has built, after C(preflight).
     author: The cloudvip authors
     version_added: "0.2.0"
     options: *vips
   devices:
-    short_description: Prove that each node can read the power of the others through their fence devices
+    short_description: Check that each node can read the power state of the others through their fence devices
     description:
       - For C(cloudvip_fencing=devices). Run it before anything else is changed. It tries devices that are new or have changed.
       - Installs the distribution's fence agents on a node that lacks one, and changes nothing else.
@@ -141,7 +141,7 @@ argument_specs:
   leave:
     short_description: Stop Pacemaker and corosync for good on a node that leaves the cluster
     description:
-      - The other nodes take over what it still serves. Does nothing to a cluster that this role has not built.
+      - The other nodes take over its remaining VIP groups. Does nothing to a cluster that this role has not built.
     author: The cloudvip authors
     version_added: "0.2.0"
     options:

@@ -21,13 +21,13 @@ argument_specs:
         description: The model, see P(cloudvip.ha.vip_model#filter).
         type: dict
   close:
-    short_description: Stop forwarding what needs SNAT or isolation
+    short_description: Stop forwarding traffic that needs SNAT or isolation
     description:
-      - Run it before C(remove) on a node that leaves its cluster. It lasts until the next boot.
+      - Run it before C(remove) on a node that leaves its cluster. The effect lasts until the next boot.
     author: The cloudvip authors
     version_added: "0.3.0"
   remove:
-    short_description: Take the routes, SNAT and isolation away, and stop sharing connections
+    short_description: Remove the routes, SNAT and isolation, and stop the connection sync
     description:
       - The packages stay.
     author: The cloudvip authors
